@@ -17,7 +17,8 @@ fn two_hundred_runs_leave_nothing_behind() {
     let zygotes = children_of(std::process::id());
     // Processes that could make another run of the second code stay for a moment.
     wait_until(|| zygotes.iter().all(|zygote| children_of(*zygote).len() <= 2));
-    assert!(fds() <= before + 2, "{} descriptors, {before} before", fds());
+    // The worker closes a process's descriptors after it has killed it, so the process may be gone first.
+    wait_until(|| fds() <= before + 2);
     // The forks of a template are also the zygote's children, so only the templates of the two codes remain.
     let grandchildren: Vec<u32> = zygotes.iter().flat_map(|zygote| children_of(*zygote)).collect();
     assert!(grandchildren.len() <= 2, "{grandchildren:?} remain");

@@ -43,7 +43,8 @@ fn every_fault_is_found_and_comes_with_what_to_do() {
     let (good, findings) = examine(&config);
     assert!(!good);
     assert_eq!(find(&findings, "sandbox", "a run")["status"], "ok", "the check runs a real workflow");
-    assert_eq!(find(&findings, "disk", "durable writes")["status"], "ok");
+    let writes = find(&findings, "disk", "durable writes");
+    assert!(writes["detail"].as_str().unwrap().contains(" ms "), "a slow disk is measured, too: {writes:#}");
     assert_eq!(find(&findings, "chains", "chain 31337, node 0")["status"], "fail");
     assert_eq!(find(&findings, "ports", "telemetry.listen")["status"], "fail");
     assert_eq!(find(&findings, "ports", "p2p.bootstrap")["status"], "warn");
