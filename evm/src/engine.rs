@@ -1,31 +1,57 @@
 //! Runs a call on `revm`, as nodes run an `eth_call`.
 
+use std::cell::Cell;
 use std::marker::PhantomData;
 
 use alloy_core::primitives::{TxKind, U256};
 use revm::bytecode::opcode;
 use revm::context::result::{EVMError, ExecutionResult, HaltReason};
-use revm::context::{BlockEnv, Context, ContextError, JournalTr, TxEnv};
-use revm::database_interface::Database;
-use revm::handler::{
-    EthPrecompiles, EvmTr, FrameResult, Handler, ItemOrResult, MainBuilder, MainnetContext, MainnetEvm,
-};
+use revm::context::{BlockEnv, Context, ContextError, Evm, FrameStack, JournalTr, TxEnv};
+use revm::handler::instructions::EthInstructions;
+use revm::handler::{EthFrame, EthPrecompiles, EvmTr, FrameResult, Handler, ItemOrResult, MainnetContext, MainnetEvm};
+use revm::interpreter::instructions::system;
 use revm::interpreter::interpreter::EthInterpreter;
 use revm::interpreter::interpreter_action::FrameInit;
+use revm::interpreter::interpreter_types::Jumps;
 use revm::interpreter::{
     CreateScheme, FrameInput, Instruction, InstructionContext, InstructionExecResult, InstructionResult,
 };
 
 use crate::trace::Trace;
 use crate::view::{UNKNOWN_NONCE, View};
-use crate::{Block, Call, Elsewhere, Limits, Outcome, Place, Rules, State, Step};
+use crate::{Block, Call, Course, Elsewhere, Limits, Outcome, Place, Rules, State, Step};
 
-type Machine<DB> = MainnetEvm<MainnetContext<DB>>;
+type Machine<'call> = MainnetEvm<MainnetContext<View<'call>>>;
+type Running<'now, 'call> = InstructionContext<'now, MainnetContext<View<'call>>, EthInterpreter>;
+
+/// The price of the instruction GAS, in all forks.
+const GAS_PRICE: u16 = 2;
+/// Most frames that a thread keeps. Each has a stack of 32 KiB, and few calls nest deeper.
+const KEPT_FRAMES: usize = 16;
+
+thread_local! {
+    /// The frames of this thread's last call: making them takes longer than a short call.
+    static FRAMES: Cell<Option<FrameStack<EthFrame>>> = const { Cell::new(None) };
+}
 
 /// Runs a call on a block's state. It blocks for as long as the call's gas lasts: at worst some tenths of a second.
 #[must_use]
 pub fn call(call: &Call, block: &Block, rules: Rules, state: &dyn State, limits: &Limits) -> Outcome {
-    run(call, block, rules, state, limits, None).unwrap_or_else(Outcome::Elsewhere)
+    call_with_course(call, block, rules, state, limits).0
+}
+
+/// Like [`call`], and says how the call depended on its gas.
+#[must_use]
+pub fn call_with_course(
+    call: &Call,
+    block: &Block,
+    rules: Rules,
+    state: &dyn State,
+    limits: &Limits,
+) -> (Outcome, Course) {
+    let mut course = Course::default();
+    let outcome = run(call, block, rules, state, limits, &mut course, None).unwrap_or_else(Outcome::Elsewhere);
+    (outcome, course)
 }
 
 /// Runs a call and notes its steps, in the order in which they begin. With state that is missing, they are those of a run
@@ -33,8 +59,8 @@ pub fn call(call: &Call, block: &Block, rules: Rules, state: &dyn State, limits:
 #[must_use]
 pub fn trace(call: &Call, block: &Block, rules: Rules, state: &dyn State, limits: &Limits) -> (Outcome, Vec<Step>) {
     let mut trace = Trace::default();
-    let outcome = run(call, block, rules, state, limits, Some(&mut trace)).unwrap_or_else(Outcome::Elsewhere);
-    (outcome, trace.steps)
+    let outcome = run(call, block, rules, state, limits, &mut Course::default(), Some(&mut trace));
+    (outcome.unwrap_or_else(Outcome::Elsewhere), trace.steps)
 }
 
 fn run(
@@ -43,6 +69,7 @@ fn run(
     rules: Rules,
     state: &dyn State,
     limits: &Limits,
+    course: &mut Course,
     trace: Option<&mut Trace>,
 ) -> Result<Outcome, Elsewhere> {
     // Nodes differ in what they give a call that names no gas, so its result cannot depend on it.
@@ -55,7 +82,7 @@ fn run(
     if call.overrides.keys().any(|address| precompiles.contains(address)) {
         return Err(Elsewhere::Request);
     }
-    let view = View { call, block, rules, state, coded: Vec::new(), lacks: Vec::new() };
+    let view = View { call, block, rules, state, coded: Vec::new(), lacks: Vec::new(), read_gas: false };
     let mut context: MainnetContext<View<'_>> = Context::new(view, rules.spec());
     context.modify_cfg(|cfg| {
         cfg.chain_id = rules.chain;
@@ -87,10 +114,19 @@ fn run(
         chain_id: Some(rules.chain),
         ..TxEnv::default()
     };
-    let mut machine = context.build_mainnet();
-    machine.precompiles = EthPrecompiles { precompiles, spec: rules.spec() };
+    let mut machine: Machine<'_> = Evm {
+        ctx: context,
+        inspector: (),
+        instruction: EthInstructions::new_mainnet_with_spec(rules.spec()),
+        precompiles: EthPrecompiles { precompiles, spec: rules.spec() },
+        frame_stack: FRAMES.take().unwrap_or_default(),
+    };
     machine.instruction.insert_instruction(opcode::BLOBBASEFEE, Instruction::new(blob_base_fee), 0);
-    let result = Calls { trace, of: PhantomData::<View<'_>> }.run(&mut machine);
+    machine.instruction.insert_instruction(opcode::GAS, Instruction::new(gas_left), GAS_PRICE);
+    let result = Calls { trace, course, depth: 0, of: PhantomData }.run(&mut machine);
+    if course.deepest < KEPT_FRAMES {
+        FRAMES.set(Some(machine.frame_stack));
+    }
     let places = std::mem::take(&mut machine.ctx.journaled_state.db_mut().lacks);
     let outcome = ended(result, limits);
     if places.is_empty() {
@@ -136,21 +172,33 @@ fn ended(
 }
 
 /// BLOBBASEFEE follows a schedule that changes without a fork, and Base's nodes have their own.
-fn blob_base_fee<DB: Database<Error = Elsewhere>>(
-    context: InstructionContext<'_, MainnetContext<DB>, EthInterpreter>,
-) -> InstructionExecResult {
+fn blob_base_fee(context: Running<'_, '_>) -> InstructionExecResult {
     context.host.error = Err(ContextError::Db(Elsewhere::Native));
     Err(InstructionResult::FatalExternalError)
 }
 
-/// Runs calls: transactions that nobody pays for, and that stop where only the node knows how they go on.
-struct Calls<'trace, DB> {
-    trace: Option<&'trace mut Trace>,
-    of: PhantomData<DB>,
+/// GAS, and a note unless the next instruction passes it on.
+fn gas_left(context: Running<'_, '_>) -> InstructionExecResult {
+    let next = context.interpreter.bytecode.opcode();
+    if !matches!(next, opcode::CALL | opcode::CALLCODE | opcode::DELEGATECALL | opcode::STATICCALL) {
+        context.host.journaled_state.db_mut().read_gas = true;
+    }
+    system::gas(context)
 }
 
-impl<DB: Database<Error = Elsewhere>> Calls<'_, DB> {
-    fn begin(&mut self, evm: &mut Machine<DB>, next: &FrameInit) -> Result<(), EVMError<Elsewhere>> {
+/// Runs calls: transactions that nobody pays for, and that stop where only the node knows how they go on.
+struct Calls<'notes, 'call> {
+    trace: Option<&'notes mut Trace>,
+    course: &'notes mut Course,
+    /// The depth of the contract that began last and has not ended.
+    depth: usize,
+    of: PhantomData<View<'call>>,
+}
+
+impl<'call> Calls<'_, 'call> {
+    fn begin(&mut self, evm: &mut Machine<'call>, next: &FrameInit) -> Result<(), EVMError<Elsewhere>> {
+        self.depth = next.depth;
+        self.course.deepest = self.course.deepest.max(next.depth);
         if let Some(trace) = &mut self.trace {
             trace.begin(&evm.ctx, next);
         }
@@ -168,6 +216,10 @@ impl<DB: Database<Error = Elsewhere>> Calls<'_, DB> {
         if let Some(trace) = &mut self.trace {
             trace.end(result);
         }
+        if !result.instruction_result().is_ok_or_revert() {
+            self.course.heeded_gas(self.depth);
+        }
+        self.depth = self.depth.saturating_sub(1);
         // The calling contract could go on, and return something that no node would.
         if result.instruction_result() == InstructionResult::MemoryLimitOOG {
             return Err(Elsewhere::TooLarge.into());
@@ -176,8 +228,8 @@ impl<DB: Database<Error = Elsewhere>> Calls<'_, DB> {
     }
 }
 
-impl<DB: Database<Error = Elsewhere>> Handler for Calls<'_, DB> {
-    type Evm = Machine<DB>;
+impl<'call> Handler for Calls<'_, 'call> {
+    type Evm = Machine<'call>;
     type Error = EVMError<Elsewhere>;
     type HaltReason = HaltReason;
 
@@ -189,7 +241,11 @@ impl<DB: Database<Error = Elsewhere>> Handler for Calls<'_, DB> {
             return Ok(result);
         }
         loop {
-            let result = match evm.frame_run()? {
+            let ran = evm.frame_run()?;
+            if std::mem::take(&mut evm.ctx.journaled_state.db_mut().read_gas) {
+                self.course.heeded_gas(self.depth);
+            }
+            let result = match ran {
                 ItemOrResult::Item(next) => {
                     self.begin(evm, &next)?;
                     match evm.frame_init(next)? {

@@ -15,6 +15,7 @@
 //! engine. Time and memory are bounded by the call's gas and by [`Limits`].
 
 mod block;
+mod course;
 mod engine;
 mod native;
 mod outcome;
@@ -26,7 +27,8 @@ mod trace;
 mod view;
 
 pub use block::Block;
-pub use engine::{call, trace};
+pub use course::Course;
+pub use engine::{call, call_with_course, trace};
 pub use outcome::{Elsewhere, Limits, Outcome};
 pub use probe::{Nothing, probe};
 pub use request::{Call, Override, Storage};

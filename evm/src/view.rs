@@ -20,6 +20,8 @@ pub(crate) struct View<'call> {
     /// The accounts with code that was not given with them, and its hash.
     pub coded: Vec<(B256, Address)>,
     pub lacks: Vec<Place>,
+    /// The running contract has read its gas for another purpose than to pass it on.
+    pub read_gas: bool,
 }
 
 impl View<'_> {
