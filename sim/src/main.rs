@@ -66,6 +66,9 @@ struct Options {
     /// With `--workflows`, all operators ask the same chain node, as in the devnet.
     #[arg(long, requires = "workflows")]
     one_node: bool,
+    /// With `--workflows`, the seconds between a slot's pin and its start. With 1, operators cannot work ahead.
+    #[arg(long, requires = "workflows", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=4))]
+    pin_lag: u64,
     /// Compare such networks with ever more workflows.
     #[arg(long, conflicts_with_all = ["seed", "seeds"])]
     overload: bool,
@@ -104,9 +107,11 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     rayon::ThreadPoolBuilder::new().num_threads(1).use_current_thread().build_global()?;
     let (workflows, log) = (options.workflows, options.log);
     let setting = match workflows {
-        Some(workflows) => {
-            plan::Setting { one_node: options.one_node, ..load::setting(seed, workflows, options.slower) }
-        }
+        Some(workflows) => plan::Setting {
+            one_node: options.one_node,
+            pin_lag: options.pin_lag,
+            ..load::setting(seed, workflows, options.slower)
+        },
         None => plan::Setting::of(seed),
     };
     if log {

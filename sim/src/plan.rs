@@ -84,7 +84,7 @@ pub struct Setting {
 
 /// The most blocks that a reorganisation replaces. The aggregator waits for as many confirmations.
 pub const DEEPEST: u64 = 2;
-/// The pin lag of most networks, in seconds.
+/// A pin lag in seconds with which pins are only known at a slot's start. With a longer one, operators work ahead.
 const PIN_LAG: u64 = 1;
 /// Ethereum's slots, its blocks, and its pin lag, in seconds: operators do not see what the last slot did.
 const ETHEREUM: (u64, u64, u64) = (12, 12, 16);
@@ -98,7 +98,8 @@ impl Setting {
         let (mut random, mut rare) = (Random::new(seed, 0), Random::new(seed, 4));
         let members = usize::try_from(random.within(4, 6)).unwrap_or(4);
         let (slots, slot_seconds, block_seconds) = (random.within(3, 7), random.within(2, 3), random.within(1, 2));
-        let usual = (slot_seconds, block_seconds, PIN_LAG);
+        let lag = if Random::new(seed, 7).happens(500) { slot_seconds + PIN_LAG } else { PIN_LAG };
+        let usual = (slot_seconds, block_seconds, lag);
         let (slot_seconds, block_seconds, pin_lag) = if rare.happens(80) { ETHEREUM } else { usual };
         let mut setting = Self {
             seed,
