@@ -18,6 +18,7 @@ pub mod config;
 pub mod costs;
 pub mod curated;
 pub mod dry_run;
+pub mod gate;
 pub mod gossip;
 pub mod history;
 pub mod income;

@@ -20,6 +20,8 @@ pub const PUT_OFF: &str = "put_off";
 /// The part of a slot that an occurrence may take from its start to its operation. A longer time would lose more work
 /// at the slot's end, and a shorter one would leave processors and endpoints idle.
 const PART_OF_SLOT: u32 = 8;
+/// The same for early work: the slot's end is far, and more occurrences at once share more requests.
+const EARLY_PART_OF_SLOT: u32 = 3;
 /// With a distant endpoint even a single occurrence takes long. More than twice its time is waiting.
 const WAITING: u32 = 2;
 /// An occurrence that takes this many times longer than usual gives its place to others. Otherwise a few workflows
@@ -206,11 +208,12 @@ impl LoadControl {
     }
 
     /// Adapts the limit to the time that an operation took.
-    fn measure(&self, took: Duration) {
+    fn measure(&self, took: Duration, is_early: bool) {
         let idle = self.places.available_permits() > 0;
         let mut state = lock(&self.state);
         let Some((usual, shortest)) = state.times.note(took) else { return };
-        let wanted = (self.slot / PART_OF_SLOT).max(shortest * WAITING);
+        let part = if is_early { EARLY_PART_OF_SLOT } else { PART_OF_SLOT };
+        let wanted = (self.slot / part).max(shortest * WAITING);
         let factor = (wanted.as_secs_f64() / usual.as_secs_f64().max(f64::MIN_POSITIVE)).clamp(DOWN, UP);
         // Without anybody waiting, a higher limit would change nothing.
         if factor > 1.0 && idle {
@@ -244,9 +247,9 @@ impl Times {
 }
 
 impl Place {
-    /// The occurrence became an operation, or had no more time for it.
-    pub fn measure(&self) {
-        self.control.measure(self.since.elapsed());
+    /// The occurrence became an operation, or had no more time for it. `is_early`: its slot's end is far.
+    pub fn measure(&self, is_early: bool) {
+        self.control.measure(self.since.elapsed(), is_early);
     }
 }
 
@@ -320,13 +323,14 @@ mod tests {
     async fn the_limit_follows_the_time_of_operations() {
         let load = LoadControl::new(128, SLOT);
         let limit = || lock(&load.state).limit;
-        let note = |times: usize, ms: u64| (0..times * MEASURED).for_each(|_| load.measure(Duration::from_millis(ms)));
+        let note =
+            |times: usize, ms: u64| (0..times * MEASURED).for_each(|_| load.measure(Duration::from_millis(ms), false));
         note(1, 100);
         assert_eq!(limit(), FIRST, "places are free, so the limit does not matter");
         note(2, 1_000);
         assert_eq!(limit(), FIRST / 4.0, "an eighth of a slot is 250 ms");
         for slow in 0..4 * MEASURED {
-            load.measure(Duration::from_millis(if slow % 2 == 0 { 3_000 } else { 100 }));
+            load.measure(Duration::from_millis(if slow % 2 == 0 { 3_000 } else { 100 }), false);
         }
         assert_eq!(limit(), FIRST / 4.0, "half of the workflows are slow, which is not the load");
         note(20, 60_000);
@@ -342,7 +346,7 @@ mod tests {
             assert_eq!(asks(&load, name(workflow, 7), &mut held).await, Some(true));
         }
         for took in [100, 1_000, 1_000] {
-            (0..MEASURED).for_each(|_| load.measure(Duration::from_millis(took)));
+            (0..MEASURED).for_each(|_| load.measure(Duration::from_millis(took), false));
         }
         held.clear();
         for workflow in 16..20 {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
+use std::time::Instant;
 
 use alloy::primitives::{B256, U256};
 use ditto_core::chain::Head;
@@ -14,12 +15,14 @@ use ditto_core::operators::OperatorSet;
 use ditto_core::p2p::{MessageToken, PeerId};
 use ditto_core::paymaster::Payer;
 use ditto_core::proposal::{BatchId, Pin, ProposedBatch};
-use ditto_core::stage::Deadline;
+use ditto_core::stage::{Deadline, Outbox};
 use ditto_core::task::{Occurrence, Task, WorkflowId};
 use ditto_core::terms::Terms;
 use ditto_core::verdict::{Reason, VerdictVector};
 use ditto_core::wire::Split;
+use tokio_util::sync::CancellationToken;
 
+use crate::gate::Gate;
 use crate::load_control::Place;
 use crate::reads::SlotReads;
 use crate::registry::Workflow;
@@ -67,6 +70,13 @@ pub struct SlotContext {
     pub findings_until: Deadline,
     /// The end of the operations' validity. Votes are useful until then.
     pub votes_until: Deadline,
+    /// In a slot that was planned before it began: until then, work may take its time.
+    pub early_until: Option<Instant>,
+    /// Holds results back until the slot has begun.
+    pub gate: Arc<Gate>,
+    /// Set when this operator has a result for every due occurrence, and has approved each of its operations. Then the next
+    /// slot may be planned.
+    pub finished: CancellationToken,
 }
 
 impl SlotContext {
@@ -74,6 +84,12 @@ impl SlotContext {
     #[must_use]
     pub fn seed(&self, workflow: WorkflowId) -> B256 {
         seed(self.slot, workflow, self.pins_hash)
+    }
+
+    /// Whether work on the slot is ahead of time.
+    #[must_use]
+    pub fn is_early(&self) -> bool {
+        self.early_until.is_some_and(|until| Instant::now() < until)
     }
 
     /// A slot without operators, whose deadlines never end: the basis of tests.
@@ -98,6 +114,9 @@ impl SlotContext {
             proposed_until: Deadline::none(),
             findings_until: Deadline::none(),
             votes_until: Deadline::none(),
+            early_until: None,
+            gate: Arc::default(),
+            finished: CancellationToken::new(),
         }
     }
 }
@@ -180,6 +199,27 @@ pub enum Note {
         /// Its result.
         finding: Arc<LocalResult>,
     },
+}
+
+impl Note {
+    /// Sends it to the judge and propose stages, once the slot has begun. A stage that refuses it counts the refusal, and other
+    /// operators, or a later slot, attempt the occurrences.
+    pub async fn send(self, context: &SlotContext, judge: &Outbox<JudgeInput>, propose: &Outbox<ProposeInput>) {
+        let (judge, propose) = (judge.clone(), propose.clone());
+        let (votes_until, findings_until) = (context.votes_until, context.findings_until);
+        let sending = async move {
+            // The proposer must know a slot before the judge tells it what others have proposed. Of a result, the judge hears
+            // first: the journal then covers what it approves before the performer proposes it.
+            if matches!(self, Self::Planned { .. }) {
+                propose.offer(self.clone().into(), findings_until).await;
+                judge.offer(self.into(), votes_until).await;
+            } else {
+                judge.offer(self.clone().into(), votes_until).await;
+                propose.offer(self.into(), findings_until).await;
+            }
+        };
+        context.gate.pass(sending).await;
+    }
 }
 
 /// Input of the propose stage.

@@ -63,6 +63,10 @@ pub fn describe() {
         "Time from a slot's start to this operator's proposal."
     );
     describe_counter!(
+        "ditto_operator_early_plans_total",
+        "Slots whose work began before the slot did, by outcome: used, or done again because of other_pins or because it failed."
+    );
+    describe_counter!(
         "ditto_operator_parked_proposals_total",
         "Proposals that arrived before this operator had planned the slot, by outcome."
     );
@@ -139,6 +143,9 @@ fn zero() {
     }
     for outcome in Simulate::OUTCOMES {
         counter!("ditto_operator_simulations_total", "outcome" => *outcome).increment(0);
+    }
+    for outcome in ["used", "other_pins", "failed"] {
+        counter!("ditto_operator_early_plans_total", "outcome" => outcome).increment(0);
     }
     for outcome in ["taken", "not_elected", "too_early", "wrong_pin", "other_engine", "too_large"] {
         counter!("ditto_operator_parked_proposals_total", "outcome" => outcome).increment(0);

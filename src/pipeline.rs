@@ -17,6 +17,9 @@
 //! - **sign** journals the verdicts, then signs them;
 //! - **cast** sends the vote to the aggregator.
 //!
+//! The first three begin with the next slot as soon as this one is finished and the next pins are known. Their results wait
+//! until that slot starts ([`crate::gate`]).
+//!
 //! Where voting power follows the stake on L1, operators also certify their own successors ([`crate::stake`]):
 //!
 //! ```text
@@ -59,7 +62,7 @@ use crate::config::OperatorConfig;
 use crate::costs::Costs;
 use crate::dry_run::DryRuns;
 use crate::ingest::due::Occurrences;
-use crate::ingest::{self, Checks, Plan};
+use crate::ingest::{self, Ahead, Checks, Plan};
 use crate::load_control::LoadControl;
 use crate::propose::Propose;
 use crate::reads::{ReadCache, prefetch};
@@ -206,32 +209,32 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let occurrences = Occurrences::new(network.clone(), configs.clone(), reads.clone(), node, contracts, known);
     let costs = Arc::new(Costs::new(config.sandbox.workers));
     let load = LoadControl::new(sizes.simulate.workers.get(), Duration::from_secs(network.slot_seconds));
-    pipeline.io(
-        to_plan,
-        Plan {
-            network: network.clone(),
-            configs,
-            contracts,
-            clock: clock.clone(),
-            chains,
-            occurrences,
-            reads,
-            heads,
-            sets,
-            admitted,
-            set_changed,
-            registry: Mutex::new(Registry::new(contracts.registry, config.registry_first_block)),
-            own_key: consensus.public(),
-            journal: journal.clone(),
-            checks,
-            stats: stats.clone(),
-            costs: costs.clone(),
-            load: load.clone(),
-            simulate,
-            propose: propose.clone(),
-            judge: judge.clone(),
-        },
-    );
+    let planning = Arc::new(Plan {
+        network: network.clone(),
+        configs,
+        contracts,
+        clock: clock.clone(),
+        chains,
+        occurrences,
+        reads,
+        heads,
+        sets,
+        admitted,
+        set_changed,
+        registry: Mutex::new(Registry::new(contracts.registry, config.registry_first_block)),
+        own_key: consensus.public(),
+        journal: journal.clone(),
+        checks,
+        stats: stats.clone(),
+        costs: costs.clone(),
+        load: load.clone(),
+        ahead: Ahead::default(),
+        simulate,
+        propose: propose.clone(),
+        judge: judge.clone(),
+    });
+    pipeline.io(to_plan, planning.clone());
+    pipeline.source("ahead", |stopping| ingest::plan_ahead(planning, stopping));
     pipeline.io(
         to_simulate,
         Simulate { network: network.clone(), sandbox, costs, load: load.clone(), stats: stats.clone(), build },

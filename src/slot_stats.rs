@@ -85,6 +85,8 @@ struct Noted {
 #[derive(Default)]
 pub struct SlotStats {
     slots: Mutex<BTreeMap<Slot, Noted>>,
+    /// The slot that is being prepared. It is not shown before it begins.
+    prepared: Mutex<Option<Slot>>,
     /// Says whether there are peers.
     readiness: OnceLock<Readiness>,
     vote: Mutex<Option<(Done, Instant)>>,
@@ -111,6 +113,21 @@ impl SlotStats {
     /// From now on, votes in slots without peers do not count. (A second call changes nothing.)
     pub fn follow(&self, readiness: &Readiness) {
         self.readiness.get_or_init(|| readiness.clone());
+    }
+
+    /// Work on a slot begins before the slot does.
+    pub fn prepare(&self, slot: Slot) {
+        *self.prepared.lock().unwrap_or_else(PoisonError::into_inner) = Some(slot);
+    }
+
+    /// A slot begins: none is only prepared any more.
+    pub fn begin(&self) {
+        *self.prepared.lock().unwrap_or_else(PoisonError::into_inner) = None;
+    }
+
+    /// Forgets the counts of work that was of no use.
+    pub fn forget(&self, slot: Slot) {
+        self.slots.lock().unwrap_or_else(PoisonError::into_inner).remove(&slot);
     }
 
     /// Changes a slot's counts.
@@ -194,7 +211,8 @@ impl SlotStats {
     pub fn recent(&self) -> Vec<SlotCounts> {
         let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
         let shown = |noted: &Noted| SlotCounts { attests: noted.counts.attests && !noted.alone, ..noted.counts };
-        slots.values().map(shown).collect()
+        let prepared = *self.prepared.lock().unwrap_or_else(PoisonError::into_inner);
+        slots.values().map(shown).filter(|counts| Some(counts.slot) != prepared).collect()
     }
 }
 

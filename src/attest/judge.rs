@@ -80,6 +80,8 @@ pub struct OpenSlot {
     context: Option<Arc<SlotContext>>,
     due: HashSet<Occurrence>,
     findings: HashMap<Occurrence, Arc<LocalResult>>,
+    /// Those without a result, and those whose operation this operator has not approved yet.
+    unfinished: HashSet<Occurrence>,
     unplanned: Vec<(Checked, Option<MessageToken>)>,
     waiting: Vec<Checked>,
     voted: HashMap<BatchId, Voted>,
@@ -196,6 +198,7 @@ impl Judge {
                 self.stats.performances.follow(&context.set);
                 let Some(open) = self.slot(context.slot) else { return };
                 open.due = due.iter().chain(put_off.iter()).copied().collect();
+                open.unfinished = due.iter().copied().collect();
                 let trouble = Arc::new(LocalResult::Trouble(PUT_OFF));
                 open.findings.extend(put_off.iter().map(|occurrence| (*occurrence, trouble.clone())));
                 open.context = Some(context.clone());
@@ -209,6 +212,9 @@ impl Judge {
             }
             Note::Found { slot, occurrence, finding } => {
                 if let Some(open) = self.open.get_mut(&slot) {
+                    if !matches!(*finding, LocalResult::Operation { .. }) {
+                        open.unfinished.remove(&occurrence);
+                    }
                     open.findings.insert(occurrence, finding);
                 }
             }
@@ -439,6 +445,7 @@ impl Judge {
                         && *open.said.entry(*hash).or_insert(task.occurrence) != task.occurrence;
                     if verdict == Verdict::Approve && !elsewhere {
                         self.turns.approved(task.occurrence.workflow, context.slot);
+                        open.unfinished.remove(&task.occurrence);
                     }
                     if elsewhere { Verdict::Abstain } else { verdict }
                 };
@@ -452,6 +459,9 @@ impl Judge {
                 judged.push(Judged { context, batch, id, hashes, verdicts, part: false });
                 let asked = open.asked.extract_if(.., |(split, _)| split.batch == id).collect::<Vec<_>>();
                 judged.extend(asked.iter().flat_map(|(split, asker)| open.parts(split, *asker)));
+            }
+            if open.unfinished.is_empty() {
+                context.finished.cancel();
             }
         }
         for judged in judged {

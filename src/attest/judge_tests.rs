@@ -113,6 +113,9 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         proposed_until: later(),
         findings_until: later(),
         votes_until: later(),
+        early_until: None,
+        gate: Arc::default(),
+        finished: Default::default(),
     })
 }
 
@@ -216,6 +219,21 @@ impl Bench {
         let judged = std::mem::take(&mut *self.judged.lock().unwrap());
         judged.into_iter().map(|judged| judged.verdicts.0).collect()
     }
+}
+
+#[tokio::test]
+async fn a_slot_is_finished_when_all_has_a_result_and_each_operation_is_approved() {
+    let mut bench = Bench::new().await;
+    let finished = bench.judge.open[&SLOT].context.as_ref().unwrap().finished.clone();
+    bench.find(task(1)).await;
+    let nothing = Note::Found { slot: SLOT, occurrence: task(2).occurrence, finding: Arc::new(LocalResult::Nothing) };
+    bench.judge.handle(nothing.into(), Deadline::none()).await;
+    let mut other = task(1);
+    other.op.call_gas += 1;
+    assert_eq!(bench.hear(bench.batch(0, vec![other], |_| {})).await, "taken");
+    assert!(!finished.is_cancelled(), "the next plan would not know that the operation is under way");
+    assert_eq!(bench.hear(bench.batch(0, vec![task(1)], |_| {})).await, "taken");
+    assert!(finished.is_cancelled());
 }
 
 #[tokio::test]

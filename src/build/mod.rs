@@ -26,7 +26,7 @@ use futures::future::{BoxFuture, Shared};
 
 use crate::attention::Attention;
 use crate::curated::{self, Follow};
-use crate::dry_run::{DryRuns, Trial};
+use crate::dry_run::{DryRuns, Metered, Trial};
 use crate::history::Event;
 use crate::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, Simulated, SlotContext};
 use crate::policy::{Breach, Policy};
@@ -129,13 +129,13 @@ impl Handler for Build {
             LocalResult::Trouble(_) => "trouble",
         };
         if label == "nothing" {
-            self.settle(&due);
+            self.settle(&due).await;
         }
         // What took too long shows the load best.
         if let Some(place) =
             place.as_ref().filter(|_| matches!(finding, LocalResult::Operation { .. } | LocalResult::Trouble("late")))
         {
-            place.measure();
+            place.measure(due.context.is_early());
         }
         if matches!(finding, LocalResult::Trouble("late")) {
             self.stats.late(due.context.slot);
@@ -154,23 +154,22 @@ impl Handler for Build {
         });
         drop(place);
         let note = Note::Found { slot: due.context.slot, occurrence: due.occurrence, finding: Arc::new(finding) };
-        // The judge first: the journal then covers what it approves before the performer proposes it.
-        self.judge.offer(note.clone().into(), due.context.votes_until).await;
-        self.propose.offer(note.into(), due.context.findings_until).await;
+        note.send(&due.context, &self.judge, &self.propose).await;
         label
     }
 }
 
 impl Build {
     /// "Nothing to do" ends the occurrence: a later attempt would use a state that the occurrence was not about.
-    fn settle(&self, due: &Due) {
-        let edition = due.context.edition;
-        if !due.workflow.takes_turns(edition) {
-            if edition == Edition::Two {
-                self.turns.occurrence_came_to_nothing(due.occurrence);
+    async fn settle(&self, due: &Due) {
+        let Due { context, workflow, occurrence, moment, .. } = due;
+        let (turns, occurrence, moment) = (self.turns.clone(), *occurrence, *moment);
+        if !workflow.takes_turns(context.edition) {
+            if context.edition == Edition::Two {
+                context.gate.pass(async move { turns.occurrence_came_to_nothing(occurrence) }).await;
             }
-        } else if due.workflow.is_scheduled() || due.workflow.events().next().is_some() {
-            self.turns.came_to_nothing(due.workflow.id, due.moment);
+        } else if workflow.is_scheduled() || workflow.events().next().is_some() {
+            context.gate.pass(async move { turns.came_to_nothing(occurrence.workflow, moment) }).await;
         }
     }
 
@@ -178,7 +177,8 @@ impl Build {
         let (context, workflow) = (&due.context, &due.workflow);
         let block = context.head.hash;
         let lane = workflow.lane(due.occurrence, context.edition);
-        let standing = self.dry_runs.standing(workflow.account, workflow.session_key, lane, block).await?;
+        let is_early = context.is_early();
+        let standing = self.dry_runs.standing_at(workflow.account, workflow.session_key, lane, block, is_early).await?;
         if !standing.known {
             return Ok(self.refuse(due, Reason::Session, &"the account has no such session"));
         }
@@ -224,7 +224,7 @@ impl Build {
         let cap = storage.most_call_gas(cap);
         // The calls must succeed with all the gas that the policy allows, and then with the limit computed from it.
         let metered = self.meter(workflow.account, &call_data, cap, block).await?;
-        let call_gas = match metered {
+        let call_gas = match metered.trial {
             Trial::Works { gas } => crate::dry_run::with_margin(gas),
             Trial::Fails(data) => return Ok(self.refuse(due, Reason::Reverts, &crate::dry_run::decode_revert(&data))),
         };
@@ -244,11 +244,14 @@ impl Build {
         if !self.network.fits(std::slice::from_ref(&task)) {
             return Ok(self.refuse(due, Reason::Policy, &"the operation does not fit into one transaction"));
         }
-        let (limited, whole) = tokio::try_join!(
-            self.meter(workflow.account, &task.op.call_data, call_gas, block),
-            self.dry_runs.dry_run(&self.domain, &task, block),
-        )?;
-        for trial in [limited, whole] {
+        let limited = async {
+            if metered.enough_gas.is_some_and(|enough| enough <= call_gas) {
+                return Ok(None);
+            }
+            Ok(Some(self.meter(workflow.account, &task.op.call_data, call_gas, block).await?.trial))
+        };
+        let (limited, whole) = tokio::try_join!(limited, self.dry_runs.dry_run(&self.domain, &task, block))?;
+        for trial in limited.into_iter().chain([whole]) {
             if let Trial::Fails(data) = trial {
                 return Ok(self.refuse(due, Reason::Reverts, &crate::dry_run::decode_revert(&data)));
             }
@@ -270,11 +273,11 @@ impl Build {
     }
 
     /// The gas of the calls; none for an operation without calls.
-    async fn meter(&self, account: Address, call_data: &Bytes, cap: u64, block: B256) -> Result<Trial, RpcError> {
+    async fn meter(&self, account: Address, call_data: &Bytes, cap: u64, block: B256) -> Result<Metered, RpcError> {
         if call_data.is_empty() {
-            return Ok(Trial::Works { gas: 0 });
+            return Ok(Metered { trial: Trial::Works { gas: 0 }, enough_gas: Some(0) });
         }
-        self.dry_runs.meter(account, call_data, cap, block).await
+        self.dry_runs.measure(account, call_data, cap, block).await
     }
 
     /// Sets the fields that follow from the rules.

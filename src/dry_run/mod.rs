@@ -19,6 +19,7 @@ use ditto_core::chain::{Batcher, ContractsConfig, Gathering, RpcError, StoragePr
 use ditto_core::consent::SigningDomain;
 use ditto_core::task::Task;
 use ditto_core::userop::lane_key;
+use ditto_evm::Course;
 use ditto_settlement::refusals;
 
 use self::coalesce::{Coalescer, Together, Weigh};
@@ -35,6 +36,14 @@ const GAS_GRAIN: u64 = 5_000;
 const GATHERING: Gathering = Gathering { quiet: Duration::from_millis(3), longest: Duration::from_millis(20) };
 /// At most 64 operations are tried in one call. Those for which the call's gas is not enough are tried again.
 const TOGETHER: Together = Together { most: 64, gathering: GATHERING, patience: Duration::from_millis(50) };
+/// In a slot that was planned ahead, an operation has time to wait for others at its first question. Those that it meets stay together,
+/// and share all further requests and loads of state.
+const EARLY: Together = Together {
+    gathering: Gathering { quiet: Duration::from_millis(60), longest: Duration::from_millis(200) },
+    ..TOGETHER
+};
+/// The depth at which the meter calls an account: it calls itself first.
+const ACCOUNT_DEPTH: usize = 2;
 
 impl Weigh for DryRun::Question {
     fn bytes(&self) -> usize {
@@ -66,13 +75,25 @@ pub enum Trial {
     Fails(Bytes),
 }
 
+/// The result of metering calls.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Metered {
+    pub trial: Trial,
+    /// A gas limit with which they do the same for certain, if this process ran them and can tell.
+    pub enough_gas: Option<u64>,
+}
+
+/// An answer, and the course of its call if this process ran it.
+type Answered<A> = (A, Option<Course>);
+
 /// Tries operations on one chain.
 #[derive(Debug)]
 pub struct DryRuns {
     module: Address,
-    standings: Coalescer<DryRun::Question, DryRun::Standing>,
-    executions: Coalescer<CallMeter::Execution, CallMeter::Tried>,
-    operations: Coalescer<DryRun::Certified, DryRun::Tried>,
+    standings: Coalescer<DryRun::Question, Answered<DryRun::Standing>>,
+    early_standings: Coalescer<DryRun::Question, Answered<DryRun::Standing>>,
+    executions: Coalescer<CallMeter::Execution, Answered<CallMeter::Tried>>,
+    operations: Coalescer<DryRun::Certified, Answered<DryRun::Tried>>,
     prices: Arc<Prices>,
 }
 
@@ -84,13 +105,18 @@ impl DryRuns {
         let ContractsConfig { entry_point, validator_module: module, hook, .. } = contracts;
         let chain = node.rpc().chain();
         let prices = Arc::new(Prices::new(node.clone()));
-        let [asking, metering, trying] = [prices.clone(), prices.clone(), prices.clone()];
-        Self {
-            module,
-            standings: Coalescer::start(chain, TOGETHER, move |block, questions| {
+        let [metering, trying] = [prices.clone(), prices.clone()];
+        let standings = |together| {
+            let asking = prices.clone();
+            Coalescer::start(chain, together, move |block, questions| {
                 let call = move |questions| DryRun::standingCall { entryPoint: entry_point, module, questions };
                 Box::pin(answer(asking.clone(), (hook, &DryRun::DEPLOYED_BYTECODE), block, questions, call))
-            }),
+            })
+        };
+        Self {
+            module,
+            standings: standings(TOGETHER),
+            early_standings: standings(EARLY),
             executions: Coalescer::start(chain, TOGETHER, move |block, executions| {
                 let call = |executions| CallMeter::meterCall { executions };
                 Box::pin(answer(
@@ -121,8 +147,26 @@ impl DryRuns {
         lane: u32,
         block: B256,
     ) -> Result<DryRun::Standing, RpcError> {
-        let key = lane_key(self.module, lane).to();
-        self.standings.ask(block, DryRun::Question { account, sessionKey: session_key, nonceKey: key }).await
+        self.standing_at(account, session_key, lane, block, false).await
+    }
+
+    /// Like [`Self::standing`]. An operation that `is_early` waits longer for others, so that they load state together.
+    ///
+    /// # Errors
+    /// When the endpoint does not answer.
+    pub async fn standing_at(
+        &self,
+        account: Address,
+        session_key: Address,
+        lane: u32,
+        block: B256,
+        is_early: bool,
+    ) -> Result<DryRun::Standing, RpcError> {
+        let question =
+            DryRun::Question { account, sessionKey: session_key, nonceKey: lane_key(self.module, lane).to() };
+        // A node that runs the calls would wait for the sandbox, and then the sandbox for it.
+        let standings = if is_early && self.prices.node.runs_calls() { &self.early_standings } else { &self.standings };
+        Ok(standings.ask(block, question).await?.0)
     }
 
     /// Measures the price of storage at a block.
@@ -138,13 +182,25 @@ impl DryRuns {
     /// # Errors
     /// When the endpoint does not answer.
     pub async fn meter(&self, account: Address, call_data: &Bytes, cap: u64, block: B256) -> Result<Trial, RpcError> {
+        Ok(self.measure(account, call_data, cap, block).await?.trial)
+    }
+
+    /// Like [`Self::meter`], and says with which lower limits the calls need no second trial.
+    ///
+    /// # Errors
+    /// When the endpoint does not answer.
+    pub async fn measure(
+        &self,
+        account: Address,
+        call_data: &Bytes,
+        cap: u64,
+        block: B256,
+    ) -> Result<Metered, RpcError> {
         let execution = CallMeter::Execution { account, callData: call_data.clone(), gasCap: U256::from(cap) };
-        let metered = self.executions.ask(block, execution).await?;
-        Ok(if metered.ok {
-            Trial::Works { gas: metered.gasUsed.saturating_to() }
-        } else {
-            Trial::Fails(metered.reason)
-        })
+        let (metered, course) = self.executions.ask(block, execution).await?;
+        let gas = metered.gasUsed.saturating_to();
+        let trial = if metered.ok { Trial::Works { gas } } else { Trial::Fails(metered.reason) };
+        Ok(Metered { trial, enough_gas: course.and_then(|course| course.enough_gas(ACCOUNT_DEPTH, gas)) })
     }
 
     /// Passes the operation to the EntryPoint as if it had its certificate.
@@ -153,7 +209,7 @@ impl DryRuns {
     /// When the endpoint does not answer.
     pub async fn dry_run(&self, domain: &SigningDomain, task: &Task, block: B256) -> Result<Trial, RpcError> {
         let consent = domain.consent(task).eip712_hash_struct();
-        let tried = self.operations.ask(block, DryRun::Certified { op: task.packed_for_trial(), consent }).await?;
+        let (tried, _) = self.operations.ask(block, DryRun::Certified { op: task.packed_for_trial(), consent }).await?;
         Ok(if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) })
     }
 }
@@ -166,20 +222,26 @@ async fn answer<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
     block: B256,
     questions: Vec<Q>,
     call: impl Fn(Vec<Q>) -> C,
-) -> Result<Vec<A>, RpcError> {
+) -> Result<Vec<Answered<A>>, RpcError> {
     let (node, gas) = (&prices.node, prices.at(block).await?.trial_gas());
     let ((to, code), gas_limit) = (place, format!("{gas:#x}"));
     if !node.runs_calls() {
-        return node.call_with(to, &call(questions), block, Some(code), &gas_limit).await;
+        let told = node.call_with(to, &call(questions), block, Some(code), &gas_limit).await?;
+        return Ok(told.into_iter().map(|told| (told, None)).collect());
     }
     let calls: Vec<C> = questions.iter().map(|question| call(vec![question.clone()])).collect();
     let answers = node.call_each(place, &calls, block, gas).await;
-    let mut answers: Vec<Option<A>> = answers.into_iter().map(|answers| answers?.pop()).collect();
+    let only = |(mut answers, course): (Vec<A>, Course)| Some((answers.pop()?, Some(course)));
+    let mut answers: Vec<Option<Answered<A>>> = answers.into_iter().map(|answers| only(answers?)).collect();
     let open: Vec<Q> =
         questions.iter().zip(&answers).filter(|(_, known)| known.is_none()).map(|(open, _)| open.clone()).collect();
     if !open.is_empty() {
         let told = node.call_with(to, &call(open), block, Some(code), &gas_limit).await?;
-        answers.iter_mut().filter(|known| known.is_none()).zip(told).for_each(|(open, told)| *open = Some(told));
+        answers
+            .iter_mut()
+            .filter(|known| known.is_none())
+            .zip(told)
+            .for_each(|(open, told)| *open = Some((told, None)));
     }
     Ok(answers.into_iter().map_while(|answer| answer).collect())
 }

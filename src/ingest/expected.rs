@@ -3,6 +3,7 @@
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_core::userop::lane_keys;
+use ditto_evm::Place;
 
 use super::Plan;
 use super::due::Candidate;
@@ -12,14 +13,16 @@ use crate::messages::SlotContext;
 const NONCES: U256 = U256::ONE;
 
 impl Plan {
-    /// Each operation has a nonce. Without this, every few of them would cost a request.
+    /// Each operation has a nonce, and reads much what its account's last one read. Without this, every few of them would cost a
+    /// request.
     pub(super) fn expect(&self, due: &[Candidate], context: &SlotContext) {
-        let nonces = due.iter().flat_map(|Candidate { workflow, occurrence, .. }| {
+        let places = due.iter().flat_map(|Candidate { workflow, occurrence, .. }| {
             let lane = workflow.lane(*occurrence, context.edition);
-            lane_keys(self.contracts.validator_module, lane).map(|key| place(workflow.account, key))
+            let nonce = |key| Place::Slot(self.contracts.entry_point, place(workflow.account, key));
+            let nonces = lane_keys(self.contracts.validator_module, lane).map(nonce);
+            nonces.into_iter().chain([Place::Account(workflow.account)])
         });
-        let node = self.chains[&self.network.target_chain].rpc();
-        node.expect(context.head.hash, self.contracts.entry_point, nonces);
+        self.chains[&self.network.target_chain].rpc().expect(context.head.hash, places);
     }
 }
 

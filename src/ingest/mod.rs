@@ -2,11 +2,13 @@
 //!
 //! [`slots`] is the pipeline's source: it emits every slot at its start. [`Plan`] is the first stage: it waits for
 //! the slot's pins, reads operator set and registry there, elects the performers, and sends every due occurrence to
-//! simulation, including those carried over.
+//! simulation, including those carried over. [`plan_ahead`] begins with that before the slot, when there is time.
 
+mod ahead;
 pub mod due;
 mod expected;
 mod funds;
+mod pins;
 mod plan;
 
 use ditto_core::clock::{Slot, SlotClock};
@@ -15,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::slot::begins;
 
+pub use ahead::{Ahead, plan_ahead};
 pub use plan::{Checks, Plan};
 
 #[doc(hidden)]

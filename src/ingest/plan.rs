@@ -1,12 +1,5 @@
 //! Plans a slot: pins, operator set, performers, and due occurrences.
 //!
-//! A slot has one plan, at the pins of all configured chains, so the slowest chain delays the slot. A pin is known
-//! when a later block has been seen. So a chain with long block times, a stopped chain or a slow endpoint delays
-//! workflows that never read it, and a chain without a pin until the slot's end leaves the slot without a plan. The
-//! reason is that a proof of task covers all pins, and must not depend on what a workflow reads. Configure only
-//! chains that are fast enough for the slot's length, or give a slow one a longer pin lag. In the protocol's second
-//! edition, a read-only chain without a block for a minute is left out, and delays only workflows that read it.
-//!
 //! Triggers that read a chain do not delay others. After a while the plan continues with what is known. An unknown
 //! occurrence counts as due, and gets its result later, even if that is "not due". So no operator is judged wrong
 //! for knowing it sooner.
@@ -25,9 +18,7 @@ use alloy::primitives::{B256, Bytes};
 use ditto_core::admission::AcceptedSets;
 use ditto_core::bls::PublicKey;
 use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::{
-    ChainConfig, ContractsConfig, Head, Heads, Request, Rpc, RpcError, SetError, SetReader, task_rule,
-};
+use ditto_core::chain::{ChainConfig, ContractsConfig, Head, Heads, Request, RpcError, SetError, SetReader, task_rule};
 use ditto_core::clock::{Slot, SlotClock};
 use ditto_core::committee::{Electorate, Eligibility};
 use ditto_core::election::performers;
@@ -42,10 +33,13 @@ use ditto_core::terms::{DataPrice, Terms};
 use ditto_core::verdict::Reason;
 use futures::{Stream, StreamExt};
 use tokio::sync::{Mutex, Notify};
+use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
+use super::Ahead;
 use super::due::{Candidate, Occurrences};
 use crate::costs::Costs;
+use crate::gate::Gate;
 use crate::history::Event;
 use crate::load_control::{self, LoadControl};
 use crate::messages::{Due, LocalResult, Note, SlotContext};
@@ -66,15 +60,10 @@ const TRIGGERS_PERCENT: u64 = 25;
 const LAST_START_PERCENT: u64 = 120;
 /// Results count until this part of a slot, in thousandths.
 const RESULTS_PERMILLE: u64 = 1_500;
-/// A read-only chain counts as paused when it has no block for this many seconds before the pin's time. That is
-/// several blocks of the slowest chain.
-const REST_SECONDS: u64 = 60;
-/// A paused chain gets this part of a slot, in thousandths, to continue.
-const REST_PERMILLE: u64 = 100;
 
 /// Why a slot has no plan. Its occurrences return with the next attempt.
 #[derive(Debug, thiserror::Error)]
-enum NoPlan {
+pub(super) enum NoPlan {
     #[error("{0}")]
     NoPin(String),
     #[error(transparent)]
@@ -121,7 +110,7 @@ pub struct Plan {
     pub admitted: AcceptedSets,
     /// Notified when the operator set changes, so that peers are checked again.
     pub set_changed: Arc<Notify>,
-    /// Published workflows. The lock is never contended, because slots are planned one after the other.
+    /// Published workflows. Slots are planned one after the other, so only a void plan can make another one wait.
     pub registry: Mutex<Registry>,
     /// This operator's consensus key.
     pub own_key: PublicKey,
@@ -135,6 +124,8 @@ pub struct Plan {
     pub costs: Arc<Costs>,
     /// Limits the occurrences in work.
     pub load: Arc<LoadControl>,
+    /// The plan of the next slot, if it is made early.
+    pub ahead: Ahead,
     /// Due occurrences for the simulate stage.
     pub simulate: Outbox<Due>,
     /// Plans for the propose stage.
@@ -148,8 +139,15 @@ impl Handler for Plan {
     const OUTCOMES: &'static [Outcome] = &["planned", "no_pin", "no_set", "rpc"];
 
     async fn handle(&self, slot: Slot, deadline: Deadline) -> Outcome {
-        match persist(deadline, || self.plan(slot, deadline)).await {
-            Ok(()) => {
+        let planned = match self.confirm_early(slot, deadline).await {
+            Ok(Some(context)) => Ok(context),
+            Ok(None) => persist(deadline, || self.plan(slot, deadline)).await,
+            Err(error) => Err(error),
+        };
+        match planned {
+            Ok(context) => {
+                self.ahead.planned(&context);
+                self.occurrences.save().await;
                 self.checks.chain.ready();
                 self.checks.set.ready();
                 "planned"
@@ -171,10 +169,10 @@ impl Handler for Plan {
 
 /// Tries again, while there is time, when an endpoint failed: one lost request would otherwise cost the votes of a
 /// whole slot.
-async fn persist<F: Future<Output = Result<(), NoPlan>>>(
+async fn persist<T, F: Future<Output = Result<T, NoPlan>>>(
     until: Deadline,
     mut attempt: impl FnMut() -> F,
-) -> Result<(), NoPlan> {
+) -> Result<T, NoPlan> {
     loop {
         match attempt().await {
             Err(error) if error.may_pass() && until.remaining().is_none_or(|left| left > AGAIN) => {
@@ -205,8 +203,33 @@ fn measure_power(set: &OperatorSet, own_index: Option<usize>) {
 }
 
 impl Plan {
-    async fn plan(&self, slot: Slot, deadline: Deadline) -> Result<(), NoPlan> {
-        let (head, pins) = self.pins(slot, deadline).await?;
+    /// The plan that was made before the slot began, if there is one and its pins are still the slot's.
+    async fn confirm_early(&self, slot: Slot, deadline: Deadline) -> Result<Option<Arc<SlotContext>>, NoPlan> {
+        let confirming = async {
+            let Some(early) = self.ahead.begin(slot) else { return Ok(None) };
+            let (_, pins) = self.pins(slot, deadline).await?;
+            Ok(early.confirm(&pins).await)
+        };
+        self.stats.begin();
+        let confirmed = confirming.await;
+        if !matches!(confirmed, Ok(Some(_))) {
+            self.stats.forget(slot);
+        }
+        confirmed
+    }
+
+    async fn plan(&self, slot: Slot, deadline: Deadline) -> Result<Arc<SlotContext>, NoPlan> {
+        self.plan_at(slot, self.pins(slot, deadline).await?, Default::default(), deadline).await
+    }
+
+    /// Plans a slot at these pins. After an error, no other stage has heard of it.
+    pub(super) async fn plan_at(
+        &self,
+        slot: Slot,
+        (head, pins): (Head, Vec<Pin>),
+        (gate, early_until): (Arc<Gate>, Option<Instant>),
+        deadline: Deadline,
+    ) -> Result<Arc<SlotContext>, NoPlan> {
         let reading = async {
             futures::try_join!(
                 async { self.sets.accepted(&head).await.map_err(NoPlan::from) },
@@ -227,7 +250,8 @@ impl Plan {
             }
             self.set_changed.notify_one();
         }
-        let context = Arc::new(SlotContext { terms, ..self.context(slot, head, pins, set, &rule, deadline) });
+        let context =
+            Arc::new(SlotContext { terms, early_until, gate, ..self.context(slot, head, pins, set, &rule, deadline) });
         measure_power(&context.set, context.own_index);
 
         let mut registry = self.registry.lock().await;
@@ -280,11 +304,14 @@ impl Plan {
         if sits_out(&context) {
             // A later attempt has a new committee.
             let has_to_know = |due: &Candidate| must_be_known(&self.network, &due.workflow, due.moment, slot);
-            if context.own_standing == Eligibility::Unseated {
-                self.hand_out(&mut registry, &context, due.into_iter().filter(has_to_know).collect()).await;
+            let is_unseated = context.own_standing == Eligibility::Unseated;
+            let due: Vec<_> = due.into_iter().filter(|due| is_unseated && has_to_know(due)).collect();
+            if due.is_empty() {
+                context.finished.cancel();
+            } else {
+                self.hand_out(&mut registry, &context, due).await;
             }
-            self.occurrences.save().await;
-            return Ok(());
+            return Ok(context.clone());
         }
         self.expect(&due, &context);
         self.hand_out(&mut registry, &context, due).await;
@@ -303,8 +330,7 @@ impl Plan {
             }
             self.hand_out(&mut registry, &context, due).await;
         }
-        self.occurrences.save().await;
-        Ok(())
+        Ok(context.clone())
     }
 
     /// Notes a slot without a plan. The last known set tells whether this operator has missed a turn.
@@ -363,54 +389,8 @@ impl Plan {
         }
     }
 
-    /// Sends the plan to the propose and judge stages. The stage that refuses it counts the refusal, and other
-    /// operators, or a later slot, attempt the occurrences.
     async fn announce(&self, context: &SlotContext, note: Note) {
-        self.propose.offer(note.clone().into(), context.findings_until).await;
-        self.judge.offer(note.into(), context.votes_until).await;
-    }
-
-    /// The pins of all chains, and the target chain's with its header. A pin is known as soon as a later block is.
-    ///
-    /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
-    async fn pins(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
-        let start = self.network.schedule().start_seconds(slot);
-        let waits = self.heads.iter().map(|(chain_id, heads)| async move {
-            let at = start.saturating_sub(self.configs[chain_id].pin_lag_seconds);
-            let may_rest = *chain_id != self.network.target_chain && self.network.edition(slot) == Edition::Two;
-            let rests =
-                || may_rest && heads.latest().is_none_or(|head| head.timestamp.saturating_add(REST_SECONDS) < at);
-            if rests() {
-                let patience = self.clock.until(slot, self.network.slot_seconds * REST_PERMILLE);
-                // The first block after a pause ends it.
-                return match tokio::time::timeout(patience, heads.pin(at)).await {
-                    Ok(Some(pin)) if !rests() => Ok(Some((*chain_id, pin))),
-                    _ => Ok(None),
-                };
-            }
-            let known = async {
-                let patience = self.clock.until(slot, self.network.slot_seconds * 500);
-                if let Ok(pin) = tokio::time::timeout(patience, heads.pin(at)).await {
-                    return pin;
-                }
-                leave_if_behind(self.chains[chain_id].rpc(), heads, at);
-                heads.pin(at).await
-            };
-            let pin = match deadline.instant() {
-                Some(instant) => tokio::time::timeout_at(instant.into(), known).await.ok().flatten(),
-                None => known.await,
-            };
-            match pin {
-                Some(head) => Ok(Some((*chain_id, head))),
-                None if rests() => Ok(None),
-                None => Err(NoPlan::NoPin(heads.lacking(self.clock.now_ms()))),
-            }
-        });
-        let heads: Vec<(u64, Head)> = futures::future::try_join_all(waits).await?.into_iter().flatten().collect();
-        let target = heads.iter().find(|(chain_id, _)| *chain_id == self.network.target_chain);
-        let head = target.ok_or_else(|| NoPlan::NoPin("the target chain is not followed".into()))?.1;
-        let pin = |(chain_id, head): &(u64, Head)| Pin { chain_id: *chain_id, number: head.number, hash: head.hash };
-        Ok((head, heads.iter().map(pin).collect()))
+        note.send(context, &self.judge, &self.propose).await;
     }
 
     /// Why the target chain cannot be read.
@@ -475,6 +455,9 @@ impl Plan {
             proposed_until: Deadline::after(self.clock.until(slot, slot_ms * LAST_START_PERCENT / 100)),
             findings_until: Deadline::after(self.clock.until(slot, slot_ms + slot_ms / 2)),
             votes_until: Deadline::after(self.clock.until(slot, validity)),
+            early_until: None,
+            gate: Arc::default(),
+            finished: CancellationToken::new(),
         }
     }
 
@@ -490,16 +473,6 @@ impl Plan {
         self.stats.note(context.slot, |counts| counts.due += news);
         due
     }
-}
-
-/// Half the slot is over, and no block later than its pin is known. The endpoint that provides the heads may have
-/// stopped while others continue, so the next one is used from now on. Returns whether there is one.
-fn leave_if_behind(node: &Rpc, heads: &Heads, pin: u64) -> bool {
-    let left = heads.latest().is_none_or(|head| head.timestamp <= pin) && node.ask_another_first();
-    if left {
-        tracing::warn!(chain = node.chain(), "the endpoint knows no recent block; using the next one");
-    }
-    left
 }
 
 /// Whether all operators must know the result of a due time in this slot. If its run produces nothing, only the

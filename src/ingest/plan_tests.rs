@@ -5,12 +5,14 @@ use alloy::primitives::{Address, B256, U256};
 use axum::routing::post;
 use axum::{Json, Router};
 use ditto_core::bls::SecretKey;
+use ditto_core::chain::Rpc;
 use ditto_core::operators::Member;
 use ditto_core::telemetry::measured;
 use futures::FutureExt;
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
+use crate::ingest::pins::leave_if_behind;
 use crate::registry::triggers::Trigger;
 
 /// An endpoint that stops at this block. Its chain has a block every second.
@@ -59,11 +61,11 @@ async fn a_node_that_fails_for_a_moment_costs_no_slot() {
     let mut outcomes = vec![Ok(()), Err(failed())];
     assert!(persist(Deadline::none(), || std::future::ready(outcomes.pop().unwrap())).await.is_ok());
     let over = Deadline::after(Duration::ZERO);
-    assert!(persist(over, || std::future::ready(Err(failed()))).await.is_err(), "the deadline has passed");
+    assert!(persist(over, || std::future::ready(Err::<(), _>(failed()))).await.is_err(), "the deadline has passed");
     let mut tries = 0;
     let without_a_pin = || {
         tries += 1;
-        std::future::ready(Err(NoPlan::NoPin("no block".into())))
+        std::future::ready(Err::<(), _>(NoPlan::NoPin("no block".into())))
     };
     assert!(persist(Deadline::none(), without_a_pin).await.is_err());
     assert_eq!(tries, 1, "a missing pin is not tried again, because it was already waited for");

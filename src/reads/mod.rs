@@ -18,6 +18,7 @@ use ditto_core::chain::RpcError;
 use ditto_core::clock::Slot;
 use ditto_core::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer, ReadReply, ReadRequest, Reads};
+use futures::FutureExt;
 use metrics::Counter;
 use moka::future::Cache;
 use moka::policy::EvictionPolicy;
@@ -320,8 +321,13 @@ pub struct Reader {
 impl Reads for Reader {
     fn read(&self, request: ReadRequest, reply: ReadReply) {
         let reads = self.reads.clone();
-        let answered = async move { reply.answer(reads.answer(request).await) };
-        self.runtime.spawn(answered.instrument(self.span.clone()));
+        let answering = async move { reply.answer(reads.answer(request).await) };
+        let mut answering = Box::pin(answering.instrument(self.span.clone()));
+        // Most answers are in the cache. Then no other thread has to wake, and the run goes on at once.
+        let _runtime = self.runtime.enter();
+        if answering.as_mut().now_or_never().is_none() {
+            self.runtime.spawn(answering);
+        }
     }
 }
 

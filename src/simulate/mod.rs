@@ -90,6 +90,9 @@ impl Handler for Simulate {
         let Some(place) = self.load.place(name, context.proposed_until, context.findings_until).await else {
             return self.put_off(due).await;
         };
+        if context.gate.is_void() {
+            return PUT_OFF;
+        }
         let place = Some(place);
         if let Some(outcome) = declared(&due.code) {
             let kind = outcome.kind();

@@ -9,6 +9,7 @@ use std::time::Instant;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256, address};
 use alloy::sol_types::SolCall;
+use ditto_evm::Course;
 use tokio::sync::{mpsc, oneshot};
 
 use super::priority_queues::{self, Waiting};
@@ -110,11 +111,12 @@ impl Batcher {
         calls: &[C],
         block: B256,
         gas: u64,
-    ) -> Vec<Option<C::Return>> {
+    ) -> Vec<Option<(C::Return, Course)>> {
         let data = calls.iter().map(|call| call.abi_encode().into()).collect();
         let alone = |data: &[u8]| request(to, data, block, Some(code), &format!("{gas:#x}"));
         let returned = self.rpc.run_each((to, code), data, block, gas, alone).await;
-        returned.into_iter().map(|returned| C::abi_decode_returns(&returned?).ok()).collect()
+        let decoded = |(returned, course): (Bytes, Course)| Some((C::abi_decode_returns(&returned).ok()?, course));
+        returned.into_iter().map(|returned| decoded(returned?)).collect()
     }
 
     /// Measures the price of a new storage slot at a block.

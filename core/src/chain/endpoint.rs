@@ -1,6 +1,5 @@
 //! One endpoint: sends it requests within its limits, and records how it performs.
 
-use std::collections::HashMap;
 use std::num::NonZeroU32;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -9,11 +8,11 @@ use std::time::{Duration, Instant};
 use alloy::primitives::{Address, B256, U64};
 use alloy::transports::http::reqwest::{self, StatusCode, header};
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
-use metrics::{Counter, Gauge, Histogram};
 use tokio::sync::Semaphore;
 
 use super::health::{Aside, Health, Rest};
 use super::jsonrpc::{self, Refusal, Reply};
+use super::meters::Meters;
 use super::played::Played;
 use super::refused::InParts;
 use super::request::is_rate_limit;
@@ -90,18 +89,6 @@ impl Fault {
             Self::TooMany => 9,
         }
     }
-}
-
-/// Metrics of an endpoint, which exist from its start on.
-struct Meters {
-    seconds: Histogram,
-    requests: Counter,
-    /// The same by method, because providers charge different prices.
-    by_method: Mutex<HashMap<&'static str, Counter>>,
-    failures: [Counter; Fault::KINDS.len()],
-    aside: [Counter; Aside::ALL.len()],
-    false_state: Counter,
-    up: Gauge,
 }
 
 /// The connection to an endpoint.
@@ -207,26 +194,7 @@ impl Endpoint {
                 })
         });
         let name = if twins { format!("{name}#{index}") } else { name };
-        let labels = [("chain", chain.to_string()), ("endpoint", name.clone())];
-        let counter = |metric: &'static str, key: &'static str, value: &'static str| {
-            let mut labels = labels.to_vec();
-            labels.push((key, value.to_owned()));
-            let counter = metrics::counter!(metric, &labels);
-            counter.increment(0);
-            counter
-        };
-        let meters = Meters {
-            seconds: metrics::histogram!("ditto_rpc_seconds", &labels),
-            requests: metrics::counter!("ditto_rpc_requests_total", &labels),
-            by_method: Mutex::default(),
-            failures: Fault::KINDS.map(|kind| counter("ditto_rpc_failures_total", "kind", kind)),
-            aside: Aside::ALL.map(|why| counter("ditto_rpc_set_aside_total", "reason", why.label())),
-            false_state: metrics::counter!("ditto_evm_false_state_total", &labels),
-            up: metrics::gauge!("ditto_rpc_endpoint_up", &labels),
-        };
-        meters.requests.increment(0);
-        meters.false_state.increment(0);
-        meters.up.set(0.0);
+        let meters = Meters::new(chain, &name, &Fault::KINDS);
         Ok(Self {
             chain,
             name,
@@ -340,7 +308,7 @@ impl Endpoint {
             if !replies.is_empty() && replies.iter().all(limited) { Err(Fault::Limited(None)) } else { Ok(replies) }
         });
         self.meters.seconds.record(began.elapsed().as_secs_f64());
-        self.count(&asked);
+        self.meters.count(self.chain, &asked);
         match &outcome {
             Ok(_) => self.answered(),
             Err(fault) => self.fault(fault),
@@ -353,18 +321,6 @@ impl Endpoint {
         self.note_trouble(None);
         if self.health().answered() {
             tracing::info!(chain = self.chain, endpoint = self.name, "an endpoint answers again");
-        }
-    }
-
-    fn count(&self, asked: &[&Request]) {
-        self.meters.requests.increment(asked.len() as u64);
-        let mut by_method = self.meters.by_method.lock().unwrap_or_else(PoisonError::into_inner);
-        for Request { method, .. } in asked {
-            let labels = || [("chain", self.chain.to_string()), ("method", (*method).to_owned())];
-            let counter = by_method
-                .entry(*method)
-                .or_insert_with(|| metrics::counter!("ditto_rpc_method_requests_total", &labels()));
-            counter.increment(1);
         }
     }
 
@@ -520,10 +476,12 @@ impl Endpoint {
     async fn exchange_at_once(&self, requests: &[&Request]) -> Result<Vec<Reply>, Fault> {
         let first = self.ids.fetch_add(requests.len() as u64, Ordering::Relaxed);
         let body = jsonrpc::body(requests, first).map_err(|error| Fault::Garbled(error.to_string()))?;
+        self.meters.bytes.increment(body.len() as u64);
         let (status, answer) = match &self.way {
             Way::Http(http) => self.post(http, body, requests.len()).await?,
             Way::Played(chain) => (StatusCode::OK, chain.answer(&self.url, body).await.map_err(Fault::Unreachable)?),
         };
+        self.meters.bytes.increment(answer.len() as u64);
         match jsonrpc::replies(&answer, first, requests.len()) {
             Ok(replies) => Ok(replies),
             Err(Refusal::InParts(InParts::TooLong)) => Err(Fault::TooLarge),

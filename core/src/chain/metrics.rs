@@ -12,6 +12,11 @@ pub fn describe() {
         "JSON-RPC requests, those in a batch counted one by one, by chain and method."
     );
     describe_counter!(
+        "ditto_rpc_bytes_total",
+        Unit::Bytes,
+        "Bodies of JSON-RPC requests and of their answers, by chain and endpoint."
+    );
+    describe_counter!(
         "ditto_rpc_failures_total",
         "JSON-RPC batches that an endpoint did not answer as it should, by chain, endpoint and kind."
     );

@@ -19,6 +19,7 @@ mod heads;
 mod health;
 mod jsonrpc;
 mod logs;
+mod meters;
 mod metrics;
 mod pin_agreement;
 mod played;

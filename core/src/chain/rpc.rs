@@ -10,10 +10,10 @@ use std::sync::{Arc, RwLock};
 use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
 use backon::{BackoffBuilder, ExponentialBuilder};
-use ditto_evm::{Call, Override, Place};
+use ditto_evm::{Call, Course, Override, Place};
 use serde_json::value::RawValue;
 
 use super::endpoint::{Endpoint, Fault, guards};
@@ -387,7 +387,7 @@ impl Rpc {
         block: B256,
         gas: u64,
         request: impl Fn(&[u8]) -> Request,
-    ) -> Vec<Option<Bytes>> {
+    ) -> Vec<Option<(Bytes, Course)>> {
         let Some(evm) = &self.evm else { return vec![None; data.len()] };
         let changed = Override { code: Some(evm.overriding(code.clone())), ..Override::default() };
         let overrides = BTreeMap::from([(to, changed)]);
@@ -414,10 +414,11 @@ impl Rpc {
         }
     }
 
-    /// Calls at this pin will read these storage slots of a contract: they are fetched with what else is missing.
-    pub fn expect(&self, pin: B256, contract: Address, slots: impl Iterator<Item = U256>) {
+    /// Calls at this pin will read these places: they are fetched with what else is missing, and so is all that earlier calls
+    /// read beside them.
+    pub fn expect(&self, pin: B256, places: impl Iterator<Item = Place>) {
         if let Some(evm) = &self.evm {
-            evm.expect(pin, slots.map(|slot| Place::Slot(contract, slot)));
+            evm.expect(pin, places);
         }
     }
 

@@ -63,6 +63,16 @@ pub trait Handler: Send + Sync + 'static {
     fn handle(&self, item: Self::Item, deadline: Deadline) -> impl Future<Output = Outcome> + Send;
 }
 
+/// A handler that others use, too.
+impl<H: Handler> Handler for std::sync::Arc<H> {
+    type Item = H::Item;
+    const OUTCOMES: &'static [Outcome] = H::OUTCOMES;
+
+    fn handle(&self, item: Self::Item, deadline: Deadline) -> impl Future<Output = Outcome> + Send {
+        H::handle(self, item, deadline)
+    }
+}
+
 /// A stage that computes: up to `workers` items are worked on at once, on rayon, in no particular order.
 ///
 /// Within `work`, rayon's parallel iterators use the stage's pool; send on with [`Outbox::send_blocking`].

@@ -78,7 +78,8 @@ impl Occurrences {
             Ok(Turn::Nothing) => {
                 // Without a schedule, the next slot is another moment.
                 if workflow.is_scheduled() {
-                    self.turns.came_to_nothing(workflow.id, moment);
+                    let turns = self.turns.clone();
+                    context.gate.pass(async move { turns.came_to_nothing(occurrence.workflow, moment) }).await;
                 }
                 return (occurrence, None);
             }

@@ -109,6 +109,9 @@ impl Fixture {
             pins,
             end: Deadline::none(),
             proposed_until: Deadline::none(),
+            early_until: None,
+            gate: Arc::default(),
+            finished: Default::default(),
             findings_until: Deadline::none(),
             votes_until: Deadline::none(),
         });

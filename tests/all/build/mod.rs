@@ -2,9 +2,13 @@
 
 mod fixture;
 
-use ditto_core::chain::Batcher;
+use std::time::Duration;
+
+use ditto_core::chain::{Batcher, Heads};
 use fixture::Fixture;
 use futures::future::join_all;
+use serde_json::json;
+use tokio_util::sync::CancellationToken;
 
 const OPERATIONS: u64 = 64;
 
@@ -23,4 +27,24 @@ async fn a_slot_s_operations_are_tried_in_a_few_calls_and_a_policy_is_read_once(
     // One call's gas is enough for some 45 operations. A pause of the machine may split one request.
     let asked = fixture.proxy.asked("eth_call");
     assert!((5..=24).contains(&asked), "{asked}");
+}
+
+#[tokio::test]
+async fn calls_that_fail_with_their_gas_limit_are_refused_wherever_they_run() {
+    let own_calls = || ditto_core::telemetry::measured("ditto_evm_calls_total", &[]) as u64;
+    let before = own_calls();
+    let fixture = Fixture::start().await;
+    let stage = fixture.stage(Batcher::start(fixture.rpc.clone(), 100));
+    let greedy = fixture.run(1).await.due.workflow.account;
+    let runs = [(fixture.run(0).await, fixture.run(1).await), (fixture.run(0).await, fixture.run(1).await)];
+    // It uses hardly any gas, and reverts unless it has 200,000.
+    fixture.anvil.ask("anvil_setCode", json!([greedy, "0x5a62030d4010600c575f5ffd5b"])).await;
+    let stop = CancellationToken::new();
+    let _stop = stop.drop_guard_ref();
+    for (index, (plain, greedy)) in runs.into_iter().enumerate() {
+        assert_eq!([stage.build(plain).await, stage.build(greedy).await], ["operation", "refused"], "round {index}");
+        // From now on, calls at the head run in this process.
+        assert!(Heads::follow(fixture.rpc.clone(), Duration::from_secs(60), stop.clone()).changed().await);
+    }
+    assert!(own_calls() > before);
 }

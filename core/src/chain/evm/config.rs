@@ -20,14 +20,14 @@ pub struct EvmConfig {
 #[serde(rename_all = "lowercase")]
 pub enum CallsAt {
     /// In this process where it knows the chain's rules, and otherwise at the node.
+    #[default]
     Auto,
     /// At the node.
-    #[default]
     Node,
 }
 
 impl Default for EvmConfig {
     fn default() -> Self {
-        Self { calls: CallsAt::Node, places: 65_536, compare: 500 }
+        Self { calls: CallsAt::Auto, places: 65_536, compare: 500 }
     }
 }

@@ -189,7 +189,8 @@ pub(super) fn of_slots(reader: Address, slots: &[(Address, U256)], block: B256) 
         data.extend(address.into_word());
         data.extend(U256::from(32 * of_one.len()).to_be_bytes::<32>());
         data.extend(of_one.iter().flat_map(|(_, slot)| slot.to_be_bytes::<32>()));
-        overrides.insert(address.to_string(), json!({ "code": READ_SLOTS }));
+        // Without a checksum, which would take a hash for each.
+        overrides.insert(hex::encode_prefixed(address), json!({ "code": READ_SLOTS }));
     }
     overrides.insert(reader.to_string(), json!({ "code": COLLECT }));
     call(reader, &data, overrides, block)

@@ -18,10 +18,12 @@ mod config;
 mod fork_guard;
 mod load;
 mod pinned;
+mod processors;
 mod proofs;
 mod reads;
 mod recent;
 mod rest;
+mod rounds;
 mod source;
 mod support;
 
@@ -30,7 +32,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes};
-use ditto_evm::{Block, Call, Code, Elsewhere, Fork, Limits, Outcome, Place, Rules, Step};
+use ditto_evm::{Block, Call, Code, Course, Elsewhere, Fork, Limits, Place, Rules, Step};
 use metrics::Counter;
 use serde::Deserialize;
 use serde_json::json;
@@ -42,9 +44,11 @@ use self::compare::{Checks, Kind};
 use self::fork_guard::ForkGuard;
 use self::load::{Codes, load};
 use self::pinned::{Base, Pinned};
+use self::processors::Processors;
 use self::proofs::{Claim, Proof};
 use self::reads::as_call;
 use self::rest::Rest;
+use self::rounds::{Answered, Ended, Rounds};
 use self::source::Source;
 use super::endpoint::Endpoint;
 use super::headers::Headers;
@@ -74,8 +78,6 @@ const LONG: Duration = Duration::from_millis(250);
 const LIMITS: Limits = Limits { gas: 100_000_000, memory: 32 << 20, returned: 4 << 20 };
 /// Calls for which that happens at the same time.
 const LEARNING: usize = 8;
-/// Calls for which another thread is woken: it takes as long as to run one or two.
-const LEAST_PART: usize = 8;
 /// Codes of trials that are kept. There are two, and some more in tests.
 const OVERRIDING: usize = 16;
 /// Pins without proofs after an endpoint has refused one: many serve them for their latest block alone, or not at all.
@@ -93,8 +95,7 @@ pub(super) struct Evm {
     codes: Codes,
     /// The codes that trials put in place of others, analysed.
     overriding: Mutex<Vec<Code>>,
-    threads: usize,
-    processors: Semaphore,
+    processors: Processors,
     /// Calls that took [`LONG`]. A node can keep them out of the others' way; here they would delay all.
     slow: Slow,
     learning: Semaphore,
@@ -150,17 +151,6 @@ fn at_node(chain: u64, reason: AtNode) -> Counter {
 /// What a call returned, or its revert data.
 type Returned = Result<Bytes, Bytes>;
 
-/// How a call ended and the time that its last run took, or why the node answers it.
-type Ended = Result<(Returned, Duration), AtNode>;
-
-/// One run of one of several calls.
-struct Ran {
-    index: usize,
-    call: Arc<Call>,
-    outcome: Outcome,
-    took: Duration,
-}
-
 impl std::fmt::Debug for Evm {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Evm").field("chain", &self.chain).finish_non_exhaustive()
@@ -187,8 +177,7 @@ impl Evm {
             heads: Blocks::new(HEADS, config.places),
             codes: Codes::default(),
             overriding: Mutex::default(),
-            threads,
-            processors: Semaphore::new(threads),
+            processors: Processors::new(threads),
             slow: Slow::default(),
             learning: Semaphore::new(LEARNING),
             rest: Rest::default(),
@@ -283,8 +272,8 @@ impl Evm {
             return Err(AtNode::Slow);
         }
         self.base(source, &pinned).await?;
-        match self.rounds(source, &pinned, std::slice::from_ref(&call), ROUNDS).await.pop() {
-            Some(Ok((ran, took))) => {
+        match self.rounds(source, &pinned, std::slice::from_ref(&call), Rounds::of(ROUNDS)).await.pop() {
+            Some(Ok(Answered { returned: ran, took, .. })) => {
                 if recurs && took > LONG {
                     self.slow.note(request);
                 }
@@ -298,13 +287,13 @@ impl Evm {
         tokio::spawn(async move {
             if let Ok(_place) = evm.learning.try_acquire() {
                 // The node has answered the call. This only loads what it reads.
-                evm.rounds(&source, &pinned, &[call], LEARNING_ROUNDS).await;
+                evm.rounds(&source, &pinned, &[call], Rounds::of(LEARNING_ROUNDS)).await;
             }
         });
         Err(AtNode::Rounds)
     }
 
-    /// Runs calls at one of the last pins or heads, each as if it were alone, and returns what they return. `None` stands for
+    /// Runs calls at one of the last pins or heads, each as if it were alone, and returns what they return, and their course. `None` stands for
     /// one that reverts, or that the node has to run. Callers poll it until it ends: others wait for what it loads.
     pub async fn run_each(
         self: &Arc<Self>,
@@ -312,7 +301,7 @@ impl Evm {
         block: B256,
         calls: Vec<Call>,
         request: impl Fn(&Call) -> Request,
-    ) -> Vec<Option<Bytes>> {
+    ) -> Vec<Option<(Bytes, Course)>> {
         let source = self.source(endpoints);
         let pinned = async {
             if self.rest.is_on(Instant::now()) {
@@ -324,16 +313,16 @@ impl Evm {
         };
         let calls: Vec<_> = calls.into_iter().map(Arc::new).collect();
         let ended = match pinned.await {
-            Ok(pinned) => self.rounds(&source, &pinned, &calls, ROUNDS).await,
+            Ok(pinned) => self.rounds(&source, &pinned, &calls, Rounds { most: ROUNDS, are_trials: true }).await,
             Err(reason) => calls.iter().map(|_| Err(reason)).collect(),
         };
         let returned = |(ended, call): (Ended, &Arc<Call>)| match ended {
-            Ok((ran, _)) => {
+            Ok(Answered { returned: ran, course, .. }) => {
                 self.answered.increment(1);
                 if self.checks.are_due(Kind::of(call)) {
                     self.clone().compare(source.clone(), Arc::new(request(call)), ran.clone());
                 }
-                ran.ok()
+                Some((ran.ok()?, course))
             }
             Err(reason) => {
                 at_node(self.chain, reason).increment(1);
@@ -356,7 +345,11 @@ impl Evm {
         let pinned = self.pinned(block)?;
         self.base(&source, &pinned).await.ok()?;
         let call = Arc::new(self.read(&request.params).ok()?);
-        _ = self.rounds(&source, &pinned, std::slice::from_ref(&call), ROUNDS + LEARNING_ROUNDS).await.pop()?.ok()?;
+        _ = self
+            .rounds(&source, &pinned, std::slice::from_ref(&call), Rounds::of(ROUNDS + LEARNING_ROUNDS))
+            .await
+            .pop()?
+            .ok()?;
         let traced = move || {
             let base = pinned.base.get()?.as_ref().ok()?;
             let view = pinned.view(base);
@@ -385,79 +378,6 @@ impl Evm {
 
     fn pinned(&self, block: B256) -> Option<Arc<Pinned>> {
         self.pins.get(block).or_else(|| self.heads.get(block))
-    }
-
-    /// Runs calls at a block, each for itself. What they lack is loaded for all of them at once, until each has its end or the
-    /// rounds are over.
-    async fn rounds(&self, source: &Source, pinned: &Arc<Pinned>, calls: &[Arc<Call>], rounds: usize) -> Vec<Ended> {
-        let mut ended: Vec<Ended> = calls.iter().map(|_| Err(AtNode::State)).collect();
-        let end = |ended: &mut Vec<Ended>, index: usize, how| {
-            if let Some(ended) = ended.get_mut(index) {
-                *ended = how;
-            }
-        };
-        let mut open: Vec<(usize, Arc<Call>)> = calls.iter().cloned().enumerate().collect();
-        for _ in 0..rounds {
-            let mut lacking = Vec::new();
-            for Ran { index, call, outcome, took } in self.execute(pinned, std::mem::take(&mut open)).await {
-                match outcome {
-                    Outcome::Returned(data) => end(&mut ended, index, Ok((Ok(data), took))),
-                    Outcome::Reverted(data) => end(&mut ended, index, Ok((Err(data), took))),
-                    Outcome::Elsewhere(reason) => end(&mut ended, index, Err(AtNode::Engine(reason))),
-                    // Headers are not loaded: hardly any contract reads hashes of blocks before the last.
-                    Outcome::Lacks { places, .. }
-                        if places.iter().any(|place| matches!(place, Place::BlockHash(_))) => {}
-                    Outcome::Lacks { places, if_empty } => {
-                        lacking.push((index, call, places, if_empty.map(|result| (result, took))));
-                    }
-                }
-            }
-            if lacking.is_empty() {
-                return ended;
-            }
-            let places = lacking.iter().flat_map(|(_, _, places, _)| places).copied().collect();
-            let load = |places| async move {
-                let loaded = load(source, pinned.hash, &places, Vec::new(), &self.codes).await;
-                self.note_load(loaded.is_some());
-                loaded.map(|loaded| loaded.layer)
-            };
-            if !pinned.bring(places, load).await || pinned.is_false() {
-                return ended;
-            }
-            for (index, call, places, if_empty) in lacking {
-                match if_empty.filter(|_| pinned.are_empty(&places)) {
-                    Some(result) => end(&mut ended, index, Ok(result)),
-                    None => open.push((index, call)),
-                }
-            }
-        }
-        open.iter().for_each(|(index, _)| end(&mut ended, *index, Err(AtNode::Rounds)));
-        ended
-    }
-
-    /// Runs calls once, a part of them on each processor.
-    async fn execute(&self, pinned: &Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>) -> Vec<Ran> {
-        let part = calls.len().div_ceil(self.threads).max(LEAST_PART);
-        let parts = calls.chunks(part).map(|calls| self.execute_part(pinned.clone(), calls.to_vec()));
-        futures::future::join_all(parts).await.into_iter().flatten().collect()
-    }
-
-    /// Runs calls one after the other, on a thread that may be busy.
-    async fn execute_part(&self, pinned: Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>) -> Vec<Ran> {
-        // The semaphore is never closed.
-        let _processor = self.processors.acquire().await;
-        let run = move || {
-            let Some(Ok(base)) = pinned.base.get() else { return Vec::new() };
-            let run = |(index, call): (usize, Arc<Call>)| {
-                let (view, began) = (pinned.view(base), Instant::now());
-                let outcome = ditto_evm::call(&call, &base.block, base.rules, &view, &LIMITS);
-                let took = began.elapsed();
-                pinned.recent.note(view.read(), pinned.number);
-                Ran { index, call, outcome, took }
-            };
-            calls.into_iter().map(run).collect()
-        };
-        tokio::task::spawn_blocking(run).await.unwrap_or_default()
     }
 
     /// Notes whether state came that was asked for.

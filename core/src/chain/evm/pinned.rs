@@ -126,10 +126,9 @@ impl Pinned {
             tokio::time::sleep(WAIT).await;
         }
         let lacking = std::mem::take(&mut *lock(&self.lacking));
-        let mut lacking = self.recent.with_company(lacking);
         // Some calls began before the last load ended.
         let layers = lock(&self.layers).clone();
-        lacking.retain(|place| !layers.iter().any(|layer| layer.has(place)));
+        let lacking = self.recent.with_company(lacking, |place| layers.iter().any(|layer| layer.has(place)));
         if lacking.is_empty() {
             return true;
         }

@@ -3,7 +3,7 @@
 //! Workflows that are due rarely read places that nobody fetches any more. These are remembered with those that the same call
 //! read, and who lacks one gets all.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use alloy::primitives::map::HashMap;
@@ -11,8 +11,8 @@ use ditto_evm::Place;
 
 /// Pins after which a place that no call read is fetched no more.
 const IDLE: u64 = 16;
-/// Most places that are fetched because of others.
-const COMPANY: usize = 2_000;
+/// Most places that are fetched because of others: three requests, and all that some 700 operations read.
+const COMPANY: usize = 9_000;
 
 /// Places that calls read.
 #[derive(Debug)]
@@ -32,6 +32,8 @@ struct Read {
     again: bool,
     /// All that the last call read that read it.
     company: Arc<[Place]>,
+    /// That call tried an operation. Other calls do not replace its company: they read less of it, or the funds of all accounts.
+    of_trial: bool,
 }
 
 impl Recent {
@@ -41,7 +43,7 @@ impl Recent {
     }
 
     /// Remembers what a call read at a pin. When there is no room, new places wait for the next pin.
-    pub fn note(&self, read: impl IntoIterator<Item = Place>, pin: u64) {
+    pub fn note(&self, read: impl IntoIterator<Item = Place>, pin: u64, of_trial: bool) {
         let company: Arc<[Place]> = read.into_iter().collect();
         let mut places = self.lock();
         let mut room = (2 * self.most).saturating_sub(places.len());
@@ -52,10 +54,12 @@ impl Recent {
                         known.again = known.last + IDLE >= pin;
                         known.last = pin;
                     }
-                    known.company = company.clone();
+                    if of_trial || !known.of_trial {
+                        (known.company, known.of_trial) = (company.clone(), of_trial);
+                    }
                 }
                 None if room > 0 => {
-                    places.insert(*place, Read { last: pin, again: false, company: company.clone() });
+                    places.insert(*place, Read { last: pin, again: false, company: company.clone(), of_trial });
                     room -= 1;
                 }
                 None => {}
@@ -82,14 +86,17 @@ impl Recent {
         fetched.into_iter().map(|(_, place)| place).collect()
     }
 
-    /// These places, and those that the same calls read: who lacks one lacks the others next.
-    pub fn with_company(&self, mut lacking: BTreeSet<Place>) -> BTreeSet<Place> {
+    /// These places, and those that the same calls read: who lacks one lacks the others next. Without those that are `known`.
+    pub fn with_company(&self, mut lacking: BTreeSet<Place>, known: impl Fn(&Place) -> bool) -> BTreeSet<Place> {
         let company: Vec<Arc<[Place]>> = {
             let places = self.lock();
             lacking.iter().filter_map(|place| places.get(place)).map(|read| read.company.clone()).collect()
         };
+        lacking.retain(|place| !known(place));
         let most = lacking.len() + COMPANY;
-        for place in company.iter().flat_map(|company| company.iter()) {
+        let mut seen = HashSet::new();
+        let company = company.iter().filter(|company| seen.insert(company.as_ptr()));
+        for place in company.flat_map(|company| company.iter()).filter(|place| !known(place)) {
             if lacking.len() >= most {
                 break;
             }
@@ -128,11 +135,11 @@ mod tests {
     #[test]
     fn what_calls_read_is_fetched_once_and_what_they_read_again_until_none_has_for_long() {
         let recent = Recent::new(10);
-        recent.note(places(0..4), 1);
+        recent.note(places(0..4), 1, false);
         assert_eq!(recent.at(2), places(0..4));
-        recent.note(places(2..6), 2);
+        recent.note(places(2..6), 2, false);
         assert_eq!(recent.at(3), places(2..6));
-        recent.note(places(3..7), 3);
+        recent.note(places(3..7), 3, false);
         assert_eq!(recent.at(5), places(2..6));
         assert_eq!(recent.at(3 + IDLE), places(3..6));
         assert_eq!(recent.at(4 + IDLE), places(0..0));
@@ -141,10 +148,10 @@ mod tests {
     #[test]
     fn the_latest_are_kept_when_there_is_no_room_for_all() {
         let recent = Recent::new(4);
-        recent.note(places(0..8), 1);
-        recent.note(places(0..8), 2);
-        recent.note(places(2..4), 3);
-        recent.note(places(8..200), 3);
+        recent.note(places(0..8), 1, false);
+        recent.note(places(0..8), 2, false);
+        recent.note(places(2..4), 3, false);
+        recent.note(places(8..200), 3, false);
         let kept = recent.at(4);
         assert_eq!(kept.len(), 4);
         assert!(kept.is_superset(&places(2..4)) && kept.is_subset(&places(0..8)), "{kept:?}");
@@ -153,15 +160,23 @@ mod tests {
     #[test]
     fn what_a_call_read_long_ago_comes_together() {
         let recent = Recent::new(100);
-        recent.note(places(0..4), 1);
-        recent.note(places(3..8), 1);
+        recent.note(places(0..4), 1, false);
+        recent.note(places(3..8), 1, false);
         for pin in 2..100 {
-            recent.note(places(10..12), pin);
+            recent.note(places(10..12), pin, false);
             recent.at(pin);
         }
         assert_eq!(recent.at(100), places(10..12));
-        assert_eq!(recent.with_company(places(2..3)), places(0..4));
-        assert_eq!(recent.with_company(places(7..9)), places(3..9));
-        assert_eq!(recent.with_company(places(50..51)), places(50..51));
+        assert_eq!(recent.with_company(places(2..3), |_| false), places(0..4));
+        assert_eq!(recent.with_company(places(7..9), |_| false), places(3..9));
+        assert_eq!(recent.with_company(places(50..51), |_| false), places(50..51));
+    }
+
+    #[test]
+    fn an_account_brings_what_its_last_operation_read_and_nothing_that_is_known() {
+        let recent = Recent::new(100);
+        recent.note(places(0..4), 1, true);
+        recent.note(places(0..1).into_iter().chain(places(10..20)), 2, false);
+        assert_eq!(recent.with_company(places(0..1), |place| places(0..2).contains(place)), places(2..4));
     }
 }

@@ -1,0 +1,131 @@
+//! Runs calls on a block's state, loads what they lack, and runs them again.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use ditto_evm::{Call, Course, Outcome, Place};
+
+use super::load::load;
+use super::pinned::Pinned;
+use super::source::Source;
+use super::{AtNode, Evm, LIMITS, Returned};
+
+/// Calls for which another thread is woken: it takes as long as to run one or two.
+const LEAST_PART: usize = 8;
+
+/// How calls are run.
+#[derive(Clone, Copy)]
+pub(super) struct Rounds {
+    /// How often each may run.
+    pub most: usize,
+    /// Whether each tries one operation.
+    pub are_trials: bool,
+}
+
+impl Rounds {
+    /// For calls that are no trials.
+    pub fn of(most: usize) -> Self {
+        Self { most, are_trials: false }
+    }
+}
+
+/// A call's answer, with the time and the course of its last run.
+pub(super) struct Answered {
+    pub returned: Returned,
+    pub took: Duration,
+    pub course: Course,
+}
+
+/// How a call ended, or why the node answers it.
+pub(super) type Ended = Result<Answered, AtNode>;
+
+/// One run of one of several calls.
+struct Ran {
+    index: usize,
+    call: Arc<Call>,
+    outcome: Outcome,
+    took: Duration,
+    course: Course,
+}
+
+impl Evm {
+    /// Runs calls at a block, each for itself. What they lack is loaded for all of them at once, until each has its end or the
+    /// rounds are over.
+    pub(super) async fn rounds(
+        &self,
+        source: &Source,
+        pinned: &Arc<Pinned>,
+        calls: &[Arc<Call>],
+        rounds: Rounds,
+    ) -> Vec<Ended> {
+        let mut ended: Vec<Ended> = calls.iter().map(|_| Err(AtNode::State)).collect();
+        let end = |ended: &mut Vec<Ended>, index: usize, how| {
+            if let Some(ended) = ended.get_mut(index) {
+                *ended = how;
+            }
+        };
+        let mut open: Vec<(usize, Arc<Call>)> = calls.iter().cloned().enumerate().collect();
+        for _ in 0..rounds.most {
+            let mut lacking = Vec::new();
+            for Ran { index, call, outcome, took, course } in
+                self.execute(pinned, std::mem::take(&mut open), rounds.are_trials).await
+            {
+                let answered = |returned| Answered { returned, took, course };
+                match outcome {
+                    Outcome::Returned(data) => end(&mut ended, index, Ok(answered(Ok(data)))),
+                    Outcome::Reverted(data) => end(&mut ended, index, Ok(answered(Err(data)))),
+                    Outcome::Elsewhere(reason) => end(&mut ended, index, Err(AtNode::Engine(reason))),
+                    // Headers are not loaded: hardly any contract reads hashes of blocks before the last.
+                    Outcome::Lacks { places, .. }
+                        if places.iter().any(|place| matches!(place, Place::BlockHash(_))) => {}
+                    Outcome::Lacks { places, if_empty } => {
+                        lacking.push((index, call, places, if_empty.map(answered)));
+                    }
+                }
+            }
+            if lacking.is_empty() {
+                return ended;
+            }
+            let places = lacking.iter().flat_map(|(_, _, places, _)| places).copied().collect();
+            let load = |places| async move {
+                let loaded = load(source, pinned.hash, &places, Vec::new(), &self.codes).await;
+                self.note_load(loaded.is_some());
+                loaded.map(|loaded| loaded.layer)
+            };
+            if !pinned.bring(places, load).await || pinned.is_false() {
+                return ended;
+            }
+            for (index, call, places, if_empty) in lacking {
+                match if_empty.filter(|_| pinned.are_empty(&places)) {
+                    Some(result) => end(&mut ended, index, Ok(result)),
+                    None => open.push((index, call)),
+                }
+            }
+        }
+        open.iter().for_each(|(index, _)| end(&mut ended, *index, Err(AtNode::Rounds)));
+        ended
+    }
+
+    /// Runs calls once, a part of them on each processor.
+    async fn execute(&self, pinned: &Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>, are_trials: bool) -> Vec<Ran> {
+        let part = calls.len().div_ceil(self.processors.count).max(LEAST_PART);
+        let parts = calls.chunks(part).map(|calls| self.execute_part(pinned.clone(), calls.to_vec(), are_trials));
+        futures::future::join_all(parts).await.into_iter().flatten().collect()
+    }
+
+    /// Runs calls one after the other, on a thread that may be busy.
+    async fn execute_part(&self, pinned: Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>, are_trials: bool) -> Vec<Ran> {
+        let run = move || {
+            let Some(Ok(base)) = pinned.base.get() else { return Vec::new() };
+            let run = |(index, call): (usize, Arc<Call>)| {
+                let (view, began) = (pinned.view(base), Instant::now());
+                let (outcome, course) = ditto_evm::call_with_course(&call, &base.block, base.rules, &view, &LIMITS);
+                let took = began.elapsed();
+                pinned.recent.note(view.read(), pinned.number, are_trials);
+                Ran { index, call, outcome, took, course }
+            };
+            calls.into_iter().map(run).collect()
+        };
+        self.processors.run(run).await.unwrap_or_default()
+    }
+}

@@ -1,0 +1,62 @@
+//! The metrics of one endpoint, which exist from its start on.
+
+use std::collections::HashMap;
+use std::sync::{Mutex, PoisonError};
+
+use metrics::{Counter, Gauge, Histogram};
+
+use super::Request;
+use super::health::Aside;
+
+pub(super) struct Meters {
+    pub seconds: Histogram,
+    /// Of the bodies that are sent and received.
+    pub bytes: Counter,
+    requests: Counter,
+    /// The same by method, because providers charge different prices.
+    by_method: Mutex<HashMap<&'static str, Counter>>,
+    /// In the order of the kinds.
+    pub failures: Vec<Counter>,
+    pub aside: [Counter; Aside::ALL.len()],
+    pub false_state: Counter,
+    pub up: Gauge,
+}
+
+impl Meters {
+    /// `failures` are the kinds in which an endpoint may fail.
+    pub fn new(chain: u64, endpoint: &str, failures: &[&'static str]) -> Self {
+        let labels = [("chain", chain.to_string()), ("endpoint", endpoint.to_owned())];
+        let counter = |metric: &'static str, more: Option<(&'static str, &str)>| {
+            let mut labels = labels.to_vec();
+            labels.extend(more.map(|(key, value)| (key, value.to_owned())));
+            let counter = metrics::counter!(metric, &labels);
+            counter.increment(0);
+            counter
+        };
+        let up = metrics::gauge!("ditto_rpc_endpoint_up", &labels);
+        up.set(0.0);
+        Self {
+            seconds: metrics::histogram!("ditto_rpc_seconds", &labels),
+            bytes: counter("ditto_rpc_bytes_total", None),
+            requests: counter("ditto_rpc_requests_total", None),
+            by_method: Mutex::default(),
+            failures: failures.iter().map(|kind| counter("ditto_rpc_failures_total", Some(("kind", kind)))).collect(),
+            aside: Aside::ALL.map(|why| counter("ditto_rpc_set_aside_total", Some(("reason", why.label())))),
+            false_state: counter("ditto_evm_false_state_total", None),
+            up,
+        }
+    }
+
+    /// Counts requests that were sent.
+    pub fn count(&self, chain: u64, asked: &[&Request]) {
+        self.requests.increment(asked.len() as u64);
+        let mut by_method = self.by_method.lock().unwrap_or_else(PoisonError::into_inner);
+        for Request { method, .. } in asked {
+            let labels = || [("chain", chain.to_string()), ("method", (*method).to_owned())];
+            let counter = by_method
+                .entry(*method)
+                .or_insert_with(|| metrics::counter!("ditto_rpc_method_requests_total", &labels()));
+            counter.increment(1);
+        }
+    }
+}
