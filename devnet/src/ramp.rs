@@ -148,7 +148,7 @@ impl Bottleneck {
         let slowest = stages.max_by(|a, b| (a.1 + a.2).total_cmp(&(b.1 + b.2)));
         let (stage, waited_ms, took_ms) = slowest.map_or_else(Default::default, |(name, w, t)| (name.clone(), w, t));
         let part = |used: f64| used / time.processor_seconds.max(f64::MIN_POSITIVE);
-        let processors = part(time.by_process.values().sum());
+        let processors = time.busy();
         let node = part(time.by_process.get(anvil::NAME).copied().unwrap_or_default()) * count as f64;
         let resource = match () {
             () if processors >= BUSY => "processors",

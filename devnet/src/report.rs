@@ -9,6 +9,7 @@ use crate::gas::Gas;
 use crate::money::{Balance, DEPOSITS, OPERATORS, PRODUCER, VAULTS};
 use crate::nodes::{AGGREGATOR, Nodes};
 use crate::observe::ledger::{Fate, Ledger, percentile};
+use crate::observe::load::Load;
 use crate::observe::scrape::{Scraper, SlotCounts};
 use crate::observe::slots::honest;
 use crate::observe::time::Time;
@@ -79,6 +80,9 @@ pub struct Report {
     pub money: Money,
     /// How much time the processors and stages took.
     pub time: Time,
+    /// What the network took while workflows were due; missing in runs of a few seconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub load: Option<Load>,
     /// The hostile workflow. Of the numbers above, only `due` and `simulated` include it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hostile: Option<Hostile>,
@@ -247,6 +251,7 @@ impl Report {
             gas,
             money: Money::default(),
             time: Time::default(),
+            load: None,
             killed: None,
             stake: None,
             vaults: None,

@@ -61,6 +61,18 @@ pub fn table(report: &Report) -> String {
     );
 
     time(&mut table, &report.time);
+    if let Some(load) = &report.load {
+        table.section("What it takes while workflows are due");
+        table.row("processors", format!("{:.0} %", 100.0 * load.processors), "of their time was used");
+        table.row(
+            "memory",
+            format!("{} MiB", load.memory_bytes >> 20),
+            "the most of one operator, without its sandbox",
+        );
+        let each = format!("by one operator in a slot: {:.2} for each due occurrence", load.requests_per_occurrence);
+        table.row("requests to the node", format!("{:.0}", load.requests_per_slot), &each);
+        table.row("traffic with the node", format!("{:.2} MB", load.megabytes_per_slot), "of one operator in a slot");
+    }
 
     let gas = &report.gas;
     table.section("What it costs, in gas per operation");

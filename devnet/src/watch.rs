@@ -16,6 +16,7 @@ use crate::money::{Balance, Books, OPERATORS, Party};
 use crate::nodes::{AGGREGATOR, Nodes, STANDBY};
 use crate::observe::chain::{self, ChainWatch};
 use crate::observe::ledger::Ledger;
+use crate::observe::load::LoadWatch;
 use crate::observe::scrape::Scraper;
 use crate::observe::slots::SlotLine;
 use crate::observe::time::{Clocked, Time};
@@ -69,6 +70,7 @@ pub struct Watch<'a> {
     kill: Option<Kill>,
     deaths: Deaths,
     time: Time,
+    load: LoadWatch,
     books: Option<Books>,
     /// The operators' stake on L1, if it is to move.
     restaking: Option<Restaking>,
@@ -122,6 +124,7 @@ impl<'a> Watch<'a> {
             kill: None,
             deaths: Deaths::planned(seed, *kill_aggregator, from, to, lost_at),
             time: Time::default(),
+            load: LoadWatch::default(),
             books: None,
             restaking: None,
             vaults: None,
@@ -177,6 +180,10 @@ impl<'a> Watch<'a> {
             let now = SystemClock.now_ms();
             self.note_turn_of_dead(schedule.slot_at_ms(now).unwrap_or_default()).await?;
             self.show(now);
+            // Operators may do the last slot's work before it begins.
+            if (start_ms(self.window.first)..start_ms(self.window.last())).contains(&now) {
+                self.load.look(&self.scraper, self.nodes, children);
+            }
             if let Some(ramp) = &mut self.ramp {
                 let told = ramp.look(now, &lock(&self.ledger), &self.scraper, self.nodes, children);
                 let over = ramp.over();
@@ -280,7 +287,8 @@ impl<'a> Watch<'a> {
         };
         let honest = stake.as_ref().is_none_or(|stake: &Stake| stake.honest_slashed == 0);
         let ok = report.ok && vaults.as_ref().is_none_or(VaultsReport::ok) && honest;
-        Ok(Report { ok, killed, time, money, stake, vaults, batches_by_set: submissions.by_set, ..report })
+        let load = self.load.load(report.slot_seconds, report.due_expected as f64 / report.slots as f64);
+        Ok(Report { ok, killed, time, load, money, stake, vaults, batches_by_set: submissions.by_set, ..report })
     }
 
     /// The operator to kill, and when.

@@ -1,8 +1,9 @@
 //! Observes the run: executions on the chain ([`chain`]), the processes' own metrics ([`scrape`]), both combined
-//! per slot ([`slots`]), and where the time goes ([`time`]).
+//! per slot ([`slots`]), where the time goes ([`time`]), and what the network takes ([`load`]).
 
 pub mod chain;
 pub mod ledger;
+pub mod load;
 pub mod scrape;
 pub mod slots;
 pub mod time;

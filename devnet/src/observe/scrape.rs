@@ -89,6 +89,12 @@ impl Scraper {
         (node.name.clone(), status.and_then(|text| serde_json::from_str(&text).ok()), metrics)
     }
 
+    /// When it last read the metrics.
+    #[must_use]
+    pub fn measured(&self) -> Option<Instant> {
+        self.measured
+    }
+
     /// The last data of a process.
     #[must_use]
     pub fn of(&self, name: &str) -> Option<&Heard> {

@@ -50,6 +50,12 @@ impl Time {
         }
     }
 
+    /// The part of the processors' time that all processes used.
+    #[must_use]
+    pub fn busy(&self) -> f64 {
+        self.by_process.values().sum::<f64>() / self.processor_seconds.max(f64::MIN_POSITIVE)
+    }
+
     /// Adds the times of the nodes' stages.
     #[must_use]
     pub fn with_stages(mut self, scraper: &Scraper, nodes: &Nodes) -> Self {
