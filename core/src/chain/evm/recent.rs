@@ -13,6 +13,9 @@ use ditto_evm::Place;
 const IDLE: u64 = 16;
 /// Most places that are fetched because of others: three requests, and all that some 700 operations read.
 const COMPANY: usize = 9_000;
+/// Places that were not read at most of the last pins are a guess, and are fetched only if one request brings them all. An overloaded
+/// operator reads other accounts at every pin, and would fetch those of all workflows.
+const GUESSED: usize = super::load::TOGETHER;
 
 /// Places that calls read.
 #[derive(Debug)]
@@ -27,6 +30,8 @@ type Places = HashMap<Place, Read>;
 struct Read {
     /// The number of the last pin at which it was read.
     last: u64,
+    /// A bit for that pin, the lowest, and for each before it at which it was read.
+    pins: u8,
     /// It was also read at a pin not long before. Each operation reads some places that nothing reads again: its nonce, and its
     /// own entry in tables. Those are fetched once in vain, not for [`IDLE`] pins.
     again: bool,
@@ -34,6 +39,17 @@ struct Read {
     company: Arc<[Place]>,
     /// That call tried an operation. Other calls do not replace its company: they read less of it, or the funds of all accounts.
     of_trial: bool,
+}
+
+impl Read {
+    /// Whether it was read at two of the three pins before this one. Work on the last of them may not have come to it yet.
+    fn is_regular(&self, pin: u64) -> bool {
+        (shifted(self.pins, pin.saturating_sub(self.last + 1)) & 0b111).count_ones() >= 2
+    }
+}
+
+fn shifted(bits: u8, by: u64) -> u8 {
+    bits.unbounded_shl(u32::try_from(by).unwrap_or(u32::MAX))
 }
 
 impl Recent {
@@ -52,14 +68,17 @@ impl Recent {
                 Some(known) => {
                     if known.last < pin {
                         known.again = known.last + IDLE >= pin;
+                        known.pins = shifted(known.pins, pin - known.last);
                         known.last = pin;
                     }
+                    known.pins |= shifted(1, known.last - pin);
                     if of_trial || !known.of_trial {
                         (known.company, known.of_trial) = (company.clone(), of_trial);
                     }
                 }
                 None if room > 0 => {
-                    places.insert(*place, Read { last: pin, again: false, company: company.clone(), of_trial });
+                    places
+                        .insert(*place, Read { last: pin, pins: 1, again: false, company: company.clone(), of_trial });
                     room -= 1;
                 }
                 None => {}
@@ -70,9 +89,11 @@ impl Recent {
     /// What to fetch at this pin: the places that were read at the last one, or at several, and of those the latest.
     pub fn at(&self, pin: u64) -> BTreeSet<Place> {
         let mut places = self.lock();
+        let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);
+        let guesses = places.values().filter(|read| likely(read) && !read.is_regular(pin)).count() <= GUESSED;
         let mut fetched: Vec<(u64, Place)> = places
             .iter()
-            .filter(|(_, read)| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin))
+            .filter(|(_, read)| read.is_regular(pin) || (guesses && likely(read)))
             .map(|(place, read)| (read.last, *place))
             .collect();
         for (_, place) in oldest_beyond(self.most, &mut fetched) {
@@ -143,6 +164,18 @@ mod tests {
         assert_eq!(recent.at(5), places(2..6));
         assert_eq!(recent.at(3 + IDLE), places(3..6));
         assert_eq!(recent.at(4 + IDLE), places(0..0));
+    }
+
+    #[test]
+    fn an_operator_that_reads_other_accounts_at_every_pin_fetches_only_what_all_read() {
+        let recent = Recent::new(65_536);
+        let slot = |number: u64| Place::Slot(Address::ZERO, alloy::primitives::U256::from(number));
+        for pin in 1..20 {
+            let first = pin % 5 * 1_000;
+            recent.note((first..first + 1_000).map(slot).chain(places(1..4)), pin, true);
+        }
+        assert_eq!(recent.at(20), places(1..4));
+        assert_eq!(recent.at(21), places(1..4), "a pin whose calls have not run yet changes nothing");
     }
 
     #[test]
