@@ -4,11 +4,13 @@
 //! A batch is passed on only when another operator's vote on it arrives, by gossip or directly, because that means
 //! that the aggregator is not reachable. Until then, a standby writes nothing and sends no requests. Only batches
 //! that this operator judged and voted on are passed on: their performer and time are checked, and the judge's
-//! limits bound their number.
+//! limits bound their number. An operator whose turn would come after the operations have expired leaves a batch to the others.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use alloy::primitives::Address;
+use ditto_core::admission::AcceptedSets;
 use ditto_core::p2p::{Event, MessageToken, PeerId, Role, Topic, VoteRefusal, VoteReply};
 use ditto_core::proposal::BatchId;
 use ditto_core::stage::Deadline;
@@ -16,7 +18,7 @@ use ditto_core::wire::{Vote, encode_batch};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-use crate::messages::Ballot;
+use crate::messages::{Ballot, FIRST_STANDBYS};
 
 /// Most messages that wait.
 const WAITING: usize = 1_024;
@@ -89,11 +91,32 @@ impl Feed {
     }
 }
 
+/// This operator's place among those that submit.
+pub(super) struct Turn {
+    pub sets: AcceptedSets,
+    pub signer: Address,
+    /// The time between two operators, and for which operations are valid.
+    pub step_seconds: u64,
+    pub validity_seconds: u64,
+}
+
+impl Turn {
+    /// Whether this operator may have to do something about the batch. The first standbys ask for votes in parts.
+    fn comes(&self, ballot: &Ballot) -> bool {
+        let sets = self.sets.get();
+        let rank = sets.set(ballot.batch.proposal.setId).and_then(|set| set.standby_rank(ballot.slot, self.signer));
+        rank.is_none_or(|rank| {
+            rank < FIRST_STANDBYS || self.step_seconds.saturating_mul(rank as u64) < self.validity_seconds
+        })
+    }
+}
+
 /// Passes the selected messages to `events`, until `stop`.
 pub(super) async fn run(
     mut heard: mpsc::Receiver<Heard>,
     events: mpsc::Sender<Event>,
     own: PeerId,
+    turn: Turn,
     stop: CancellationToken,
 ) {
     let mut intake = Intake::new(own);
@@ -104,6 +127,9 @@ pub(super) async fn run(
         };
         // The operator is stopping.
         let Some(next) = next else { return };
+        if matches!(&next, Heard::Own(ballot, _) if !turn.comes(ballot)) {
+            continue;
+        }
         for event in intake.hear(next) {
             tokio::select! {
                 () = stop.cancelled() => return,

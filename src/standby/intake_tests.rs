@@ -93,3 +93,22 @@ fn an_operator_that_does_not_stand_by_wants_no_votes_and_one_that_is_busy_says_s
     assert!(intake.hear(junk).is_empty());
     assert_eq!(answer.try_recv().unwrap(), Err::<VoteReceipt, _>(VoteRefusal::Malformed));
 }
+
+#[test]
+fn only_operators_whose_turn_comes_in_time_collect_votes() {
+    use ditto_core::operators::{Member, OperatorSet};
+    let member = |byte: u8| {
+        let (address, key) =
+            (Address::repeat_byte(byte), ditto_core::bls::SecretKey::derive(&[byte; 32]).unwrap().public());
+        Member { controller: address, signer: address, power: 1, key }
+    };
+    let sets = AcceptedSets::new();
+    let collecting = |step_seconds| {
+        let turn =
+            |byte| Turn { sets: sets.clone(), signer: Address::repeat_byte(byte), step_seconds, validity_seconds: 6 };
+        (1..=10).filter(|byte| turn(*byte).comes(&ballot(7, vec![]))).count()
+    };
+    assert_eq!(collecting(1), 10, "the set is not known yet");
+    sets.replace(vec![Arc::new(OperatorSet::new(1, (1..=10).map(member).collect(), Default::default()))]);
+    assert_eq!([0, 1, 4].map(collecting), [10, 6, FIRST_STANDBYS]);
+}

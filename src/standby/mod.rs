@@ -146,6 +146,8 @@ impl Standby {
         let stages = StagesConfig { drain_ms: DRAIN_MS, ..StagesConfig::default() };
         let tuning = Tuning { stages, collection, submission, ledger, evidence, ..Tuning::default() };
         let governance = Governance::new(AcceptedSets::new());
+        let sets = governance.sets().clone();
+        let turn = intake::Turn { sets, signer: signer.address(), step_seconds, validity_seconds: validity / 1_000 };
         let right_of_way =
             RightOfWay::Member { governance: governance.clone(), step_seconds, peers: peers.watch_peers() };
         let (ask, questions) = mpsc::channel(QUESTIONS);
@@ -171,7 +173,7 @@ impl Standby {
         })
         .inspect_err(|error| ledger_check.not_ready(error.to_string()))?;
         let (feed, heard) = Feed::new();
-        let intake = tokio::spawn(intake::run(heard, to_events, peers.local_peer_id(), stop.clone()));
+        let intake = tokio::spawn(intake::run(heard, to_events, peers.local_peer_id(), turn, stop.clone()));
         tracing::info!(signer = %service.account.address(), "standby ready: this operator submits what the aggregator has not submitted by the deadline");
         Ok((Self { service, intake, stop }, Ends { feed, questions }))
     }
