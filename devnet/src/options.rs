@@ -27,6 +27,10 @@ pub struct Options {
     #[arg(long, conflicts_with_all = ["vaults", "keep", "setup_only", "kill_elected_at", "kill_aggregator", "standby"])]
     #[arg(conflicts_with_all = ["lose_aggregator_at", "move_stake_at", "mute_aggregator", "rest_at"])]
     pub find_limit: bool,
+    /// Give the operators only the processor time that the chain and the aggregator leave, as if these had machines of their own.
+    /// Otherwise overloaded operators slow the chain down. Other programs on this machine come first, too.
+    #[arg(long)]
+    pub chain_first: bool,
     /// Number of vaults beside them, whose workflows the operators run at a DittoEntryPoint.
     #[arg(long, default_value_t = 0, value_name = "N", value_parser = clap::value_parser!(u64).range(..=1_000))]
     pub vaults: u64,

@@ -10,12 +10,14 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use rustix::process::{Pid, Signal, kill_process, set_parent_process_death_signal};
+use rustix::process::{Pid, Signal, kill_process, nice, set_parent_process_death_signal};
 
 /// Time for a child to end by itself.
 const GRACE: Duration = Duration::from_secs(8);
 /// Most bytes of a log that are shown when its process fails.
 const TAIL: usize = 3_000;
+/// The step of `nice` with which a thread gets a ninth of another's share.
+const LOW: i32 = 10;
 
 /// A running child.
 #[derive(Debug)]
@@ -56,19 +58,32 @@ impl Process {
 
 /// All children of a run. Dropping it kills them.
 #[derive(Debug, Default)]
-pub struct Children(Vec<Process>);
+pub struct Children {
+    all: Vec<Process>,
+    /// Children whose names begin like this have a low priority.
+    low: Option<&'static str>,
+}
 
 impl Children {
+    /// Later children whose names begin like this get the processors' time that the others leave.
+    pub fn give_way(&mut self, beginning: &'static str) {
+        self.low = Some(beginning);
+    }
+
+    fn is_low(&self, name: &str) -> bool {
+        self.low.is_some_and(|beginning| name.starts_with(beginning))
+    }
+
     /// Starts a child whose output goes to `log`.
     ///
     /// # Errors
     /// When it cannot be started, naming the program.
     pub fn start(&mut self, name: &str, program: &Path, args: &[&str], log: &Path) -> anyhow::Result<()> {
         let output = File::create(log).with_context(|| format!("cannot write the log {}", log.display()))?;
-        let child = spawn(name, program, args, output)?;
+        let child = spawn(name, program, args, output, self.is_low(name))?;
         let (log, program) = (log.to_owned(), program.to_owned());
         let args = args.iter().map(|arg| (*arg).to_owned()).collect();
-        self.0.push(Process { name: name.to_owned(), child, log, ended: false, program, args });
+        self.all.push(Process { name: name.to_owned(), child, log, ended: false, program, args });
         Ok(())
     }
 
@@ -77,13 +92,14 @@ impl Children {
     /// # Errors
     /// When it was never started, is still running, or cannot be started.
     pub fn restart(&mut self, name: &str) -> anyhow::Result<()> {
+        let is_low = self.is_low(name);
         let Some(process) = self.get(name) else { bail!("{name} was not started") };
         anyhow::ensure!(!process.runs(), "{name} still runs");
         let log = &process.log;
         let output = File::options().append(true).open(log);
         let output = output.with_context(|| format!("cannot go on with the log {}", log.display()))?;
         let args: Vec<&str> = process.args.iter().map(String::as_str).collect();
-        process.child = spawn(name, &process.program, &args, output)?;
+        process.child = spawn(name, &process.program, &args, output, is_low)?;
         process.ended = false;
         Ok(())
     }
@@ -99,12 +115,12 @@ impl Children {
     }
 
     pub fn get(&mut self, name: &str) -> Option<&mut Process> {
-        self.0.iter_mut().find(|process| process.name == name)
+        self.all.iter_mut().find(|process| process.name == name)
     }
 
     /// The pids and names of the running children.
     pub fn pids(&self) -> impl Iterator<Item = (u32, &str)> {
-        self.0.iter().filter(|process| !process.ended).map(|process| (process.pid(), process.name.as_str()))
+        self.all.iter().filter(|process| !process.ended).map(|process| (process.pid(), process.name.as_str()))
     }
 
     /// Kills a child immediately, like a power cut.
@@ -140,15 +156,15 @@ impl Children {
 
     /// Ends all children: first the nodes, in parallel, then the chain, which was started first.
     pub async fn end(&mut self) {
-        let first = self.0.len().min(1);
-        let (chain, nodes) = self.0.split_at_mut(first);
+        let first = self.all.len().min(1);
+        let (chain, nodes) = self.all.split_at_mut(first);
         end(nodes).await;
         end(chain).await;
-        self.0.clear();
+        self.all.clear();
     }
 }
 
-fn spawn(name: &str, program: &Path, args: &[&str], output: File) -> anyhow::Result<Child> {
+fn spawn(name: &str, program: &Path, args: &[&str], output: File, is_low: bool) -> anyhow::Result<Child> {
     let errors = output.try_clone().context("cannot share a log file")?;
     let mut command = Command::new(program);
     // A separate process group: Ctrl-C in the terminal reaches only the devnet, which then ends its children in
@@ -156,6 +172,10 @@ fn spawn(name: &str, program: &Path, args: &[&str], output: File) -> anyhow::Res
     command.args(args).stdin(Stdio::null()).stdout(output).stderr(errors).process_group(0);
     // SAFETY: between fork and exec only one system call is made, which neither allocates nor locks.
     unsafe { command.pre_exec(|| Ok(set_parent_process_death_signal(Some(Signal::KILL))?)) };
+    if is_low {
+        // SAFETY: as above, with two system calls.
+        unsafe { command.pre_exec(|| Ok(nice(LOW).map(drop)?)) };
+    }
     command.spawn().with_context(|| format!("cannot start {} ({name})", program.display()))
 }
 

@@ -66,6 +66,9 @@ pub async fn run(options: Options) -> anyhow::Result<bool> {
 pub async fn network(options: &Options) -> anyhow::Result<Outcome> {
     let (dir, keep_dir) = directory::prepare(options)?;
     let mut children = Children::default();
+    if options.chain_first {
+        children.give_way("operator");
+    }
     // What the run came to, for when it is interrupted afterwards.
     let reported = RefCell::new(None);
     let outcome = tokio::select! {

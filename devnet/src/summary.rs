@@ -63,6 +63,11 @@ pub fn table(report: &Report) -> String {
     time(&mut table, &report.time);
     if let Some(load) = &report.load {
         table.section("What it takes while workflows are due");
+        table.row(
+            "executed in a slot",
+            format!("{:.0}", load.executed_per_slot),
+            "in the second half of the counted slots",
+        );
         table.row("processors", format!("{:.0} %", 100.0 * load.processors), "of their time was used");
         table.row(
             "memory",

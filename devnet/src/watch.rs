@@ -287,7 +287,9 @@ impl<'a> Watch<'a> {
         };
         let honest = stake.as_ref().is_none_or(|stake: &Stake| stake.honest_slashed == 0);
         let ok = report.ok && vaults.as_ref().is_none_or(VaultsReport::ok) && honest;
-        let load = self.load.load(report.slot_seconds, report.due_expected as f64 / report.slots as f64);
+        let executed =
+            lock(&self.ledger).executed_per_slot(self.window.first + report.slots / 2..self.window.last() + 1);
+        let load = self.load.load(report.slot_seconds, report.due_expected as f64 / report.slots as f64, executed);
         Ok(Report { ok, killed, time, load, money, stake, vaults, batches_by_set: submissions.by_set, ..report })
     }
 

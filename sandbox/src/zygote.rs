@@ -80,7 +80,7 @@ struct Child {
     token: u64,
 }
 
-/// The priority of runs below the host's own threads, as a `nice` value: they get a third of the host's share of a
+/// The priority of runs below the host's own threads, as a step of `nice`: they get a third of the host's share of a
 /// busy processor.
 const NICE: libc::c_int = 5;
 
@@ -88,7 +88,7 @@ const NICE: libc::c_int = 5;
 /// signing the simulated operations before it simulates more, and completes part of the work in time.
 fn give_way() {
     // SAFETY: passes only numbers. A service's filter may forbid it, and then runs have an equal share.
-    unsafe { libc::setpriority(libc::PRIO_PROCESS, 0, NICE) };
+    unsafe { libc::nice(NICE) };
 }
 
 fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {

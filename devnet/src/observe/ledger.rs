@@ -213,6 +213,15 @@ impl Ledger {
         latencies
     }
 
+    /// Occurrences, of whichever slot, whose execution was observed during one of these slots, on average.
+    #[must_use]
+    pub fn executed_per_slot(&self, slots: std::ops::Range<Slot>) -> f64 {
+        let [from, to] = [slots.start, slots.end].map(|slot| self.pins.schedule.start_seconds(slot) * 1_000);
+        let executions = self.fates().filter_map(|(_, fate)| fate.executed.first());
+        executions.filter(|execution| (from..to).contains(&execution.seen_ms)).count() as f64
+            / slots.count().max(1) as f64
+    }
+
     /// Operations of our accounts that belong to no due occurrence.
     #[must_use]
     pub fn unexpected(&self) -> u64 {
@@ -269,6 +278,7 @@ mod tests {
         ledger.note(ACCOUNT, nonce(7), true, execution);
         assert_eq!((ledger.executed(None), ledger.executed(Some(6)), ledger.unexpected()), (1, 1, 1));
         assert_eq!(ledger.latencies(None), [700]);
+        assert_eq!([5..6, 5..7, 6..7, 7..9].map(|slots| ledger.executed_per_slot(slots)), [0.0, 0.5, 1.0, 0.0]);
         let failed: Vec<u64> = ledger.fates().map(|(_, fate)| fate.failed).collect();
         assert_eq!(failed, [0, 1, 0]);
     }

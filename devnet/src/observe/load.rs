@@ -13,6 +13,8 @@ use crate::process::Children;
 /// What the network took in the counted slots. Requests and bytes are those of one operator, on average.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Load {
+    /// Executions in a slot, in the second half of the counted slots. With too many workflows, this is what the machine carries.
+    pub executed_per_slot: f64,
     /// The part of the processors' time that was used.
     pub processors: f64,
     /// The most resident memory of an operator's own process.
@@ -59,11 +61,12 @@ impl LoadWatch {
 
     /// `None` if the run was too short for two readings.
     #[must_use]
-    pub fn load(&self, slot_seconds: u64, due_per_slot: f64) -> Option<Load> {
+    pub fn load(&self, slot_seconds: u64, due_per_slot: f64, executed_per_slot: f64) -> Option<Load> {
         let ((first, _), (last, processors)) = (self.first.as_ref()?, self.last.as_ref()?);
         let slots = (last.at - first.at).as_secs_f64() / slot_seconds as f64;
         let requests_per_slot = (last.requests - first.requests) / slots;
         Some(Load {
+            executed_per_slot,
             processors: *processors,
             memory_bytes: self.memory_bytes,
             requests_per_slot,
@@ -84,10 +87,10 @@ mod tests {
         let first = Reading { at: Instant::now(), requests: 900.0, bytes: 5e6 };
         let last = Reading { at: first.at + Duration::from_secs(8), requests: 1_060.0, bytes: 7e6 };
         let mut watch = LoadWatch { first: Some((first, Clocked::now(&Children::default()))), ..LoadWatch::default() };
-        assert_eq!(watch.load(2, 200.0), None);
+        assert_eq!(watch.load(2, 200.0, 200.0), None);
         watch.last = Some((last, 0.9));
         let told = watch
-            .load(2, 200.0)
+            .load(2, 200.0, 200.0)
             .map(|load| (load.requests_per_slot, load.requests_per_occurrence, load.megabytes_per_slot));
         assert_eq!(told, Some((40.0, 0.2, 0.5)));
     }
