@@ -32,6 +32,7 @@ pub mod performances;
 pub mod pipeline;
 pub mod policy;
 pub mod propose;
+pub mod quota;
 pub mod reads;
 pub mod registry;
 mod released;

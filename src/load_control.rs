@@ -1,9 +1,8 @@
 //! Limits how many occurrences are in work at once, so that an operator with too much to do finishes a part of it.
 //!
-//! An operator that begins everything and finishes little by the end of the slot has worked for nothing. All
-//! operators take the occurrences of a slot in the same order, and each begins another one only when it can finish
-//! it soon. So the first part of the order gets done everywhere, whatever the load is, and finds its quorum. When the
-//! next slot's occurrences arrive, those that have not begun are put off, except the proposed ones: they need votes.
+//! An operator that begins everything and finishes little by the end of the slot has worked for nothing. So it begins another
+//! occurrence only when it can finish it soon. When the next slot's occurrences arrive, those that have not begun are put off, except
+//! the proposed ones: they need votes. From then on a [`Quota`] decides how many are attempted.
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,6 +12,8 @@ use ditto_core::clock::Slot;
 use ditto_core::stage::Deadline;
 use ditto_core::task::Occurrence;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
+
+use crate::quota::Quota;
 
 /// The result of an occurrence for which there was no time.
 pub const PUT_OFF: &str = "put_off";
@@ -39,9 +40,6 @@ const MEASURED: usize = 8;
 const REMEMBERED: u32 = 64;
 /// Most slots that are remembered.
 const SLOTS: usize = 4;
-/// With more work than time, an operator looks at this many times as many triggers as it needs, and some more: its
-/// capacity may have grown, and some of the workflows are not due.
-const RESERVE: (usize, usize) = (2, 16);
 
 /// Counts occurrences for which there was no time.
 pub fn put_off(count: usize) {
@@ -51,6 +49,8 @@ pub fn put_off(count: usize) {
 /// Limits the occurrences in work.
 #[derive(Debug)]
 pub struct LoadControl {
+    /// How many occurrences of a slot are attempted.
+    pub quota: Arc<Quota>,
     places: Arc<Semaphore>,
     most: f64,
     /// The length of a slot.
@@ -65,9 +65,10 @@ struct State {
     limit: f64,
     /// The places that exist, free or taken.
     places: usize,
+    /// How often the limit has fallen.
+    falls: u64,
     times: Times,
     proposed: BTreeMap<Slot, HashSet<Occurrence>>,
-    counts: BTreeMap<Slot, Counts>,
 }
 
 /// The times that occurrences took from their start to their operation.
@@ -80,22 +81,14 @@ struct Times {
     measured: u32,
 }
 
-/// What happened in a slot.
-#[derive(Clone, Copy, Debug, Default)]
-struct Counts {
-    /// Workflows whose triggers were looked at.
-    looked: usize,
-    /// Those that were due.
-    due: usize,
-    /// Those that began.
-    begun: usize,
-}
-
 /// The place of an occurrence in work, until it is dropped.
 #[derive(Debug)]
 pub struct Place {
     control: Arc<LoadControl>,
     since: Instant,
+    is_early: bool,
+    /// How often the limit had fallen when it began.
+    falls: u64,
     /// Its end frees the place.
     _held: oneshot::Sender<()>,
 }
@@ -107,32 +100,13 @@ impl LoadControl {
         let most = (most as f64).max(LEAST);
         let limit = FIRST.min(most);
         let places = limit as usize;
-        let (times, proposed, counts) = (Times::default(), BTreeMap::new(), BTreeMap::new());
-        let state = Mutex::new(State { limit, places, times, proposed, counts });
-        Arc::new(Self { places: Arc::new(Semaphore::new(places)), most, slot, newest: watch::Sender::new(0), state })
+        let state = Mutex::new(State { limit, places, falls: 0, times: Times::default(), proposed: BTreeMap::new() });
+        let (places, newest) = (Arc::new(Semaphore::new(places)), watch::Sender::new(0));
+        Arc::new(Self { quota: Quota::new(slot), places, most, slot, newest, state })
     }
 
-    /// How many triggers to check in the next slot: all, unless there was more work than time.
-    #[must_use]
-    pub fn most_looks(&self) -> usize {
-        let state = lock(&self.state);
-        let Some(last) = state.counts.values().next_back().filter(|last| last.begun < last.due) else {
-            return usize::MAX;
-        };
-        let capacity = state.counts.values().map(|counts| counts.begun).max().unwrap_or_default();
-        let (times, more) = RESERVE;
-        capacity.saturating_mul(times).saturating_add(more).saturating_mul(last.looked.max(last.due)) / last.due
-    }
-
-    /// A slot's occurrences arrive: `due` of `looked`. Earlier ones make room for them.
-    pub fn begin(&self, slot: Slot, looked: usize, due: usize) {
-        {
-            let mut state = lock(&self.state);
-            state.counts.insert(slot, Counts { looked, due, begun: 0 });
-            while state.counts.len() > SLOTS {
-                state.counts.pop_first();
-            }
-        }
+    /// A slot's occurrences arrive. Earlier ones make room for them.
+    pub fn begin(&self, slot: Slot) {
         self.newest.send_if_modified(|newest| {
             let later = slot > *newest;
             *newest = slot.max(*newest);
@@ -158,12 +132,10 @@ impl LoadControl {
         };
         // The semaphore is never closed.
         let permit = free.ok()?;
-        let usual = {
-            let mut state = lock(&self.state);
-            if let Some(counts) = state.counts.get_mut(&slot) {
-                counts.begun += 1;
-            }
-            state.times.usual.unwrap_or(self.slot / SLOW)
+        let work = self.quota.begin(slot);
+        let (usual, falls) = {
+            let state = lock(&self.state);
+            (state.times.usual.unwrap_or(self.slot / SLOW), state.falls)
         };
         let slow = usual.max(self.slot / PART_OF_SLOT) * SLOW;
         let (held, ended) = oneshot::channel::<()>();
@@ -172,8 +144,9 @@ impl LoadControl {
             // Both ends of the waiting mean the same: the place is for others now.
             tokio::time::timeout(slow, ended).await.ok();
             control.free(permit);
+            drop(work);
         });
-        Some(Place { control: self.clone(), since: Instant::now(), _held: held })
+        Some(Place { control: self.clone(), since: Instant::now(), is_early: false, falls, _held: held })
     }
 
     /// Gives a place to the next occurrence, or takes it away when there are more than the limit.
@@ -219,6 +192,7 @@ impl LoadControl {
         if factor > 1.0 && idle {
             return;
         }
+        state.falls += u64::from(factor < 1.0);
         state.limit = (state.limit * factor).clamp(LEAST, self.most);
         let more = (state.limit as usize).saturating_sub(state.places);
         state.places += more;
@@ -247,9 +221,18 @@ impl Times {
 }
 
 impl Place {
-    /// The occurrence became an operation, or had no more time for it. `is_early`: its slot's end is far.
-    pub fn measure(&self, is_early: bool) {
-        self.control.measure(self.since.elapsed(), is_early);
+    /// Notes whether the slot's end is far when the occurrence begins.
+    #[must_use]
+    pub fn early(self, is_early: bool) -> Self {
+        Self { is_early, ..self }
+    }
+
+    /// The occurrence became an operation, or had no more time for it.
+    pub fn measure(&self) {
+        // Those that began under a higher limit took long because of that one, and would lower the limit again and again.
+        if lock(&self.control.state).falls == self.falls {
+            self.control.measure(self.since.elapsed(), self.is_early);
+        }
     }
 }
 
@@ -288,14 +271,14 @@ mod tests {
     #[tokio::test]
     async fn the_next_slot_ends_the_waiting_of_all_that_is_not_proposed() {
         let load = LoadControl::new(4, SLOT);
-        load.begin(7, 6, 6);
+        load.begin(7);
         let mut held = Vec::new();
         for workflow in 0..4 {
             assert_eq!(asks(&load, name(workflow, 7), &mut held).await, Some(true));
         }
         assert_eq!(asks(&load, name(4, 7), &mut held).await, None, "four are in work");
         load.proposed(7, [name(5, 7).1].into_iter());
-        load.begin(8, 6, 6);
+        load.begin(8);
         let count = || ditto_core::telemetry::measured("ditto_operator_put_off_total", &[]) as u64;
         let before = count();
         assert_eq!(asks(&load, name(4, 7), &mut held).await, Some(false));
@@ -303,20 +286,6 @@ mod tests {
         assert_eq!(asks(&load, name(5, 7), &mut held).await, None, "the proposal still needs votes");
         held.pop();
         assert_eq!(asks(&load, name(5, 7), &mut held).await, Some(true));
-    }
-
-    #[tokio::test]
-    async fn only_an_operator_without_time_checks_fewer_triggers() {
-        let load = LoadControl::new(4, SLOT);
-        let mut held = Vec::new();
-        load.begin(7, 300, 3);
-        for workflow in 0..3 {
-            asks(&load, name(workflow, 7), &mut held).await;
-        }
-        assert_eq!(load.most_looks(), usize::MAX, "all that was due began");
-        load.begin(8, 2_000, 1_000);
-        asks(&load, name(1, 8), &mut held).await;
-        assert_eq!(load.most_looks(), 2 * (2 * 3 + 16), "every second one is due, and three began in the best slot");
     }
 
     #[tokio::test]
@@ -338,9 +307,24 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn the_limit_falls_once_for_all_that_were_slow_together() {
+        let load = LoadControl::new(16, SLOT);
+        (0..MEASURED).for_each(|_| load.measure(Duration::from_millis(100), false));
+        let mut held = Vec::new();
+        for workflow in 0..16 {
+            asks(&load, name(workflow, 7), &mut held).await;
+        }
+        for mut place in held {
+            place.since -= SLOT;
+            place.measure();
+        }
+        assert_eq!(lock(&load.state).limit, FIRST * DOWN);
+    }
+
+    #[tokio::test]
     async fn places_disappear_when_the_limit_has_fallen() {
         let load = LoadControl::new(16, SLOT);
-        load.begin(7, 21, 21);
+        load.begin(7);
         let mut held = Vec::new();
         for workflow in 0..16 {
             assert_eq!(asks(&load, name(workflow, 7), &mut held).await, Some(true));

@@ -187,7 +187,7 @@ pub enum Note {
     /// The slot was planned, and these occurrences are due.
     Planned {
         context: Arc<SlotContext>,
-        /// All due occurrences.
+        /// All due occurrences, in the order in which operators work on them.
         due: Arc<[Occurrence]>,
         /// Those that may be due, and for which this operator has no time in this slot.
         put_off: Arc<[Occurrence]>,

@@ -44,6 +44,10 @@ pub fn describe() {
         "ditto_operator_put_off_total",
         "Occurrences that this operator had no time for in a slot; some of them may not have been due."
     );
+    describe_gauge!(
+        "ditto_operator_quota",
+        "Most occurrences that this operator attempts in the slot, while more are due than it can do; otherwise 0."
+    );
     describe_counter!(
         "ditto_operator_triggers_unknown_total",
         "Occurrences abstained from because no endpoint answered whether they are due."

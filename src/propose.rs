@@ -82,7 +82,8 @@ type Own = (Task, TaskHashes);
 /// State of a slot.
 pub struct OpenSlot {
     context: Arc<SlotContext>,
-    due: usize,
+    /// The due occurrences, in the order in which operators work on them.
+    due: Arc<[Occurrence]>,
     findings: HashMap<Occurrence, Arc<LocalResult>>,
     covered: HashSet<B256>,
     rank: u64,
@@ -106,19 +107,19 @@ impl Actor for Propose {
                     slot,
                     OpenSlot {
                         context,
-                        due: due.len(),
                         findings: HashMap::with_capacity(due.len()),
                         covered: HashSet::new(),
                         rank: rank as u64,
                         completed: None,
                         done: due.is_empty(),
+                        due,
                     },
                 );
             }
             ProposeInput::Note(Note::Found { slot, occurrence, finding }) => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };
                 open.findings.insert(occurrence, finding);
-                if open.findings.len() >= open.due {
+                if open.findings.len() >= open.due.len() {
                     open.completed.get_or_insert_with(Instant::now);
                 }
             }
@@ -164,10 +165,12 @@ impl Propose {
             if open.context.findings_until.expired() {
                 continue;
             }
-            let mut tasks: Vec<Own> = open
-                .findings
-                .values()
-                .filter_map(|finding| {
+            // In the order of the work: attesters that are behind, or have a smaller quota, can vote on the first batches.
+            let tasks: Vec<Own> = open
+                .due
+                .iter()
+                .filter_map(|occurrence| {
+                    let finding = open.findings.get(occurrence)?;
                     let LocalResult::Operation { task, hash } = finding.as_ref() else { return None };
                     let hashes = TaskHashes { operation: *hash, proof: task.proof() };
                     (!open.covered.contains(&hashes.id())).then(|| (task.as_ref().clone(), hashes))
@@ -176,7 +179,6 @@ impl Propose {
             if tasks.is_empty() {
                 continue;
             }
-            tasks.sort_unstable_by_key(|(task, _)| task.occurrence);
             let tasks = covered(tasks, &open.context);
             let (context, rank) = (open.context.clone(), open.rank);
             // Otherwise the log would show it as part of the last result.
@@ -304,6 +306,7 @@ impl Propose {
                 batch.push((task, hashes));
             }
         }
+        batches.iter_mut().for_each(|batch| batch.sort_unstable_by_key(|(task, _)| task.occurrence));
         batches
     }
 }

@@ -265,6 +265,17 @@ async fn after_a_restart_it_says_the_same_or_nothing() {
 }
 
 #[tokio::test]
+async fn the_first_batch_has_what_attesters_do_first() {
+    let mut bench = Bench::new(0, 5).await;
+    bench.propose.network = Arc::new(NetworkConfig { batch_tasks: 2, ..(*bench.propose.network).clone() });
+    bench.propose.open.get_mut(&SLOT).unwrap().due = [4, 2, 5, 1, 3].map(|workflow| task(workflow).occurrence).into();
+    for workflow in 1..=5 {
+        bench.find(task(workflow)).await;
+    }
+    assert_eq!(bench.proposed(), [vec![2, 4], vec![1, 5], vec![3]]);
+}
+
+#[tokio::test]
 async fn who_has_no_rank_proposes_nothing() {
     let mut bench = Bench::new(0, 1).await;
     bench.propose.open.clear();

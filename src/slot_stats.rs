@@ -15,6 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::agreement::Agreement;
 use crate::history::{Event, History};
+use crate::load_control::PUT_OFF;
 use crate::performances::Performances;
 use crate::slot::begins;
 
@@ -142,6 +143,23 @@ impl SlotStats {
     /// Counts an occurrence that was not finished in time.
     pub fn late(&self, slot: Slot) {
         self.change(slot, |noted| noted.late += 1);
+    }
+
+    /// Counts occurrences for which there is no time in a slot, and tells their authors.
+    pub fn put_off(&self, slot: Slot, occurrences: impl IntoIterator<Item = Occurrence>) {
+        let event = || Event::Simulated {
+            outcome: PUT_OFF.to_owned(),
+            detail: String::new(),
+            wall_ms: 0,
+            reads: 0,
+            memory_bytes: 0,
+        };
+        let mut count = 0;
+        for occurrence in occurrences {
+            self.tell(occurrence, slot, event);
+            count += 1;
+        }
+        self.change(slot, |noted| noted.late += count);
     }
 
     /// What is wrong, if this operator does not finish much of what is due.

@@ -4,7 +4,8 @@
 //! avoids useless work, and prevents late retries of moments at which there was nothing to do:
 //!
 //! - **under way**: the slot of the last operation that this operator approved. Until its validity is over, or the
-//!   chain shows its outcome, the chain would refuse another one.
+//!   chain shows its outcome, the chain would refuse another one. An overloaded operator plans a slot before it has approved anything
+//!   of the last one, so all that it attempted there counts.
 //! - **came to nothing**: the last moment of a schedule at which there was nothing to do. It is stored on disk, so
 //!   that after a restart "at noon, if the price is below 100" does not execute at one o'clock.
 //!
@@ -12,7 +13,7 @@
 //! a third of the power knows that and prevents a quorum for a late operation; if only the quorum was missing, no
 //! operator objects to a retry.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
@@ -38,7 +39,10 @@ pub struct Turns {
 
 #[derive(Default)]
 struct Known {
-    under_way: HashMap<WorkflowId, Slot>,
+    /// The first and the last slot with an approved operation, since the chain last showed one. They all have the same nonce.
+    under_way: HashMap<WorkflowId, (Slot, Slot)>,
+    /// The last slot with more work than time, and the workflows that were attempted in it.
+    attempted: (Slot, HashSet<WorkflowId>),
     nothing: HashMap<WorkflowId, Slot>,
     /// Changes that are not on the disk yet.
     unsaved: HashMap<WorkflowId, Slot>,
@@ -84,13 +88,29 @@ impl Turns {
     /// Records that this operator approved an operation of a workflow in a slot.
     pub fn approved(&self, workflow: WorkflowId, slot: Slot) {
         let mut known = self.known();
-        let last = known.under_way.entry(workflow).or_default();
-        *last = slot.max(*last);
+        let (first, last) = known.under_way.entry(workflow).or_insert((slot, slot));
+        (*first, *last) = (slot.min(*first), slot.max(*last));
     }
 
-    /// The slot of the last operation of a workflow that this operator approved.
-    pub(super) fn under_way(&self, workflow: WorkflowId) -> Option<Slot> {
-        self.known().under_way.get(&workflow).copied()
+    /// Records the workflows that this operator attempts in a slot with more work than time.
+    pub fn attempts(&self, slot: Slot, workflows: impl IntoIterator<Item = WorkflowId>) {
+        let attempted = &mut self.known().attempted;
+        if attempted.0 != slot {
+            *attempted = (slot, HashSet::new());
+        }
+        attempted.1.extend(workflows);
+    }
+
+    /// The slot of a workflow's last operation that may still execute, for the plan of `slot`. `executed` is the slot of the last one
+    /// that the chain shows.
+    pub(super) fn under_way(&self, workflow: WorkflowId, slot: Slot, executed: Option<Slot>) -> Option<Slot> {
+        let known = &mut *self.known();
+        if known.under_way.get(&workflow).is_some_and(|(first, _)| executed >= Some(*first)) {
+            known.under_way.remove(&workflow);
+        }
+        let (before, attempted) = &known.attempted;
+        let is_attempted = before + 1 == slot && executed < Some(*before) && attempted.contains(&workflow);
+        is_attempted.then_some(*before).or(known.under_way.get(&workflow).map(|(_, last)| *last))
     }
 
     /// Records that there was nothing to do for a workflow at a moment.
@@ -170,6 +190,26 @@ mod tests {
         let turns = open();
         assert!(turns.is_over(7, 100) && turns.is_over(7, 90) && !turns.is_over(7, 101));
         assert!(!turns.is_over(8, 100), "a crash may lose the last slot");
+    }
+
+    #[test]
+    fn operations_with_one_nonce_end_when_the_chain_shows_any_of_them() {
+        let turns = Turns::default();
+        turns.approved(7, 20);
+        turns.approved(7, 22);
+        assert_eq!([None, Some(19)].map(|executed| turns.under_way(7, 23, executed)), [Some(22); 2]);
+        assert_eq!(turns.under_way(7, 23, Some(20)), None);
+        turns.approved(7, 23);
+        assert_eq!(turns.under_way(7, 24, Some(20)), Some(23));
+    }
+
+    #[test]
+    fn an_attempt_under_overload_counts_in_the_next_slot_only() {
+        let turns = Turns::default();
+        turns.attempts(20, [7]);
+        turns.attempts(20, [8]);
+        assert_eq!([7, 8, 9].map(|workflow| turns.under_way(workflow, 21, Some(17))), [Some(20), Some(20), None]);
+        assert_eq!((turns.under_way(7, 21, Some(20)), turns.under_way(7, 22, Some(17))), (None, None));
     }
 
     #[test]

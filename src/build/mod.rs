@@ -135,7 +135,7 @@ impl Handler for Build {
         if let Some(place) =
             place.as_ref().filter(|_| matches!(finding, LocalResult::Operation { .. } | LocalResult::Trouble("late")))
         {
-            place.measure(due.context.is_early());
+            place.measure();
         }
         if matches!(finding, LocalResult::Trouble("late")) {
             self.stats.late(due.context.slot);

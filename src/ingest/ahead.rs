@@ -3,8 +3,8 @@
 //!
 //! It needs the next slot's pins, and the end of this operator's part in the present slot: a result for every occurrence,
 //! and its approval of every operation. Then the operator knows all that it would know at the slot's start, so the plan is
-//! the same. An operator that is too busy for that plans at the slot's start. Whatever follows from an early plan waits at
-//! its [`Gate`] until the slot has begun with the same pins.
+//! the same. An overloaded operator has no time to wait for that, and turns to the next slot when all of its
+//! [quota](crate::quota) has begun. Whatever follows from an early plan waits at its [`Gate`] until the slot has begun with the same pins.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
@@ -22,6 +22,10 @@ use crate::slot::begins;
 
 /// Work of an early plan may take its time until this part of the slot, in thousandths. Then it ends before the performer's cut-off.
 const EARLY_PERMILLE: u64 = 500;
+/// The same with a quota. Haste would cost more operations than it saves, and the next ranks propose the last ones.
+const OVERLOADED_PERMILLE: u64 = 850;
+/// Pins count as early if those of a slot were, at most this many slots ago. An operator that is far behind cannot tell.
+const EARLY_PINS: Slot = 8;
 
 /// What the plans at slots' starts and those before them know of each other.
 #[derive(Default)]
@@ -35,6 +39,8 @@ pub struct Ahead {
 struct State {
     begun: Option<Slot>,
     early: Option<Early>,
+    /// The last slot whose pins were known before it began.
+    early_pins: Option<Slot>,
 }
 
 /// A plan that was begun before its slot. Dropping it voids what still waits at its gate.
@@ -84,6 +90,11 @@ impl Ahead {
         self.planned.send_replace(Some((context.slot, context.finished.clone())));
     }
 
+    /// Whether slots can be planned before they begin, around this one.
+    pub(super) fn has_early_pins(&self, slot: Slot) -> bool {
+        self.state().early_pins.is_some_and(|last| slot.abs_diff(last) <= EARLY_PINS)
+    }
+
     /// The gate of an early plan, and where to say that it is made. `None` unless the slot is the next one to begin.
     fn enter(&self, slot: Slot, pins: &[Pin]) -> Option<(Arc<Gate>, oneshot::Sender<Arc<SlotContext>>)> {
         let mut state = self.state();
@@ -118,11 +129,24 @@ pub async fn plan_ahead(plan: Arc<Plan>, stopping: CancellationToken) {
 }
 
 impl Plan {
+    /// Until when the work of a slot may take its time, if it is planned now.
+    pub(super) fn early_until(&self, slot: Slot) -> Option<Instant> {
+        let permille = match self.load.quota.is_overloaded(slot.saturating_sub(1)) {
+            // Also when it is behind: that gets it ahead again.
+            true if self.ahead.has_early_pins(slot) => OVERLOADED_PERMILLE,
+            false if !self.clock.until(slot, 0).is_zero() => EARLY_PERMILLE,
+            _ => return None,
+        };
+        Some(Instant::now() + self.clock.until(slot, self.network.slot_seconds * permille))
+    }
+
     async fn plan_after(&self, last: Slot, finished: CancellationToken) {
         let slot = last + 1;
         let end = Deadline::at(self.clock.end_of(slot));
         let ready = async {
-            finished.cancelled().await;
+            self.pins(slot, end).await?;
+            self.ahead.state().early_pins = Some(slot);
+            finished.run_until_cancelled(self.load.quota.used_up(last)).await;
             self.pins(slot, end).await
         };
         let (head, pins) = tokio::select! {
@@ -136,8 +160,7 @@ impl Plan {
         };
         let Some((gate, made)) = self.ahead.enter(slot, &pins) else { return };
         self.stats.prepare(slot);
-        let early_until = Instant::now() + self.clock.until(slot, self.network.slot_seconds * EARLY_PERMILLE);
-        match self.plan_at(slot, (head, pins), (gate, Some(early_until)), end).await {
+        match self.plan_at(slot, (head, pins), gate, end).await {
             // Nobody waits for a plan that is void.
             Ok(context) => drop(made.send(context)),
             Err(error) => tracing::debug!(slot, %error, "no early plan"),

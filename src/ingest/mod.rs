@@ -4,6 +4,7 @@
 //! the slot's pins, reads operator set and registry there, elects the performers, and sends every due occurrence to
 //! simulation, including those carried over. [`plan_ahead`] begins with that before the slot, when there is time.
 
+mod admission;
 mod ahead;
 pub mod due;
 mod expected;

@@ -14,7 +14,7 @@ use std::pin::pin;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{B256, Bytes};
+use alloy::primitives::Bytes;
 use ditto_core::admission::AcceptedSets;
 use ditto_core::bls::PublicKey;
 use ditto_core::chain::bindings::attestation_center::AttestationCenter;
@@ -41,7 +41,7 @@ use super::due::{Candidate, Occurrences};
 use crate::costs::Costs;
 use crate::gate::Gate;
 use crate::history::Event;
-use crate::load_control::{self, LoadControl};
+use crate::load_control::LoadControl;
 use crate::messages::{Due, LocalResult, Note, SlotContext};
 use crate::reads::ReadCache;
 use crate::registry::{Registry, Workflow};
@@ -227,7 +227,7 @@ impl Plan {
         &self,
         slot: Slot,
         (head, pins): (Head, Vec<Pin>),
-        (gate, early_until): (Arc<Gate>, Option<Instant>),
+        gate: Arc<Gate>,
         deadline: Deadline,
     ) -> Result<Arc<SlotContext>, NoPlan> {
         let reading = async {
@@ -250,6 +250,7 @@ impl Plan {
             }
             self.set_changed.notify_one();
         }
+        let early_until = self.early_until(slot);
         let context =
             Arc::new(SlotContext { terms, early_until, gate, ..self.context(slot, head, pins, set, &rule, deadline) });
         measure_power(&context.set, context.own_index);
@@ -272,17 +273,10 @@ impl Plan {
             counts.rank = context.own_rank;
             counts.attests = attests;
         });
+        let planning = self.load.quota.planning();
+        let sits_out = sits_out(&context);
         let mut looks = self.occurrences.looks(registry.workflows(), &context);
-        let most = self.load.most_looks();
-        let put_off: Arc<[Occurrence]> = if looks.len() > most && context.edition == Edition::Two {
-            // In the order in which occurrences are processed, so that all operators look at the same ones.
-            looks.sort_by_cached_key(|look| context.seed(look.occurrence.workflow));
-            looks.drain(most..).map(|look| look.occurrence).collect()
-        } else {
-            Arc::default()
-        };
-        load_control::put_off(put_off.len());
-        let looked = looks.len();
+        let put_off = if sits_out { Arc::default() } else { self.leave_out(&mut looks, &context) };
         let mut open: BTreeSet<Occurrence> = looks.iter().map(|look| look.occurrence).collect();
         // Boxed, because the stream moves each of them several times.
         let look_at = |look| Box::pin(self.occurrences.look_at(look, &context));
@@ -294,14 +288,13 @@ impl Plan {
             open.remove(&occurrence);
             found.extend(candidate);
         }
-        // Sorted, so that machines that run out of time process the same ones.
-        found.sort_unstable_by_key(|candidate| candidate.occurrence);
-        let due = self.affordable(self.due(found, &context).await, &context).await;
+        let mut due = self.affordable(self.due(found, &context).await, &context).await;
+        self.sort(&mut due, &context);
         let occurrences = due.iter().map(|candidate| candidate.occurrence).chain(open).collect();
         self.announce(&context, Note::Planned { context: context.clone(), due: occurrences, put_off }).await;
-        self.load.begin(slot, looked, due.len());
+        self.load.begin(slot);
 
-        if sits_out(&context) {
+        if sits_out {
             // A later attempt has a new committee.
             let has_to_know = |due: &Candidate| must_be_known(&self.network, &due.workflow, due.moment, slot);
             let is_unseated = context.own_standing == Eligibility::Unseated;
@@ -313,14 +306,17 @@ impl Plan {
             }
             return Ok(context.clone());
         }
+        let due = self.admitted(due, &context).await;
         self.expect(&due, &context);
         self.hand_out(&mut registry, &context, due).await;
+        drop(planning);
         registry.forget_unused_code();
         // Answers that arrive together continue together. Otherwise a slow endpoint would get a request for each.
         let mut late = looking.ready_chunks(CONCURRENT);
         while let Some(looked) = late.next().await {
             let (mut not_due, found): (BTreeSet<Occurrence>, Vec<Option<Candidate>>) = looked.into_iter().unzip();
-            let due = self.due(found.into_iter().flatten().collect(), &context).await;
+            let mut due = self.due(found.into_iter().flatten().collect(), &context).await;
+            self.sort(&mut due, &context);
             for candidate in &due {
                 not_due.remove(&candidate.occurrence);
             }
@@ -328,6 +324,7 @@ impl Plan {
                 let finding = Arc::new(LocalResult::Refused(Reason::NotDue));
                 self.announce(&context, Note::Found { slot, occurrence, finding }).await;
             }
+            let due = self.admitted(due, &context).await;
             self.hand_out(&mut registry, &context, due).await;
         }
         Ok(context.clone())
@@ -351,13 +348,8 @@ impl Plan {
         for (hash, error) in codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?))) {
             tracing::error!(slot, code = %hash, %error, "cannot get the code; abstaining from its workflows");
         }
-        // Slow workflows come last. The others come in an order that is the same on all operators and new in every
-        // slot: with more work than time, all do the same part, and each workflow gets its turn.
-        due.sort_by_cached_key(|candidate| {
-            let id = candidate.workflow.id;
-            let lot = if context.edition == Edition::Two { context.seed(id) } else { B256::ZERO };
-            (self.costs.are_high(id), lot)
-        });
+        // Slow workflows come last.
+        due.sort_by_cached_key(|candidate| self.costs.are_high(candidate.workflow.id));
         for Candidate { occurrence, workflow, moment, evidence, events, under_way } in due {
             if under_way {
                 // If somebody nevertheless proposes another operation, this operator abstains.
@@ -389,7 +381,7 @@ impl Plan {
         }
     }
 
-    async fn announce(&self, context: &SlotContext, note: Note) {
+    pub(super) async fn announce(&self, context: &SlotContext, note: Note) {
         note.send(context, &self.judge, &self.propose).await;
     }
 

@@ -93,7 +93,7 @@ impl Handler for Simulate {
         if context.gate.is_void() {
             return PUT_OFF;
         }
-        let place = Some(place);
+        let place = Some(place.early(context.is_early()));
         if let Some(outcome) = declared(&due.code) {
             let kind = outcome.kind();
             metrics::counter!("ditto_operator_simulations_total", "outcome" => kind).increment(1);
@@ -156,14 +156,7 @@ impl Handler for Simulate {
 impl Simulate {
     /// Gives an occurrence up for this slot, because more was due than this operator can do.
     async fn put_off(&self, due: Due) -> Outcome {
-        self.stats.late(due.context.slot);
-        self.stats.tell(due.occurrence, due.context.slot, || Event::Simulated {
-            outcome: PUT_OFF.to_owned(),
-            detail: String::new(),
-            wall_ms: 0,
-            reads: 0,
-            memory_bytes: 0,
-        });
+        self.stats.put_off(due.context.slot, [due.occurrence]);
         self.pass_on(Simulated { due, outcome: Err(PUT_OFF), reads: B256::ZERO, place: None }).await;
         PUT_OFF
     }

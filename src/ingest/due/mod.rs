@@ -18,6 +18,7 @@ mod blocks;
 mod executions;
 mod logs;
 mod moments;
+mod order;
 mod past;
 mod pending;
 mod turn;
@@ -45,6 +46,7 @@ pub use crate::turns::Turns;
 use blocks::Blocks;
 use executions::Executions;
 use moments::Moments;
+pub use order::Position;
 pub use past::REVERTS;
 use past::{Ended, Outcomes};
 use pending::Pending;
@@ -122,6 +124,11 @@ impl Occurrences {
     /// Saves what this operator must know after a restart.
     pub async fn save(&self) {
         self.turns.save().await;
+    }
+
+    /// Records the occurrences that are attempted in a slot with more work than time.
+    pub fn attempts(&self, slot: Slot, due: &[Candidate]) {
+        self.turns.attempts(slot, due.iter().filter(|due| !due.under_way).map(|due| due.workflow.id));
     }
 
     /// The occurrences to check: the slot's own, and those of earlier slots that may be attempted in it, executed
@@ -310,7 +317,7 @@ impl Occurrences {
 /// An occurrence, and the spans of which one must fire, the latest first.
 pub struct Look {
     pub occurrence: Occurrence,
-    workflow: Arc<Workflow>,
+    pub workflow: Arc<Workflow>,
     spans: Vec<Span>,
 }
 

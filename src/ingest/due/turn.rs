@@ -108,8 +108,8 @@ impl Occurrences {
         }
         // This operator's last approved operation may execute until its validity is over or the chain shows it.
         let every = self.network.attempt_every();
-        let sent = self.turns.under_way(workflow.id).filter(|sent| waits(*sent, context.slot, every));
-        if sent.is_some_and(|sent| past.last.is_none_or(|last| last < sent)) {
+        let sent = self.turns.under_way(workflow.id, context.slot, past.last);
+        if sent.is_some_and(|sent| waits(sent, context.slot, every)) {
             return Ok(Turn::UnderWay);
         }
         if !workflow.allows(moment, past.whole, past.success, &self.network.schedule()) {
@@ -154,9 +154,11 @@ impl Occurrences {
 /// Whether an operator that approved an operation in slot `sent` leaves its workflow alone in a later slot.
 ///
 /// Operators may have approved in different slots, because some were late once. If all of them always waited, the
-/// others would never be a quorum. So in every second period, none of them waits.
+/// others would never be a quorum. So in every second period, none of them waits for an operation of an earlier period.
 fn waits(sent: Slot, slot: Slot, every: u64) -> bool {
-    sent < slot && slot < sent.saturating_add(every) && (slot / every).is_multiple_of(2)
+    sent < slot
+        && slot < sent.saturating_add(every)
+        && ((slot / every).is_multiple_of(2) || sent / every == slot / every)
 }
 
 /// Whether a workflow does not execute any more, and why.
@@ -170,6 +172,19 @@ fn ended(workflow: &Workflow, past: &Past) -> Option<Why> {
 #[cfg(test)]
 mod tests {
     use super::waits;
+
+    #[test]
+    fn at_most_one_operation_in_two_periods_is_made_while_another_is_under_way() {
+        let mut sent = 0;
+        let made: Vec<u64> = (1..=20)
+            .filter(|slot| {
+                let acts = !waits(sent, *slot, 5) || *slot >= sent + 3;
+                sent = if acts { *slot } else { sent };
+                acts
+            })
+            .collect();
+        assert_eq!(made, [3, 5, 8, 11, 14, 15, 18], "each shows at a pin after three slots");
+    }
 
     #[test]
     fn operators_that_approved_in_different_slots_act_together_soon() {

@@ -1,0 +1,64 @@
+//! Puts a slot's occurrences in their order, and puts off those beyond the operator's [quota](crate::quota).
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use ditto_core::network::Edition;
+use ditto_core::task::Occurrence;
+
+use super::Plan;
+use super::due::{Candidate, Look, Position};
+use crate::load_control::{self, PUT_OFF};
+use crate::messages::{LocalResult, Note, SlotContext};
+use crate::quota::Timing;
+
+impl Plan {
+    /// Sets the slot's quota, and takes out the workflows that come too late in the order to be worth a look.
+    pub(super) fn leave_out(&self, looks: &mut Vec<Look>, context: &SlotContext) -> Arc<[Occurrence]> {
+        if context.edition == Edition::One {
+            return Arc::default();
+        }
+        let (until_start, can_be_early) = (self.clock.until(context.slot, 0), self.ahead.has_early_pins(context.slot));
+        let timing = Timing { now: Instant::now(), until_start, can_be_early };
+        let most = self.load.quota.open(context.slot, timing, looks.len());
+        if most >= looks.len() {
+            return Arc::default();
+        }
+        let schedule = self.network.schedule();
+        looks.sort_by_cached_key(|look| (Position::of(&look.workflow, context, &schedule), look.occurrence));
+        let left_out = looks.split_off(most);
+        load_control::put_off(left_out.len());
+        // The others were most likely not due, and their authors would be told so in every slot.
+        let scheduled = left_out.iter().filter(|look| look.workflow.is_scheduled());
+        let own = scheduled.filter(|look| look.occurrence.slot == context.slot);
+        self.stats.put_off(context.slot, own.map(|look| look.occurrence));
+        left_out.iter().map(|look| look.occurrence).collect()
+    }
+
+    pub(super) fn sort(&self, due: &mut [Candidate], context: &SlotContext) {
+        let schedule = self.network.schedule();
+        due.sort_by_cached_key(|due| (Position::of(&due.workflow, context, &schedule), due.occurrence));
+    }
+
+    /// The first ones, as far as the quota goes. The operator abstains from the others at once.
+    pub(super) async fn admitted(&self, mut due: Vec<Candidate>, context: &SlotContext) -> Vec<Candidate> {
+        let runs = |due: &Candidate| !due.under_way && due.evidence.is_ok();
+        let admitted = self.load.quota.admit(context.slot, due.iter().filter(|due| runs(due)).count());
+        let mut count = 0;
+        let beyond = due.extract_if(.., |due| {
+            count += usize::from(runs(due));
+            runs(due) && count > admitted
+        });
+        let beyond: Vec<Occurrence> = beyond.map(|due| due.occurrence).collect();
+        if self.load.quota.has_put_off(context.slot) {
+            self.occurrences.attempts(context.slot, &due);
+        }
+        load_control::put_off(beyond.len());
+        self.stats.put_off(context.slot, beyond.iter().copied());
+        let finding = Arc::new(LocalResult::Trouble(PUT_OFF));
+        for occurrence in beyond {
+            self.announce(context, Note::Found { slot: context.slot, occurrence, finding: finding.clone() }).await;
+        }
+        due
+    }
+}

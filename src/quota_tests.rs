@@ -1,0 +1,123 @@
+#![allow(clippy::unwrap_used)]
+
+use futures::FutureExt;
+use proptest::prelude::*;
+
+use super::*;
+
+const SLOT: Duration = Duration::from_secs(2);
+
+/// An operator that does one occurrence after the other, in computed time. Times are in slots.
+struct Machine {
+    state: State,
+    zero: Instant,
+    slot: Slot,
+    /// How long before a slot its pins are known.
+    pins: f64,
+    /// When it turns to the next slot at the earliest.
+    free: f64,
+}
+
+impl Machine {
+    fn new(pins: f64) -> Self {
+        Self { state: State::default(), zero: Instant::now(), slot: 10, pins, free: 0.0 }
+    }
+
+    /// The next slot, with so many triggers of which so many are due, at a speed in occurrences per slot. Returns its counts.
+    fn next(&mut self, (triggers, due): (usize, usize), speed: f64) -> Counts {
+        self.slot += 1;
+        let start = self.slot as f64;
+        let now = self.free.clamp(start - self.pins, start);
+        let timing = Timing {
+            now: self.zero + SLOT.mul_f64(now),
+            until_start: SLOT.mul_f64(start - now),
+            can_be_early: self.pins > 0.0,
+        };
+        let looked = self.state.open(self.slot, timing, SLOT, triggers);
+        let counts = self.state.slots.get_mut(&self.slot).unwrap();
+        let admitted = counts.admit(due * looked / triggers);
+        counts.begun = admitted.min(((start + 1.0 - now) * speed) as usize);
+        let took = counts.begun as f64 / speed;
+        self.free = if counts.begun < admitted { start + 1.0 } else { now + took };
+        counts.last_begun = Some(self.zero + SLOT.mul_f64(self.free));
+        (self.state.busy, self.state.done) = (SLOT.mul_f64(took), counts.begun);
+        *counts
+    }
+
+    fn after(&mut self, slots: usize, load: (usize, usize), speed: f64) -> Counts {
+        (0..slots).map(|_| self.next(load, speed)).last().unwrap()
+    }
+}
+
+proptest! {
+    #[test]
+    fn under_any_overload_an_operator_finishes_what_it_admits_and_that_is_nearly_all_it_can_do(
+        speed in 100usize..2_000, times in 2usize..20, checked in 1usize..5, pins in prop_oneof![Just(0.0), 0.6..1.0],
+    ) {
+        let load = (speed * times * checked, speed * times);
+        let counts = Machine::new(pins).after(12, load, speed as f64);
+        prop_assert_eq!(counts.begun, counts.admitted);
+        prop_assert!(counts.begun * 100 >= speed * 94, "{counts:?}");
+        prop_assert!(counts.looked * 10 <= speed * checked * 13, "{counts:?}");
+    }
+}
+
+#[test]
+fn an_operator_that_is_behind_gets_ahead_again() {
+    let mut machine = Machine::new(1.0);
+    machine.after(12, (1_000, 1_000), 200.0);
+    let lead = machine.slot as f64 + 1.0 - machine.free;
+    assert!((lead - EARLY_LEAD).abs() < 0.05, "{lead}");
+}
+
+#[test]
+fn there_is_no_quota_before_a_burst_and_none_two_slots_after_it() {
+    let (mut machine, quiet) = (Machine::new(0.5), (1_000, 10));
+    assert_eq!(machine.after(3, quiet, 200.0).quota, None);
+    assert_eq!(machine.next((1_000, 1_000), 200.0).quota, None);
+    assert!(machine.next(quiet, 200.0).quota.is_some());
+    assert!(!machine.next(quiet, 200.0).is_overloaded());
+    assert_eq!(machine.next(quiet, 200.0).quota, None);
+}
+
+#[test]
+fn an_endpoint_that_stalls_for_a_slot_costs_the_next_one_little() {
+    let (mut machine, load) = (Machine::new(0.5), (100, 100));
+    machine.after(3, load, 400.0);
+    assert!(machine.next(load, 10.0).is_overloaded());
+    assert!(machine.next(load, 400.0).begun >= 70);
+    assert_eq!(machine.next(load, 400.0).begun, 100);
+    machine.after(10, load, 10.0);
+    assert_eq!(machine.after(2, load, 400.0).begun, 100, "nor does a long stall");
+}
+
+#[tokio::test]
+async fn the_next_slot_may_be_planned_when_the_quota_has_begun() {
+    let shown = || ditto_core::telemetry::measured("ditto_operator_quota", &[]) as usize;
+    assert_eq!(shown(), 0);
+    let (quota, timing) =
+        (Quota::new(SLOT), Timing { now: Instant::now(), until_start: Duration::ZERO, can_be_early: false });
+    assert_eq!((quota.open(7, timing, 50), quota.admit(7, 50)), (50, 50));
+    assert!(quota.is_overloaded(7) && quota.used_up(7).now_or_never().is_none());
+    quota.open(8, timing, 50);
+    assert_eq!([5, 5, 5].map(|due| quota.admit(8, due)), [5, LEAST - 5, 0]);
+    assert_eq!(shown(), LEAST);
+    let mut used_up = std::pin::pin!(quota.used_up(8));
+    for _ in 0..LEAST {
+        assert!(used_up.as_mut().now_or_never().is_none());
+        drop(quota.begin(8));
+    }
+    used_up.await;
+    let state = quota.state();
+    assert_eq!((state.done, state.working), (LEAST, None));
+}
+
+#[test]
+fn a_slot_in_which_the_operator_sits_out_has_no_quota_and_changes_none() {
+    let mut machine = Machine::new(0.0);
+    let before = machine.after(12, (1_000, 1_000), 200.0).admitted;
+    machine.slot += 3;
+    assert_eq!(Quota::new(SLOT).admit(machine.slot, 500), 500);
+    let after = machine.next((1_000, 1_000), 200.0).admitted;
+    assert!((before..=200).contains(&after), "{before}, then {after}");
+}
