@@ -71,12 +71,23 @@ struct Counts {
 }
 
 impl Counts {
+    fn admit(&mut self, due: usize) -> usize {
+        let admitted = self.quota.map_or(due, |quota| due.min(quota.saturating_sub(self.admitted)));
+        self.due += due;
+        self.admitted += admitted;
+        admitted
+    }
+
+    fn have_all_begun(&self) -> bool {
+        self.begun >= self.admitted
+    }
+
     fn has_put_off(&self) -> bool {
         self.left_out > 0 || self.admitted < self.due
     }
 
     fn is_overloaded(&self) -> bool {
-        self.has_put_off() || self.begun < self.admitted
+        self.has_put_off() || !self.have_all_begun()
     }
 }
 
@@ -138,7 +149,7 @@ impl Quota {
         if let Some(counts) = self.state().slots.get_mut(&slot) {
             counts.begun += 1;
             counts.last_begun = Some(Instant::now());
-            if counts.begun >= counts.admitted {
+            if counts.have_all_begun() {
                 self.begun.notify_waiters();
             }
         }
@@ -159,7 +170,7 @@ impl Quota {
     pub async fn used_up(&self, slot: Slot) {
         loop {
             let begun = self.begun.notified();
-            if self.state().slots.get(&slot).is_some_and(|of| of.has_put_off() && of.begun >= of.admitted) {
+            if self.state().slots.get(&slot).is_some_and(|of| of.has_put_off() && of.have_all_begun()) {
                 return;
             }
             begun.await;
@@ -174,15 +185,6 @@ impl Quota {
     fn state(&self) -> MutexGuard<'_, State> {
         // Every update leaves a usable state, also when it was incomplete because of a panic.
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl Counts {
-    fn admit(&mut self, due: usize) -> usize {
-        let admitted = self.quota.map_or(due, |quota| due.min(quota.saturating_sub(self.admitted)));
-        self.due += due;
-        self.admitted += admitted;
-        admitted
     }
 }
 
@@ -217,7 +219,7 @@ impl State {
             }
         };
         self.capacity = Some(capacity);
-        let ready = last.last_begun.filter(|_| last.begun >= last.admitted).unwrap_or(now);
+        let ready = last.last_begun.filter(|_| last.have_all_begun()).unwrap_or(now);
         let lead = (now + until_start).saturating_duration_since(ready).div_duration_f64(length);
         let wanted = if can_be_early { EARLY_LEAD } else { LEAD };
         // A slot in which the operator sat out gives it no lead.

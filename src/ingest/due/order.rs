@@ -1,7 +1,7 @@
 //! The order in which all operators work on a slot, so that those who cannot do everything do the same part.
 //!
-//! It follows from the slot, its pins and the published triggers. Nobody knows it before the pins exist, and every workflow is equally
-//! likely to be in any part of it.
+//! It follows from the slot, its pins and the published triggers. The part of a frequent workflow is known in advance, the order within
+//! a part only with the pins. Every workflow is in each part equally often.
 
 use alloy::primitives::{B256, U256, keccak256};
 use ditto_core::clock::{Slot, SlotSchedule};
