@@ -101,16 +101,26 @@ impl Turns {
         attempted.1.extend(workflows);
     }
 
-    /// The slot of a workflow's last operation that may still execute, for the plan of `slot`. `executed` is the slot of the last one
+    /// Whether this slot or a later one had more work than time.
+    pub(super) fn was_overloaded(&self, since: Slot) -> bool {
+        let (slot, attempted) = &self.known().attempted;
+        *slot >= since && !attempted.is_empty()
+    }
+
+    /// Whether the slot before this one had more work than time, and attempted a workflow. `executed` is the slot of its last operation
     /// that the chain shows.
-    pub(super) fn under_way(&self, workflow: WorkflowId, slot: Slot, executed: Option<Slot>) -> Option<Slot> {
+    pub(super) fn was_just_attempted(&self, workflow: WorkflowId, slot: Slot, executed: Option<Slot>) -> bool {
+        let (before, attempted) = &self.known().attempted;
+        before + 1 == slot && executed < Some(*before) && attempted.contains(&workflow)
+    }
+
+    /// The slot of a workflow's last approved operation, unless the chain shows one with its nonce.
+    pub(super) fn under_way(&self, workflow: WorkflowId, executed: Option<Slot>) -> Option<Slot> {
         let known = &mut *self.known();
         if known.under_way.get(&workflow).is_some_and(|(first, _)| executed >= Some(*first)) {
             known.under_way.remove(&workflow);
         }
-        let (before, attempted) = &known.attempted;
-        let is_attempted = before + 1 == slot && executed < Some(*before) && attempted.contains(&workflow);
-        is_attempted.then_some(*before).or(known.under_way.get(&workflow).map(|(_, last)| *last))
+        known.under_way.get(&workflow).map(|(_, last)| *last)
     }
 
     /// Records that there was nothing to do for a workflow at a moment.
@@ -197,10 +207,10 @@ mod tests {
         let turns = Turns::default();
         turns.approved(7, 20);
         turns.approved(7, 22);
-        assert_eq!([None, Some(19)].map(|executed| turns.under_way(7, 23, executed)), [Some(22); 2]);
-        assert_eq!(turns.under_way(7, 23, Some(20)), None);
+        assert_eq!([None, Some(19)].map(|executed| turns.under_way(7, executed)), [Some(22); 2]);
+        assert_eq!(turns.under_way(7, Some(20)), None);
         turns.approved(7, 23);
-        assert_eq!(turns.under_way(7, 24, Some(20)), Some(23));
+        assert_eq!(turns.under_way(7, Some(20)), Some(23));
     }
 
     #[test]
@@ -208,8 +218,8 @@ mod tests {
         let turns = Turns::default();
         turns.attempts(20, [7]);
         turns.attempts(20, [8]);
-        assert_eq!([7, 8, 9].map(|workflow| turns.under_way(workflow, 21, Some(17))), [Some(20), Some(20), None]);
-        assert_eq!((turns.under_way(7, 21, Some(20)), turns.under_way(7, 22, Some(17))), (None, None));
+        assert_eq!([7, 8, 9].map(|workflow| turns.was_just_attempted(workflow, 21, Some(17))), [true, true, false]);
+        assert!(!turns.was_just_attempted(7, 21, Some(20)) && !turns.was_just_attempted(7, 22, Some(17)));
     }
 
     #[test]

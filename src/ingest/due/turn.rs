@@ -108,8 +108,13 @@ impl Occurrences {
         }
         // This operator's last approved operation may execute until its validity is over or the chain shows it.
         let every = self.network.attempt_every();
-        let sent = self.turns.under_way(workflow.id, context.slot, past.last);
-        if sent.is_some_and(|sent| waits(sent, context.slot, every)) {
+        let sent = self.turns.under_way(workflow.id, past.last);
+        let is_overloaded = self.turns.was_overloaded(context.slot.saturating_sub(every));
+        if sent.is_some_and(|sent| waits(sent, context.slot, every, is_overloaded)) {
+            return Ok(Turn::UnderWay);
+        }
+        // In every period. Operators that alternate like this meet again as soon as a quota leaves the workflow out.
+        if self.turns.was_just_attempted(workflow.id, context.slot, past.last) {
             return Ok(Turn::UnderWay);
         }
         if !workflow.allows(moment, past.whole, past.success, &self.network.schedule()) {
@@ -154,11 +159,13 @@ impl Occurrences {
 /// Whether an operator that approved an operation in slot `sent` leaves its workflow alone in a later slot.
 ///
 /// Operators may have approved in different slots, because some were late once. If all of them always waited, the
-/// others would never be a quorum. So in every second period, none of them waits for an operation of an earlier period.
-fn waits(sent: Slot, slot: Slot, every: u64) -> bool {
+/// others would never be a quorum. So in every second period, none of them waits, which also retries a failed attempt soon. An
+/// overloaded operator has better things to do, and still waits for an operation of the same period.
+fn waits(sent: Slot, slot: Slot, every: u64, is_overloaded: bool) -> bool {
+    let period = slot / every;
     sent < slot
         && slot < sent.saturating_add(every)
-        && ((slot / every).is_multiple_of(2) || sent / every == slot / every)
+        && (period.is_multiple_of(2) || (is_overloaded && sent / every == period))
 }
 
 /// Whether a workflow does not execute any more, and why.
@@ -174,11 +181,11 @@ mod tests {
     use super::waits;
 
     #[test]
-    fn at_most_one_operation_in_two_periods_is_made_while_another_is_under_way() {
+    fn under_overload_at_most_one_operation_in_two_periods_is_made_while_another_is_under_way() {
         let mut sent = 0;
         let made: Vec<u64> = (1..=20)
             .filter(|slot| {
-                let acts = !waits(sent, *slot, 5) || *slot >= sent + 3;
+                let acts = !waits(sent, *slot, 5, true) || *slot >= sent + 3;
                 sent = if acts { *slot } else { sent };
                 acts
             })
@@ -187,13 +194,18 @@ mod tests {
     }
 
     #[test]
+    fn with_time_to_spare_nobody_waits_in_every_second_period() {
+        assert!((15..20).all(|slot| !waits(slot - 1, slot, 5, false)));
+    }
+
+    #[test]
     fn operators_that_approved_in_different_slots_act_together_soon() {
         for (every, due_every) in (3..8).flat_map(|every| (1..=every).map(move |due| (every, due))) {
-            for late in 1..2 * every {
+            for (late, is_overloaded) in (1..2 * every).flat_map(|late| [(late, false), (late, true)]) {
                 // One approved an operation in slot 20, the other one in a later slot, and neither executed.
                 let mut sent = [20, 20 + late];
                 let together = (21 + late..21 + late + 3 * every).filter(|slot| slot % due_every == 0).any(|slot| {
-                    let acts = sent.map(|sent| !waits(sent, slot, every));
+                    let acts = sent.map(|sent| !waits(sent, slot, every, is_overloaded));
                     for (sent, acts) in sent.iter_mut().zip(acts) {
                         *sent = if acts { slot } else { *sent };
                     }
