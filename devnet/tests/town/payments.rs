@@ -158,6 +158,12 @@ pub fn what_was_due_is_paid_once(town: &Town) {
         only(demo.pool, "trade(uint256 quotedAt)")
     );
     borrower.publish("trade", &trades, Some(TRADE));
+    // Nothing else may come first: after five reverts in a row the workflow would rest.
+    devnet.wait(async {
+        devnet.eventually("a trade that reverts", async || (borrower.operations().await.1 > 0).then_some(())).await;
+        let leave = DemoPool::contestCall { trader: borrower.account.address, on: false }.abi_encode();
+        devnet.send(MARKET, demo.pool, leave).await;
+    });
     let salary = |more: &str| {
         let pays = pay(token, payee(employer), 3_000);
         format!("count = 1\ninterval = 2592000\n{more}\n[[triggers]]\nevery = 1\n{pays}")
@@ -171,9 +177,6 @@ pub fn what_was_due_is_paid_once(town: &Town) {
     // Editing the workflow does not change what was already paid.
     employer.publish("salary", &salary("valid_until = 4000000000"), None);
     let (tokens, traded) = devnet.wait(async {
-        devnet.eventually("a trade that reverts", async || (borrower.operations().await.1 > 0).then_some(())).await;
-        let leave = DemoPool::contestCall { trader: borrower.account.address, on: false }.abi_encode();
-        devnet.send(MARKET, demo.pool, leave).await;
         devnet.eventually("a trade", async || (borrower.operations().await.0 > 0).then_some(())).await;
         for (person, amount) in [(wallet, 1_050), (seller, 250), (partner, 50)] {
             paid(devnet, payee(person), amount).await;
