@@ -12,7 +12,7 @@
 //!   loses stake there ([`convictions`]);
 //! - [`vaults`] is the second flow, beside all this: workflows that the operators run at a `DittoEntryPoint`;
 //! - [`limit`] finds how many workflows are too many: it runs a network in which they become more ([`ramp`]), and confirms
-//!   the number in another one;
+//!   the number in another one; [`overload`] shows what happens beyond it;
 //! - [`report`] compares what happened with what had to happen, which [`triggers`] computed from the published triggers
 //!   and the clock alone; [`money`] adds up what each party paid and received.
 //!
@@ -39,6 +39,7 @@ pub mod newcomer;
 pub mod nodes;
 pub mod observe;
 pub mod options;
+pub mod overload;
 pub mod process;
 pub mod ramp;
 pub mod report;

@@ -2,7 +2,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use ditto_devnet::options::Options;
-use ditto_devnet::{limit, run};
+use ditto_devnet::{limit, overload, run};
 
 // The devnet itself needs few threads: most of the machine is for its child processes.
 #[tokio::main(worker_threads = 2)]
@@ -14,7 +14,13 @@ async fn main() -> ExitCode {
         .with_writer(std::io::stderr)
         .init();
     let options = Options::parse();
-    let outcome = if options.find_limit { limit::find(&options).await } else { run::run(options).await };
+    let outcome = if options.find_limit {
+        limit::find(&options).await
+    } else if options.overload {
+        overload::show(&options).await
+    } else {
+        run::run(options).await
+    };
     match outcome {
         Ok(true) => ExitCode::SUCCESS,
         Ok(false) => ExitCode::FAILURE,

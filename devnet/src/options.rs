@@ -8,6 +8,9 @@ use clap::Parser;
 use clap::builder::ArgPredicate;
 use ditto_core::clock::Slot;
 
+/// Creating and publishing more would take a quarter of an hour.
+pub const MOST_WORKFLOWS: u64 = 5_000;
+
 /// Run a whole Ditto network on this machine, and check that every due occurrence is executed exactly once.
 #[derive(Clone, Debug, Parser)]
 #[command(name = "ditto-devnet", version)]
@@ -20,13 +23,18 @@ pub struct Options {
     pub operators: u64,
     /// Number of smart accounts; each publishes one workflow. With --find-limit: the most to try, 1,024 by default.
     #[arg(long, default_value_t = 24, default_value_if("find_limit", ArgPredicate::IsPresent, "1024"))]
-    #[arg(value_parser = clap::value_parser!(u64).range(1..=5_000))]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..=MOST_WORKFLOWS))]
     pub workflows: u64,
     /// Find the number of workflows that this machine carries: let it grow until not all are executed in time, and
     /// confirm the number before that in a new network.
     #[arg(long, conflicts_with_all = ["vaults", "keep", "setup_only", "kill_elected_at", "kill_aggregator", "standby"])]
     #[arg(conflicts_with_all = ["lose_aggregator_at", "move_stake_at", "mute_aggregator", "rest_at"])]
     pub find_limit: bool,
+    /// Show what happens beyond that number, which --workflows gives: run it, then two, five and ten times as many, each for --slots
+    /// slots, and then that number again.
+    #[arg(long, conflicts_with_all = ["find_limit", "vaults", "keep", "setup_only", "kill_elected_at", "kill_aggregator"])]
+    #[arg(conflicts_with_all = ["standby", "lose_aggregator_at", "move_stake_at", "mute_aggregator", "rest_at"])]
+    pub overload: bool,
     /// Give the operators only the processor time that the chain and the aggregator leave, as if these had machines of their own.
     /// Otherwise overloaded operators slow the chain down. Other programs on this machine come first, too.
     #[arg(long)]

@@ -12,7 +12,8 @@ use crate::observe::scrape::Scraper;
 use crate::observe::slots::honest;
 use crate::observe::time::{Clocked, StageTime, Time};
 use crate::process::Children;
-use crate::setup::workflows::{Growth, Window};
+use crate::setup::growth::{BURST, Growth};
+use crate::setup::workflows::Window;
 
 /// Shares of the time beyond which something has no more to give. Measurements are never complete.
 const BUSY: f64 = 0.85;
@@ -26,6 +27,8 @@ pub struct Step {
     pub due: u64,
     /// How many of them were executed, a slot and a half after the last one's slot began.
     pub executed: u64,
+    /// Executions in a slot, of whichever slot's occurrences.
+    pub executed_per_slot: f64,
     /// From the slot's start to the block, in milliseconds: the 99th percentile of all due occurrences.
     pub p99_ms: Option<u64>,
     /// Whether all were executed, and 99 of 100 within a slot and a half.
@@ -98,7 +101,7 @@ impl Ramp {
         if now_ms < self.schedule.start_seconds(last) * 1_000 + patience_ms {
             return None;
         }
-        let workflows = self.growth.numbers().nth(self.steps.len())?;
+        let workflows = *self.growth.numbers().get(self.steps.len())?;
         let (clocked, before) = self.began.replace((Clocked::now(children), stages()))?;
         let time = Time { by_stage: stages().by_stage, ..Time::since(&clocked, children) };
         let slots = || first..=last;
@@ -113,6 +116,8 @@ impl Ramp {
             workflows,
             due,
             executed,
+            // In the very first slot, there is nothing left over from the one before.
+            executed_per_slot: ledger.executed_per_slot(first.max(self.window.first + 1)..last + 1),
             p99_ms,
             in_time: due > 0 && executed == due && p99_ms.is_some_and(|p99| p99 <= patience_ms),
             bottleneck: Bottleneck::of(&time, &before, waiting, processors()),
@@ -121,10 +126,14 @@ impl Ramp {
         Some(step)
     }
 
-    /// Whether the last step had too many workflows, or all there are.
+    /// Whether the last step had too many workflows, or was in time again after a burst, or was the last one.
     #[must_use]
     pub fn over(&self) -> bool {
-        self.steps.last().is_some_and(|step| !step.in_time) || self.steps.len() as u64 == self.growth.steps()
+        let shows_it = |last: &Step| match self.growth.is_burst {
+            true => last.in_time && self.steps.len() > 1 + BURST.len(),
+            false => !last.in_time,
+        };
+        self.steps.last().is_some_and(shows_it) || self.steps.len() as u64 == self.growth.steps()
     }
 
     /// What the network did in each step.

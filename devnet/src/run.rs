@@ -17,8 +17,9 @@ use crate::ramp::Step;
 use crate::report::Report;
 use crate::restaking::{Pays, Restaking};
 use crate::setup::Network;
+use crate::setup::growth::Growth;
 use crate::setup::operators::Conduct;
-use crate::setup::workflows::{self, Growth, Window};
+use crate::setup::workflows::{self, Window};
 use crate::targets::Targets;
 use crate::transactions::Sender;
 use crate::vaults::watch::VaultsWatch;
@@ -41,7 +42,7 @@ pub enum Outcome {
     SetUp,
     /// It made its counted slots.
     Report(Box<Report>),
-    /// Its workflows became more until they were too many, or all there are.
+    /// Its workflows became more, step by step.
     Grown(Vec<Step>),
 }
 
@@ -228,7 +229,8 @@ fn window(options: &Options, network: &Network) -> Window {
     let lead = LEAD_SECONDS + network.pin_lag_seconds + published / PUBLISHED_PER_SECOND;
     let earliest = clock.now_ms() + lead * 1_000;
     let first: Slot = clock.schedule().slot_at_ms(earliest).unwrap_or_default() + 1;
-    let growth = options.find_limit.then(|| Growth::to(options.workflows));
+    let burst = options.overload.then(|| Growth::burst(options.workflows, options.slots));
+    let growth = options.find_limit.then(|| Growth::to(options.workflows)).or(burst);
     let slots = growth.map_or(options.slots, |growth| growth.steps() * growth.slots);
     Window { first, slots, open_ended: options.keep, growth }
 }

@@ -82,7 +82,7 @@ impl Ledger {
             }
             ledger.accounts.insert(workflow.id, workflow.account);
             ledger.names.insert(workflow.id, workflow.trigger.name());
-            for slot in window.first_of(index)..=window.last() {
+            for slot in window.slots_of(index) {
                 if workflow.trigger.asks_chain() {
                     ledger.undecided.entry(slot).or_default().push(workflow.clone());
                 } else if workflow.trigger.due(pins, slot, &[])? {

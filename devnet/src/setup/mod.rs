@@ -2,6 +2,7 @@
 
 mod accounts;
 mod contracts;
+pub mod growth;
 pub mod operators;
 pub mod workflows;
 

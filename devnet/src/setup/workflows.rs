@@ -2,6 +2,7 @@
 //! the account's owner signs and a bundler submits to the EntryPoint.
 
 use std::collections::HashMap;
+use std::ops::RangeInclusive;
 
 use alloy::network::TransactionBuilder;
 use alloy::primitives::{Address, B256, U256, Uint, keccak256};
@@ -16,6 +17,7 @@ use ditto_core::task::WorkflowId;
 use ditto_core::userop::{PackedUserOperation, UserOperation, handleOpsCall};
 
 use super::contracts::ORACLE_FLOOR;
+use super::growth::Growth;
 use super::{Account, Network};
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::bindings::account::DittoAccount;
@@ -32,15 +34,8 @@ const PRE_VERIFICATION_GAS: u64 = 60_000;
 const MAX_FEE: u128 = 20_000_000_000;
 const PRIORITY_FEE: u128 = 1_000_000_000;
 
-/// The number of workflows in the first step, if there are as many.
-const FIRST_STEP: u64 = 16;
-/// Each step has a quarter more workflows than the one before: the result is that precise.
-const STEP: (u64, u64) = (5, 4);
 /// When the hostile workflow is due: in even and odd slots, and seldom, because every operator loops for as long as it may.
 pub const HOSTILE: Trigger = Trigger::Interval { every: 3, phase: 0 };
-
-/// Slots in a step: enough for queues to fill that fill slowly.
-const STEP_SLOTS: u64 = 5;
 
 /// The kind of a workflow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -111,7 +106,7 @@ pub struct Window {
     pub slots: u64,
     /// Whether workflows may be due after the last slot.
     pub open_ended: bool,
-    /// How the number of workflows grows, if not all are due from the first slot on.
+    /// How the number of workflows changes, if not all are due in every slot.
     pub growth: Option<Growth>,
 }
 
@@ -122,45 +117,12 @@ impl Window {
         self.first + self.slots - 1
     }
 
-    /// The first slot in which the workflow with this index may be due.
+    /// The slots in which the workflow with this index may be due.
     #[must_use]
-    pub fn first_of(&self, index: u64) -> Slot {
-        self.first + self.growth.map_or(0, |growth| growth.step_of(index) * growth.slots)
-    }
-}
-
-/// How the number of workflows grows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Growth {
-    /// The number in the last step.
-    most: u64,
-    /// Slots in each step.
-    pub slots: u64,
-}
-
-impl Growth {
-    /// Up to this many workflows.
-    #[must_use]
-    pub fn to(most: u64) -> Self {
-        Self { most, slots: STEP_SLOTS }
-    }
-
-    /// The number of workflows in each step.
-    pub fn numbers(self) -> impl Iterator<Item = u64> {
-        let next = move |number: &u64| (*number < self.most).then(|| (number * STEP.0 / STEP.1).min(self.most));
-        std::iter::successors(Some(FIRST_STEP.min(self.most)), next)
-    }
-
-    /// Number of steps.
-    #[must_use]
-    pub fn steps(self) -> u64 {
-        self.numbers().count() as u64
-    }
-
-    /// The step from which on the workflow with this index is due.
-    #[must_use]
-    pub fn step_of(self, index: u64) -> u64 {
-        self.numbers().take_while(|number| *number <= index).count() as u64
+    pub fn slots_of(&self, index: u64) -> RangeInclusive<Slot> {
+        let Some(growth) = self.growth else { return self.first..=self.last() };
+        let steps = growth.steps_of(index);
+        self.first + steps.start() * growth.slots..=self.first + (steps.end() + 1) * growth.slots - 1
     }
 }
 
@@ -241,14 +203,15 @@ fn workflow(network: &Network, account: &Account, window: Window) -> WorkflowReg
     // The pin of the first slot is a second before its start, so the window must include that second, but no
     // earlier slot's start.
     let early = u64::from(schedule.slot_seconds > 1);
-    let until = if window.open_ended { 0 } else { schedule.start_seconds(window.last() + 1) - 1 };
+    let slots = window.slots_of(account.index);
+    let until = if window.open_ended { 0 } else { schedule.start_seconds(slots.end() + 1) - 1 };
     WorkflowRegistry::Workflow {
         account: account.address,
         codeHash: keccak256(account.example.code()),
         sessionKey: account.session_key,
         triggers: trigger(account).published(demo.signal),
         args: args.to_string().into_bytes().into(),
-        validAfter: Uint::from(schedule.start_seconds(window.first_of(account.index)) - early),
+        validAfter: Uint::from(schedule.start_seconds(*slots.start()) - early),
         validUntil: Uint::from(until),
     }
 }
@@ -310,20 +273,5 @@ async fn refusal(network: &Network, account: &Account, window: Window) -> String
     match network.chain.provider.call(request).await {
         Ok(_) => "the registry would take it now; was the operation's gas too low?".into(),
         Err(error) => error.to_string(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn workflows_join_step_by_step() {
-        let growth = Growth::to(30);
-        assert_eq!(growth.numbers().collect::<Vec<_>>(), [16, 20, 25, 30]);
-        assert_eq!([0, 15, 16, 19, 20, 25, 29].map(|index| growth.step_of(index)), [0, 0, 1, 1, 2, 3, 3]);
-        assert_eq!((growth.steps(), Growth::to(3).steps()), (4, 1));
-        let window = Window { first: 100, slots: 20, open_ended: false, growth: Some(growth) };
-        assert_eq!([0, 16, 29].map(|index| window.first_of(index)), [100, 105, 115]);
     }
 }

@@ -1,0 +1,135 @@
+//! Shows what a network does with two, five and ten times the workflows that it carries, and how soon it recovers.
+//!
+//! All steps are made in one network, so they have the same chain state and, as far as possible, the same machine.
+
+use std::fmt::{Display, Formatter};
+
+use anyhow::ensure;
+use serde::Serialize;
+
+use crate::options::{MOST_WORKFLOWS, Options};
+use crate::ramp::Step;
+use crate::run::{self, Outcome};
+use crate::setup::growth::{BURST, PEAK};
+
+/// The least share of the best step's executions that an overloaded network must reach.
+const LEAST_SHARE: f64 = 0.9;
+
+/// The result, as it is written to the report.
+#[derive(Clone, Debug, Serialize)]
+pub struct Overload {
+    /// Whether the network carried the first step, was overloaded later, did not collapse, and recovered.
+    pub ok: bool,
+    /// The most executions per slot of any step.
+    pub best_per_slot: f64,
+    /// The share of that in the worst step with too much work, if there was one.
+    pub least_share: Option<f64>,
+    /// The slots of the burst.
+    pub burst_slots: u64,
+    /// So many slots after the burst, a step began in which everything was in time again.
+    pub recovered_after_slots: Option<u64>,
+    /// The first step, those of the burst, and those after it.
+    pub steps: Vec<Step>,
+}
+
+/// Runs the network, prints the result, and writes the report. `true` if it is [`Overload::ok`].
+///
+/// # Errors
+/// When the network would be too large, or could not be brought up or watched.
+pub async fn show(options: &Options) -> anyhow::Result<bool> {
+    let most = MOST_WORKFLOWS / PEAK;
+    ensure!(options.workflows <= most, "--overload publishes {PEAK} times --workflows, which can be {most} at most");
+    let all = Options { workflows: options.workflows * PEAK, ..options.clone() };
+    let Outcome::Grown(steps) = run::network(&all).await? else { anyhow::bail!("the network had no burst") };
+    let overload = Overload::of(steps, options.slots);
+    if !options.quiet {
+        println!("{overload}");
+    }
+    run::write(options, &overload)?;
+    Ok(overload.ok)
+}
+
+impl Overload {
+    /// Judges steps of so many slots each.
+    fn of(steps: Vec<Step>, slots: u64) -> Self {
+        let best_per_slot = steps.iter().map(|step| step.executed_per_slot).fold(0.0, f64::max);
+        let too_much = steps.iter().skip(1).take(BURST.len()).filter(|step| !step.in_time);
+        let least = too_much.map(|step| step.executed_per_slot).reduce(f64::min);
+        let least_share = least.map(|least| least / best_per_slot.max(f64::MIN_POSITIVE));
+        let recovered = steps.iter().skip(1 + BURST.len()).position(|step| step.in_time);
+        let carried = steps.first().is_some_and(|step| step.in_time);
+        Self {
+            ok: carried && least_share.is_some_and(|share| share >= LEAST_SHARE) && recovered.is_some(),
+            best_per_slot,
+            least_share,
+            burst_slots: BURST.len() as u64 * slots,
+            recovered_after_slots: recovered.map(|steps| steps as u64 * slots),
+            steps,
+        }
+    }
+}
+
+impl Display for Overload {
+    fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
+        writeln!(f, "\nworkflows  executed in a slot  of the best  processors")?;
+        for Step { workflows, executed_per_slot, bottleneck, in_time, .. } in &self.steps {
+            let share = 100.0 * executed_per_slot / self.best_per_slot.max(f64::MIN_POSITIVE);
+            let (busy, verdict) = (100.0 * bottleneck.processors, if *in_time { "  all in time" } else { "" });
+            writeln!(f, "{workflows:>9}  {executed_per_slot:>18.0}  {share:>9.0} %  {busy:>8.0} %{verdict}")?;
+        }
+        if self.steps.first().is_some_and(|step| !step.in_time) {
+            writeln!(
+                f,
+                "FAILED: the first step was too much already. Use fewer --workflows; --find-limit says how many."
+            )?;
+        }
+        let wanted = 100.0 * LEAST_SHARE;
+        match self.least_share.map(|share| (100.0 * share).floor()) {
+            None => writeln!(f, "FAILED: no step was too much. Use more --workflows; --find-limit says how many.")?,
+            Some(share) if share < wanted => {
+                writeln!(
+                    f,
+                    "FAILED: with too much work, it executed {share} % of its best. The target is {wanted} %."
+                )?;
+            }
+            Some(share) => writeln!(f, "With too much work, the network executed at least {share} % of its best.")?,
+        }
+        let burst = self.burst_slots;
+        match self.recovered_after_slots {
+            Some(slots) => write!(f, "After a burst of {burst} slots, it was in time again within {slots} slots."),
+            None => write!(f, "FAILED: after a burst of {burst} slots, it was not in time again within as many."),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Steps with these executions per slot; negative if not all were in time.
+    fn judged(steps: &[i32]) -> Overload {
+        let step = |of: &i32| Step { executed_per_slot: f64::from(of.abs()), in_time: *of > 0, ..Step::default() };
+        Overload::of(steps.iter().map(step).collect(), 10)
+    }
+
+    #[test]
+    fn every_step_with_too_much_work_is_compared_with_the_best() {
+        let well = judged(&[40, 80, -100, -92, -70, 40]);
+        assert!(well.ok, "{well}");
+        assert_eq!((well.least_share, well.recovered_after_slots), (Some(0.92), Some(10)));
+        let collapsed = judged(&[100, -95, -89, -99, 100]);
+        assert!(!collapsed.ok && collapsed.to_string().contains("executed 89 % of its best"), "{collapsed}");
+    }
+
+    #[test]
+    fn a_run_that_shows_nothing_says_what_to_change() {
+        for (steps, says) in [
+            (&[-50, -50, -50, -50, 50][..], "Use fewer"),
+            (&[10, 20, 50, 100, 10], "Use more"),
+            (&[50, -50, -50, -50, -50, -50, -50], "not in time again"),
+        ] {
+            let judged = judged(steps);
+            assert!(!judged.ok && judged.to_string().contains(says), "{judged}");
+        }
+    }
+}
