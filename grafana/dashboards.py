@@ -178,7 +178,7 @@ def operator():
             (rate("ditto_operator_put_off_total", O), "put off"),
             (rate("ditto_operator_triggers_unknown_total", O), "unknown"),
         ], "ops"),
-        graph("Quota", "Most occurrences that this operator attempts in a slot. 0 while it has time for all.", [(f"ditto_operator_quota{{{O}}}", "{{instance}}")], "short"),
+        graph("Quota", "Most occurrences that this operator attempts in a slot. 0 while it has much time to spare.", [(f"ditto_operator_quota{{{O}}}", "{{instance}}")], "short"),
         graph("Runs by outcome", "Outcomes of simulated workflows. The sandbox's dashboard has details.", rates("ditto_operator_simulations_total", O, "outcome"), "ops"),
         row("Proposing and attesting"),
         graph("Proposed", "Tasks that this operator proposed.", [(rate("ditto_operator_proposed_total", O), "proposed")], "ops"),

@@ -183,6 +183,7 @@ impl LoadControl {
     /// Adapts the limit to the time that an operation took.
     fn measure(&self, took: Duration, is_early: bool) {
         let idle = self.places.available_permits() > 0;
+        let capacity = self.quota.capacity().unwrap_or_default();
         let mut state = lock(&self.state);
         let Some((usual, shortest)) = state.times.note(took) else { return };
         let part = if is_early { EARLY_PART_OF_SLOT } else { PART_OF_SLOT };
@@ -193,7 +194,9 @@ impl LoadControl {
             return;
         }
         state.falls += u64::from(factor < 1.0);
-        state.limit = (state.limit * factor).clamp(LEAST, self.most);
+        // Fewer could not do the measured capacity in that time. They would only make smaller groups, which cost more.
+        let least = (capacity / f64::from(part)).clamp(LEAST, self.most);
+        state.limit = (state.limit * factor).clamp(least, self.most);
         let more = (state.limit as usize).saturating_sub(state.places);
         state.places += more;
         self.places.add_permits(more);
@@ -304,6 +307,16 @@ mod tests {
         assert_eq!(limit(), FIRST / 4.0, "half of the workflows are slow, which is not the load");
         note(20, 60_000);
         assert_eq!(limit(), LEAST);
+    }
+
+    #[tokio::test]
+    async fn the_limit_leaves_room_for_the_measured_capacity() {
+        let load = LoadControl::new(128, SLOT);
+        load.quota.overload(96);
+        for took in [100, 60_000, 60_000, 60_000, 60_000] {
+            (0..MEASURED).for_each(|_| load.measure(Duration::from_millis(took), true));
+        }
+        assert_eq!(lock(&load.state).limit, 32.0, "each may take a third of a slot");
     }
 
     #[tokio::test]

@@ -24,7 +24,7 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_operator_votes_revealed_total",
-        "Votes gossiped because the aggregator had not submitted them by the deadline."
+        "Votes shown to other operators because the aggregator had not submitted them by the deadline."
     );
     describe_counter!(
         "ditto_operator_standby_dropped_total",
@@ -46,7 +46,7 @@ pub fn describe() {
     );
     describe_gauge!(
         "ditto_operator_quota",
-        "Most occurrences that this operator attempts in the slot, while more are due than it can do; otherwise 0."
+        "Most occurrences that this operator attempts in the slot, while it is near its limit or beyond; otherwise 0."
     );
     describe_counter!(
         "ditto_operator_triggers_unknown_total",

@@ -157,6 +157,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let sizes = &config.stages;
     let schedule = clock.schedule();
     let target_lag = config.chains[&network.target_chain].pin_lag_seconds;
+    let load = LoadControl::new(sizes.simulate.workers.get(), Duration::from_secs(network.slot_seconds));
     let mut pipeline = Pipeline::new("operator", DRAIN);
 
     let (plan, to_plan) = pipeline.queue("plan", &sizes.plan);
@@ -192,6 +193,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             sets: admitted.clone(),
             own: signer.address(),
             deadline: ContractDeadline::default(),
+            quota: load.quota.clone(),
             stats: stats.clone(),
         };
         pipeline.source("reveal", |stopping| late_gossip::follow(reveal, stopping));
@@ -208,7 +210,6 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let (node, known) = (target.clone(), turns.clone());
     let occurrences = Occurrences::new(network.clone(), configs.clone(), reads.clone(), node, contracts, known);
     let costs = Arc::new(Costs::new(config.sandbox.workers));
-    let load = LoadControl::new(sizes.simulate.workers.get(), Duration::from_secs(network.slot_seconds));
     let planning = Arc::new(Plan {
         network: network.clone(),
         configs,

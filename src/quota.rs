@@ -1,4 +1,4 @@
-//! Decides how many of a slot's occurrences an overloaded operator attempts, before it begins any.
+//! Decides how many of a slot's occurrences a busy operator attempts, before it begins any.
 //!
 //! The quota is what the operator has lately done in the time of a slot. It is a little less while the operator is behind, and more
 //! while it is ahead. So an overloaded operator works like one that has just enough to do: early, in large groups, and to the end.
@@ -11,10 +11,8 @@ use std::time::{Duration, Instant};
 use ditto_core::clock::Slot;
 use tokio::sync::Notify;
 
-/// How long before the next slot the last occurrence should begin, in slots. Early work takes up to half a slot, and must be ready for
-/// the performer's cut-off.
-const EARLY_LEAD: f64 = 0.6;
-/// The same where pins are known only at the slot's start: a longer lead would leave the processors idle.
+/// How long before the next slot's pins are known the last occurrence should begin, in slots. A longer lead would leave the processors
+/// idle. With a shorter one, a slow moment would make the work miss the performer's cut-off.
 const LEAD: f64 = 0.15;
 /// The part of a difference from that lead that one slot makes up for. More would let the quotas of equal machines jump apart.
 const GAIN: f64 = 0.5;
@@ -24,6 +22,12 @@ const MOST_GAINED: f64 = 0.3;
 const WEIGHT: f64 = 0.25;
 /// An operator that was busy for less than this part of the time can do much more than it assumed, and does not wait for further slots.
 const IDLE: f64 = 0.5;
+/// An operator that was busy for more than this part of the time, with at least so many occurrences, is near its limit. It has a quota
+/// before it is overloaded, because a burst would cost it several slots. With fewer, it may only have waited for a slow one.
+const BUSY: f64 = 0.6;
+const MANY: usize = 24;
+/// While an operator does all that is due, its quota is at least so many times as much.
+const ROOM: f64 = 1.3;
 /// The least quota: with fewer, a slot's fixed work would be all that is measured.
 const LEAST: usize = 8;
 /// An operator checks so many times the triggers that it needs, because some are not due: in the first slot with a quota, which may
@@ -46,7 +50,7 @@ pub struct Quota {
 #[derive(Debug, Default)]
 struct State {
     slots: BTreeMap<Slot, Counts>,
-    /// Occurrences in the time of a slot, while there is more work than time.
+    /// Occurrences in the time of a slot, while there is a quota.
     capacity: Option<f64>,
     /// The plans and occurrences in work, and since when there are any.
     working: Option<(usize, Instant)>,
@@ -97,8 +101,17 @@ pub struct Timing {
     pub now: Instant,
     /// The time until the slot begins.
     pub until_start: Duration,
-    /// Whether pins are known before their slots, so that the operator can work ahead.
-    pub can_be_early: bool,
+    /// How long before their slots pins are known, so that the operator can work ahead.
+    pub ahead: Duration,
+}
+
+impl Timing {
+    /// How much earlier than wanted the last slot's last occurrence began, in slots. Negative if the operator is behind.
+    fn spare(&self, last: &Counts, length: Duration) -> f64 {
+        let ready = last.last_begun.filter(|_| last.have_all_begun()).unwrap_or(self.now);
+        let lead = (self.now + self.until_start).saturating_duration_since(ready);
+        lead.div_duration_f64(length) - self.ahead.div_duration_f64(length) - LEAD
+    }
 }
 
 /// Counts as time with work until it is dropped.
@@ -161,9 +174,19 @@ impl Quota {
         self.state().slots.get(&slot).is_some_and(Counts::has_put_off)
     }
 
+    /// Whether a recent slot's quota left something out.
+    pub fn has_lately_put_off(&self) -> bool {
+        self.state().slots.values().any(Counts::has_put_off)
+    }
+
     /// Whether a slot had more work than time.
     pub fn is_overloaded(&self, slot: Slot) -> bool {
         self.state().slots.get(&slot).is_some_and(Counts::is_overloaded)
+    }
+
+    /// The occurrences that this operator does in the time of a slot, while it has a quota.
+    pub fn capacity(&self) -> Option<f64> {
+        self.state().capacity
     }
 
     /// Waits until all of a planned slot's quota has begun. Never ends if the slot had time for everything.
@@ -196,38 +219,36 @@ impl State {
     }
 
     fn open(&mut self, slot: Slot, timing: Timing, length: Duration, triggers: usize) -> usize {
-        let Timing { now, until_start, can_be_early } = timing;
+        let now = timing.now;
         self.slots.retain(|earlier, _| (slot.saturating_sub(SLOTS)..slot).contains(earlier));
         self.count_time(now);
         let (busy, done) = (std::mem::take(&mut self.busy), std::mem::take(&mut self.done));
-        let Some(last) = self.slots.values().next_back().copied().filter(Counts::is_overloaded) else {
+        let last = self.slots.values().next_back().copied().unwrap_or_default();
+        let passed = last.planned.map_or(length, |planned| now.saturating_duration_since(planned));
+        let is_near_limit = busy > passed.mul_f64(BUSY) && last.begun >= MANY;
+        if !last.is_overloaded() && !is_near_limit {
             self.capacity = None;
             self.slots.insert(slot, Counts { planned: Some(now), looked: triggers, ..Counts::default() });
             return triggers;
-        };
+        }
         let measured = (!busy.is_zero()).then(|| done as f64 / busy.div_duration_f64(length));
-        let passed = last.planned.map_or(length, |planned| now.saturating_duration_since(planned));
         let weight = WEIGHT * busy.div_duration_f64(length).min(2.0);
         let capacity = match (self.capacity, measured) {
             (Some(known), Some(measured)) if busy < passed.mul_f64(IDLE) => known.max(measured),
             (Some(known), Some(measured)) => known + weight * (measured - known),
             (Some(known), None) => known,
-            // The last slot may have waited for an endpoint. What the operator did before, it can do again.
-            (None, _) => {
-                let whole = self.slots.values().filter(|counts| !counts.is_overloaded()).map(|counts| counts.begun);
-                measured.unwrap_or_default().max(whole.max().unwrap_or_default() as f64)
-            }
+            (None, _) if !last.is_overloaded() => measured.unwrap_or_default(),
+            // The last slot may have waited for an endpoint. Before it, the operator had time to spare.
+            (None, _) => measured.unwrap_or_default().max(self.most_done() / BUSY),
         };
         self.capacity = Some(capacity);
-        let ready = last.last_begun.filter(|_| last.have_all_begun()).unwrap_or(now);
-        let lead = (now + until_start).saturating_duration_since(ready).div_duration_f64(length);
-        let wanted = if can_be_early { EARLY_LEAD } else { LEAD };
         // A slot in which the operator sat out gives it no lead.
-        let lead =
-            if self.slots.contains_key(&slot.saturating_sub(1)) { lead.min(wanted + MOST_GAINED) } else { wanted };
-        let quota = ((capacity * (1.0 + GAIN * (lead - wanted))) as usize).max(LEAST);
-        tracing::debug!(slot, quota, capacity, done, ?busy, lead, "more is due than this operator can do");
-        let reserve = if last.quota.is_some() { RESERVE } else { FIRST_RESERVE };
+        let follows = self.slots.contains_key(&slot.saturating_sub(1));
+        let spare = if follows { timing.spare(&last, length) } else { 0.0 };
+        let least = if last.is_overloaded() { 0.0 } else { ROOM * self.most_done() };
+        let quota = ((capacity * (1.0 + GAIN * spare.min(MOST_GAINED))).max(least) as usize).max(LEAST);
+        tracing::debug!(slot, quota, capacity, done, ?busy, spare, "this operator has a quota");
+        let reserve = if last.has_put_off() { RESERVE } else { FIRST_RESERVE };
         // Infinite if none was due.
         let needed = (quota + LEAST) as f64 * reserve * last.looked.max(last.due).max(1) as f64 / last.due as f64;
         let looked = triggers.min(needed as usize);
@@ -236,6 +257,12 @@ impl State {
             Counts { quota: Some(quota), planned: Some(now), looked, left_out: triggers - looked, ..Counts::default() },
         );
         looked
+    }
+
+    /// The most occurrences of a recent slot that had time for all.
+    fn most_done(&self) -> f64 {
+        let whole = self.slots.values().filter(|counts| !counts.is_overloaded());
+        whole.map(|counts| counts.begun).max().unwrap_or_default() as f64
     }
 }
 

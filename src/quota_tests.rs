@@ -7,6 +7,15 @@ use super::*;
 
 const SLOT: Duration = Duration::from_secs(2);
 
+impl Quota {
+    /// As if the last slot had more work than this capacity.
+    pub(crate) fn overload(&self, capacity: u32) {
+        let mut state = self.state();
+        state.capacity = Some(capacity.into());
+        state.slots.insert(0, Counts { left_out: 1, ..Counts::default() });
+    }
+}
+
 /// An operator that does one occurrence after the other, in computed time. Times are in slots.
 struct Machine {
     state: State,
@@ -31,7 +40,7 @@ impl Machine {
         let timing = Timing {
             now: self.zero + SLOT.mul_f64(now),
             until_start: SLOT.mul_f64(start - now),
-            can_be_early: self.pins > 0.0,
+            ahead: SLOT.mul_f64(self.pins),
         };
         let looked = self.state.open(self.slot, timing, SLOT, triggers);
         let counts = self.state.slots.get_mut(&self.slot).unwrap();
@@ -67,7 +76,29 @@ fn an_operator_that_is_behind_gets_ahead_again() {
     let mut machine = Machine::new(1.0);
     machine.after(12, (1_000, 1_000), 200.0);
     let lead = machine.slot as f64 + 1.0 - machine.free;
-    assert!((lead - EARLY_LEAD).abs() < 0.05, "{lead}");
+    assert!(lead > 1.0, "it is free when the next pins are known: {lead}");
+}
+
+#[test]
+fn a_burst_does_not_put_an_operator_near_its_limit_far_behind() {
+    let mut machine = Machine::new(1.0);
+    machine.after(3, (160, 160), 200.0);
+    for _ in 0..5 {
+        let counts = machine.next((1_600, 1_600), 200.0);
+        assert!(counts.have_all_begun() && counts.begun >= 180, "{counts:?}");
+    }
+}
+
+proptest! {
+    #[test]
+    fn nothing_is_put_off_while_there_is_time_for_all(
+        loads in proptest::collection::vec(150usize..=195, 30), pins in prop_oneof![Just(0.0), 0.1..1.0],
+    ) {
+        let mut machine = Machine::new(pins);
+        for load in loads {
+            prop_assert!(!machine.next((load, load), 200.0).is_overloaded());
+        }
+    }
 }
 
 #[test]
@@ -81,11 +112,10 @@ fn there_is_no_quota_before_a_burst_and_none_two_slots_after_it() {
 }
 
 #[test]
-fn an_endpoint_that_stalls_for_a_slot_costs_the_next_one_little() {
+fn an_endpoint_that_stalls_for_a_slot_costs_the_next_one_nothing() {
     let (mut machine, load) = (Machine::new(0.5), (100, 100));
     machine.after(3, load, 400.0);
     assert!(machine.next(load, 10.0).is_overloaded());
-    assert!(machine.next(load, 400.0).begun >= 70);
     assert_eq!(machine.next(load, 400.0).begun, 100);
     machine.after(10, load, 10.0);
     assert_eq!(machine.after(2, load, 400.0).begun, 100, "nor does a long stall");
@@ -96,7 +126,7 @@ async fn the_next_slot_may_be_planned_when_the_quota_has_begun() {
     let shown = || ditto_core::telemetry::measured("ditto_operator_quota", &[]) as usize;
     assert_eq!(shown(), 0);
     let (quota, timing) =
-        (Quota::new(SLOT), Timing { now: Instant::now(), until_start: Duration::ZERO, can_be_early: false });
+        (Quota::new(SLOT), Timing { now: Instant::now(), until_start: Duration::ZERO, ahead: Duration::ZERO });
     assert_eq!((quota.open(7, timing, 50), quota.admit(7, 50)), (50, 50));
     assert!(quota.is_overloaded(7) && quota.used_up(7).now_or_never().is_none());
     quota.open(8, timing, 50);

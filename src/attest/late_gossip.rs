@@ -5,10 +5,14 @@
 //! when all its approved operations are, whichever batch they were executed in. Any other vote is gossiped, and
 //! also sent to the operators that submit first. A gossiped vote names its author without proof, so somebody could
 //! flood the network with forged votes and keep the real ones out.
+//!
+//! Under overload, every slot has operations beyond the quota of a quorum, which stay open. Gossiping all votes on them would take the
+//! time of everybody, so then a vote that one of the first standbys accepts is not gossiped.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolCall;
@@ -28,7 +32,11 @@ use tracing::Instrument;
 
 use super::resend::Sent;
 use crate::messages::{Ballot, FIRST_STANDBYS};
+use crate::quota::Quota;
 use crate::slot_stats::SlotStats;
+
+/// How long the first standbys may take to answer, before a vote is gossiped after all: a round trip on a busy machine.
+const ANSWER: Duration = Duration::from_secs(1);
 
 /// Dependencies.
 pub struct Reveal {
@@ -52,6 +60,8 @@ pub struct Reveal {
     pub deadline: ContractDeadline,
     /// Records what the chain has.
     pub stats: Arc<SlotStats>,
+    /// Knows whether there is more work than time.
+    pub quota: Arc<Quota>,
 }
 
 /// Checks with every block of the target chain, until `stop`.
@@ -122,8 +132,24 @@ impl Reveal {
         Ok(settled(ballots, &done))
     }
 
-    /// Gossips a vote; `false` when it could not be published.
+    /// Shows a vote to the other operators; `false` when it could not be published.
     async fn show(&self, ballot: &Ballot) -> bool {
+        let shown = if self.quota.has_lately_put_off() {
+            let sent = tokio::time::timeout(ANSWER, self.send_to_standbys(ballot)).await;
+            sent.unwrap_or_default() || self.gossip(ballot).await
+        } else {
+            let gossiped = self.gossip(ballot).await;
+            if gossiped {
+                // Operators that are not connected, or are not standbys, get the vote by gossip.
+                self.send_to_standbys(ballot).await;
+            }
+            gossiped
+        };
+        metrics::counter!("ditto_operator_votes_revealed_total").increment(u64::from(shown));
+        shown
+    }
+
+    async fn gossip(&self, ballot: &Ballot) -> bool {
         if !ballot.gossiped.load(Ordering::Relaxed) {
             match self.transport.publish(Topic::Votes, ballot.bytes.clone()).await {
                 Ok(()) | Err(PublishError::Duplicate) => ballot.gossiped.store(true, Ordering::Relaxed),
@@ -133,17 +159,18 @@ impl Reveal {
                 }
             }
         }
-        metrics::counter!("ditto_operator_votes_revealed_total").increment(1);
         tracing::info!("aggregator missed its deadline; gossiping our vote");
-        let sets = self.sets.get();
-        if let Some(set) = sets.set(ballot.batch.proposal.setId) {
-            let first = set.standbys(ballot.slot).take(FIRST_STANDBYS).filter(|member| member.signer != self.own);
-            let sends =
-                first.map(|member| self.transport.send_vote_to(member.controller.into_array(), ballot.bytes.clone()));
-            // Operators that are not connected, or are not standbys, get the vote by gossip.
-            join_all(sends).await;
-        }
         true
+    }
+
+    /// Sends a vote to the operators that submit first. `true` if one of them accepts it.
+    async fn send_to_standbys(&self, ballot: &Ballot) -> bool {
+        let sets = self.sets.get();
+        let Some(set) = sets.set(ballot.batch.proposal.setId) else { return false };
+        let first = set.standbys(ballot.slot).take(FIRST_STANDBYS).filter(|member| member.signer != self.own);
+        let sends =
+            first.map(|member| self.transport.send_vote_to(member.controller.into_array(), ballot.bytes.clone()));
+        join_all(sends).await.iter().any(Result::is_ok)
     }
 }
 
@@ -174,24 +201,24 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use std::sync::Mutex;
-    use std::time::{Duration, Instant};
+    use std::time::Instant;
 
     use crate::attest::ballot;
     use ditto_core::bls::SecretKey;
     use ditto_core::chain::ChainConfig;
     use ditto_core::operators::{Member, OperatorSet};
-    use ditto_core::p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt};
+    use ditto_core::p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt, VoteRefusal};
     use ditto_core::proposal::ProposedBatch;
     use ditto_core::stage::Deadline;
     use ditto_core::task::Task;
     use ditto_core::verdict::VerdictVector;
     use futures::future::BoxFuture;
 
-    /// Publishes gossip; peers accept votes and never answer.
+    /// Keeps gossip. Peers answer a vote like this, or never.
     #[derive(Default)]
-    struct Mute(Mutex<Vec<Vec<u8>>>);
+    struct Peers(Mutex<Vec<Vec<u8>>>, Option<fn() -> Result<VoteReceipt, SendError>>);
 
-    impl Transport for Mute {
+    impl Transport for Peers {
         fn publish(&self, _: Topic, bytes: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
             self.0.lock().unwrap().push(bytes);
             Box::pin(async { Ok(()) })
@@ -200,15 +227,18 @@ mod tests {
             Box::pin(std::future::pending())
         }
         fn send_vote_to(&self, _: [u8; 20], _: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
-            Box::pin(std::future::pending())
+            match self.1 {
+                Some(answer) => Box::pin(async move { answer() }),
+                None => Box::pin(std::future::pending()),
+            }
         }
         fn report(&self, _: MessageToken, _: Acceptance) {}
         fn ban(&self, _: PeerId, _: Duration, _: &'static str) {}
     }
 
-    #[tokio::test]
-    async fn an_operator_that_never_answers_keeps_no_vote_from_the_others() {
-        let (mute, stop, sets) = (Arc::new(Mute::default()), CancellationToken::new(), AcceptedSets::new());
+    /// In a network with one other operator.
+    fn reveal(peers: Arc<Peers>, stop: &CancellationToken) -> Reveal {
+        let sets = AcceptedSets::new();
         let member = Member {
             controller: Address::repeat_byte(1),
             signer: Address::repeat_byte(1),
@@ -217,9 +247,9 @@ mod tests {
         };
         sets.replace(vec![Arc::new(OperatorSet::new(1, vec![member], B256::ZERO))]);
         let rpc = Arc::new(Rpc::new(1, &ChainConfig::new(vec!["http://127.0.0.1:9".into()])).unwrap());
-        let reveal = Reveal {
+        Reveal {
             sent: Sent::default(),
-            transport: mute.clone(),
+            transport: peers,
             heads: Heads::follow(rpc.clone(), Duration::from_secs(60), stop.clone()),
             rpc,
             attestation_center: Address::ZERO,
@@ -228,7 +258,35 @@ mod tests {
             own: Address::ZERO,
             deadline: ContractDeadline::default(),
             stats: Arc::default(),
-        };
+            quota: Quota::new(Duration::from_secs(2)),
+        }
+    }
+
+    #[tokio::test]
+    async fn an_overloaded_operator_gossips_only_what_no_standby_accepts() {
+        let accepts = || Ok(VoteReceipt::Duplicate);
+        let refuses = || Err(SendError::Refused(VoteRefusal::Unwanted));
+        for (peers, is_overloaded, gossiped) in [
+            (Peers(Mutex::default(), Some(accepts)), true, 0),
+            (Peers(Mutex::default(), Some(refuses)), true, 1),
+            (Peers::default(), true, 1),
+            (Peers(Mutex::default(), Some(accepts)), false, 1),
+        ] {
+            let (peers, stop) = (Arc::new(peers), CancellationToken::new());
+            let reveal = reveal(peers.clone(), &stop);
+            if is_overloaded {
+                reveal.quota.overload(50);
+            }
+            assert!(reveal.show(&ballot(7, vec![1])).await);
+            assert_eq!(peers.0.lock().unwrap().len(), gossiped);
+            stop.cancel();
+        }
+    }
+
+    #[tokio::test]
+    async fn an_operator_that_never_answers_keeps_no_vote_from_the_others() {
+        let (mute, stop) = (Arc::new(Peers::default()), CancellationToken::new());
+        let reveal = reveal(mute.clone(), &stop);
         let until = Deadline::at(Instant::now() + Duration::from_secs(600));
         let votes = (1..=4).map(|byte| {
             let mut vote = Arc::into_inner(ballot(7, vec![byte])).unwrap();

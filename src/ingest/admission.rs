@@ -18,8 +18,8 @@ impl Plan {
         if context.edition == Edition::One {
             return Arc::default();
         }
-        let (until_start, can_be_early) = (self.clock.until(context.slot, 0), self.ahead.has_early_pins(context.slot));
-        let timing = Timing { now: Instant::now(), until_start, can_be_early };
+        let (until_start, ahead) = (self.clock.until(context.slot, 0), self.ahead.time_ahead(context.slot));
+        let timing = Timing { now: Instant::now(), until_start, ahead };
         let most = self.load.quota.open(context.slot, timing, looks.len());
         if most >= looks.len() {
             return Arc::default();

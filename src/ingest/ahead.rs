@@ -7,7 +7,7 @@
 //! [quota](crate::quota) has begun. Whatever follows from an early plan waits at its [`Gate`] until the slot has begun with the same pins.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use ditto_core::clock::Slot;
 use ditto_core::proposal::Pin;
@@ -26,6 +26,8 @@ const EARLY_PERMILLE: u64 = 500;
 const OVERLOADED_PERMILLE: u64 = 850;
 /// Pins count as early if those of a slot were, at most this many slots ago. An operator that is far behind cannot tell.
 const EARLY_PINS: Slot = 8;
+/// A busy operator asks for pins late. So at least this part of the time by which they were early still counts in the next slot.
+const STILL_AHEAD: f64 = 0.9;
 
 /// What the plans at slots' starts and those before them know of each other.
 #[derive(Default)]
@@ -39,8 +41,8 @@ pub struct Ahead {
 struct State {
     begun: Option<Slot>,
     early: Option<Early>,
-    /// The last slot whose pins were known before it began.
-    early_pins: Option<Slot>,
+    /// The last slot whose pins were known before it began, and how long before pins have lately been known.
+    early_pins: Option<(Slot, Duration)>,
 }
 
 /// A plan that was begun before its slot. Dropping it voids what still waits at its gate.
@@ -90,9 +92,15 @@ impl Ahead {
         self.planned.send_replace(Some((context.slot, context.finished.clone())));
     }
 
-    /// Whether slots can be planned before they begin, around this one.
-    pub(super) fn has_early_pins(&self, slot: Slot) -> bool {
-        self.state().early_pins.is_some_and(|last| slot.abs_diff(last) <= EARLY_PINS)
+    /// How long before their starts slots can be planned, around this one.
+    pub(super) fn time_ahead(&self, slot: Slot) -> Duration {
+        let lately = self.state().early_pins.filter(|(last, _)| slot.abs_diff(*last) <= EARLY_PINS);
+        lately.map_or(Duration::ZERO, |(_, ahead)| ahead)
+    }
+
+    fn note_early_pins(&self, slot: Slot, ahead: Duration) {
+        let ahead = ahead.max(self.time_ahead(slot).mul_f64(STILL_AHEAD));
+        self.state().early_pins = Some((slot, ahead));
     }
 
     /// The gate of an early plan, and where to say that it is made. `None` unless the slot is the next one to begin.
@@ -133,7 +141,7 @@ impl Plan {
     pub(super) fn early_until(&self, slot: Slot) -> Option<Instant> {
         let permille = match self.load.quota.is_overloaded(slot.saturating_sub(1)) {
             // Also when it is behind: that gets it ahead again.
-            true if self.ahead.has_early_pins(slot) => OVERLOADED_PERMILLE,
+            true if !self.ahead.time_ahead(slot).is_zero() => OVERLOADED_PERMILLE,
             false if !self.clock.until(slot, 0).is_zero() => EARLY_PERMILLE,
             _ => return None,
         };
@@ -145,7 +153,7 @@ impl Plan {
         let end = Deadline::at(self.clock.end_of(slot));
         let ready = async {
             self.pins(slot, end).await?;
-            self.ahead.state().early_pins = Some(slot);
+            self.ahead.note_early_pins(slot, self.clock.until(slot, 0));
             finished.run_until_cancelled(self.load.quota.used_up(last)).await;
             self.pins(slot, end).await
         };
