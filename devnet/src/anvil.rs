@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use alloy::primitives::U64;
 use alloy::providers::{DynProvider, Provider, ProviderBuilder};
 use anyhow::{Context, bail};
 use ditto_core::ports::free_port;
@@ -14,7 +15,7 @@ pub const CHAIN_ID: u64 = 31_337;
 /// Its name among the child processes.
 pub const NAME: &str = "anvil";
 /// Like mainnet's. With anvil's default of 30 million, creating many accounts would take twice as long.
-const GAS_LIMIT: &str = "60000000";
+pub const BLOCK_GAS: u64 = 60_000_000;
 
 /// A running chain.
 #[derive(Clone, Debug)]
@@ -46,7 +47,7 @@ pub async fn start_as(
 ) -> anyhow::Result<Chain> {
     let program = find(given)?;
     let port = free_port()?;
-    let (port_text, chain_text) = (port.to_string(), chain_id.to_string());
+    let [port_text, chain_text, gas_text] = [port.into(), chain_id, BLOCK_GAS].map(|number| number.to_string());
     let args = [
         "--host",
         "127.0.0.1",
@@ -61,7 +62,7 @@ pub async fn start_as(
         "--hardfork",
         "prague",
         "--gas-limit",
-        GAS_LIMIT,
+        &gas_text,
         "--accounts",
         "1",
         // First come, first served: the setup's transactions from different senders depend on each other.
@@ -93,6 +94,16 @@ impl Chain {
         let into = ditto_core::clock::Clock::now_ms(&ditto_core::clock::SystemClock) % 1_000;
         tokio::time::sleep(Duration::from_millis(1_010 - into)).await;
         self.mine_every(1).await
+    }
+
+    /// Changes the gas limit of the next blocks.
+    ///
+    /// # Errors
+    /// When anvil refuses.
+    pub async fn set_block_gas(&self, gas: u64) -> anyhow::Result<()> {
+        let set = self.provider.raw_request("evm_setBlockGasLimit".into(), [U64::from(gas)]);
+        let _: bool = set.await.context("anvil does not set the gas limit of its blocks")?;
+        Ok(())
     }
 
     /// Stops making blocks until told otherwise.

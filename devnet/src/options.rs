@@ -8,6 +8,8 @@ use clap::Parser;
 use clap::builder::ArgPredicate;
 use ditto_core::clock::Slot;
 
+use crate::anvil::BLOCK_GAS;
+
 /// Creating and publishing more would take a quarter of an hour.
 pub const MOST_WORKFLOWS: u64 = 5_000;
 
@@ -45,6 +47,10 @@ pub struct Options {
     /// Length of a slot, in seconds.
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u64).range(1..=3_600))]
     pub slot_seconds: u64,
+    /// The gas limit of the chain's blocks, of which there is one in a second. The default has room for some 370 operations.
+    #[arg(long, default_value_t = BLOCK_GAS, value_name = "GAS")]
+    #[arg(value_parser = clap::value_parser!(u64).range(30_000_000..=1_000_000_000))]
+    pub block_gas: u64,
     /// Seconds between a slot's pin and its start. Default: longer than a slot, as on real chains, so that a slot
     /// does not see the effects of the previous one yet.
     #[arg(long, value_name = "SECONDS")]

@@ -17,6 +17,8 @@ use crate::setup::workflows::Window;
 
 /// Shares of the time beyond which something has no more to give. Measurements are never complete.
 const BUSY: f64 = 0.85;
+/// A block takes a transaction only if it has room for its gas limit, which is this for a full batch (EIP-7825).
+const TRANSACTION_GAS: u64 = 1 << 24;
 
 /// What the network did with a number of workflows.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -46,7 +48,8 @@ pub struct Bottleneck {
     pub waited_ms: f64,
     /// Milliseconds that an item then took.
     pub took_ms: f64,
-    /// What has no more to give: `processors`, `sandbox` (runs wait for a worker), `node` (the chain's), or `none`.
+    /// What has no more to give: `processors`, `sandbox` (runs wait for a worker), `node` (the chain's), `blocks` (they are
+    /// full), or `none`.
     pub resource: &'static str,
     /// The part of the processors' time that was used.
     pub processors: f64,
@@ -69,6 +72,8 @@ pub struct Ramp {
     growth: Growth,
     window: Window,
     schedule: SlotSchedule,
+    /// The gas that a second's block has for operations.
+    room: u64,
     /// The processes' and stages' times when the current step began.
     began: Option<(Clocked, Time)>,
     steps: Vec<Step>,
@@ -77,8 +82,15 @@ pub struct Ramp {
 impl Ramp {
     /// The window must have this growth.
     #[must_use]
-    pub fn new(growth: Growth, window: Window, schedule: SlotSchedule) -> Self {
-        Self { growth, window, schedule, began: None, steps: Vec::new() }
+    pub fn new(growth: Growth, window: Window, schedule: SlotSchedule, block_gas: u64) -> Self {
+        Self {
+            growth,
+            window,
+            schedule,
+            room: block_gas.saturating_sub(TRANSACTION_GAS),
+            began: None,
+            steps: Vec::new(),
+        }
     }
 
     /// Judges a step when its last occurrences had their slot and a half.
@@ -112,15 +124,17 @@ impl Ramp {
         let p99_ms = percentile(&latencies, 99);
         let waiting =
             honest(scraper, nodes, |heard| heard.metrics.total("ditto_sandbox_queue_depth")).into_iter().sum();
+        // In the very first slot, there is nothing left over from the one before.
+        let observed = || first.max(self.window.first + 1)..last + 1;
+        let blocks = ledger.gas_per_second(observed()) as f64 / self.room as f64;
         let step = Step {
             workflows,
             due,
             executed,
-            // In the very first slot, there is nothing left over from the one before.
-            executed_per_slot: ledger.executed_per_slot(first.max(self.window.first + 1)..last + 1),
+            executed_per_slot: ledger.executed_per_slot(observed()),
             p99_ms,
             in_time: due > 0 && executed == due && p99_ms.is_some_and(|p99| p99 <= patience_ms),
-            bottleneck: Bottleneck::of(&time, &before, waiting, processors()),
+            bottleneck: Bottleneck::of(&time, &before, waiting, blocks, processors()),
         };
         self.steps.push(step.clone());
         Some(step)
@@ -144,8 +158,9 @@ impl Ramp {
 }
 
 impl Bottleneck {
-    /// `waiting` runs had no worker at the end of this time. `before` has the stages' totals at its beginning.
-    fn of(time: &Time, before: &Time, waiting: u64, count: usize) -> Self {
+    /// `waiting` runs had no worker at the end of this time. `before` has the stages' totals at its beginning. `blocks` is how
+    /// full these were.
+    fn of(time: &Time, before: &Time, waiting: u64, blocks: f64, count: usize) -> Self {
         let each = |seconds: f64, items: f64| 1_000.0 * seconds / items.max(1.0);
         let stages = time.by_stage.iter().map(|(name, stage)| {
             let was = before.by_stage.get(name).copied().unwrap_or_default();
@@ -162,6 +177,7 @@ impl Bottleneck {
         let resource = match () {
             () if processors >= BUSY => "processors",
             () if node >= BUSY => "node",
+            () if blocks >= BUSY => "blocks",
             () if waiting > 0 => "sandbox",
             () => "none",
         };
@@ -197,13 +213,14 @@ mod tests {
         };
         let before = time(0.0, 0.0, stage(100.0, 50.0, 50.0));
         let of = |node, operators, waiting| {
-            Bottleneck::of(&time(node, operators, stage(110.0, 51.0, 53.0)), &before, waiting, 2)
+            Bottleneck::of(&time(node, operators, stage(110.0, 51.0, 53.0)), &before, waiting, 0.5, 2)
         };
         let found = of(1.0, 17.0, 0);
         assert_eq!((found.stage.as_str(), found.resource), ("simulate", "processors"));
         assert_eq!((found.waited_ms.round(), found.took_ms.round()), (100.0, 300.0));
         let resources = [of(9.0, 1.0, 3), of(1.0, 1.0, 3), of(1.0, 1.0, 0)].map(|found| found.resource);
         assert_eq!(resources, ["node", "sandbox", "none"]);
+        assert_eq!(Bottleneck::of(&time(1.0, 1.0, stage(110.0, 51.0, 53.0)), &before, 3, 0.9, 2).resource, "blocks");
     }
 
     #[test]
@@ -231,7 +248,7 @@ mod tests {
         }
         let node = Node { name: "aggregator".into(), http: String::new(), authors: None, byzantine: false };
         let nodes = Nodes { aggregator: node, standby: None, operators: Vec::new() };
-        let mut ramp = Ramp::new(growth, window, schedule);
+        let mut ramp = Ramp::new(growth, window, schedule, anvil::BLOCK_GAS);
         let look = |slot, ramp: &mut Ramp| {
             let now_ms = schedule.start_seconds(slot) * 1_000;
             ramp.look(now_ms, &ledger, &Scraper::default(), &nodes, &Children::default())

@@ -96,6 +96,7 @@ async fn drive(
 ) -> anyhow::Result<Outcome> {
     let say = Narrator { quiet: options.quiet, began: Instant::now() };
     let chain = anvil::start(children, options.anvil.as_deref(), dir).await?;
+    chain.set_block_gas(options.block_gas).await?;
     say.step(&format!("chain {} answers at {}", anvil::CHAIN_ID, chain.url));
 
     let mut network = setup::prepare(chain, options).await?;

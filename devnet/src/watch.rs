@@ -128,7 +128,7 @@ impl<'a> Watch<'a> {
             books: None,
             restaking: None,
             vaults: None,
-            ramp: window.growth.map(|growth| Ramp::new(growth, window, schedule)),
+            ramp: window.growth.map(|growth| Ramp::new(growth, window, schedule, options.block_gas)),
             _stop,
         })
     }

@@ -216,10 +216,20 @@ impl Ledger {
     /// Occurrences, of whichever slot, whose execution was observed during one of these slots, on average.
     #[must_use]
     pub fn executed_per_slot(&self, slots: std::ops::Range<Slot>) -> f64 {
+        self.observed_in(&slots).count() as f64 / slots.count().max(1) as f64
+    }
+
+    /// The gas of those executions, in a second.
+    #[must_use]
+    pub fn gas_per_second(&self, slots: std::ops::Range<Slot>) -> u64 {
+        let gas: u64 = self.observed_in(&slots).map(|execution| execution.gas).sum();
+        gas / ((slots.end - slots.start) * self.pins.schedule.slot_seconds).max(1)
+    }
+
+    fn observed_in(&self, slots: &std::ops::Range<Slot>) -> impl Iterator<Item = &Execution> + use<'_> {
         let [from, to] = [slots.start, slots.end].map(|slot| self.pins.schedule.start_seconds(slot) * 1_000);
         let executions = self.fates().filter_map(|(_, fate)| fate.executed.first());
-        executions.filter(|execution| (from..to).contains(&execution.seen_ms)).count() as f64
-            / slots.count().max(1) as f64
+        executions.filter(move |execution| (from..to).contains(&execution.seen_ms))
     }
 
     /// Operations of our accounts that belong to no due occurrence.
