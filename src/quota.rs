@@ -245,7 +245,8 @@ impl State {
         // A slot in which the operator sat out gives it no lead.
         let follows = self.slots.contains_key(&slot.saturating_sub(1));
         let spare = if follows { timing.spare(&last, length) } else { 0.0 };
-        let least = if last.is_overloaded() { 0.0 } else { ROOM * self.most_done() };
+        // What has begun may be far from finished, so the capacity counts too.
+        let least = if last.is_overloaded() { 0.0 } else { ROOM * self.most_done().min(capacity) };
         let quota = ((capacity * (1.0 + GAIN * spare.min(MOST_GAINED))).max(least) as usize).max(LEAST);
         tracing::debug!(slot, quota, capacity, done, ?busy, spare, "this operator has a quota");
         let reserve = if last.has_put_off() { RESERVE } else { FIRST_RESERVE };

@@ -89,6 +89,15 @@ fn a_burst_does_not_put_an_operator_near_its_limit_far_behind() {
     }
 }
 
+#[test]
+fn a_burst_that_has_begun_at_once_does_not_count_as_done() {
+    let mut machine = Machine::new(1.0);
+    machine.after(3, (50, 50), 100.0);
+    assert!(machine.next((180, 180), 100.0).have_all_begun());
+    let quota = machine.next((180, 180), 100.0).quota.unwrap();
+    assert!(quota <= 130, "{quota}");
+}
+
 proptest! {
     #[test]
     fn nothing_is_put_off_while_there_is_time_for_all(

@@ -25,7 +25,9 @@ impl Plan {
             return Arc::default();
         }
         let schedule = self.network.schedule();
-        looks.sort_by_cached_key(|look| (Position::of(&look.workflow, context, &schedule), look.occurrence));
+        looks.sort_by_cached_key(|look| {
+            (Position::of(&look.workflow, look.occurrence, context, &schedule), look.occurrence)
+        });
         let left_out = looks.split_off(most);
         load_control::put_off(left_out.len());
         // The others were most likely not due, and their authors would be told so in every slot.
@@ -37,7 +39,7 @@ impl Plan {
 
     pub(super) fn sort(&self, due: &mut [Candidate], context: &SlotContext) {
         let schedule = self.network.schedule();
-        due.sort_by_cached_key(|due| (Position::of(&due.workflow, context, &schedule), due.occurrence));
+        due.sort_by_cached_key(|due| (Position::of(&due.workflow, due.occurrence, context, &schedule), due.occurrence));
     }
 
     /// The first ones, as far as the quota goes. The operator abstains from the others at once.

@@ -2,10 +2,14 @@
 //!
 //! It follows from the slot, its pins and the published triggers. The part of a frequent workflow is known in advance, the order within
 //! a part only with the pins. Every workflow is in each part equally often.
+//!
+//! Occurrences that are carried over come after all others. Otherwise they would displace new ones, which are then carried over in turn,
+//! and a network near its limit would never recover from a burst.
 
 use alloy::primitives::{B256, U256, keccak256};
 use ditto_core::clock::{Slot, SlotSchedule};
 use ditto_core::network::Edition;
+use ditto_core::task::Occurrence;
 
 use crate::messages::SlotContext;
 use crate::registry::Workflow;
@@ -15,9 +19,10 @@ const PARTS: u64 = 3;
 /// After so many slots the rotation skips a part, so that no schedule always meets the same ones.
 const SKIP: u64 = 64;
 
-/// A workflow's place in a slot's order. The least comes first.
+/// An occurrence's place in a slot's order. The least comes first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
+    is_carried: bool,
     part: u64,
     seed: B256,
 }
@@ -25,7 +30,7 @@ pub struct Position {
 impl Position {
     /// All positions are equal in the first edition.
     #[must_use]
-    pub fn of(workflow: &Workflow, context: &SlotContext, schedule: &SlotSchedule) -> Self {
+    pub fn of(workflow: &Workflow, occurrence: Occurrence, context: &SlotContext, schedule: &SlotSchedule) -> Self {
         if context.edition == Edition::One {
             return Self::default();
         }
@@ -37,7 +42,7 @@ impl Position {
         } else {
             part_of(seed)
         };
-        Self { part, seed }
+        Self { is_carried: occurrence.slot < slot, part, seed }
     }
 }
 
@@ -59,12 +64,23 @@ mod tests {
 
     const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 2 };
 
-    fn part(id: u64, every: u64, slot: Slot) -> u64 {
+    /// In this slot, of the occurrence of a slot.
+    fn position(id: u64, every: u64, slot: Slot, of: Slot) -> Position {
         let workflow = Workflow { triggers: Ok(vec![Trigger::Interval { every, phase: 0 }]), ..Workflow::bare(id) };
-        Position::of(&workflow, &SlotContext { edition: Edition::Two, ..SlotContext::bare(slot) }, &SCHEDULE).part
+        let context = SlotContext { edition: Edition::Two, ..SlotContext::bare(slot) };
+        Position::of(&workflow, Occurrence { workflow: id, slot: of }, &context, &SCHEDULE)
+    }
+
+    fn part(id: u64, every: u64, slot: Slot) -> u64 {
+        position(id, every, slot, slot).part
     }
 
     proptest! {
+        #[test]
+        fn what_is_carried_over_displaces_nothing_new(new in 1u64..10_000, old in 1u64..10_000, slot in 5u64..1_000) {
+            prop_assert!(position(new, 1, slot, slot) < position(old, 1, slot, slot - 5));
+        }
+
         #[test]
         fn a_workflow_of_every_slot_is_last_after_it_was_first(id in 1u64..10_000, period in 1u64..1_000, slot in 0..SKIP - 5) {
             let slots = (period * SKIP + slot..).take(5);
