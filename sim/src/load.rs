@@ -11,9 +11,9 @@ use crate::chain::Executed;
 use crate::plan::Setting;
 use crate::workflows;
 
-/// The workflows of each run, and how many times slower the fourth machine is than the others. The first number is
-/// about twice what the machines carry.
-const RUNS: [(u64, u64); 4] = [(240, 1), (600, 1), (1_200, 1), (600, 8)];
+/// The workflows of each run, how many times slower the fourth machine is than the others, and the pin lag in seconds. The first number
+/// is about twice what the machines carry. With the longer lag operators work ahead, and a workflow can execute only in every third slot.
+const RUNS: [(u64, u64, u64); 6] = [(240, 1, 1), (600, 1, 1), (1_200, 1, 1), (600, 8, 1), (1_200, 1, 3), (2_400, 1, 3)];
 /// The slots before the count begins, in which the network gets going.
 const FIRST: u64 = 4;
 /// The least share of the best rate that every network must reach, in percent; and with a slow machine, because the
@@ -54,23 +54,29 @@ impl Carried {
 /// When a process cannot be started.
 pub fn compare(seed: u64) -> anyhow::Result<ExitCode> {
     let program = std::env::current_exe()?;
-    let run = |(workflows, slower): &(u64, u64)| {
-        let numbers = [seed, *workflows, *slower].map(|number| number.to_string());
+    let run = |(workflows, slower, lag): &(u64, u64, u64)| {
+        let [seed, workflows, slower, lag] = [seed, *workflows, *slower, *lag].map(|number| number.to_string());
         Command::new(&program)
-            .args(["--seed", &numbers[0], "--workflows", &numbers[1], "--slower", &numbers[2]])
+            .args(["--seed", &seed, "--workflows", &workflows, "--slower", &slower, "--pin-lag", &lag])
             .output()
     };
     let runs: Vec<Output> = RUNS.par_iter().map(run).collect::<Result<_, _>>()?;
     let said: Vec<String> = runs.iter().map(|run| String::from_utf8_lossy(&run.stdout).into_owned()).collect();
     let carried: Vec<(f64, u64)> = said.iter().map(|said| numbers(said).unwrap_or_default()).collect();
-    let best = carried.iter().map(|(rate, _)| *rate).fold(0.0, f64::max);
-    let mut well = best > 0.0;
-    println!("{:>9} {:>9} {:>14} {:>14} {:>9}", "workflows", "machines", "due in a slot", "done in a slot", "served");
-    for (((workflows, slower), (rate, served)), (run, said)) in RUNS.iter().zip(carried).zip(runs.iter().zip(said)) {
+    // Operators that cannot work ahead are not measured against those that can.
+    let best = |lag: u64| {
+        let rates = RUNS.iter().zip(&carried).filter(|((_, _, other), _)| *other <= lag);
+        rates.map(|(_, (rate, _))| *rate).fold(0.0, f64::max)
+    };
+    let mut well = best(1) > 0.0;
+    println!("workflows  machines  pin lag  due in a slot  done in a slot  served");
+    for (((workflows, slower, lag), (rate, served)), (run, said)) in
+        RUNS.iter().zip(&carried).zip(runs.iter().zip(said))
+    {
         let machines = if *slower == 1 { "equal".to_owned() } else { format!("one 1/{slower}") };
-        println!("{workflows:>9} {machines:>9} {:>14.0} {rate:>14.1} {served:>9}", due(*workflows));
+        println!("{workflows:>9} {machines:>9} {lag:>6} s {:>14.0} {rate:>15.1} {served:>7}", due(*workflows));
         let least = if *slower == 1 { LEAST_PERCENT } else { LEAST_PERCENT_SLOW };
-        if !run.status.success() || rate * 100.0 < best * least {
+        if !run.status.success() || rate * 100.0 < best(*lag) * least {
             well = false;
             println!("less than {least} % of the best, or broken:\n{said}{}", String::from_utf8_lossy(&run.stderr));
         }
