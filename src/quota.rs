@@ -26,7 +26,7 @@ const IDLE: f64 = 0.5;
 /// before it is overloaded, because a burst would cost it several slots. With fewer, it may only have waited for a slow one.
 const BUSY: f64 = 0.6;
 const MANY: usize = 24;
-/// While an operator does all that is due, its quota is at least so many times as much.
+/// While an operator does all that is due, its quota is at least so many times as much, or so many times its capacity if that is less.
 const ROOM: f64 = 1.3;
 /// The least quota: with fewer, a slot's fixed work would be all that is measured.
 const LEAST: usize = 8;
