@@ -3,6 +3,7 @@
 use std::fmt::{Display, Formatter};
 
 use ditto_core::clock::SlotSchedule;
+use ditto_core::network::NetworkConfig;
 use serde::Serialize;
 
 use crate::anvil;
@@ -17,8 +18,6 @@ use crate::setup::workflows::Window;
 
 /// Shares of the time beyond which something has no more to give. Measurements are never complete.
 const BUSY: f64 = 0.85;
-/// A block takes a transaction only if it has room for its gas limit, which is this for a full batch (EIP-7825).
-const TRANSACTION_GAS: u64 = 1 << 24;
 
 /// What the network did with a number of workflows.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -87,7 +86,8 @@ impl Ramp {
             growth,
             window,
             schedule,
-            room: block_gas.saturating_sub(TRANSACTION_GAS),
+            // A block takes a transaction only if it has room for its gas limit, which is the largest one for a full batch.
+            room: block_gas.saturating_sub(NetworkConfig::TRANSACTION_GAS),
             began: None,
             steps: Vec::new(),
         }

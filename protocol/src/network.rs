@@ -309,6 +309,8 @@ impl NetworkConfig {
     /// The largest transaction that endpoints accept into their mempools, in geth and reth. A larger one would
     /// never be sent, and would block every later nonce.
     pub const TRANSACTION_BYTES: usize = 128 * 1024;
+    /// Most gas of a transaction (EIP-7825).
+    pub const TRANSACTION_GAS: u64 = 1 << 24;
     /// The proposal, 64 batch hashes, a certificate of the largest set, and the transaction around them: 3,400,
     /// rounded up.
     const BATCH_BYTES: usize = 4 * 1024;

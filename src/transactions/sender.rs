@@ -27,7 +27,7 @@ const TRIES: usize = 5;
 /// to have used it.
 const LOST_LOOKS: usize = 4;
 /// EIP-7825: most gas of one transaction.
-pub const TRANSACTION_GAS: u64 = 16_777_216;
+pub const TRANSACTION_GAS: u64 = ditto_core::network::NetworkConfig::TRANSACTION_GAS;
 
 /// Fees per unit of gas.
 #[derive(Clone, Copy, Debug)]
