@@ -137,16 +137,13 @@ impl ReadCache {
         SlotReads { cache: self.clone(), pins, used, warned: AtomicBool::new(false) }
     }
 
-    /// Repeats the previous slot's reads of a chain, at this slot's pin; returns their number. Dropping the future
-    /// cancels requests that no run waits for.
+    /// Repeats the previous slot's reads of a chain at this slot's pin, and returns their number. If the slot before that had reads,
+    /// only those of both are repeated: an overloaded operator runs other workflows in every slot. Dropping the future cancels
+    /// requests that no run waits for.
     pub async fn prefetch(self: &Arc<Self>, slot: Slot, pin: Pin) -> usize {
-        let last = slot
-            .checked_sub(1)
-            .and_then(|last| self.used.lock().unwrap_or_else(PoisonError::into_inner).get(&last).cloned());
-        let reads: Vec<Read> = last.map_or_else(Vec::new, |used| {
-            let used = used.lock().unwrap_or_else(PoisonError::into_inner);
-            used.get(&pin.chain_id).into_iter().flatten().take(self.prefetch).cloned().collect()
-        });
+        let [last, before] = [1, 2].map(|back| self.used_in(slot.checked_sub(back), pin.chain_id));
+        let recurs = |read: &Read| before.is_empty() || before.contains(read);
+        let reads: Vec<Read> = last.into_iter().filter(recurs).take(self.prefetch).collect();
         let count = reads.len();
         let ahead = reads.into_iter().map(|read| {
             let cache = self.clone();
@@ -155,6 +152,13 @@ impl ReadCache {
         });
         futures::future::join_all(ahead).await;
         count
+    }
+
+    /// What a slot's runs have read of a chain.
+    fn used_in(&self, slot: Option<Slot>, chain_id: u64) -> HashSet<Read> {
+        let used = slot.and_then(|slot| self.used.lock().unwrap_or_else(PoisonError::into_inner).get(&slot).cloned());
+        used.and_then(|used| used.lock().unwrap_or_else(PoisonError::into_inner).get(&chain_id).cloned())
+            .unwrap_or_default()
     }
 
     /// Reads at any block. `Failed` means that this operator cannot read it.

@@ -178,6 +178,11 @@ async fn what_the_last_slot_read_is_read_ahead_and_no_more() {
     }
     assert_eq!(stack.cache.prefetch(6, pin(6)).await, 3, "the configured limit holds");
     assert_eq!(stack.cache.prefetch(6, Pin { chain_id: 2, ..pin(6) }).await, 0);
+    let other = stack.cache.slot(6, &[pin(6)]);
+    for account in 2..20 {
+        other.read(1, balance(account)).await;
+    }
+    assert_eq!(stack.cache.prefetch(7, pin(7)).await, 1, "the others were read in only one of two slots");
     for slot in 10..100 {
         drop(stack.cache.slot(slot, &[pin(1)]));
     }

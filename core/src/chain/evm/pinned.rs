@@ -9,6 +9,7 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, U256};
 use ditto_evm::{Account, Block, Code, Place, Rules, State};
 use tokio::sync::OnceCell;
+use tokio::time::Instant;
 
 use super::AtNode;
 use super::load::Layer;
@@ -20,6 +21,12 @@ const MOST_LOADS: usize = 500;
 /// How long a load waits for others that lack something, and how often: until nobody came. A node's answer takes longer.
 const WAIT: Duration = Duration::from_millis(2);
 const MOST_WAITS: usize = 10;
+
+/// After a load that served several calls, the next one waits this long for each but the first. Many workflows are in work then, and fewer,
+/// larger loads cost the node and this process less. A single workflow never waits.
+const PAUSE: Duration = Duration::from_millis(6);
+/// An operation that is new here needs some six loads, and their pauses should fit into a sixth of a slot of two seconds.
+const LONGEST_PAUSE: Duration = Duration::from_millis(48);
 
 /// A pinned block.
 #[derive(Debug)]
@@ -34,12 +41,37 @@ pub(super) struct Pinned {
     /// What the loads brought, the largest layer first.
     layers: Mutex<Vec<Arc<Layer>>>,
     loads: AtomicUsize,
-    /// What calls lack that no load has begun to bring.
-    lacking: Mutex<BTreeSet<Place>>,
-    /// Held by the load in progress.
-    loading: tokio::sync::Mutex<()>,
+    lacking: Mutex<Lacking>,
+    /// When the next load may begin. Held by the load in progress.
+    loading: tokio::sync::Mutex<Instant>,
     /// The node was caught lying about it.
     is_false: AtomicBool,
+}
+
+/// What calls lack that no load has begun to bring.
+#[derive(Debug, Default)]
+struct Lacking {
+    places: BTreeSet<Place>,
+    /// The calls that wait for them.
+    calls: u32,
+    /// How often a load has taken them.
+    taken: u64,
+}
+
+impl Lacking {
+    /// Adds a call's places. Returns how often they were taken before.
+    fn add(&mut self, places: Vec<Place>) -> u64 {
+        self.places.extend(places);
+        self.calls += 1;
+        self.taken
+    }
+
+    /// The places, and the pause after their load.
+    fn take(&mut self) -> (BTreeSet<Place>, Duration) {
+        self.taken += 1;
+        let others = std::mem::take(&mut self.calls).saturating_sub(1);
+        (std::mem::take(&mut self.places), PAUSE.saturating_mul(others).min(LONGEST_PAUSE))
+    }
 }
 
 /// What calls need besides accounts and storage.
@@ -59,7 +91,7 @@ impl Pinned {
             layers: Mutex::default(),
             loads: AtomicUsize::new(0),
             lacking: Mutex::default(),
-            loading: tokio::sync::Mutex::default(),
+            loading: tokio::sync::Mutex::new(Instant::now()),
             is_false: AtomicBool::new(false),
         }
     }
@@ -103,7 +135,7 @@ impl Pinned {
 
     /// The next load brings these places, too.
     pub fn expect(&self, places: impl Iterator<Item = Place>) {
-        lock(&self.lacking).extend(places);
+        lock(&self.lacking).places.extend(places);
     }
 
     /// Brings what a call lacks, together with what others lack: one load at a time, and the next one brings everything
@@ -113,19 +145,26 @@ impl Pinned {
         places: Vec<Place>,
         load: impl FnOnce(BTreeSet<Place>) -> F,
     ) -> bool {
-        lock(&self.lacking).extend(places);
-        let _loading = self.loading.lock().await;
+        let taken = lock(&self.lacking).add(places);
+        let mut not_before = self.loading.lock().await;
+        // A call that began the next load now would hold up all others that the last one has served.
+        if lock(&self.lacking).taken != taken {
+            return true;
+        }
+        if *not_before > Instant::now() {
+            tokio::time::sleep_until(*not_before).await;
+        }
         // Calls that run at this moment will lack something, too.
         let mut known = 0;
         for _ in 0..MOST_WAITS {
-            let lacking = lock(&self.lacking).len();
+            let lacking = lock(&self.lacking).places.len();
             if lacking == known {
                 break;
             }
             known = lacking;
             tokio::time::sleep(WAIT).await;
         }
-        let lacking = std::mem::take(&mut *lock(&self.lacking));
+        let (lacking, pause) = lock(&self.lacking).take();
         // Some calls began before the last load ended.
         let layers = lock(&self.layers).clone();
         let lacking = self.recent.with_company(lacking, |place| layers.iter().any(|layer| layer.has(place)));
@@ -136,6 +175,7 @@ impl Pinned {
             return false;
         }
         let loaded = load(lacking).await;
+        *not_before = Instant::now() + pause;
         let brought = loaded.is_some();
         loaded.into_iter().for_each(|layer| self.add(layer));
         brought
@@ -210,6 +250,34 @@ mod tests {
         assert_eq!(loads.load(Ordering::Relaxed), 1);
         let known: usize = lock(&pinned.layers).iter().map(|layer| layer.accounts.len()).sum();
         assert_eq!(known, 50);
+    }
+
+    #[tokio::test]
+    async fn a_call_that_a_load_has_served_does_not_wait_for_the_next_one() {
+        let pinned = pinned();
+        let lack = |number: u8| vec![Place::Account(Address::repeat_byte(number))];
+        let (began, has_begun) = tokio::sync::oneshot::channel();
+        let loading = pinned.bring(lack(1), |_| async {
+            began.send(()).unwrap();
+            tokio::task::yield_now().await;
+            Some(Layer::default())
+        });
+        let served = pinned.bring(lack(2), |_| async { panic!("the first load has brought it") });
+        let later = async {
+            has_begun.await.unwrap();
+            pinned.bring(lack(3), |places| async move { places.into_iter().eq(lack(3)).then(Layer::default) }).await
+        };
+        assert_eq!(tokio::join!(biased; loading, served, later), (true, true, true));
+    }
+
+    #[test]
+    fn only_a_load_for_several_calls_is_followed_by_a_pause() {
+        let mut lacking = Lacking::default();
+        let pauses = [1, 3, 1_000, 1].map(|calls| {
+            (0..calls).for_each(|_| _ = lacking.add(Vec::new()));
+            lacking.take().1
+        });
+        assert_eq!(pauses, [Duration::ZERO, 2 * PAUSE, LONGEST_PAUSE, Duration::ZERO]);
     }
 
     #[test]

@@ -13,9 +13,9 @@ use ditto_evm::Place;
 const IDLE: u64 = 16;
 /// Most places that are fetched because of others: three requests, and all that some 700 operations read.
 const COMPANY: usize = 9_000;
-/// Places that were not read at most of the last pins are a guess, and are fetched only if one request brings them all. An overloaded
-/// operator reads other accounts at every pin, and would fetch those of all workflows.
-const GUESSED: usize = super::load::TOGETHER;
+/// Places that were not read at most of the last pins are a guess, and are fetched only if there are at most so many: those of some
+/// twenty operations. An overloaded operator reads other accounts at every pin, and would fetch all state twice.
+const GUESSED: usize = 512;
 
 /// Places that calls read.
 #[derive(Debug)]
@@ -90,7 +90,7 @@ impl Recent {
     pub fn at(&self, pin: u64) -> BTreeSet<Place> {
         let mut places = self.lock();
         let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);
-        let guesses = places.values().filter(|read| likely(read) && !read.is_regular(pin)).count() <= GUESSED;
+        let guesses = places.values().filter(|read| likely(read) && !read.is_regular(pin)).nth(GUESSED).is_none();
         let mut fetched: Vec<(u64, Place)> = places
             .iter()
             .filter(|(_, read)| read.is_regular(pin) || (guesses && likely(read)))
@@ -100,9 +100,12 @@ impl Recent {
             places.remove(&place);
         }
         // The rest is room for what this pin's calls read.
-        let mut all: Vec<(u64, Place)> = places.iter().map(|(place, read)| (read.last, *place)).collect();
-        for (_, place) in oldest_beyond(self.most + self.most / 2, &mut all) {
-            places.remove(&place);
+        let kept = self.most + self.most / 2;
+        if places.len() > kept {
+            let mut all: Vec<(u64, Place)> = places.iter().map(|(place, read)| (read.last, *place)).collect();
+            for (_, place) in oldest_beyond(kept, &mut all) {
+                places.remove(&place);
+            }
         }
         fetched.into_iter().map(|(_, place)| place).collect()
     }
