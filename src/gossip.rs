@@ -10,6 +10,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
 use crate::messages::JudgeInput;
+use crate::offers::Offers;
 use crate::stake;
 use crate::standby::Feed;
 
@@ -24,6 +25,7 @@ pub async fn listen(
     collectors: mpsc::Sender<[u8; 20]>,
     standby: Feed,
     internal: stake::Feed,
+    offers: Arc<Offers>,
     stopping: CancellationToken,
 ) {
     loop {
@@ -76,6 +78,9 @@ pub async fn listen(
             Some(Event::Gossip { topic: Topic::Internal, bytes, from, token, .. }) => {
                 internal.gossiped(&bytes, from, token, &*transport);
             }
+            Some(Event::Gossip { topic: Topic::Offers, bytes, role, token, .. }) => {
+                transport.report(token, offers.hear(&bytes, role));
+            }
             Some(Event::Vote { bytes, from, role, reply }) => standby.direct(bytes, from, role, reply),
             // The network logs both events itself.
             Some(Event::PeerAdmitted { peer, role }) => {
@@ -117,6 +122,7 @@ mod tests {
     use super::*;
     use alloy::primitives::{Address, B256};
     use ditto_core::bls::SecretKey;
+    use ditto_core::clock::SlotClock;
     use ditto_core::operators::{Member, OperatorSet};
     use ditto_core::p2p::{MessageToken, NullTransport, PeerId, Role};
     use ditto_core::stage::{Pipeline, StageConfig};
@@ -147,7 +153,7 @@ mod tests {
         let undecodable = || measured("ditto_operator_undecodable_total", &[]);
         let before = undecodable();
         let (events, listening) = mpsc::channel(8);
-        for topic in [Topic::Proposals, Topic::Splits, Topic::Internal] {
+        for topic in [Topic::Proposals, Topic::Splits, Topic::Internal, Topic::Offers] {
             let (from, token) = (PeerId::random(), MessageToken::detached());
             events
                 .send(Event::Gossip { topic, bytes: vec![7; 9], from, role: Role::Operator([1; 20]), token })
@@ -160,6 +166,7 @@ mod tests {
         let (certify, _votes) = pipeline.queue("certify", &stake::CERTIFY);
         let nowhere = Arc::new(NullTransport::default());
         let (collectors, _) = mpsc::channel(1);
+        let clock = SlotClock::new(ditto_testing::network().schedule(), ditto_testing::ManualClock::at(0));
         listen(
             listening,
             nowhere.clone(),
@@ -168,10 +175,11 @@ mod tests {
             collectors,
             Feed::none(),
             stake::Feed::new(certify),
+            Offers::new(nowhere.clone(), AcceptedSets::new(), clock),
             CancellationToken::new(),
         )
         .await;
-        assert_eq!(nowhere.reported(), [Acceptance::Reject; 3]);
-        assert!(undecodable() >= before + 3.0);
+        assert_eq!(nowhere.reported(), [Acceptance::Reject; 4]);
+        assert!(undecodable() >= before + 4.0);
     }
 }

@@ -28,6 +28,7 @@ pub mod load_control;
 pub mod messages;
 pub mod metrics;
 pub mod node;
+pub mod offers;
 pub mod performances;
 pub mod pipeline;
 pub mod policy;

@@ -314,6 +314,7 @@ impl Node {
             // Only who certifies gets the votes.
             network.subscribe(Topic::Internal);
         }
+        network.subscribe(Topic::Offers);
         let evidence = Store::open(&config.state_dir, config.standby.evidence);
         // Votes are more important.
         let evidence = evidence.inspect_err(|error| tracing::error!(%error, "faults of others are only counted")).ok();

@@ -64,6 +64,7 @@ use crate::dry_run::DryRuns;
 use crate::ingest::due::Occurrences;
 use crate::ingest::{self, Ahead, Checks, Plan};
 use crate::load_control::LoadControl;
+use crate::offers::Offers;
 use crate::propose::Propose;
 use crate::reads::{ReadCache, prefetch};
 use crate::registry::Registry;
@@ -210,6 +211,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let (node, known) = (target.clone(), turns.clone());
     let occurrences = Occurrences::new(network.clone(), configs.clone(), reads.clone(), node, contracts, known);
     let costs = Arc::new(Costs::new(config.sandbox.workers));
+    let offers = Offers::new(transport.clone(), admitted.clone(), clock.clone());
     let planning = Arc::new(Plan {
         network: network.clone(),
         configs,
@@ -229,6 +231,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         stats: stats.clone(),
         costs: costs.clone(),
         load: load.clone(),
+        offers: offers.clone(),
         ahead: Ahead::default(),
         simulate,
         propose: propose.clone(),
@@ -306,7 +309,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         None => stake::Feed::none(),
     };
     pipeline.source("gossip", |stopping| {
-        gossip::listen(events, hearing, sets_heard, heard, arrived, told, internal, stopping)
+        gossip::listen(events, hearing, sets_heard, heard, arrived, told, internal, offers, stopping)
     });
     Ok(pipeline)
 }

@@ -6,6 +6,8 @@ use proptest::prelude::*;
 use super::*;
 
 const SLOT: Duration = Duration::from_secs(2);
+/// How long before its end the last occurrence of early work begins, in slots.
+const IN_WORK: f64 = 0.2;
 
 impl Quota {
     /// As if the last slot had more work than this capacity.
@@ -25,11 +27,12 @@ struct Machine {
     pins: f64,
     /// When it turns to the next slot at the earliest.
     free: f64,
+    agreed: Option<usize>,
 }
 
 impl Machine {
     fn new(pins: f64) -> Self {
-        Self { state: State::default(), zero: Instant::now(), slot: 10, pins, free: 0.0 }
+        Self { state: State::default(), zero: Instant::now(), slot: 10, pins, free: 0.0, agreed: None }
     }
 
     /// The next slot, with so many triggers of which so many are due, at a speed in occurrences per slot. Returns its counts.
@@ -42,13 +45,14 @@ impl Machine {
             until_start: SLOT.mul_f64(start - now),
             ahead: SLOT.mul_f64(self.pins),
         };
-        let looked = self.state.open(self.slot, timing, SLOT, triggers);
+        let looked = self.state.open(self.slot, timing, SLOT, triggers, self.agreed);
         let counts = self.state.slots.get_mut(&self.slot).unwrap();
         let admitted = counts.admit(due * looked / triggers);
         counts.begun = admitted.min(((start + 1.0 - now) * speed) as usize);
         let took = counts.begun as f64 / speed;
         self.free = if counts.begun < admitted { start + 1.0 } else { now + took };
-        counts.last_begun = Some(self.zero + SLOT.mul_f64(self.free));
+        let in_work = if self.pins > 0.0 { IN_WORK } else { 0.0 };
+        counts.last_begun = Some(self.zero + SLOT.mul_f64(self.free - in_work));
         (self.state.busy, self.state.done) = (SLOT.mul_f64(took), counts.begun);
         *counts
     }
@@ -76,17 +80,53 @@ fn an_operator_that_is_behind_gets_ahead_again() {
     let mut machine = Machine::new(1.0);
     machine.after(12, (1_000, 1_000), 200.0);
     let lead = machine.slot as f64 + 1.0 - machine.free;
-    assert!(lead > 1.0, "it is free when the next pins are known: {lead}");
+    assert!((1.0..1.0 + LEAD + 0.05).contains(&lead), "it is free shortly before the next pins are known: {lead}");
+}
+
+#[test]
+fn an_operator_follows_the_agreed_quota_unless_that_is_far_beyond_its_own() {
+    for (agreed, follows) in [(50, true), (230, true), (400, false)] {
+        let mut machine = Machine::new(1.0);
+        machine.after(12, (1_000, 1_000), 200.0);
+        machine.agreed = Some(agreed);
+        assert_eq!(machine.next((1_000, 1_000), 200.0).admitted == agreed, follows, "{agreed}");
+    }
+    let mut idle = Machine { agreed: Some(50), ..Machine::new(1.0) };
+    assert_eq!(idle.next((100, 100), 10_000.0).admitted, 50, "the others could not vote on more");
+}
+
+proptest! {
+    #[test]
+    fn an_operator_that_follows_its_own_offers_settles_near_its_speed(
+        speed in 100usize..2_000, pins in prop_oneof![Just(0.0), 0.6..1.0],
+    ) {
+        let mut machine = Machine::new(pins);
+        for slot in 0..30 {
+            let counts = machine.next((10 * speed, 10 * speed), speed as f64);
+            machine.agreed = machine.state.offer(machine.slot);
+            prop_assert!(slot < 15 || (counts.have_all_begun() && counts.begun * 100 >= speed * 92), "{counts:?}");
+        }
+    }
+}
+
+#[test]
+fn an_operator_offers_only_while_it_puts_work_off() {
+    let mut machine = Machine::new(1.0);
+    machine.after(3, (160, 160), 200.0);
+    assert_eq!(machine.state.offer(machine.slot), None);
+    machine.next((1_600, 1_600), 200.0);
+    assert!(machine.state.offer(machine.slot).is_some());
+    machine.next((20, 20), 200.0);
+    assert_eq!(machine.state.offer(machine.slot), None);
 }
 
 #[test]
 fn a_burst_does_not_put_an_operator_near_its_limit_far_behind() {
     let mut machine = Machine::new(1.0);
     machine.after(3, (160, 160), 200.0);
-    for _ in 0..5 {
-        let counts = machine.next((1_600, 1_600), 200.0);
-        assert!(counts.have_all_begun() && counts.begun >= 180, "{counts:?}");
-    }
+    let burst = [(); 5].map(|()| machine.next((1_600, 1_600), 200.0));
+    assert!(burst.iter().all(Counts::have_all_begun), "{burst:?}");
+    assert!(burst.iter().map(|counts| counts.begun).sum::<usize>() >= 5 * 180, "{burst:?}");
 }
 
 #[test]
@@ -94,8 +134,15 @@ fn a_burst_that_has_begun_at_once_does_not_count_as_done() {
     let mut machine = Machine::new(1.0);
     machine.after(3, (50, 50), 100.0);
     assert!(machine.next((180, 180), 100.0).have_all_begun());
-    let quota = machine.next((180, 180), 100.0).quota.unwrap();
-    assert!(quota <= 130, "{quota}");
+    let admitted = machine.next((180, 180), 100.0).admitted;
+    assert!(admitted <= 100, "{admitted}");
+}
+
+#[test]
+fn a_first_slot_that_is_slow_because_all_is_new_costs_the_next_one_nothing() {
+    let mut machine = Machine::new(1.0);
+    machine.next((360, 360), 260.0);
+    assert_eq!(machine.next((360, 360), 400.0).begun, 360);
 }
 
 proptest! {
@@ -122,7 +169,7 @@ fn there_is_no_quota_before_a_burst_and_none_two_slots_after_it() {
 
 #[test]
 fn an_endpoint_that_stalls_for_a_slot_costs_the_next_one_nothing() {
-    let (mut machine, load) = (Machine::new(0.5), (100, 100));
+    let (mut machine, load) = (Machine::new(1.0), (100, 100));
     machine.after(3, load, 400.0);
     assert!(machine.next(load, 10.0).is_overloaded());
     assert_eq!(machine.next(load, 400.0).begun, 100);
@@ -136,9 +183,9 @@ async fn the_next_slot_may_be_planned_when_the_quota_has_begun() {
     assert_eq!(shown(), 0);
     let (quota, timing) =
         (Quota::new(SLOT), Timing { now: Instant::now(), until_start: Duration::ZERO, ahead: Duration::ZERO });
-    assert_eq!((quota.open(7, timing, 50), quota.admit(7, 50)), (50, 50));
+    assert_eq!((quota.open(7, timing, 50, None), quota.admit(7, 50)), (50, 50));
     assert!(quota.is_overloaded(7) && quota.used_up(7).now_or_never().is_none());
-    quota.open(8, timing, 50);
+    quota.open(8, timing, 50, None);
     assert_eq!([5, 5, 5].map(|due| quota.admit(8, due)), [5, LEAST - 5, 0]);
     assert_eq!(shown(), LEAST);
     let mut used_up = std::pin::pin!(quota.used_up(8));

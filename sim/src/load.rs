@@ -13,7 +13,8 @@ use crate::workflows;
 
 /// The workflows of each run, how many times slower the fourth machine is than the others, and the pin lag in seconds. The first number
 /// is about twice what the machines carry. With the longer lag operators work ahead, and a workflow can execute only in every third slot.
-const RUNS: [(u64, u64, u64); 6] = [(240, 1, 1), (600, 1, 1), (1_200, 1, 1), (600, 8, 1), (1_200, 1, 3), (2_400, 1, 3)];
+const RUNS: [(u64, u64, u64); 7] =
+    [(240, 1, 1), (600, 1, 1), (1_200, 1, 1), (600, 8, 1), (400, 1, 3), (1_200, 1, 3), (2_400, 1, 3)];
 /// The slots before the count begins, in which the network gets going.
 const FIRST: u64 = 4;
 /// The least share of the best rate that every network must reach, in percent; and with a slow machine, because the

@@ -131,7 +131,7 @@ impl Witness {
                 Err(error) if self.is_honest(from) => self.breaks(format!("{from} sends a vote that is none: {error}")),
                 Err(_) => {}
             },
-            Topic::Splits | Topic::Internal => {}
+            Topic::Splits | Topic::Internal | Topic::Offers => {}
         }
     }
 

@@ -6,8 +6,8 @@
 //! also sent to the operators that submit first. A gossiped vote names its author without proof, so somebody could
 //! flood the network with forged votes and keep the real ones out.
 //!
-//! Under overload, every slot has operations beyond the quota of a quorum, which stay open. Gossiping all votes on them would take the
-//! time of everybody, so then a vote that one of the first standbys accepts is not gossiped.
+//! Under overload, operators that are behind abstain, and operations stay open for lack of a quorum. Gossiping all votes on them would keep
+//! everybody behind. So then a vote with an abstention is not shown, and another one is not gossiped if one of the first standbys accepts it.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
@@ -132,9 +132,13 @@ impl Reveal {
         Ok(settled(ballots, &done))
     }
 
-    /// Shows a vote to the other operators; `false` when it could not be published.
+    /// Shows a vote to the other operators; `false` when that must be tried again.
     async fn show(&self, ballot: &Ballot) -> bool {
-        let shown = if self.quota.has_lately_put_off() {
+        let is_overloaded = self.quota.has_lately_put_off();
+        if is_overloaded && ballot.verdicts.0.contains(&Verdict::Abstain) {
+            return true;
+        }
+        let shown = if is_overloaded {
             let sent = tokio::time::timeout(ANSWER, self.send_to_standbys(ballot)).await;
             sent.unwrap_or_default() || self.gossip(ballot).await
         } else {
@@ -278,6 +282,22 @@ mod tests {
                 reveal.quota.overload(50);
             }
             assert!(reveal.show(&ballot(7, vec![1])).await);
+            assert_eq!(peers.0.lock().unwrap().len(), gossiped);
+            stop.cancel();
+        }
+    }
+
+    #[tokio::test]
+    async fn only_an_overloaded_operator_keeps_a_vote_with_an_abstention_to_itself() {
+        for (is_overloaded, gossiped) in [(true, 0), (false, 1)] {
+            let peers = Arc::new(Peers(Mutex::default(), Some(|| Err(SendError::Silent))));
+            let stop = CancellationToken::new();
+            let reveal = reveal(peers.clone(), &stop);
+            if is_overloaded {
+                reveal.quota.overload(50);
+            }
+            let verdicts = VerdictVector(vec![Verdict::Approve, Verdict::Abstain]);
+            assert!(reveal.show(&Ballot { verdicts, ..Arc::into_inner(ballot(7, vec![1])).unwrap() }).await);
             assert_eq!(peers.0.lock().unwrap().len(), gossiped);
             stop.cancel();
         }

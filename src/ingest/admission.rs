@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use ditto_core::network::Edition;
+use ditto_core::quorum::TaskRule;
 use ditto_core::task::Occurrence;
 
 use super::Plan;
@@ -14,27 +15,39 @@ use crate::quota::Timing;
 
 impl Plan {
     /// Sets the slot's quota, and takes out the workflows that come too late in the order to be worth a look.
-    pub(super) fn leave_out(&self, looks: &mut Vec<Look>, context: &SlotContext) -> Arc<[Occurrence]> {
+    pub(super) fn leave_out(&self, looks: &mut Vec<Look>, context: &SlotContext, rule: &TaskRule) -> Arc<[Occurrence]> {
         if context.edition == Edition::One {
             return Arc::default();
         }
         let (until_start, ahead) = (self.clock.until(context.slot, 0), self.ahead.time_ahead(context.slot));
         let timing = Timing { now: Instant::now(), until_start, ahead };
-        let most = self.load.quota.open(context.slot, timing, looks.len());
+        let agreed = self.offers.agreed(context.slot, &context.set, rule);
+        let most = self.load.quota.open(context.slot, timing, looks.len(), agreed);
         if most >= looks.len() {
             return Arc::default();
         }
         let schedule = self.network.schedule();
+        // Those that are carried over come last, so their order matters only if there is room for some.
+        let is_carried = |look: &Look| look.occurrence.slot < context.slot;
+        let has_room = looks.iter().filter(|look| !is_carried(look)).count() < most;
+        let mut left_out: Vec<Look> = looks.extract_if(.., |look| !has_room && is_carried(look)).collect();
         looks.sort_by_cached_key(|look| {
             (Position::of(&look.workflow, look.occurrence, context, &schedule), look.occurrence)
         });
-        let left_out = looks.split_off(most);
+        left_out.extend(looks.drain(most..));
         load_control::put_off(left_out.len());
         // The others were most likely not due, and their authors would be told so in every slot.
         let scheduled = left_out.iter().filter(|look| look.workflow.is_scheduled());
         let own = scheduled.filter(|look| look.occurrence.slot == context.slot);
         self.stats.put_off(context.slot, own.map(|look| look.occurrence));
         left_out.iter().map(|look| look.occurrence).collect()
+    }
+
+    /// Tells the others how much this operator can do in the slot after this one.
+    pub(super) async fn offer(&self, context: &SlotContext) {
+        if let Some(own) = context.own_index {
+            self.offers.make(context.slot + 1, &context.set, own, self.load.quota.offer(context.slot)).await;
+        }
     }
 
     pub(super) fn sort(&self, due: &mut [Candidate], context: &SlotContext) {

@@ -43,6 +43,7 @@ use crate::gate::Gate;
 use crate::history::Event;
 use crate::load_control::LoadControl;
 use crate::messages::{Due, LocalResult, Note, SlotContext};
+use crate::offers::Offers;
 use crate::reads::ReadCache;
 use crate::registry::{Registry, Workflow};
 use crate::slashing_protection::Journal;
@@ -124,6 +125,8 @@ pub struct Plan {
     pub costs: Arc<Costs>,
     /// Limits the occurrences in work.
     pub load: Arc<LoadControl>,
+    /// What the operators can do under overload.
+    pub offers: Arc<Offers>,
     /// The plan of the next slot, if it is made early.
     pub ahead: Ahead,
     /// Due occurrences for the simulate stage.
@@ -276,7 +279,7 @@ impl Plan {
         let planning = self.load.quota.planning();
         let sits_out = sits_out(&context);
         let mut looks = self.occurrences.looks(registry.workflows(), &context);
-        let put_off = if sits_out { Arc::default() } else { self.leave_out(&mut looks, &context) };
+        let put_off = if sits_out { Arc::default() } else { self.leave_out(&mut looks, &context, &rule) };
         let mut open: BTreeSet<Occurrence> = looks.iter().map(|look| look.occurrence).collect();
         // Boxed, because the stream moves each of them several times.
         let look_at = |look| Box::pin(self.occurrences.look_at(look, &context));
@@ -307,6 +310,7 @@ impl Plan {
             return Ok(context.clone());
         }
         let due = self.admitted(due, &context).await;
+        self.offer(&context).await;
         self.expect(&due, &context);
         self.hand_out(&mut registry, &context, due).await;
         drop(planning);

@@ -23,7 +23,7 @@ use tokio::sync::mpsc;
 
 use super::auth::Realm;
 use super::config::P2pConfig;
-use crate::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES};
+use crate::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES, OFFER_BYTES};
 
 pub(super) type Gossip = gossipsub::Behaviour<IdentityTransform, WhitelistSubscriptionFilter>;
 
@@ -58,13 +58,15 @@ pub enum Topic {
     /// Operators' votes on messages to Ditto's own contracts, such as the next operator set. Only nodes that
     /// subscribe to it get them ([`super::Network::subscribe`]).
     Internal,
+    /// What overloaded operators can do in the next slot. Only operators subscribe to it, and they forward nothing.
+    Offers,
 }
 
 /// More than a vote on an internal message has.
 const MAX_INTERNAL_BYTES: usize = 256;
 
 impl Topic {
-    pub const ALL: [Self; 4] = [Self::Proposals, Self::Votes, Self::Splits, Self::Internal];
+    pub const ALL: [Self; 5] = [Self::Proposals, Self::Votes, Self::Splits, Self::Internal, Self::Offers];
     /// The topics to which every node subscribes.
     const BASIC: [Self; 3] = [Self::Proposals, Self::Votes, Self::Splits];
 
@@ -76,6 +78,7 @@ impl Topic {
             Self::Votes => "votes",
             Self::Splits => "splits",
             Self::Internal => "internal",
+            Self::Offers => "offers",
         }
     }
 
@@ -86,6 +89,7 @@ impl Topic {
             Self::Votes => MAX_VOTE_BYTES.min(max_message_bytes),
             Self::Splits => MAX_SPLIT_BYTES.min(max_message_bytes),
             Self::Internal => MAX_INTERNAL_BYTES.min(max_message_bytes),
+            Self::Offers => OFFER_BYTES.min(max_message_bytes),
         }
     }
 

@@ -127,9 +127,8 @@ impl Actor for Collect {
                     }
                 }
             }
-            // Another aggregator's requests do not concern this one, nor what operators certify among themselves;
-            // operators forward both.
-            Event::Gossip { topic: Topic::Splits | Topic::Internal, token, .. } => {
+            // Another aggregator's requests do not concern this one, nor what operators settle among themselves.
+            Event::Gossip { topic: Topic::Splits | Topic::Internal | Topic::Offers, token, .. } => {
                 token.answer(Acceptance::Ignore);
                 "ignored"
             }
