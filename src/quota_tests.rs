@@ -125,7 +125,7 @@ fn a_burst_does_not_put_an_operator_near_its_limit_far_behind() {
     let mut machine = Machine::new(1.0);
     machine.after(3, (160, 160), 200.0);
     let burst = [(); 5].map(|()| machine.next((1_600, 1_600), 200.0));
-    assert!(burst.iter().all(Counts::have_all_begun), "{burst:?}");
+    assert!(burst.iter().all(|counts| counts.have_all_begun() && counts.begun >= 140), "{burst:?}");
     assert!(burst.iter().map(|counts| counts.begun).sum::<usize>() >= 5 * 180, "{burst:?}");
 }
 
@@ -169,12 +169,14 @@ fn there_is_no_quota_before_a_burst_and_none_two_slots_after_it() {
 
 #[test]
 fn an_endpoint_that_stalls_for_a_slot_costs_the_next_one_nothing() {
-    let (mut machine, load) = (Machine::new(1.0), (100, 100));
-    machine.after(3, load, 400.0);
-    assert!(machine.next(load, 10.0).is_overloaded());
-    assert_eq!(machine.next(load, 400.0).begun, 100);
-    machine.after(10, load, 10.0);
-    assert_eq!(machine.after(2, load, 400.0).begun, 100, "nor does a long stall");
+    for pins in [0.5, 1.0] {
+        let (mut machine, load) = (Machine::new(pins), (100, 100));
+        machine.after(3, load, 400.0);
+        assert!(machine.next(load, 10.0).is_overloaded());
+        assert_eq!(machine.next(load, 400.0).begun, 100);
+        machine.after(10, load, 10.0);
+        assert_eq!(machine.after(2, load, 400.0).begun, 100, "nor does a long stall");
+    }
 }
 
 #[tokio::test]
