@@ -98,9 +98,7 @@ pub async fn listen(
 /// their set. The aggregator checks signatures, in groups.
 fn worth_passing_on(bytes: &[u8], sets: &AcceptedSets) -> (Acceptance, Option<BatchId>) {
     let Ok(vote) = wire::Vote::decode(bytes) else { return (Acceptance::Reject, None) };
-    let sets = sets.get();
-    let member = sets.set(vote.set_id).and_then(|set| set.members.get(usize::try_from(vote.attester).ok()?));
-    let worth = member.is_some_and(|member| member.power > 0);
+    let worth = sets.get().member(vote.set_id, vote.attester).is_some_and(|member| member.power > 0);
     (if worth { Acceptance::Accept } else { Acceptance::Ignore }, Some(vote.batch))
 }
 

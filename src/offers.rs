@@ -55,9 +55,8 @@ impl Offers {
             return Acceptance::Reject;
         };
         let sets = self.sets.get();
-        let member = sets.set(offer.set_id).and_then(|set| set.members.get(usize::try_from(offer.member).ok()?));
         // The peer may know a set that this operator does not know yet.
-        let Some(member) = member else { return Acceptance::Ignore };
+        let Some(member) = sets.member(offer.set_id, offer.member) else { return Acceptance::Ignore };
         if ![member.controller, member.signer].contains(&Address::from(from.address())) {
             tracing::info!(%from, "a peer sent an offer in another operator's name");
             return Acceptance::Reject;

@@ -13,7 +13,7 @@ use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 
 use crate::bls::{PublicKey, Purpose, SecretKey, Signature};
-use crate::operators::OperatorSet;
+use crate::operators::{Member, OperatorSet};
 use crate::p2p::{Admission, Claim, ClaimKind, Identity, Refusal, Role};
 use crate::proposal::recover;
 
@@ -73,6 +73,12 @@ impl Accepted {
     #[must_use]
     pub fn set(&self, id: u32) -> Option<&Arc<OperatorSet>> {
         self.sets.iter().find(|set| set.id == id)
+    }
+
+    /// A member as messages name it: by the id of its set, and its index there.
+    #[must_use]
+    pub fn member(&self, set: u32, index: u32) -> Option<&Member> {
+        self.set(set)?.members.get(usize::try_from(index).ok()?)
     }
 }
 
@@ -199,7 +205,6 @@ impl Identity for SubmitterIdentity {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use crate::operators::Member;
 
     const DIGEST: [u8; 32] = [5; 32];
 
