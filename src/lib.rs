@@ -11,6 +11,7 @@ pub mod attention;
 pub mod attest;
 pub mod authors;
 pub mod build;
+mod capacity;
 pub mod challenges;
 pub mod checks;
 pub mod commands;

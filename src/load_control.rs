@@ -183,7 +183,6 @@ impl LoadControl {
     /// Adapts the limit to the time that an operation took.
     fn measure(&self, took: Duration, is_early: bool) {
         let idle = self.places.available_permits() > 0;
-        let capacity = self.quota.capacity().unwrap_or_default();
         let mut state = lock(&self.state);
         let Some((usual, shortest)) = state.times.note(took) else { return };
         let part = if is_early { EARLY_PART_OF_SLOT } else { PART_OF_SLOT };
@@ -195,7 +194,7 @@ impl LoadControl {
         }
         state.falls += u64::from(factor < 1.0);
         // Fewer could not do the measured capacity in that time. They would only make smaller groups, which cost more.
-        let least = (capacity / f64::from(part)).clamp(LEAST, self.most);
+        let least = (self.quota.capacity().unwrap_or_default() / f64::from(part)).clamp(LEAST, self.most);
         state.limit = (state.limit * factor).clamp(least, self.most);
         let more = (state.limit as usize).saturating_sub(state.places);
         state.places += more;

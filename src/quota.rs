@@ -1,6 +1,6 @@
 //! Decides how many of a slot's occurrences a busy operator attempts, before it begins any.
 //!
-//! The quota is what the operator has lately done in the time of a slot. It is a little less while the operator is behind, and more
+//! The quota is what the operator [can do](crate::capacity) in the time of a slot. It is a little less while the operator is behind, and more
 //! while it is ahead. So an overloaded operator works like one that has just enough to do: early, in large groups, and to the end.
 //! All operators take the same [order](crate::ingest::due::Position) from its beginning. Overloaded ones also [agree](crate::offers)
 //! on the number.
@@ -12,6 +12,8 @@ use std::time::{Duration, Instant};
 use ditto_core::clock::Slot;
 use tokio::sync::Notify;
 
+use crate::capacity::{Meter, Period};
+
 /// How long before the next slot's pins are known the last occurrence should begin, in slots. A longer lead would leave the processors
 /// idle. With a shorter one, a slow moment would make the work miss the performer's cut-off.
 const LEAD: f64 = 0.15;
@@ -21,18 +23,13 @@ const EARLY_LEAD: f64 = 0.35;
 const GAIN: f64 = 0.5;
 /// A longer lead counts up to this much. The operations of a much larger quota would reach the chain late.
 const MOST_GAINED: f64 = 0.3;
-/// The weight of a slot's time with work in the measured capacity. Operations end in groups, so one slot's count is off by up to a fifth.
-const WEIGHT: f64 = 0.25;
-/// With a longer lead, a higher speed has twice that weight. The first measurement is often far too low, because all work was new.
-const LONG_LEAD: f64 = 0.1;
-/// An operator that was busy for less than this part of the time can do much more than it assumed, and does not wait for further slots.
-const IDLE: f64 = 0.5;
-/// An operator that was busy for more than this part of the time, with at least so many occurrences, is near its limit. It has a quota
-/// before it is overloaded, because a burst would cost it several slots. With fewer, it may only have waited for a slow one.
-const BUSY: f64 = 0.6;
-const MANY: usize = 24;
-/// While an operator does all that is due, it has room for so many times as much, as far as its capacity allows.
+/// So much work may be left when the next pins are known, in slots. More counts against the lead, although it has begun.
+const OVERLAP: f64 = 0.3;
+/// While an operator does all that is due, it has room for so many times that, or its capacity, if it can do it in time.
 const ROOM: f64 = 1.3;
+/// In time means by this part of the slot, if it works ahead. To use up a lead costs nothing, but what is put off waits for slots. Later, the
+/// performer's cut-off would divide the work between ranks.
+const IN_TIME: f64 = 0.7;
 /// The speed with workflows that an operator has not run lately, as a part of that with others: it must fetch their state first.
 const NEW: f64 = 0.7;
 /// An operator follows the agreed quota if that is at most so many times its own. Equal machines measure themselves that differently.
@@ -59,21 +56,17 @@ pub struct Quota {
 #[derive(Debug, Default)]
 struct State {
     slots: BTreeMap<Slot, Counts>,
-    /// Occurrences in the time of a slot, while there is a quota.
-    capacity: Option<f64>,
-    /// The plans and occurrences in work, and since when there are any.
-    working: Option<(usize, Instant)>,
-    /// The time with work, and the occurrences that ended, since the last plan.
-    busy: Duration,
-    done: usize,
+    meter: Meter,
 }
 
 /// What happened in a slot.
 #[derive(Clone, Copy, Debug, Default)]
 struct Counts {
     quota: Option<usize>,
-    /// If no more than so many are due, all are attempted in spite of the quota.
+    /// If no more than so many are due, all are attempted in spite of the quota: that costs only lead.
     room: usize,
+    /// Whether operators have agreed on the quota.
+    is_agreed: bool,
     planned: Option<Instant>,
     /// The operator's [lead](Timing::spare) when the slot was planned.
     spare: f64,
@@ -90,8 +83,14 @@ struct Counts {
 impl Counts {
     /// The most that are attempted, by what is known to be due.
     fn limit(&self) -> Option<usize> {
-        let fits = self.left_out == 0 && self.due <= self.room;
-        self.quota.map(|quota| if fits { quota.max(self.room) } else { quota })
+        let beyond = self.due.saturating_sub(self.room);
+        let room = match beyond {
+            _ if self.left_out > 0 => 0,
+            1.. if self.is_agreed => 0,
+            // Without a step, so that operators with nearly the same room attempt nearly the same.
+            _ => self.room.saturating_sub(beyond),
+        };
+        self.quota.map(|quota| quota.max(room))
     }
 
     fn admit(&mut self, due: usize) -> usize {
@@ -133,12 +132,21 @@ pub struct Timing {
 }
 
 impl Timing {
-    /// How much earlier than wanted the last slot's last occurrence began, in slots. Negative if the operator is behind.
-    fn spare(&self, last: &Counts, length: Duration) -> f64 {
+    /// How much earlier than wanted the last slot's last occurrence began, in slots. Negative if the operator is behind. What has begun
+    /// still takes so many slots as are `left`.
+    fn spare(&self, last: &Counts, left: f64, length: Duration) -> f64 {
         let ready = last.last_begun.filter(|_| last.have_all_begun()).unwrap_or(self.now);
         let lead = (self.now + self.until_start).saturating_duration_since(ready);
-        let wanted = if self.ahead.is_zero() { LEAD } else { self.ahead.div_duration_f64(length) + EARLY_LEAD };
-        lead.div_duration_f64(length) - wanted
+        let ahead = self.ahead.div_duration_f64(length);
+        let wanted = if self.ahead.is_zero() { LEAD } else { ahead + EARLY_LEAD };
+        let at_most = self.until_start.div_duration_f64(length) - left - (ahead - OVERLAP);
+        (lead.div_duration_f64(length) - wanted).min(at_most)
+    }
+
+    /// The time for the slot's work, in slots, after what is `left` of the last one.
+    fn time(&self, left: f64, length: Duration) -> f64 {
+        let until = IN_TIME.max(1.0 - self.ahead.div_duration_f64(length));
+        self.until_start.div_duration_f64(length) + until - left
     }
 }
 
@@ -156,10 +164,7 @@ pub struct Work {
 
 impl Drop for Work {
     fn drop(&mut self) {
-        let mut state = self.quota.state();
-        state.done += usize::from(self.is_occurrence);
-        state.count_time(Instant::now());
-        state.working = state.working.and_then(|(count, since)| (count > 1).then(|| (count - 1, since)));
+        self.quota.state().meter.end(self.is_occurrence, Instant::now());
     }
 }
 
@@ -214,7 +219,7 @@ impl Quota {
 
     /// Whether a recent slot's quota left something out.
     pub fn has_lately_put_off(&self) -> bool {
-        self.state().slots.values().any(Counts::has_put_off)
+        self.state().has_lately_put_off()
     }
 
     /// Whether a slot had more work than time.
@@ -224,7 +229,7 @@ impl Quota {
 
     /// The occurrences that this operator does in the time of a slot, while it has a quota.
     pub fn capacity(&self) -> Option<f64> {
-        self.state().capacity
+        self.state().meter.capacity
     }
 
     /// Waits until all of a planned slot's quota has begun. Never ends if the slot had time for everything.
@@ -239,7 +244,7 @@ impl Quota {
     }
 
     fn work(self: &Arc<Self>, is_occurrence: bool) -> Work {
-        self.state().working.get_or_insert_with(|| (0, Instant::now())).0 += 1;
+        self.state().meter.begin(is_occurrence, Instant::now());
         Work { quota: self.clone(), is_occurrence }
     }
 
@@ -250,89 +255,68 @@ impl Quota {
 }
 
 impl State {
-    fn count_time(&mut self, now: Instant) {
-        if let Some((_, since)) = &mut self.working {
-            self.busy += now.saturating_duration_since(std::mem::replace(since, now));
-        }
-    }
-
     fn open(&mut self, slot: Slot, timing: Timing, length: Duration, triggers: usize, agreed: Option<usize>) -> usize {
         self.slots.retain(|earlier, _| (slot.saturating_sub(SLOTS)..slot).contains(earlier));
         let last = self.slots.values().next_back().copied().unwrap_or_default();
+        let most_done = most_done(self.slots.values());
+        // If the last slot only waited for an endpoint, this one can do what those before it did.
+        let least = if self.meter.capacity.is_none() { most_done } else { 0 };
+        let capacity = self.measure(&last, timing.now, length);
+        let left = capacity.map_or(0.0, |capacity| self.meter.left() / capacity.max(LEAST as f64));
         // A slot in which the operator sat out gives it no lead.
         let follows = self.slots.contains_key(&slot.saturating_sub(1));
-        let spare = if follows { timing.spare(&last, length) } else { 0.0 };
-        // If the last slot only waited for an endpoint, this one can do what those before it did.
-        let least = if self.capacity.is_none() { self.most_done() as usize } else { 0 };
-        self.capacity = self.measure(&last, timing.now, length, spare > LONG_LEAD);
-        let (own, room) = match self.capacity {
-            None => (None, 0),
-            Some(capacity) if last.is_overloaded() => (Some(with_lead(capacity, spare).max(least)), 0),
-            Some(capacity) => {
-                // What has begun may be far from finished, so the capacity counts too. It may have been measured with new work.
-                let room = (ROOM * self.most_done()).min(capacity / NEW);
-                (Some(with_lead(capacity * NEW, spare)), with_lead(capacity, spare).max(room as usize))
-            }
-        };
+        let spare = if follows { timing.spare(&last, left, length) } else { 0.0 };
+        let own = capacity.map(|capacity| match last.is_overloaded() {
+            true => with_lead(capacity, spare).max(least),
+            // Then the capacity was measured with new work.
+            false if self.has_lately_put_off() => with_lead(capacity, spare),
+            false => with_lead(capacity * NEW, spare),
+        });
+        let room = capacity.map_or(0, |capacity| {
+            let wanted = if last.is_overloaded() { capacity } else { ROOM * capacity.max(most_done as f64) };
+            with_lead(capacity, spare).max(wanted.min(capacity * timing.time(left, length)) as usize)
+        });
         let is_in_reach = |agreed: &usize| own.is_none_or(|own| *agreed as f64 <= STRETCH * own as f64);
-        let quota = agreed.filter(is_in_reach).or(own).map(|quota| quota.max(LEAST));
+        let agreed = agreed.filter(is_in_reach);
+        let quota = agreed.or(own).map(|quota| quota.max(LEAST));
         let looked = quota.map_or(triggers, |quota| {
-            tracing::debug!(
-                slot,
-                quota,
-                room,
-                capacity = self.capacity,
-                own,
-                agreed,
-                spare,
-                "this operator has a quota"
-            );
+            tracing::debug!(slot, quota, room, capacity, own, agreed, spare, "this operator has a quota");
             triggers.min(last.looks_for(quota.max(room)))
         });
         let (planned, left_out) = (Some(timing.now), triggers - looked);
-        self.slots.insert(slot, Counts { quota, room, planned, spare, looked, left_out, ..Counts::default() });
+        let is_agreed = agreed.is_some();
+        self.slots
+            .insert(slot, Counts { quota, room, is_agreed, planned, spare, looked, left_out, ..Counts::default() });
         looked
     }
 
-    /// The capacity after the work since the last plan. `None` if the operator is far from its limit.
-    fn measure(&mut self, last: &Counts, now: Instant, length: Duration, is_ahead: bool) -> Option<f64> {
-        self.count_time(now);
-        let (busy, done) = (std::mem::take(&mut self.busy), std::mem::take(&mut self.done));
-        let passed = last.planned.map_or(length, |planned| now.saturating_duration_since(planned));
-        let is_near_limit = busy > passed.mul_f64(BUSY) && last.begun >= MANY;
-        if !last.is_overloaded() && !is_near_limit {
-            return None;
-        }
-        let measured = (!busy.is_zero()).then(|| done as f64 / busy.div_duration_f64(length));
-        let weight = WEIGHT * busy.div_duration_f64(length).min(2.0);
-        Some(match (self.capacity, measured) {
-            // With little to do it waits less for its node and for processors that it shares, so it seems faster than it is.
-            (Some(known), Some(measured)) if busy < passed.mul_f64(IDLE) => {
-                known.max(known + weight * (measured - known)).max(measured * BUSY)
-            }
-            (Some(known), Some(measured)) if is_ahead && measured > known => {
-                known + (2.0 * weight) * (measured - known)
-            }
-            (Some(known), Some(measured)) => known + weight * (measured - known),
-            (Some(known), None) => known,
-            (None, _) if !last.is_overloaded() => measured.unwrap_or_default(),
-            // The last slot may have waited for an endpoint. Before it, the operator had time to spare.
-            (None, _) => measured.unwrap_or_default().max(self.most_done() / BUSY),
-        })
+    fn has_lately_put_off(&self) -> bool {
+        self.slots.values().any(Counts::has_put_off)
+    }
+
+    /// The capacity after the last slot's work.
+    fn measure(&mut self, last: &Counts, now: Instant, length: Duration) -> Option<f64> {
+        let period = Period {
+            passed: last.planned.map_or(length, |planned| now.saturating_duration_since(planned)),
+            begun: last.begun,
+            is_overloaded: last.is_overloaded(),
+            most_before: most_done(self.slots.values().rev().skip(1)),
+        };
+        self.meter.measure(period, now, length);
+        self.meter.capacity
     }
 
     fn offer(&self, slot: Slot) -> Option<usize> {
-        let (counts, capacity) = (self.slots.get(&slot).filter(|counts| counts.has_put_off())?, self.capacity?);
+        let (counts, capacity) = (self.slots.get(&slot).filter(|counts| counts.has_put_off())?, self.meter.capacity?);
         // The lead that this slot's work will leave.
         let spare = counts.spare.min(MOST_GAINED) + 1.0 - counts.admitted as f64 / capacity.max(1.0);
         Some(with_lead(capacity, spare))
     }
+}
 
-    /// The most occurrences of a recent slot that had time for all.
-    fn most_done(&self) -> f64 {
-        let whole = self.slots.values().filter(|counts| !counts.is_overloaded());
-        whole.map(|counts| counts.begun).max().unwrap_or_default() as f64
-    }
+/// The most occurrences of a slot that had time for all.
+fn most_done<'a>(slots: impl Iterator<Item = &'a Counts>) -> usize {
+    slots.filter(|counts| !counts.is_overloaded()).map(|counts| counts.begun).max().unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ impl Quota {
     /// As if the last slot had more work than this capacity.
     pub(crate) fn overload(&self, capacity: u32) {
         let mut state = self.state();
-        state.capacity = Some(capacity.into());
+        state.meter.capacity = Some(capacity.into());
         state.slots.insert(0, Counts { left_out: 1, ..Counts::default() });
     }
 }
@@ -53,7 +53,7 @@ impl Machine {
         self.free = if counts.begun < admitted { start + 1.0 } else { now + took };
         let in_work = if self.pins > 0.0 { IN_WORK } else { 0.0 };
         counts.last_begun = Some(self.zero + SLOT.mul_f64(self.free - in_work));
-        (self.state.busy, self.state.done) = (SLOT.mul_f64(took), counts.begun);
+        self.state.meter.work(counts.begun, timing.now, timing.now + SLOT.mul_f64(took));
         *counts
     }
 
@@ -139,10 +139,72 @@ fn a_burst_that_has_begun_at_once_does_not_count_as_done() {
 }
 
 #[test]
-fn a_first_slot_that_is_slow_because_all_is_new_costs_the_next_one_nothing() {
+fn a_first_slot_that_is_slow_because_all_is_new_costs_the_next_ones_nothing() {
     let mut machine = Machine::new(1.0);
-    machine.next((360, 360), 260.0);
-    assert_eq!(machine.next((360, 360), 400.0).begun, 360);
+    machine.next((360, 360), 230.0);
+    assert_eq!([(); 5].map(|()| machine.next((360, 360), 400.0).begun), [360; 5]);
+}
+
+#[test]
+fn a_first_slot_that_was_not_slower_misleads_only_the_next_one() {
+    let mut machine = Machine::new(1.0);
+    machine.after(3, (260, 260), 200.0);
+    assert!(machine.state.meter.capacity.is_some_and(|capacity| capacity < 201.0), "{:?}", machine.state.meter);
+}
+
+#[test]
+fn a_quiet_slot_under_overload_costs_the_next_one_nothing() {
+    let mut machine = Machine::new(0.0);
+    let usual = machine.after(12, (300, 300), 200.0).admitted;
+    machine.after(1, (150, 150), 200.0);
+    assert!(machine.next((400, 400), 200.0).admitted >= usual);
+}
+
+#[test]
+fn an_operator_uses_up_its_lead_before_it_puts_anything_off() {
+    let (mut machine, load) = (Machine::new(1.0), (200, 200));
+    machine.after(3, load, 400.0);
+    let begun = [135.0, 400.0, 400.0].map(|speed| machine.next(load, speed).begun);
+    assert_eq!(begun, [200; 3]);
+}
+
+#[test]
+fn after_one_small_slot_an_operator_that_is_behind_does_all_that_fits_its_capacity() {
+    let mut machine = Machine::new(1.0);
+    machine.after(3, (50, 50), 200.0);
+    assert!(!machine.next((2_000, 2_000), 200.0).have_all_begun());
+    assert!(machine.next((185, 185), 200.0).has_put_off());
+    assert_eq!([(); 5].map(|()| machine.next((185, 185), 200.0).begun), [185; 5]);
+}
+
+#[test]
+fn a_burst_finds_a_quota_also_after_a_faster_slot() {
+    let mut machine = Machine::new(1.0);
+    machine.after(3, (130, 130), 200.0);
+    machine.next((130, 130), 260.0);
+    assert!(machine.next((1_300, 1_300), 200.0).have_all_begun());
+}
+
+#[test]
+fn work_that_has_begun_and_is_far_from_done_is_no_lead() {
+    let admitted = [0, 300].map(|in_work| {
+        let mut machine = Machine::new(1.0);
+        machine.after(20, (1_000, 1_000), 200.0);
+        machine.state.meter.hold(in_work);
+        machine.next((1_000, 1_000), 200.0).admitted
+    });
+    assert!(admitted[1] * 10 < admitted[0] * 9, "{admitted:?}");
+}
+
+#[test]
+fn one_more_due_occurrence_changes_little() {
+    let admitted = |due| {
+        let mut machine = Machine::new(1.0);
+        machine.after(3, (160, 160), 200.0);
+        machine.next((due, due), 200.0).admitted
+    };
+    let admitted: Vec<usize> = (160..400).map(admitted).collect();
+    assert!(admitted.windows(2).all(|pair| pair[0].abs_diff(pair[1]) <= 1), "{admitted:?}");
 }
 
 proptest! {
@@ -196,8 +258,10 @@ async fn the_next_slot_may_be_planned_when_the_quota_has_begun() {
         drop(quota.begin(8));
     }
     used_up.await;
-    let state = quota.state();
-    assert_eq!((state.done, state.working), (LEAST, None));
+    let in_work = [quota.begin(8), quota.begin(8), quota.planning()];
+    assert_eq!(quota.state().meter.left() as usize, 1, "two are half done");
+    drop(in_work);
+    assert_eq!(quota.state().meter.left() as usize, 0);
 }
 
 #[test]
