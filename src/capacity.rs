@@ -134,6 +134,11 @@ mod tests {
             (0..count).for_each(|_| self.end(true, to));
         }
 
+        /// The occurrences that ended since the last measurement, and the plans and occurrences in work.
+        pub(crate) fn counts(&self) -> (usize, usize) {
+            (self.done, self.plans + self.in_work)
+        }
+
         /// As if so many occurrences had been in work since before the last measurement.
         pub(crate) fn hold(&mut self, count: usize) {
             (self.in_work, self.was_in_work) = (count, count);

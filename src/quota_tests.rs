@@ -258,6 +258,7 @@ async fn the_next_slot_may_be_planned_when_the_quota_has_begun() {
         drop(quota.begin(8));
     }
     used_up.await;
+    assert_eq!(quota.state().meter.counts(), (LEAST, 0));
     let in_work = [quota.begin(8), quota.begin(8), quota.planning()];
     assert_eq!(quota.state().meter.left() as usize, 1, "two are half done");
     drop(in_work);
