@@ -23,6 +23,8 @@ fn main() {
         .define("_GNU_SOURCE", None)
         // As QuickJS ships: without it, a leaked reference ends the process.
         .define("NDEBUG", None)
+        // Otherwise the compiler inlines no public function, because a shared library's could be replaced.
+        .flag_if_supported("-fno-semantic-interposition")
         .warnings(false)
         .opt_level(3)
         .compile("quickjs");
