@@ -67,6 +67,8 @@ struct Counts {
     room: usize,
     /// Whether operators have agreed on the quota.
     is_agreed: bool,
+    /// What the operator offered for the next slot.
+    offered: Option<usize>,
     planned: Option<Instant>,
     /// The operator's [lead](Timing::spare) when the slot was planned.
     spare: f64,
@@ -195,7 +197,7 @@ impl Quota {
         admitted
     }
 
-    /// What this operator can do in the slot after a planned one, if that one puts work off.
+    /// What this operator can do in the slot after a planned one, if that one puts work off. It will keep to that.
     pub fn offer(&self, slot: Slot) -> Option<usize> {
         self.state().offer(slot)
     }
@@ -276,7 +278,10 @@ impl State {
             let wanted = if last.is_overloaded() { capacity } else { ROOM * capacity.max(most_done as f64) };
             with_lead(capacity, spare).max(wanted.min(capacity * timing.time(left, length)) as usize)
         });
-        let is_in_reach = |agreed: &usize| own.is_none_or(|own| *agreed as f64 <= STRETCH * own as f64);
+        // Others count on an offer. Operators are often delayed together, and if they all did less, the rest would work in vain.
+        let offered = last.offered.filter(|_| follows).unwrap_or_default();
+        let is_in_reach =
+            |agreed: &usize| *agreed <= offered || own.is_none_or(|own| *agreed as f64 <= STRETCH * own as f64);
         let agreed = agreed.filter(is_in_reach);
         let quota = agreed.or(own).map(|quota| quota.max(LEAST));
         let looked = quota.map_or(triggers, |quota| {
@@ -306,11 +311,13 @@ impl State {
         self.meter.capacity
     }
 
-    fn offer(&self, slot: Slot) -> Option<usize> {
-        let (counts, capacity) = (self.slots.get(&slot).filter(|counts| counts.has_put_off())?, self.meter.capacity?);
+    fn offer(&mut self, slot: Slot) -> Option<usize> {
+        let (counts, capacity) =
+            (self.slots.get_mut(&slot).filter(|counts| counts.has_put_off())?, self.meter.capacity?);
         // The lead that this slot's work will leave.
         let spare = counts.spare.min(MOST_GAINED) + 1.0 - counts.admitted as f64 / capacity.max(1.0);
-        Some(with_lead(capacity, spare))
+        counts.offered = Some(with_lead(capacity, spare));
+        counts.offered
     }
 }
 

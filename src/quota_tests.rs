@@ -95,6 +95,19 @@ fn an_operator_follows_the_agreed_quota_unless_that_is_far_beyond_its_own() {
     assert_eq!(idle.next((100, 100), 10_000.0).admitted, 50, "the others could not vote on more");
 }
 
+#[test]
+fn an_operator_that_was_delayed_keeps_to_its_offer_and_then_offers_less() {
+    for has_offered in [true, false] {
+        let (mut machine, load) = (Machine::new(1.0), (1_000, 1_000));
+        machine.after(12, load, 200.0);
+        machine.next(load, 110.0);
+        let offer = has_offered.then(|| machine.state.offer(machine.slot)).flatten().unwrap_or(190);
+        machine.agreed = Some(offer);
+        assert_eq!(machine.next(load, 200.0).admitted == offer, has_offered, "{offer}");
+        assert!(machine.state.offer(machine.slot).unwrap() < offer * 4 / 5);
+    }
+}
+
 proptest! {
     #[test]
     fn an_operator_that_follows_its_own_offers_settles_near_its_speed(
@@ -238,6 +251,17 @@ fn an_endpoint_that_stalls_for_a_slot_costs_the_next_one_nothing() {
         assert_eq!(machine.next(load, 400.0).begun, 100);
         machine.after(10, load, 10.0);
         assert_eq!(machine.after(2, load, 400.0).begun, 100, "nor does a long stall");
+    }
+}
+
+#[test]
+fn near_the_limit_an_operator_does_all_again_in_the_third_slot_after_a_stall() {
+    for pins in [0.5, 1.0] {
+        let (mut machine, load) = (Machine::new(pins), (100, 100));
+        assert!(machine.after(6, load, 150.0).quota.is_some());
+        assert!(machine.next(load, 10.0).is_overloaded());
+        let begun = [(); 8].map(|()| machine.next(load, 150.0).begun);
+        assert!(begun.ends_with(&[100; 6]), "{begun:?}");
     }
 }
 
