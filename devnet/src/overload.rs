@@ -71,11 +71,17 @@ impl Overload {
 
 impl Display for Overload {
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
-        writeln!(f, "\nworkflows  executed in a slot  of the best  processors")?;
-        for Step { workflows, executed_per_slot, bottleneck, in_time, .. } in &self.steps {
+        writeln!(f, "\nworkflows  executed in a slot  of the best  processors  machine's speed")?;
+        let best = self.steps.iter().max_by(|a, b| a.executed_per_slot.total_cmp(&b.executed_per_slot));
+        let best_speed = best.map_or(0.0, |best| best.signatures_per_second);
+        for Step { workflows, executed_per_slot, bottleneck, in_time, signatures_per_second, .. } in &self.steps {
             let share = 100.0 * executed_per_slot / self.best_per_slot.max(f64::MIN_POSITIVE);
             let (busy, verdict) = (100.0 * bottleneck.processors, if *in_time { "  all in time" } else { "" });
-            writeln!(f, "{workflows:>9}  {executed_per_slot:>18.0}  {share:>9.0} %  {busy:>8.0} %{verdict}")?;
+            let speed = 100.0 * signatures_per_second / best_speed.max(f64::MIN_POSITIVE);
+            writeln!(
+                f,
+                "{workflows:>9}  {executed_per_slot:>18.0}  {share:>9.0} %  {busy:>8.0} %  {speed:>13.0} %{verdict}"
+            )?;
         }
         if self.steps.first().is_some_and(|step| !step.in_time) {
             writeln!(

@@ -11,6 +11,7 @@ use crate::nodes::Nodes;
 use crate::observe::ledger::{Ledger, percentile};
 use crate::observe::scrape::Scraper;
 use crate::observe::slots::honest;
+use crate::observe::speed::Speed;
 use crate::observe::time::{Clocked, StageTime, Time};
 use crate::process::Children;
 use crate::setup::growth::{BURST, Growth};
@@ -34,6 +35,8 @@ pub struct Step {
     pub p99_ms: Option<u64>,
     /// Whether all were executed, and 99 of 100 within a slot and a half.
     pub in_time: bool,
+    /// The machine's speed meanwhile: BLS signatures in a second of processor time.
+    pub signatures_per_second: f64,
     /// The limit, as far as this step shows it.
     pub bottleneck: Bottleneck,
 }
@@ -75,6 +78,7 @@ pub struct Ramp {
     room: u64,
     /// The processes' and stages' times when the current step began.
     began: Option<(Clocked, Time)>,
+    speed: Speed,
     steps: Vec<Step>,
 }
 
@@ -89,6 +93,7 @@ impl Ramp {
             // A block takes a transaction only if it has room for its gas limit, which is the largest one for a full batch.
             room: block_gas.saturating_sub(NetworkConfig::TRANSACTION_GAS),
             began: None,
+            speed: Speed::default(),
             steps: Vec::new(),
         }
     }
@@ -108,6 +113,9 @@ impl Ramp {
         let stages = || Time::default().with_stages(scraper, nodes);
         if self.began.is_none() && now_ms >= self.schedule.start_seconds(first) * 1_000 {
             self.began = Some((Clocked::now(children), stages()));
+        }
+        if self.began.is_some() {
+            self.speed.sample();
         }
         let last = first + self.growth.slots - 1;
         if now_ms < self.schedule.start_seconds(last) * 1_000 + patience_ms {
@@ -134,6 +142,7 @@ impl Ramp {
             executed_per_slot: ledger.executed_per_slot(observed()),
             p99_ms,
             in_time: due > 0 && executed == due && p99_ms.is_some_and(|p99| p99 <= patience_ms),
+            signatures_per_second: self.speed.take(),
             bottleneck: Bottleneck::of(&time, &before, waiting, blocks, processors()),
         };
         self.steps.push(step.clone());

@@ -1,11 +1,12 @@
 //! Observes the run: executions on the chain ([`chain`]), the processes' own metrics ([`scrape`]), both combined
-//! per slot ([`slots`]), where the time goes ([`time`]), and what the network takes ([`load`]).
+//! per slot ([`slots`]), where the time goes ([`time`]), what the network takes ([`load`]), and how fast the machine is ([`speed`]).
 
 pub mod chain;
 pub mod ledger;
 pub mod load;
 pub mod scrape;
 pub mod slots;
+pub mod speed;
 pub mod time;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
