@@ -321,6 +321,9 @@ impl Writer<'_> {
     }
 }
 
+/// Keys follow from the seed, and an operator notices its twin on the machine.
+const OTHER_SEED: &str = "\nIf another devnet runs on this machine, give this one another --seed.";
+
 /// Waits until every node is ready.
 ///
 /// # Errors
@@ -342,7 +345,8 @@ pub async fn ready(children: &mut Children, nodes: &Nodes, patience: Duration) -
                     Err(error) => error.to_string(),
                 };
                 let tail = children.tail(&node.name);
-                bail!("{} is not ready after {patience:?}; {url} says: {said}\n{tail}", node.name);
+                let twin = if said.contains("another process runs") { OTHER_SEED } else { "" };
+                bail!("{} is not ready after {patience:?}; {url} says: {said}\n{tail}{twin}", node.name);
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         }

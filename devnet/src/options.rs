@@ -66,7 +66,7 @@ pub struct Options {
     /// Directory of the binary for these operators. Default: the same as for the others.
     #[arg(long, value_name = "DIR", requires = "older")]
     pub older_bin_dir: Option<PathBuf>,
-    /// Seed of all keys: the same seed gives the same network.
+    /// Seed of all keys: the same seed gives the same network. Two on one machine need different seeds.
     #[arg(long, default_value = "ditto")]
     pub seed: String,
     /// Write the report as JSON to this file.
