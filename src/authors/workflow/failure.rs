@@ -16,11 +16,14 @@ pub struct Failed {
     pub call: String,
     /// Why it failed.
     pub reason: String,
+    /// Whether the reason is its own: it gave one, and not the one of the next call.
+    #[serde(skip)]
+    pub is_own: bool,
 }
 
 /// The calls on the way to the failure, the outermost first. Empty if the traced call works.
 pub fn way(steps: &[Step], known: &Known) -> Vec<Failed> {
-    let mut way = Vec::new();
+    let mut way: Vec<Failed> = Vec::new();
     let mut rest = steps;
     while let Some((step, inner)) = rest.split_first() {
         let reason = match &step.end {
@@ -31,7 +34,14 @@ pub fn way(steps: &[Step], known: &Known) -> Vec<Failed> {
         // A proxy passes the call on to its code, which is no news.
         if step.code.is_none_or(|code| code == step.to) {
             let call = known.call(&step.data).unwrap_or_else(|| bytes(&step.data));
-            way.push(Failed { to: step.to, value: step.value, call, reason });
+            if let Some(caller) = way.last_mut().filter(|caller| caller.reason == reason) {
+                caller.is_own = false;
+            }
+            let is_own = !is_silent(step);
+            way.push(Failed { to: step.to, value: step.value, call, reason, is_own });
+        } else if let Some(proxy) = way.last_mut().filter(|proxy| !proxy.is_own && !is_silent(step)) {
+            // But it cannot pass on that its code halted.
+            (proxy.reason, proxy.is_own) = (reason, true);
         }
         // A contract that goes on after a failed call makes others, or does not fail for it: the last one counts.
         let own = inner.iter().take_while(|next| next.depth > step.depth).count();
@@ -39,6 +49,15 @@ pub fn way(steps: &[Step], known: &Known) -> Vec<Failed> {
         rest = last.map_or(&[][..], |last| &inner[last..own]);
     }
     way
+}
+
+/// The outermost reason on a way. A caller learns none when its callee halts, as without gas.
+pub fn cause(way: &[Failed]) -> Option<&str> {
+    way.iter().find(|failed| failed.is_own).map(|failed| failed.reason.as_str())
+}
+
+fn is_silent(step: &Step) -> bool {
+    matches!(&step.end, End::Reverted(data) if data.is_empty())
 }
 
 #[cfg(test)]
@@ -68,5 +87,22 @@ mod tests {
         assert_eq!(way.iter().map(|failed| failed.to[0]).collect::<Vec<_>>(), [1, 3, 6]);
         assert_eq!((way[2].call.as_str(), way[2].reason.as_str()), ("0x06", "\"no\""));
         assert_eq!(super::way(&[step(0, 1, 1, End::Returned)], &Known::standard()), []);
+    }
+
+    #[test]
+    fn a_reason_belongs_to_the_call_that_gave_it() {
+        let says = |reason| End::Reverted(Revert::from(reason).abi_encode().into());
+        let (silent, halted) = (|| End::Reverted(Vec::new().into()), || End::Halted("out of gas"));
+        for (steps, own, outermost) in [
+            ([(1, 1, says("a")), (2, 2, says("a")), (3, 3, says("b"))], &[2, 3][..], Some("\"a\"")),
+            ([(1, 1, silent()), (2, 2, silent()), (3, 3, halted())], &[3], Some("out of gas")),
+            ([(1, 1, silent()), (2, 2, silent()), (2, 3, halted())], &[2], Some("out of gas")),
+            ([(1, 1, silent()), (2, 2, silent()), (3, 3, silent())], &[], None),
+        ] {
+            let steps = steps.into_iter().enumerate().map(|(depth, (to, code, end))| step(depth, to, code, end));
+            let way = way(&steps.collect::<Vec<_>>(), &Known::standard());
+            assert_eq!(way.iter().filter(|failed| failed.is_own).map(|failed| failed.to[0]).collect::<Vec<_>>(), own);
+            assert_eq!(cause(&way), outermost);
+        }
     }
 }

@@ -289,5 +289,8 @@ fn chain(trial: &Trial) {
     for (depth, failed) in trial.failure.iter().enumerate() {
         let indent = "  ".repeat(depth.min(DEEPEST));
         entry("", &hanging(&format!("{indent}{} {}", failed.to, failed.call), INDENT + indent.len()));
+        if failed.is_own {
+            entry("", &hanging(&format!("{indent}{BAD}fails{BAD:#}: {}", failed.reason), INDENT + indent.len()));
+        }
     }
 }

@@ -9,7 +9,7 @@ use ditto_sandbox::Call;
 use serde_json::{Value, json};
 
 use super::amount::Amount;
-use super::failure::{Failed, way};
+use super::failure::{Failed, cause, way};
 use super::known::Known;
 use super::rehearsal::{self, Change, Log, Made};
 use super::report::Trial;
@@ -75,9 +75,16 @@ pub async fn trial(place: &Place<'_>, calls: &[Call], known: &Known) -> Tried {
         let data = account::execute(calls);
         let call = json!({ "from": contracts.entry_point, "to": account, "data": data, "gas": U64::from(GAS) });
         tried.trial.failure = failure(place, &call, known).await;
+        if let Some(cause) = cause(&tried.trial.failure) {
+            tried.trial.explanation = reverts(cause);
+        }
         return tried;
     }
     together(place, calls, known, metered).await
+}
+
+fn reverts(reason: &str) -> String {
+    format!("the account's calls revert: {reason}")
 }
 
 /// The way to the contract that makes this call fail.
@@ -102,7 +109,7 @@ async fn meter(place: &Place<'_>, contracts: ContractsConfig, calls: &[Call], kn
             Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
         }
         Ok(Metered::Fails(data)) => {
-            let explanation = format!("the account's calls revert: {}", known.revert(&data));
+            let explanation = reverts(&known.revert(&data));
             Trial { works: Some(false), gas: None, explanation, failure: Vec::new() }
         }
         Err(error) => {
