@@ -272,7 +272,7 @@ async fn own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, 
                 findings.warn(SECTION, what, detail, fix);
             }
             proofs => {
-                let proved = if proofs.is_ok() { ", and proves it" } else { "" };
+                let proved = if proofs.is_ok() { ", and serves proofs (eth_getProof)" } else { "" };
                 let used = if is_meant { "" } else { &format!(" (`chains.{chain}.evm.calls = \"auto\"` uses it)") };
                 findings.ok(SECTION, what, format!("delivers the state for calls in this process{proved}{used}"));
             }

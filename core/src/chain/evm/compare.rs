@@ -97,7 +97,8 @@ impl Evm {
                 tracing::error!(
                     chain,
                     endpoint,
-                    request,
+                    // Without quotes, so that it can be pasted.
+                    %request,
                     ours,
                     theirs,
                     "a call gave another result here than at the node; the node runs all calls until the next start"
