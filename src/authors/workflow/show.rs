@@ -288,9 +288,10 @@ fn chain(trial: &Trial) {
     entry("chain", &hanging(&format!("{style}{word}{style:#}: {}", trial.explanation), INDENT));
     for (depth, failed) in trial.failure.iter().enumerate() {
         let indent = "  ".repeat(depth.min(DEEPEST));
-        entry("", &hanging(&format!("{indent}{} {}", failed.to, failed.call), INDENT + indent.len()));
+        let line = |text: String| entry("", &format!("{indent}{}", hanging(&text, INDENT + indent.len())));
+        line(format!("{} {}", failed.to, failed.call));
         if failed.is_own {
-            entry("", &hanging(&format!("{indent}{BAD}fails{BAD:#}: {}", failed.reason), INDENT + indent.len()));
+            line(format!("{BAD}fails{BAD:#}: {}", failed.reason));
         }
     }
 }
