@@ -6,6 +6,7 @@
 //! process can only affect runs of the same source.
 
 use std::{
+    collections::HashSet,
     fs::File,
     os::fd::{AsFd, BorrowedFd, OwnedFd},
     os::unix::fs::FileExt,
@@ -34,8 +35,9 @@ const MOST_RUNS: u32 = 64;
 pub(crate) const MOST_TIME: Duration = Duration::from_secs(1);
 /// Most resident memory of one process, most of it shared with the zygote.
 const MOST_MEMORY: u64 = 32 << 20;
-/// Most processes kept per worker.
-const MOST_SPARES: usize = 16;
+/// Most codes of which a worker keeps processes. One code may have many: runs that wait for reads together also end together, and as
+/// many follow them.
+const MOST_CODES: usize = 16;
 
 /// The process of a run, and the resources of its earlier runs.
 pub(crate) struct Process {
@@ -102,11 +104,22 @@ impl Spares {
     /// Keeps a process whose run has ended, if it is within the limits. `decoder` has its later messages.
     pub(crate) fn keep(&mut self, template: u64, process: Process, memory: u64, decoder: Decoder, limits: Limits) {
         let worn = process.runs >= MOST_RUNS || process.time > MOST_TIME || memory > MOST_MEMORY;
-        if worn || self.0.len() >= MOST_SPARES {
+        if worn || !self.has_room_for(template) {
             return process.end();
         }
         let mut spare = Spare { template, process, decoder, limits, ready: false, deadline: Instant::now() + LOOKING };
         if spare.listen(&[]) { self.0.push(spare) } else { spare.process.end() }
+    }
+
+    fn has_room_for(&self, template: u64) -> bool {
+        let templates = || self.0.iter().map(|spare| spare.template);
+        templates().any(|kept| kept == template) || templates().collect::<HashSet<_>>().len() < MOST_CODES
+    }
+
+    /// Ends the oldest processes, until there is one for each code and each of so many more runs at most.
+    pub(crate) fn end_surplus(&mut self, more_runs: usize) {
+        let surplus = self.0.len().saturating_sub(MOST_CODES.saturating_add(more_runs));
+        self.0.drain(..surplus).for_each(|spare| spare.process.end());
     }
 
     /// Takes a process that can run this template's code immediately.

@@ -111,6 +111,7 @@ impl Worker {
             self.take_back_forsaken();
             self.enforce_deadlines();
             self.start_jobs();
+            self.spares.end_surplus(self.config.children_per_worker.saturating_sub(self.runs.len()));
             let idle = self.runs.is_empty() && self.again.is_empty() && self.jobs.is_empty();
             if self.bell.stopping() && idle {
                 return;

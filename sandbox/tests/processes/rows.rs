@@ -1,6 +1,8 @@
 //! A process whose run left no state behind makes the next run of the same code, and the result does not show it.
 
-use ditto_sandbox::{Edition, Job, Limits, Outcome, Report, Sandbox, SandboxConfig};
+use std::sync::{Arc, mpsc};
+
+use ditto_sandbox::{Edition, Job, Limits, Outcome, ReadAnswer, Report, Sandbox, SandboxConfig};
 
 use crate::{alone, support::*, templates, waits_to_fork};
 
@@ -140,6 +142,32 @@ fn rows_of(edition: Edition) {
     for code in LEAVING {
         assert_eq!(compared(edition, &rows, &plain, code), 0, "a process was reused although it kept state: {code}");
     }
+}
+
+#[test]
+fn runs_that_wait_together_leave_their_processes_to_the_next_ones() {
+    const TOGETHER: u8 = 40;
+    let _alone = alone();
+    let rows = started(config(1));
+    let code = "export default { async run(ctx) { await ctx.chain(31337).getBlockNumber(); } };";
+    let others = templates();
+    (0..2).for_each(|number| drop(run(&rows, &turn(code, number))));
+    wait_until(|| templates().into_iter().any(|pid| !others.contains(&pid) && waits_to_fork(pid)));
+    let spared_together = || {
+        let (before, held, (tell, ended)) = (measured(SPARED), Arc::new(Held::default()), mpsc::channel());
+        for number in 0..TOGETHER {
+            let tell = tell.clone();
+            let done = Box::new(move |report: Report| tell.send(report.outcome).unwrap());
+            rows.submit(turn(code, number), held.clone(), done).unwrap();
+        }
+        wait_until(|| held.0.lock().unwrap().len() == usize::from(TOGETHER));
+        held.0.lock().unwrap().drain(..).for_each(|(_, reply)| reply.answer(ReadAnswer::Ok("\"0x1\"".into())));
+        assert!(ended.iter().take(TOGETHER.into()).all(|outcome| outcome == Outcome::NothingToDo));
+        measured(SPARED) - before
+    };
+    // A busy machine may end some whose check takes too long.
+    let most = (0..5).map(|_| spared_together()).fold(0.0, f64::max);
+    assert!(most > f64::from(TOGETHER / 2), "{most} of {TOGETHER} needed no fork");
 }
 
 #[test]
