@@ -133,7 +133,7 @@ pub struct AuthorsConfig {
 pub struct StagesConfig {
     /// Slots to be planned: one at a time, and the next.
     pub plan: StageConfig,
-    /// Due occurrences; `workers` limits how many are in the sandbox at once.
+    /// Due occurrences; `workers` limits how many are in work at once, from the run to the operation.
     pub simulate: StageConfig,
     /// Finished runs; `workers` limits how many trials wait for the endpoint at once.
     pub build: StageConfig,
@@ -151,8 +151,9 @@ impl Default for StagesConfig {
     fn default() -> Self {
         Self {
             plan: StageConfig::waiting(2, 1),
-            simulate: StageConfig::waiting(4_096, 128),
-            build: StageConfig::waiting(1_024, 128),
+            // An operation waits for several loads of state. With fewer in work, processors would rest meanwhile.
+            simulate: StageConfig::waiting(4_096, 512),
+            build: StageConfig::waiting(1_024, 512),
             propose: StageConfig::waiting(4_096, 1),
             judge: StageConfig::waiting(4_096, 1),
             sign: StageConfig::waiting(256, 2),
