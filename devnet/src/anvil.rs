@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use alloy::eips::BlockId;
 use alloy::primitives::U64;
 use alloy::providers::{DynProvider, Provider, ProviderBuilder};
 use anyhow::{Context, bail};
@@ -94,6 +95,12 @@ impl Chain {
         let into = ditto_core::clock::Clock::now_ms(&ditto_core::clock::SystemClock) % 1_000;
         tokio::time::sleep(Duration::from_millis(1_010 - into)).await;
         self.mine_every(1).await
+    }
+
+    /// The gas limit of the latest block.
+    pub(crate) async fn block_gas(&self) -> anyhow::Result<u64> {
+        let block = self.provider.get_block(BlockId::latest()).await.context("the chain gives no block")?;
+        Ok(block.context("the chain has no block")?.header.gas_limit)
     }
 
     /// Changes the gas limit of the next blocks.

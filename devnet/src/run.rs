@@ -29,8 +29,10 @@ use crate::{anvil, author, delegator, directory, faults, newcomer, nodes, setup,
 /// Seconds between the first counted slot's pin and the decision when that is: time to publish the workflows, and for the
 /// operators to see them.
 const LEAD_SECONDS: u64 = 4;
-/// A block, and so a second, takes the publications of about this many, and some are waited for before others.
-const PUBLISHED_PER_SECOND: u64 = 25;
+/// A block, and so a second, takes one publication for so much of its gas: some are waited for before others.
+const GAS_PER_PUBLISHED: u64 = 2_400_000;
+/// Anvil and the operators handle no more publications in a second, however large blocks are.
+const MOST_PUBLISHED_PER_SECOND: u64 = 80;
 
 /// Most slots to wait for the turn of an operator that lies: one of four is elected in so many, but for one run in a thousand.
 const SLOTS_TO_A_TURN: u64 = 24;
@@ -227,7 +229,8 @@ async fn stay(
 fn window(options: &Options, network: &Network) -> Window {
     let clock = SlotClock::new(network.config.schedule(), Arc::new(SystemClock));
     let published = options.workflows + options.vaults;
-    let lead = LEAD_SECONDS + network.pin_lag_seconds + published / PUBLISHED_PER_SECOND;
+    let per_second = (options.block_gas / GAS_PER_PUBLISHED).clamp(1, MOST_PUBLISHED_PER_SECOND);
+    let lead = LEAD_SECONDS + network.pin_lag_seconds + published / per_second;
     let earliest = clock.now_ms() + lead * 1_000;
     let first: Slot = clock.schedule().slot_at_ms(earliest).unwrap_or_default() + 1;
     let burst = options.overload.then(|| Growth::burst(options.workflows, options.slots));

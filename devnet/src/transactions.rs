@@ -18,8 +18,8 @@ use crate::anvil::{CHAIN_ID, Chain};
 /// Maximum fee in wei per gas: far above the fee of an almost empty chain.
 const MAX_FEE: u128 = 50_000_000_000;
 const PRIORITY_FEE: u128 = 1_000_000_000;
-/// Together with the largest transaction of the setup (12 million) it still fits a block ([`crate::anvil`]).
-const ROW_GAS: u64 = 45_000_000;
+/// The gas limit of the setup's largest transaction: a bundle of publications.
+const LARGEST_GAS: u64 = 15_000_000;
 /// Initial funds of a setup account: enough for everything, including deposits.
 const FUNDS: u128 = 1_000_000 * 10_u128.pow(18);
 /// Longest wait for the next transaction of a row.
@@ -47,14 +47,15 @@ pub struct Pending {
 pub struct Row {
     chain: Chain,
     open: Vec<Pending>,
-    gas: u64,
+    /// The gas that the open ones leave of a block.
+    room: u64,
     receipts: Vec<TransactionReceipt>,
 }
 
 impl Row {
     #[must_use]
     pub fn new(chain: &Chain) -> Self {
-        Self { chain: chain.clone(), open: Vec::new(), gas: 0, receipts: Vec::new() }
+        Self { chain: chain.clone(), open: Vec::new(), room: 0, receipts: Vec::new() }
     }
 
     /// Adds a sent transaction; waits for all of them when they could fill a block.
@@ -62,9 +63,12 @@ impl Row {
     /// # Errors
     /// Names the first one that failed.
     pub async fn add(&mut self, pending: Pending) -> anyhow::Result<()> {
-        self.gas += pending.gas;
+        if self.open.is_empty() {
+            self.room = self.chain.block_gas().await?;
+        }
+        self.room = self.room.saturating_sub(pending.gas);
         self.open.push(pending);
-        if self.gas > ROW_GAS { self.settle().await } else { Ok(()) }
+        if self.room < LARGEST_GAS { self.settle().await } else { Ok(()) }
     }
 
     /// Waits until all are mined; returns the receipts in the order of sending.
@@ -77,7 +81,6 @@ impl Row {
     }
 
     async fn settle(&mut self) -> anyhow::Result<()> {
-        self.gas = 0;
         let open = std::mem::take(&mut self.open);
         self.receipts.extend(confirm(&self.chain, &open).await?);
         Ok(())
