@@ -158,9 +158,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let sizes = &config.stages;
     let schedule = clock.schedule();
     let target_lag = config.chains[&network.target_chain].pin_lag_seconds;
-    // The sandbox refuses runs for which its queue has no room.
-    let most_in_work = sizes.simulate.workers.get().min(config.sandbox.queue);
-    let load = LoadControl::new(most_in_work, Duration::from_secs(network.slot_seconds));
+    let load = LoadControl::new(sizes.simulate.workers.get(), Duration::from_secs(network.slot_seconds));
     let mut pipeline = Pipeline::new("operator", DRAIN);
 
     let (plan, to_plan) = pipeline.queue("plan", &sizes.plan);
