@@ -140,6 +140,12 @@ impl SlotStats {
         });
     }
 
+    /// Counts due occurrences, whether or not there is time for them.
+    pub fn due(&self, slot: Slot, count: usize) {
+        metrics::counter!("ditto_operator_due_total").increment(count as u64);
+        self.note(slot, |counts| counts.due += count as u64);
+    }
+
     /// Counts an occurrence that was not finished in time.
     pub fn late(&self, slot: Slot) {
         self.change(slot, |noted| noted.late += 1);

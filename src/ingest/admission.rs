@@ -38,8 +38,9 @@ impl Plan {
         load_control::put_off(left_out.len());
         // The others were most likely not due, and their authors would be told so in every slot.
         let scheduled = left_out.iter().filter(|look| look.workflow.is_scheduled());
-        let own = scheduled.filter(|look| look.occurrence.slot == context.slot);
-        self.stats.put_off(context.slot, own.map(|look| look.occurrence));
+        let own = scheduled.map(|look| look.occurrence).filter(|occurrence| occurrence.slot == context.slot);
+        self.stats.due(context.slot, own.clone().count());
+        self.stats.put_off(context.slot, own);
         left_out.iter().map(|look| look.occurrence).collect()
     }
 

@@ -464,9 +464,7 @@ impl Plan {
         let open = self.occurrences.unspent(carried, context.head.hash, context.end).await;
         metrics::counter!("ditto_operator_carried_over_total").increment(open.len() as u64);
         due.extend(open);
-        let news = due.iter().filter(|candidate| !candidate.under_way).count() as u64;
-        metrics::counter!("ditto_operator_due_total").increment(news);
-        self.stats.note(context.slot, |counts| counts.due += news);
+        self.stats.due(context.slot, due.iter().filter(|candidate| !candidate.under_way).count());
         due
     }
 }
