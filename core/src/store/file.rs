@@ -16,6 +16,10 @@ use super::witness::{Distrust, Found, Marks, MarksFile, Witness};
 use super::{StoreError, StoreIdentity};
 use crate::{console, owner};
 
+/// The pages that a store keeps in the process's memory; the database's default is a gigabyte. Work touches the last slots' records,
+/// and the kernel caches the file, too.
+const CACHE_BYTES: usize = 64 << 20;
+
 /// An open store.
 pub struct Store {
     path: PathBuf,
@@ -263,7 +267,7 @@ impl Store {
         fs::remove_file(&draft).ok();
         let file = owner::create(OpenOptions::new().read(true).write(true).mode(0o600), &draft);
         let file = file.map_err(at("make", &draft))?;
-        let database = Database::builder().create_file(file).map_err(|cause| from_open(&draft, cause))?;
+        let database = builder().create_file(file).map_err(|cause| from_open(&draft, cause))?;
         let database = RwLock::new(Some(database));
         let store = Self { path: path.to_owned(), identity: identity.clone(), database, new: true, witness: None };
         store.write(|tx| identity.write(tx))?;
@@ -334,8 +338,14 @@ fn durable(database: &Database) -> Result<WriteTransaction, redb::Error> {
     Ok(tx)
 }
 
+fn builder() -> Builder {
+    let mut builder = Builder::new();
+    builder.set_cache_size(CACHE_BYTES);
+    builder
+}
+
 fn open_checked(path: &Path) -> Result<(Database, Option<StoreIdentity>), StoreError> {
-    checked(path, Database::builder().open(path).map_err(|cause| from_open(path, cause))?)
+    checked(path, builder().open(path).map_err(|cause| from_open(path, cause))?)
 }
 
 fn checked(path: &Path, mut database: Database) -> Result<(Database, Option<StoreIdentity>), StoreError> {
