@@ -12,8 +12,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::history::{Event, Line};
 
-/// The most workflows in memory. The one with the oldest run is removed first.
+/// The most workflows in memory. Those with the oldest runs are removed first.
 const WORKFLOWS: usize = 4_096;
+/// So many are removed at once, because finding them takes a look at all.
+const REMOVED: usize = WORKFLOWS / 8;
 /// The most runs of each workflow.
 const RUNS: usize = 8;
 /// The most characters of a reason, because contracts and scripts write some of them.
@@ -45,8 +47,10 @@ impl Recent {
         let Some((state, reason)) = told(&line.event) else { return };
         let mut workflows = self.lock();
         if workflows.len() >= WORKFLOWS && !workflows.contains_key(&line.workflow) {
-            let oldest = workflows.iter().min_by_key(|(_, runs)| runs.back().map(|run| run.at)).map(|(id, _)| *id);
-            oldest.and_then(|id| workflows.remove(&id));
+            let mut ages: Vec<_> = workflows.iter().map(|(id, runs)| (runs.back().map(|run| run.at), *id)).collect();
+            for (_, oldest) in ages.select_nth_unstable(REMOVED).0 {
+                workflows.remove(oldest);
+            }
         }
         let runs = workflows.entry(line.workflow).or_default();
         let reason = reason.map(|reason| reason.chars().map(plain).take(REASON).collect());
@@ -172,6 +176,7 @@ mod tests {
         for workflow in 2..=WORKFLOWS as u64 + 1 {
             recent.note(&line(workflow, 100 + workflow, found("nothing")));
         }
-        assert!(recent.of(1).is_empty() && recent.lock().len() == WORKFLOWS);
+        let is_kept = |workflow: usize| !recent.of(workflow as u64).is_empty();
+        assert_eq!([1, REMOVED, REMOVED + 1, WORKFLOWS + 1].map(is_kept), [false, false, true, true]);
     }
 }
