@@ -141,7 +141,8 @@ fn told(tried: &Attempt, hindrances: &[String], second: u64) -> Option<String> {
     if why.is_empty() {
         why.push("the chain shows no reason; operators may tell it (`workflow status --operator URL`)");
     }
-    Some(format!("was due at {} but did not run: {}", date(second), why.join("; ").replace('\n', "; ")))
+    let why = why.join("; ").replace('\n', "; ");
+    Some(format!("was due at {} but did not run: {why}. A later attempt may still make the run", date(second)))
 }
 
 #[cfg(test)]
