@@ -248,6 +248,11 @@ impl OperatorConfig {
         Shared { network: &self.network, chains: &self.chains, first_block: Some(self.registry_first_block) }
     }
 
+    /// The sandbox's settings, with a queue that has room for every run of the simulate stage. So none is refused.
+    pub(crate) fn sandbox_with_room(&self) -> SandboxConfig {
+        SandboxConfig { queue: self.sandbox.queue.max(self.stages.simulate.workers.get()), ..self.sandbox.clone() }
+    }
+
     /// Ditto's contracts on the target chain.
     #[must_use]
     pub fn contracts(&self) -> Option<ContractsConfig> {
@@ -305,6 +310,14 @@ mod tests {
         let config = load(GOOD).unwrap();
         assert_eq!(config.network.ranks, 3);
         assert!(config.contracts().is_some());
+    }
+
+    #[test]
+    fn the_sandbox_has_room_for_every_run_in_work() {
+        for (queue, room) in [(4, 16), (99, 99)] {
+            let text = format!("{GOOD}\n[stages.simulate]\nworkers = 16\n[sandbox]\nqueue = {queue}\n");
+            assert_eq!(load(&text).unwrap().sandbox_with_room().queue, room);
+        }
     }
 
     #[test]

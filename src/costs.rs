@@ -62,11 +62,7 @@ impl Costs {
         if !self.are_high(workflow) {
             return Some(None);
         }
-        let place = self.places.acquire();
-        let place = match until.instant() {
-            Some(at) => tokio::time::timeout_at(at.into(), place).await.ok()?,
-            None => place.await,
-        };
+        let place = until.within(self.places.acquire()).await?;
         // The semaphore is never closed.
         place.ok().map(Some)
     }

@@ -48,7 +48,6 @@ pub mod status;
 pub mod terminal;
 pub mod transactions;
 pub mod turns;
-mod turnstile;
 pub mod vaults;
 
 #[doc(hidden)]

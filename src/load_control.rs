@@ -14,7 +14,6 @@ use ditto_core::task::Occurrence;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 
 use crate::quota::Quota;
-use crate::turnstile::Turnstile;
 
 /// The result of an occurrence for which there was no time.
 pub const PUT_OFF: &str = "put_off";
@@ -52,8 +51,6 @@ pub fn put_off(count: usize) {
 pub struct LoadControl {
     /// How many occurrences of a slot are attempted.
     pub quota: Arc<Quota>,
-    /// Where runs wait while the sandbox's queue is full.
-    pub(crate) sandbox: Turnstile,
     places: Arc<Semaphore>,
     most: f64,
     /// The length of a slot.
@@ -105,7 +102,7 @@ impl LoadControl {
         let places = limit as usize;
         let state = Mutex::new(State { limit, places, falls: 0, times: Times::default(), proposed: BTreeMap::new() });
         let (places, newest) = (Arc::new(Semaphore::new(places)), watch::Sender::new(0));
-        Arc::new(Self { quota: Quota::new(slot), sandbox: Turnstile::default(), places, most, slot, newest, state })
+        Arc::new(Self { quota: Quota::new(slot), places, most, slot, newest, state })
     }
 
     /// A slot's occurrences arrive. Earlier ones make room for them.

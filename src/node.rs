@@ -169,8 +169,8 @@ impl Node {
         // The zygotes start while the operator waits for its chains.
         let in_force = config.network.edition(clock.current().unwrap_or_default());
         let sandbox = match in_force {
-            Edition::Two => Sandbox::start_with(ditto_sandbox::Edition::Two, config.sandbox.clone())?,
-            Edition::One => Sandbox::start(config.sandbox.clone())?,
+            Edition::Two => Sandbox::start_with(ditto_sandbox::Edition::Two, config.sandbox_with_room())?,
+            Edition::One => Sandbox::start(config.sandbox_with_room())?,
         };
         let journal = journal(&config, &keys, &clock)?;
         let journal_failed = journal.failed();

@@ -1,4 +1,6 @@
 #![allow(clippy::unwrap_used)]
+use std::time::Duration;
+
 use ditto_core::chain::{ChainConfig, Rpc};
 use ditto_core::stage::{Pipeline, StageConfig};
 use ditto_core::task::Occurrence;

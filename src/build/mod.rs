@@ -7,7 +7,6 @@
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, keccak256};
 use ditto_core::chain::bindings::registry::WorkflowRegistry;
@@ -108,14 +107,13 @@ impl Handler for Build {
             Err(trouble) => LocalResult::Trouble(trouble),
             Ok(ditto_sandbox::Outcome::Calls(calls)) => {
                 // Later results are not used, and the next slot's operations need the capacity.
-                let left = due.context.findings_until.remaining().unwrap_or(Duration::MAX);
-                match tokio::time::timeout(left, self.build(&due, &calls, reads)).await {
-                    Ok(Ok(finding)) => finding,
-                    Ok(Err(error)) => {
+                match due.context.findings_until.within(self.build(&due, &calls, reads)).await {
+                    Some(Ok(finding)) => finding,
+                    Some(Err(error)) => {
                         tracing::warn!(%error, "no operation: the endpoint failed");
                         LocalResult::Trouble("rpc")
                     }
-                    Err(_elapsed) => LocalResult::Trouble("late"),
+                    None => LocalResult::Trouble("late"),
                 }
             }
             Ok(ditto_sandbox::Outcome::NothingToDo) => LocalResult::Nothing,

@@ -19,7 +19,6 @@ pub mod triggers;
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
-use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, keccak256};
@@ -255,11 +254,10 @@ impl Registry {
         let fetched: Vec<_> = futures::stream::iter(missing)
             .map(|hash| async move {
                 // After the deadline, do not load the endpoint, which must answer the next slot's requests.
-                let left = until.remaining().unwrap_or(Duration::MAX);
-                if left.is_zero() {
+                if until.expired() {
                     return (hash, Err(CodeError::Late));
                 }
-                let code = tokio::time::timeout(left, fetch(node, address, hash, block)).await;
+                let code = until.within(fetch(node, address, hash, block)).await;
                 (hash, code.unwrap_or(Err(CodeError::Late)))
             })
             .buffer_unordered(CODES)

@@ -3,6 +3,7 @@ use super::*;
 use crate::curated::Follow;
 use crate::policy::Policy;
 use std::sync::{Mutex, MutexGuard};
+use std::time::Duration;
 
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolCall;

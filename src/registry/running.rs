@@ -2,7 +2,6 @@
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
-use std::time::Duration;
 
 use alloy::primitives::B256;
 use ditto_core::chain::{Batcher, Head};
@@ -36,8 +35,7 @@ impl Registry {
         let follows = own.iter().filter(|_| edition == Edition::Two).filter_map(|(hash, code)| {
             let follow = Follow::read(code.as_ref().ok()?)?;
             Some(async move {
-                let left = until.remaining().unwrap_or(Duration::MAX);
-                let version = tokio::time::timeout(left, curated::at_pin(node, registry, &follow, pin)).await;
+                let version = until.within(curated::at_pin(node, registry, &follow, pin)).await;
                 (*hash, version.map_or(Err(CodeError::Late), |version| version.map_err(CodeError::from)))
             })
         });

@@ -111,15 +111,12 @@ impl Handler for Simulate {
         let job = Job { code: due.code.clone(), input: self.input(&due), limits, until };
         let reader =
             Arc::new(Reader { reads: due.context.reads.clone(), runtime: Handle::current(), span: Span::current() });
-        let submit = || {
-            let (done, ended) = oneshot::channel();
-            // The receiver is gone only when the stage was stopped.
-            let done = Box::new(move |report| drop(done.send(report)));
-            self.sandbox.submit(job.clone(), reader.clone(), done).ok().map(|()| ended)
-        };
-        let ended: Result<Report, Outcome> = match self.load.sandbox.enter(submit, due.context.findings_until).await {
-            Some(ended) => ended.await.map_err(|_| "crashed"),
-            None => Err("busy"),
+        let (done, ended) = oneshot::channel();
+        // The receiver is gone only when the stage was stopped.
+        let done = Box::new(move |report| drop(done.send(report)));
+        let ended: Result<Report, Outcome> = match self.sandbox.submit(job, reader, done) {
+            Ok(()) => ended.await.map_err(|_| "crashed"),
+            Err(Busy) => Err("busy"),
         };
         drop(leave);
         let report = match ended {

@@ -45,6 +45,14 @@ impl Deadline {
         self.0.map(|at| at.saturating_duration_since(Instant::now()))
     }
 
+    /// The result of this work, or `None` if the deadline comes first.
+    pub async fn within<T>(self, work: impl Future<Output = T>) -> Option<T> {
+        match self.0 {
+            Some(at) => tokio::time::timeout_at(at.into(), work).await.ok(),
+            None => Some(work.await),
+        }
+    }
+
     /// The earlier of the two.
     #[must_use]
     pub fn earlier(self, other: Self) -> Self {
