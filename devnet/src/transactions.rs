@@ -18,8 +18,8 @@ use crate::anvil::{CHAIN_ID, Chain};
 /// Maximum fee in wei per gas: far above the fee of an almost empty chain.
 const MAX_FEE: u128 = 50_000_000_000;
 const PRIORITY_FEE: u128 = 1_000_000_000;
-/// The gas limit of the setup's largest transaction: a bundle of publications.
-const LARGEST_GAS: u64 = 15_000_000;
+/// The gas limit of the setup's largest transaction.
+pub(crate) const LARGEST_GAS: u64 = 15_000_000;
 /// Initial funds of a setup account: enough for everything, including deposits.
 const FUNDS: u128 = 1_000_000 * 10_u128.pow(18);
 /// Longest wait for the next transaction of a row.

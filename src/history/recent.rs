@@ -178,5 +178,6 @@ mod tests {
         }
         let is_kept = |workflow: usize| !recent.of(workflow as u64).is_empty();
         assert_eq!([1, REMOVED, REMOVED + 1, WORKFLOWS + 1].map(is_kept), [false, false, true, true]);
+        assert_eq!((1..=WORKFLOWS + 1).filter(|workflow| is_kept(*workflow)).count(), WORKFLOWS + 1 - REMOVED);
     }
 }

@@ -114,8 +114,7 @@ impl Store {
         cache_bytes: usize,
     ) -> Result<Self, StoreError> {
         let path = PathBuf::from("(simulated)");
-        let mut builder = Builder::new();
-        builder.set_cache_size(cache_bytes);
+        let builder = builder(cache_bytes);
         let failed = |cause| StoreError::File { action: "use the marks of", path: "(simulated)".into(), cause };
         let empty = storage.len().map_err(failed)? == 0;
         if empty && marks.read().map_err(failed)?.is_empty() {
@@ -267,7 +266,7 @@ impl Store {
         fs::remove_file(&draft).ok();
         let file = owner::create(OpenOptions::new().read(true).write(true).mode(0o600), &draft);
         let file = file.map_err(at("make", &draft))?;
-        let database = builder().create_file(file).map_err(|cause| from_open(&draft, cause))?;
+        let database = builder(CACHE_BYTES).create_file(file).map_err(|cause| from_open(&draft, cause))?;
         let database = RwLock::new(Some(database));
         let store = Self { path: path.to_owned(), identity: identity.clone(), database, new: true, witness: None };
         store.write(|tx| identity.write(tx))?;
@@ -338,14 +337,14 @@ fn durable(database: &Database) -> Result<WriteTransaction, redb::Error> {
     Ok(tx)
 }
 
-fn builder() -> Builder {
+fn builder(cache_bytes: usize) -> Builder {
     let mut builder = Builder::new();
-    builder.set_cache_size(CACHE_BYTES);
+    builder.set_cache_size(cache_bytes);
     builder
 }
 
 fn open_checked(path: &Path) -> Result<(Database, Option<StoreIdentity>), StoreError> {
-    checked(path, builder().open(path).map_err(|cause| from_open(path, cause))?)
+    checked(path, builder(CACHE_BYTES).open(path).map_err(|cause| from_open(path, cause))?)
 }
 
 fn checked(path: &Path, mut database: Database) -> Result<(Database, Option<StoreIdentity>), StoreError> {

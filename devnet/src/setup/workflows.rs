@@ -21,11 +21,14 @@ use super::growth::Growth;
 use super::{Account, Network};
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::bindings::account::DittoAccount;
-use crate::transactions::Row;
+use crate::transactions::{LARGEST_GAS, Row};
 use crate::triggers::Trigger;
 
-/// Operations per bundle: at 1.8 million gas each, below 15 million.
-const BUNDLE: usize = 8;
+/// Operations per bundle.
+const BUNDLE: usize = ((LARGEST_GAS - BUNDLE_GAS) / OPERATION_GAS) as usize;
+/// The gas of a bundle besides its operations.
+const BUNDLE_GAS: u64 = 500_000;
+const OPERATION_GAS: u64 = CALL_GAS + VERIFICATION_GAS + PRE_VERIFICATION_GAS;
 /// Gas for storing a workflow (its arguments are stored as contract code), for the owner's signature, and for
 /// calldata.
 const CALL_GAS: u64 = 1_600_000;
@@ -138,7 +141,7 @@ pub async fn publish(network: &mut Network, window: Window) -> anyhow::Result<Ve
     let beneficiary = network.bundler.address();
     let mut row = Row::new(&network.chain);
     for (number, bundle) in operations.chunks(BUNDLE).enumerate() {
-        let gas = 500_000 + bundle.len() as u64 * (CALL_GAS + VERIFICATION_GAS + PRE_VERIFICATION_GAS);
+        let gas = BUNDLE_GAS + bundle.len() as u64 * OPERATION_GAS;
         let call = handleOpsCall { ops: bundle.to_vec(), beneficiary };
         let what = format!("publish workflows, bundle {number}");
         row.add(network.bundler.call(what, entry_point, U256::ZERO, call.abi_encode(), gas).await?).await?;
