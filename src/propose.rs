@@ -279,6 +279,7 @@ impl Propose {
     fn cut(&self, tasks: Vec<Own>) -> Vec<Vec<Own>> {
         let most = self.network.batch_tasks.clamp(1, MAX_TASKS);
         let room = self.max_message_bytes.saturating_sub(HEADER_BYTES);
+        let count = tasks.len();
         let mut batches: Vec<Vec<Own>> = Vec::new();
         let (mut gas, mut submitted, mut bytes) = (0u64, 0usize, 0usize);
         for (task, hashes) in tasks {
@@ -293,6 +294,11 @@ impl Propose {
             });
             if full {
                 if batches.len() == MAX_BATCHES {
+                    let left = count - batches.iter().map(Vec::len).sum::<usize>();
+                    tracing::warn!(
+                        left,
+                        "the proposal is full; the next rank, or a later attempt, takes the tasks that are left"
+                    );
                     break;
                 }
                 batches.push(Vec::new());

@@ -69,6 +69,15 @@ impl SlotCounts {
     }
 }
 
+/// A slot as `/status` shows it.
+#[derive(Serialize)]
+pub(crate) struct Shown {
+    #[serde(flatten)]
+    counts: SlotCounts,
+    /// Due occurrences that were put off, or not finished in time.
+    late: u64,
+}
+
 /// The role in a slot without a plan.
 const UNKNOWN: &str = "unknown";
 
@@ -177,7 +186,8 @@ impl SlotStats {
         (late >= LEAST && late.saturating_mul(TOO_MANY) >= due).then(|| {
             format!(
                 "{late} of the last {} due occurrences were not finished in time, so this operator had no verdict on them: this machine \
-                 or its node is too slow. Look at the processors, and at the node's answers (`ditto_rpc_seconds`)",
+                 or its node is too slow. Look at the processors, at the node's answers (`ditto_rpc_seconds`), and at requests \
+                 that wait for `limits.requests_per_second` (`ditto_rpc_paced_total`)",
                 due.max(late)
             )
         })
@@ -233,10 +243,17 @@ impl SlotStats {
 
     #[must_use]
     pub fn recent(&self) -> Vec<SlotCounts> {
+        self.shown().into_iter().map(|shown| shown.counts).collect()
+    }
+
+    pub(crate) fn shown(&self) -> Vec<Shown> {
         let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
-        let shown = |noted: &Noted| SlotCounts { attests: noted.counts.attests && !noted.alone, ..noted.counts };
+        let shown = |noted: &Noted| Shown {
+            counts: SlotCounts { attests: noted.counts.attests && !noted.alone, ..noted.counts },
+            late: noted.late,
+        };
         let prepared = *self.prepared.lock().unwrap_or_else(PoisonError::into_inner);
-        slots.values().map(shown).filter(|counts| Some(counts.slot) != prepared).collect()
+        slots.values().map(shown).filter(|shown| Some(shown.counts.slot) != prepared).collect()
     }
 }
 
@@ -349,6 +366,8 @@ mod tests {
         }
         assert_eq!(stats.overload(), None, "a few");
         stats.late(2);
+        let shown = serde_json::json!(stats.shown());
+        assert_eq!([&shown[0]["due"], &shown[0]["late"], &shown[1]["late"]], [60, 5, 1]);
         let told = stats.overload().unwrap_or_default();
         assert!(told.starts_with("6 of the last 60 due occurrences were not finished in time"), "{told}");
         (3..3 + KEPT as u64).for_each(|slot| stats.note(slot, |counts| counts.due = 1));

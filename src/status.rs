@@ -243,7 +243,7 @@ impl StatusSource {
             last_submission: self.0.standby.get().and_then(|report| report.last().submission()),
             stake: self.0.stake.get().map(|report| report.show(clock.now_ms())),
             income: self.0.income.get().and_then(Income::show),
-            slots: json!(self.0.stats.recent()),
+            slots: json!(self.0.stats.shown()),
             executor: executor.map(|(report, _)| report()),
             more: more.into_iter().map(|(name, value)| (name.to_owned(), value)).collect(),
         }

@@ -127,3 +127,13 @@ fn a_hostile_status_does_not_steer_the_terminal_nor_panic() {
     let empty: Status = serde_json::from_value(json!({})).unwrap();
     assert!(!frame(&Sample::now(empty), None, "", 0).is_empty());
 }
+
+#[test]
+fn late_occurrences_have_a_column_while_there_are_some() {
+    let has_column = |late: u64| {
+        let rows = json!([{ "slot": 1, "due": 9, "late": late }, { "slot": 2, "due": 9, "late": 0 }]);
+        let frame = frame(&Sample::now(Status { slots: rows, ..Status::default() }), None, "", WIDTH);
+        frame.iter().any(|line| line.contains("due  late"))
+    };
+    assert_eq!([0, 3].map(has_column), [false, true]);
+}
