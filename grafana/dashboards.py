@@ -365,13 +365,15 @@ def chain():
               + [(f"sum by (chain) (rate(ditto_rpc_pins_outvoted_total{{{BOTH}}}[$__rate_interval]))", "outvoted, chain {{chain}}")], "ops", 8),
         row("Endpoints"),
         graph("Up", "1 while an endpoint answers.", each("ditto_rpc_endpoint_up", BOTH, "{{instance}} {{endpoint}}"), "short", 4, max=1),
-        graph("Requests", "Every request in a batch counts.", rates("ditto_rpc_requests_total", BOTH, "chain, endpoint"), "reqps", 5),
+        graph("Requests", "Every request in a batch counts. Batches wait when limits.requests_per_second is reached.",
+              rates("ditto_rpc_requests_total", BOTH, "chain, endpoint")
+              + [(f"sum by (endpoint) (rate(ditto_rpc_paced_total{{{BOTH}}}[$__rate_interval]))", "waiting batches, {{endpoint}}")], "reqps", 5),
         graph("Requests in a batch", "Average for operators. An aggregator sends single requests.", mean("ditto_rpc_batch_requests", O), "short", 5),
         graph("Time", "Time until a batch is answered.", quantiles("ditto_rpc_seconds", BOTH, "endpoint"), "s", 5),
         graph("Failures", "Failed batches by kind.", rates("ditto_rpc_failures_total", BOTH, "endpoint, kind"), "ops", 5),
         row("Calls at pins"),
         graph("Calls, by who runs them", "The operator's own process, or the node and why.",
-              [(rate("ditto_evm_calls_total", O), "process")]
+              [(rate("ditto_evm_calls_total", O), "process"), (rate("ditto_evm_repeated_total", O), "process, again with more state")]
               + [(f"sum by (reason) (rate(ditto_evm_node_calls_total{{{O}}}[$__rate_interval]))", "node, {{reason}}")], "ops", 8),
         graph("Requests for state", "State on which the process runs calls. Few per slot, however many calls there are.", rates("ditto_evm_state_requests_total", O, "instance, chain"), "reqps", 8),
         graph("Compared calls", "Calls that ran in the process and at the node. After a different result, the node runs all.", rates("ditto_evm_compared_total", O, "result"), "ops", 8),

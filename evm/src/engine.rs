@@ -26,6 +26,8 @@ type Running<'now, 'call> = InstructionContext<'now, MainnetContext<View<'call>>
 
 /// The price of the instruction GAS, in all forks.
 const GAS_PRICE: u16 = 2;
+/// That of KECCAK256, before its words are counted.
+const KECCAK_PRICE: u16 = 30;
 /// Most frames that a thread keeps. Each has a stack of 32 KiB, and few calls nest deeper.
 const KEPT_FRAMES: usize = 16;
 
@@ -123,6 +125,7 @@ fn run(
     };
     machine.instruction.insert_instruction(opcode::BLOBBASEFEE, Instruction::new(blob_base_fee), 0);
     machine.instruction.insert_instruction(opcode::GAS, Instruction::new(gas_left), GAS_PRICE);
+    machine.instruction.insert_instruction(opcode::KECCAK256, Instruction::new(keccak), KECCAK_PRICE);
     let result = Calls { trace, course, depth: 0, of: PhantomData }.run(&mut machine);
     if course.deepest < KEPT_FRAMES {
         FRAMES.set(Some(machine.frame_stack));
@@ -184,6 +187,21 @@ fn gas_left(context: Running<'_, '_>) -> InstructionExecResult {
         context.host.journaled_state.db_mut().read_gas = true;
     }
     system::gas(context)
+}
+
+/// KECCAK256, and a note if it hashes two words.
+fn keccak(context: Running<'_, '_>) -> InstructionExecResult {
+    let Running { interpreter, host } = context;
+    let (offset, length) = (interpreter.stack.peek(0)?, interpreter.stack.peek(1)?);
+    system::keccak256(Running { interpreter, host })?;
+    if length == U256::from(64) {
+        // The instruction has succeeded, so the memory has these bytes.
+        let bytes = interpreter.memory.slice_len(offset.saturating_to(), 64);
+        let (first, second) = bytes.split_at(32);
+        let parts = [first, second].map(U256::from_be_slice);
+        host.journaled_state.db().state.hashed(parts, interpreter.stack.peek(0)?);
+    }
+    Ok(())
 }
 
 /// Runs calls: transactions that nobody pays for, and that stop where only the node knows how they go on.

@@ -26,6 +26,8 @@ pub trait State {
     fn slot(&self, address: Address, slot: U256) -> Option<U256>;
     /// The hash of an earlier block of the same chain.
     fn block_hash(&self, number: u64) -> Option<B256>;
+    /// A contract has hashed two words, as it does to find the entry of a mapping.
+    fn hashed(&self, _parts: [U256; 2], _hash: U256) {}
 }
 
 /// An account without its code.

@@ -1,7 +1,8 @@
-//! Names the state that a slot's operations will read for certain, so that it is fetched with other state.
+//! Names the state that a slot's operations will read, so that it is fetched with other state.
 
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolValue;
+use ditto_core::chain::Sender;
 use ditto_core::userop::lane_keys;
 use ditto_evm::Place;
 
@@ -13,6 +14,12 @@ use crate::messages::SlotContext;
 const NONCES: U256 = U256::ONE;
 
 impl Plan {
+    /// An account that is new or rare here reads what others do, at its own address. Call it before the funds are read: their load brings that, too.
+    pub(super) fn expect_senders(&self, due: &[Candidate], context: &SlotContext) {
+        let senders = due.iter().map(|due| Sender { account: due.workflow.account, key: due.workflow.session_key });
+        self.chains[&self.network.target_chain].rpc().expect_senders(context.head.hash, senders);
+    }
+
     /// Each operation has a nonce, and reads much what its account's last one read. Without this, every few of them would cost a
     /// request.
     pub(super) fn expect(&self, due: &[Candidate], context: &SlotContext) {

@@ -451,9 +451,11 @@ impl Endpoint {
     async fn keep_pace(&self, requests: usize) {
         let Some((most, pace)) = &self.pace else { return };
         let Some(count) = u32::try_from(requests).ok().and_then(NonZeroU32::new) else { return };
-        loop {
-            // Batches are limited to a second's requests, but the checks of chain and block are added.
-            let Ok(Err(early)) = pace.check_n(count.min(*most)) else { return };
+        // Batches are limited to a second's requests, but the checks of chain and block are added.
+        let mut has_waited = false;
+        while let Ok(Err(early)) = pace.check_n(count.min(*most)) {
+            self.meters.paced.increment(u64::from(!has_waited));
+            has_waited = true;
             let now = governor::clock::Clock::now(&governor::clock::DefaultClock::default());
             tokio::time::sleep(early.wait_time_from(now)).await;
         }

@@ -19,6 +19,7 @@ pub(super) struct Meters {
     pub failures: Vec<Counter>,
     pub aside: [Counter; Aside::ALL.len()],
     pub false_state: Counter,
+    pub paced: Counter,
     pub up: Gauge,
 }
 
@@ -43,6 +44,7 @@ impl Meters {
             failures: failures.iter().map(|kind| counter("ditto_rpc_failures_total", Some(("kind", kind)))).collect(),
             aside: Aside::ALL.map(|why| counter("ditto_rpc_set_aside_total", Some(("reason", why.label())))),
             false_state: counter("ditto_evm_false_state_total", None),
+            paced: counter("ditto_rpc_paced_total", None),
             up,
         }
     }

@@ -20,6 +20,10 @@ pub fn describe() {
         "ditto_rpc_failures_total",
         "JSON-RPC batches that an endpoint did not answer as it should, by chain, endpoint and kind."
     );
+    describe_counter!(
+        "ditto_rpc_paced_total",
+        "JSON-RPC batches that had to wait for limits.requests_per_second, by chain and endpoint. ditto_rpc_seconds does not have that time."
+    );
     describe_histogram!("ditto_rpc_seconds", Unit::Seconds, "Time of a JSON-RPC batch, by chain and endpoint.");
     describe_histogram!("ditto_rpc_batch_requests", "Requests in a JSON-RPC batch.");
     describe_counter!(
@@ -35,6 +39,10 @@ pub fn describe() {
         "1 while an endpoint answers; 0 until it first does, and after a failure; NaN when a reload has replaced it."
     );
     describe_counter!("ditto_evm_calls_total", "Calls at pins that ran in this process, by chain.");
+    describe_counter!(
+        "ditto_evm_repeated_total",
+        "Times that a call ran again in this process because it had lacked state, by chain."
+    );
     describe_counter!(
         "ditto_evm_node_calls_total",
         "Calls by block hash that the node had to run, by chain and reason: the block is no recent pin (block), not all state came in time \

@@ -43,7 +43,7 @@ pub use clients::Clients;
 pub use config::{ChainConfig, RpcConfigError, RpcLimits};
 pub use ditto_protocol::contracts::ContractsConfig;
 pub use ditto_protocol::operators::Settling;
-pub use evm::{CallsAt, EvmConfig, OwnCalls};
+pub use evm::{CallsAt, EvmConfig, OwnCalls, Sender};
 pub use gathering::Gathering;
 pub use heads::{Head, Heads, still};
 pub use logs::{LogEntry, LogFilter};

@@ -422,6 +422,14 @@ impl Rpc {
         }
     }
 
+    /// The operations of these senders will be tried at this pin. For those that are new or rare here, what other accounts read of their own is
+    /// fetched with what else is missing.
+    pub fn expect_senders(&self, pin: B256, senders: impl Iterator<Item = super::Sender>) {
+        if let Some(evm) = &self.evm {
+            evm.expect_senders(pin, senders);
+        }
+    }
+
     /// Calls at this block will run here, too: several parts of a process ask about each new head.
     pub(super) fn follows(&self, head: B256) {
         if let Some(evm) = &self.evm {

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256, Bytes, U256, address};
-use ditto_core::chain::{Anchor, Batcher, CallsAt, ChainConfig, Heads, Request, Rpc, at};
+use alloy::primitives::{Address, B256, Bytes, U256, address, keccak256};
+use ditto_core::chain::{Anchor, Batcher, CallsAt, ChainConfig, Heads, Request, Rpc, Sender, at};
 use ditto_core::telemetry::measured;
 use serde_json::{Value, json};
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -144,6 +144,40 @@ async fn calls_at_new_heads_and_reads_of_state_need_no_requests_of_their_own() {
     let asked = proxy.asked("eth_call") - asked;
     assert!(asked <= 4, "{asked} requests for the last head's state");
     assert_eq!(proxy.asked("eth_getBalance") + proxy.asked("eth_getCode") + proxy.asked("eth_getStorageAt"), 0);
+}
+
+#[tokio::test]
+async fn the_entries_of_new_accounts_come_with_the_first_load() {
+    /// Returns `SLOAD(KECCAK256(CALLDATALOAD(0), 5))`: the entry of a mapping.
+    const MAPPING: &str = "0x600035600052600560205260406000205460005260206000f3";
+    let anvil = Anvil::start(0).await;
+    anvil.ask("anvil_setCode", json!([CONTRACT, MAPPING])).await;
+    for account in 1..=SLOTS {
+        let [key, mapping, value] = [account, 5, 100 + account].map(|word| B256::from(U256::from(word)));
+        anvil.ask("anvil_setStorageAt", json!([CONTRACT, keccak256([key, mapping].concat()), value])).await;
+    }
+    anvil.mine(10).await;
+    anvil.mine(20).await;
+    let proxy = Proxy::start(&anvil).await;
+    let mut config = own(&proxy);
+    config.evm.compare = 0;
+    let repeated = || measured("ditto_evm_repeated_total", &[("chain", "31337")]);
+    let before = repeated();
+    let mut loads = Vec::new();
+    for expected in [0, SLOTS as u8] {
+        let rpc = rpc(&config);
+        let (heads, _guard) = follow(&rpc);
+        let pin = pin(&heads, GENESIS + 15).await;
+        let sender = |number| Sender { account: Address::with_last_byte(number), key: Address::repeat_byte(number) };
+        rpc.expect_senders(pin, (1..=expected).map(sender));
+        proxy.forget();
+        for account in 1..=SLOTS {
+            assert_eq!(word(&rpc.ask(read(account, pin)).await), 100 + account);
+        }
+        loads.push(proxy.asked("eth_call") as u64);
+    }
+    assert!(loads[0] >= SLOTS && loads[1] < SLOTS / 3, "{loads:?} requests");
+    assert!(repeated() > before);
 }
 
 #[tokio::test]

@@ -2,6 +2,7 @@
 
 use alloy::primitives::Address;
 use ditto_core::chain::{Batcher, Rpc, RpcConfigError, RpcError};
+use ditto_core::telemetry::measured;
 use futures::future::join_all;
 
 use crate::proxy::{Anvil, CHAIN, Mischief, Proxy};
@@ -28,8 +29,12 @@ async fn batches_are_cut_by_number_by_bytes_and_by_rate() {
     config.limits.batch_bytes = 1;
     assert!(ask(config.clone()).await <= 2, "a request that is too large travels alone");
     config.limits.batch_bytes = 1 << 20;
+    let endpoint = config.rpc[0].expose().trim_start_matches("http://").trim_end_matches('/').to_owned();
+    let paced = || measured("ditto_rpc_paced_total", &[("chain", "31337"), ("endpoint", &endpoint)]) as u64;
+    assert_eq!(paced(), 0);
     config.limits.requests_per_second = 20;
     assert!(ask(config.clone()).await <= 21, "at most one second's worth of requests goes out at once");
+    assert!(paced() > 0);
 }
 
 #[tokio::test]

@@ -16,6 +16,7 @@ mod blocks;
 mod compare;
 mod config;
 mod fork_guard;
+mod layouts;
 mod load;
 mod pinned;
 mod processors;
@@ -59,6 +60,7 @@ use super::slow::Slow;
 use super::{Anchor, Answer, Request, RpcError};
 
 pub use config::{CallsAt, EvmConfig};
+pub use layouts::Sender;
 pub use support::OwnCalls;
 
 /// Pins whose state is kept: those of the slots in work, and of operations that are still valid.
@@ -108,6 +110,7 @@ pub(super) struct Evm {
     /// The node answers all calls until the next start.
     off: AtomicBool,
     answered: Counter,
+    repeated: Counter,
     asked: Counter,
 }
 
@@ -186,6 +189,7 @@ impl Evm {
             proof_at: AtomicU64::new(0),
             off: AtomicBool::new(config.calls == CallsAt::Node),
             answered: counter(metrics::counter!("ditto_evm_calls_total", "chain" => label.clone())),
+            repeated: counter(metrics::counter!("ditto_evm_repeated_total", "chain" => label.clone())),
             asked: counter(metrics::counter!("ditto_evm_state_requests_total", "chain" => label)),
         })
     }
@@ -219,6 +223,13 @@ impl Evm {
     pub fn expect(&self, pin: B256, places: impl Iterator<Item = Place>) {
         if let Some(pinned) = self.pins.get(pin).filter(|_| !self.off.load(Ordering::Relaxed)) {
             pinned.expect(places);
+        }
+    }
+
+    /// Fetches what these senders' operations will probably read at a pin, with the next places that calls lack.
+    pub fn expect_senders(&self, pin: B256, senders: impl Iterator<Item = Sender>) {
+        if let Some(pinned) = self.pins.get(pin).filter(|_| !self.off.load(Ordering::Relaxed)) {
+            pinned.expect_senders(senders);
         }
     }
 

@@ -12,6 +12,7 @@ use tokio::sync::OnceCell;
 use tokio::time::Instant;
 
 use super::AtNode;
+use super::layouts::{Hashes, Sender, Senders};
 use super::load::Layer;
 use super::recent::Recent;
 
@@ -42,6 +43,7 @@ pub(super) struct Pinned {
     layers: Mutex<Vec<Arc<Layer>>>,
     loads: AtomicUsize,
     lacking: Mutex<Lacking>,
+    senders: Mutex<Senders>,
     /// When the next load may begin. Held by the load in progress.
     loading: tokio::sync::Mutex<Instant>,
     /// The node was caught lying about it.
@@ -91,6 +93,7 @@ impl Pinned {
             layers: Mutex::default(),
             loads: AtomicUsize::new(0),
             lacking: Mutex::default(),
+            senders: Mutex::default(),
             loading: tokio::sync::Mutex::new(Instant::now()),
             is_false: AtomicBool::new(false),
         }
@@ -116,7 +119,28 @@ impl Pinned {
 
     /// The state for one call.
     pub fn view(&self, base: &Base) -> View {
-        View { layers: lock(&self.layers).clone(), block: base.block, read: RefCell::default() }
+        View { layers: lock(&self.layers).clone(), block: base.block, read: RefCell::default(), hashes: None }
+    }
+
+    /// The state for a call that has lacked some. While there are rare senders, it shows what those will lack.
+    pub fn view_again(&self, base: &Base) -> View {
+        View { hashes: (!lock(&self.senders).is_empty()).then(RefCell::default), ..self.view(base) }
+    }
+
+    /// Remembers what a call read.
+    pub fn note(&self, view: View, of_trial: bool) {
+        let read = view.read.into_inner();
+        if let Some(hashes) = view.hashes {
+            let has_value = |slot: &(Address, U256)| {
+                view.layers.iter().find_map(|layer| layer.slots.get(slot)).is_some_and(|value| !value.is_zero())
+            };
+            let slots = read.iter().filter_map(|place| match place {
+                Place::Slot(address, slot) => Some((*address, *slot)).filter(has_value),
+                _ => None,
+            });
+            self.recent.layouts.learn(slots, &hashes.into_inner(), &lock(&self.senders));
+        }
+        self.recent.note(read, self.number, of_trial);
     }
 
     /// Whether there is nothing at these places. One that no load brought counts as something.
@@ -136,6 +160,11 @@ impl Pinned {
     /// The next load brings these places, too.
     pub fn expect(&self, places: impl Iterator<Item = Place>) {
         lock(&self.lacking).places.extend(places);
+    }
+
+    /// The next loads bring what the rare ones of these senders will probably read.
+    pub fn expect_senders(&self, senders: impl Iterator<Item = Sender>) {
+        lock(&self.senders).add(self.recent.rare(senders, self.number).into_iter());
     }
 
     /// Brings what a call lacks, together with what others lack: one load at a time, and the next one brings everything
@@ -167,10 +196,13 @@ impl Pinned {
         let (lacking, pause) = lock(&self.lacking).take();
         // Some calls began before the last load ended.
         let layers = lock(&self.layers).clone();
-        let lacking = self.recent.with_company(lacking, |place| layers.iter().any(|layer| layer.has(place)));
+        let is_known = |place: &Place| layers.iter().any(|layer| layer.has(place));
+        let mut lacking = self.recent.with_company(lacking, is_known);
         if lacking.is_empty() {
             return true;
         }
+        let guessed = lock(&self.senders).guess(&self.recent.layouts);
+        lacking.extend(guessed.into_iter().filter(|place| !is_known(place)));
         if self.loads.fetch_add(1, Ordering::Relaxed) >= MOST_LOADS {
             return false;
         }
@@ -192,13 +224,8 @@ pub(super) struct View {
     layers: Vec<Arc<Layer>>,
     block: Block,
     read: RefCell<Vec<Place>>,
-}
-
-impl View {
-    /// What the call read.
-    pub fn read(self) -> Vec<Place> {
-        self.read.into_inner()
-    }
+    /// Present if layouts are learned from the call.
+    hashes: Option<RefCell<Hashes>>,
 }
 
 impl State for View {
@@ -218,6 +245,12 @@ impl State for View {
 
     fn block_hash(&self, number: u64) -> Option<B256> {
         (number + 1 == self.block.number).then_some(self.block.parent)
+    }
+
+    fn hashed(&self, parts: [U256; 2], hash: U256) {
+        if let Some(hashes) = &self.hashes {
+            hashes.borrow_mut().note(parts, hash);
+        }
     }
 }
 

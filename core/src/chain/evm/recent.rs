@@ -9,6 +9,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use alloy::primitives::map::HashMap;
 use ditto_evm::Place;
 
+use super::layouts::{Layouts, Sender};
+
 /// Pins after which a place that no call read is fetched no more.
 const IDLE: u64 = 16;
 /// Most places that are fetched because of others: three requests, and all that some 700 operations read.
@@ -22,6 +24,8 @@ const GUESSED: usize = 512;
 pub(super) struct Recent {
     places: Mutex<Places>,
     most: usize,
+    /// What accounts read of their own.
+    pub layouts: Layouts,
 }
 
 type Places = HashMap<Place, Read>;
@@ -55,7 +59,7 @@ fn shifted(bits: u8, by: u64) -> u8 {
 impl Recent {
     /// Fetches at most this many places, and remembers twice as many.
     pub fn new(most: usize) -> Self {
-        Self { places: Mutex::default(), most }
+        Self { places: Mutex::default(), most, layouts: Layouts::default() }
     }
 
     /// Remembers what a call read at a pin. When there is no room, new places wait for the next pin.
@@ -127,6 +131,13 @@ impl Recent {
             lacking.insert(*place);
         }
         lacking
+    }
+
+    /// Those senders whose operations were not tried at most of the last pins, so that their state is not fetched anyway.
+    pub fn rare(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
+        let places = self.lock();
+        let is_regular = |read: &Read| read.of_trial && read.is_regular(pin);
+        senders.filter(|sender| !places.get(&Place::Account(sender.account)).is_some_and(is_regular)).collect()
     }
 
     fn lock(&self) -> MutexGuard<'_, Places> {

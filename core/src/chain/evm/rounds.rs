@@ -29,6 +29,13 @@ impl Rounds {
     }
 }
 
+/// One of the [`Rounds`].
+#[derive(Clone, Copy)]
+struct Round {
+    is_again: bool,
+    are_trials: bool,
+}
+
 /// A call's answer, with the time and the course of its last run.
 pub(super) struct Answered {
     pub returned: Returned,
@@ -65,10 +72,12 @@ impl Evm {
             }
         };
         let mut open: Vec<(usize, Arc<Call>)> = calls.iter().cloned().enumerate().collect();
-        for _ in 0..rounds.most {
+        for round in 0..rounds.most {
+            let (is_again, are_trials) = (round > 0, rounds.are_trials);
+            self.repeated.increment(if is_again { open.len() as u64 } else { 0 });
             let mut lacking = Vec::new();
             for Ran { index, call, outcome, took, course } in
-                self.execute(pinned, std::mem::take(&mut open), rounds.are_trials).await
+                self.execute(pinned, std::mem::take(&mut open), Round { is_again, are_trials }).await
             {
                 let answered = |returned| Answered { returned, took, course };
                 match outcome {
@@ -107,21 +116,22 @@ impl Evm {
     }
 
     /// Runs calls once, a part of them on each processor.
-    async fn execute(&self, pinned: &Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>, are_trials: bool) -> Vec<Ran> {
+    async fn execute(&self, pinned: &Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>, round: Round) -> Vec<Ran> {
         let part = calls.len().div_ceil(self.processors.count).max(LEAST_PART);
-        let parts = calls.chunks(part).map(|calls| self.execute_part(pinned.clone(), calls.to_vec(), are_trials));
+        let parts = calls.chunks(part).map(|calls| self.execute_part(pinned.clone(), calls.to_vec(), round));
         futures::future::join_all(parts).await.into_iter().flatten().collect()
     }
 
     /// Runs calls one after the other, on a thread that may be busy.
-    async fn execute_part(&self, pinned: Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>, are_trials: bool) -> Vec<Ran> {
+    async fn execute_part(&self, pinned: Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>, round: Round) -> Vec<Ran> {
         let run = move || {
             let Some(Ok(base)) = pinned.base.get() else { return Vec::new() };
             let run = |(index, call): (usize, Arc<Call>)| {
-                let (view, began) = (pinned.view(base), Instant::now());
+                let view = if round.is_again { pinned.view_again(base) } else { pinned.view(base) };
+                let began = Instant::now();
                 let (outcome, course) = ditto_evm::call_with_course(&call, &base.block, base.rules, &view, &LIMITS);
                 let took = began.elapsed();
-                pinned.recent.note(view.read(), pinned.number, are_trials);
+                pinned.note(view, round.are_trials);
                 Ran { index, call, outcome, took, course }
             };
             calls.into_iter().map(run).collect()

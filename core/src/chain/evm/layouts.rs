@@ -1,0 +1,282 @@
+//! Where contracts keep an account's entries, learned from calls.
+//!
+//! The first operation of an account reads what others did, but at its own address: its session, its deposit, its balance of a token. A
+//! call finds these places one after the other, and runs again after each load. With the layouts, they come with the first load. A wrong
+//! guess costs the bytes of one slot, and changes no answer.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use alloy::primitives::map::HashMap;
+use alloy::primitives::{Address, U256, keccak256};
+use alloy::sol_types::SolValue;
+use ditto_evm::Place;
+
+/// Most slots that are guessed for an account. An operation that moves a token reads half as many of its own.
+const GUESSED: usize = 24;
+/// A layout is used when it was seen with so many accounts. Others belong to one workflow.
+const COMMON: u32 = 3;
+/// Most layouts that are counted. Then all counts are halved, and those that were seen once go.
+const COUNTED: usize = 1_024;
+/// Most slots of one call that are looked at, and most of its hashes: a stranger's loop may have thousands.
+const LOOKED_AT: usize = 64;
+const HASHES: usize = 256;
+/// Most slots of a struct in a mapping.
+const FIELDS: u8 = 16;
+/// Most mappings inside each other.
+const DEPTH: usize = 4;
+
+/// An account whose operation is about to be tried.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Sender {
+    pub account: Address,
+    /// The key of its session.
+    pub key: Address,
+}
+
+/// How a word is computed for any sender.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Word {
+    Fixed(U256),
+    Account,
+    Key,
+    /// The hash of two words, plus the number of a field: how Solidity and Vyper find the entry of a mapping.
+    Entry(Box<[Self; 2]>, u8),
+}
+
+impl Word {
+    fn of(&self, sender: Sender) -> U256 {
+        match self {
+            Self::Fixed(word) => *word,
+            Self::Account => sender.account.into_word().into(),
+            Self::Key => sender.key.into_word().into(),
+            Self::Entry(parts, field) => {
+                let hash: U256 = keccak256((parts[0].of(sender), parts[1].of(sender)).abi_encode()).into();
+                hash.wrapping_add(U256::from(*field))
+            }
+        }
+    }
+
+    /// Calls `visit` with each word that is no hash.
+    fn visit(&mut self, visit: &mut impl FnMut(&mut Self)) {
+        match self {
+            Self::Entry(parts, _) => parts.iter_mut().for_each(|part| part.visit(visit)),
+            _ => visit(self),
+        }
+    }
+
+    fn address(&self) -> Option<Address> {
+        let Self::Fixed(word) = self else { return None };
+        (word.bit_len() <= 160).then(|| Address::from_word((*word).into()))
+    }
+}
+
+/// The hashes of two words that a call computed.
+#[derive(Debug, Default)]
+pub(super) struct Hashes(BTreeMap<U256, [U256; 2]>);
+
+impl Hashes {
+    pub fn note(&mut self, parts: [U256; 2], hash: U256) {
+        if self.0.len() < HASHES {
+            self.0.insert(hash, parts);
+        }
+    }
+
+    fn origin(&self, word: U256, depth: usize) -> Word {
+        let below = self.0.range(..=word).next_back().filter(|(hash, _)| word - **hash < U256::from(FIELDS));
+        match below.filter(|_| depth < DEPTH) {
+            Some((hash, parts)) => {
+                Word::Entry(Box::new(parts.map(|part| self.origin(part, depth + 1))), (word - *hash).to())
+            }
+            None => Word::Fixed(word),
+        }
+    }
+}
+
+/// A slot that every sender has.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Layout {
+    contract: Word,
+    slot: Word,
+}
+
+impl Layout {
+    /// The layout of a slot that belongs to one of these senders, and that sender's account.
+    fn of(contract: Address, slot: Word, senders: &Senders) -> Option<(Self, Address)> {
+        let mut words = [Word::Fixed(contract.into_word().into()), slot];
+        let mut found = None;
+        for word in &mut words {
+            word.visit(&mut |word| found = found.or_else(|| senders.get(word.address()?)));
+        }
+        let sender = found?;
+        for word in &mut words {
+            word.visit(&mut |word| match word.address() {
+                Some(address) if address == sender.account => *word = Word::Account,
+                Some(address) if address == sender.key => *word = Word::Key,
+                _ => {}
+            });
+        }
+        let [contract, slot] = words;
+        Some((Self { contract, slot }, sender.account))
+    }
+
+    fn place(&self, sender: Sender) -> Place {
+        Place::Slot(Address::from_word(self.contract.of(sender).into()), self.slot.of(sender))
+    }
+}
+
+/// The senders at one pin whose operations this process does not try regularly.
+#[derive(Debug, Default)]
+pub(super) struct Senders {
+    keys: HashMap<Address, Address>,
+    /// The layouts whose places were asked for.
+    fetched: Vec<Arc<Layout>>,
+}
+
+impl Senders {
+    pub fn add(&mut self, senders: impl Iterator<Item = Sender>) {
+        let before = self.keys.len();
+        self.keys.extend(senders.map(|sender| (sender.account, sender.key)));
+        if self.keys.len() > before {
+            self.fetched.clear();
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.keys.is_empty()
+    }
+
+    fn get(&self, account: Address) -> Option<Sender> {
+        self.keys.get(&account).map(|key| Sender { account, key: *key })
+    }
+
+    /// Their places by the layouts that were not asked for yet.
+    pub fn guess(&mut self, layouts: &Layouts) -> Vec<Place> {
+        if self.is_empty() {
+            return Vec::new();
+        }
+        let mut new = layouts.common();
+        new.retain(|layout| !self.fetched.contains(layout));
+        // So that changing layouts cannot make every load a large one.
+        new.truncate((2 * GUESSED).saturating_sub(self.fetched.len()));
+        let senders = || self.keys.iter().map(|(account, key)| Sender { account: *account, key: *key });
+        let places = new.iter().flat_map(|layout| senders().map(|sender| layout.place(sender))).collect();
+        self.fetched.extend(new);
+        places
+    }
+}
+
+/// The layouts that calls have shown.
+#[derive(Debug, Default)]
+pub(super) struct Layouts(Mutex<HashMap<Arc<Layout>, Seen>>);
+
+#[derive(Debug, Default)]
+struct Seen {
+    /// How often it came with another account than the time before.
+    count: u32,
+    last: Address,
+}
+
+impl Layouts {
+    /// Learns from the slots with a value that a call read. An empty slot costs no second run, and most are never read again.
+    pub fn learn(&self, slots: impl Iterator<Item = (Address, U256)>, hashes: &Hashes, senders: &Senders) {
+        let layout = |(contract, slot)| Layout::of(contract, hashes.origin(slot, 0), senders);
+        let found: Vec<_> = slots.take(LOOKED_AT).filter_map(layout).collect();
+        let mut known = self.lock();
+        for (layout, account) in found {
+            while known.len() >= COUNTED {
+                known.retain(|_, seen| {
+                    seen.count /= 2;
+                    seen.count > 0
+                });
+            }
+            let seen = known.entry(Arc::new(layout)).or_default();
+            seen.count = seen.count.saturating_add(u32::from(seen.last != account));
+            seen.last = account;
+        }
+    }
+
+    /// The most frequent ones.
+    fn common(&self) -> Vec<Arc<Layout>> {
+        let known = self.lock();
+        let common = known.iter().filter(|(_, seen)| seen.count >= COMMON);
+        let mut common: Vec<_> = common.map(|(layout, seen)| (Reverse(seen.count), layout)).collect();
+        common.sort_unstable();
+        common.into_iter().take(GUESSED).map(|(_, layout)| layout.clone()).collect()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<Arc<Layout>, Seen>> {
+        // Each count stands for itself, so a panic cannot leave a partial state.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    const CONTRACT: Address = Address::repeat_byte(0xcc);
+
+    fn sender(number: u8) -> Sender {
+        Sender { account: Address::repeat_byte(number), key: Address::with_last_byte(100 + number) }
+    }
+
+    fn senders(numbers: impl Iterator<Item = u8>) -> Senders {
+        let mut senders = Senders::default();
+        senders.add(numbers.map(sender));
+        senders
+    }
+
+    /// The slot of `mapping[key]`, as Solidity computes it.
+    fn entry(hashes: &mut Hashes, key: Address, mapping: U256) -> U256 {
+        let hash = keccak256([key.into_word().0, mapping.to_be_bytes()].concat()).into();
+        hashes.note([key.into_word().into(), mapping], hash);
+        hash
+    }
+
+    /// What a sender's operation reads: a field of its session, a slot of its account, and slots that are not for every sender.
+    fn reads(sender: Sender) -> (Vec<(Address, U256)>, Hashes) {
+        let mut hashes = Hashes::default();
+        let sessions = entry(&mut hashes, sender.account, U256::from(3));
+        let session = entry(&mut hashes, sender.key, sessions);
+        let of_payee = entry(&mut hashes, sender.account.create(1), sessions);
+        let slots = [session + U256::from(2), U256::from(7), of_payee].map(|slot| (CONTRACT, slot));
+        (slots.into_iter().chain([(sender.account, U256::from(9))]).collect(), hashes)
+    }
+
+    fn learn(layouts: &Layouts, numbers: &[u8], senders: &Senders) {
+        for (slots, hashes) in numbers.iter().map(|number| reads(sender(*number))) {
+            layouts.learn(slots.into_iter(), &hashes, senders);
+        }
+    }
+
+    #[test]
+    fn what_several_accounts_read_of_their_own_is_guessed_once_for_others() {
+        let (layouts, known, mut new) = (Layouts::default(), senders(1..4), senders(9..10));
+        learn(&layouts, &[1, 1, 1, 2, 8], &known);
+        assert_eq!(new.guess(&layouts), [], "two accounts, and one that is no sender");
+        learn(&layouts, &[3], &known);
+        let (slots, _) = reads(sender(9));
+        let expected = BTreeSet::from([0, 3].map(|at| Place::Slot(slots[at].0, slots[at].1)));
+        assert_eq!(BTreeSet::from_iter(new.guess(&layouts)), expected);
+        assert_eq!(new.guess(&layouts), []);
+        new.add([sender(10)].into_iter());
+        assert_eq!(new.guess(&layouts).len(), 4);
+    }
+
+    #[test]
+    fn workflows_that_read_a_lot_fill_neither_the_memory_nor_the_loads() {
+        let (layouts, mut senders, mut guessed) = (Layouts::default(), senders(1..4), 0);
+        for first in (0..100_u64).map(|round| round * 1_000) {
+            for account in (1..4).map(Address::repeat_byte) {
+                layouts.learn((first..).map(|slot| (account, U256::from(slot))), &Hashes::default(), &senders);
+            }
+            guessed += senders.guess(&layouts).len();
+            assert!(layouts.lock().len() <= COUNTED);
+        }
+        assert!((3 * GUESSED..=3 * 2 * GUESSED).contains(&guessed), "{guessed}");
+    }
+}
