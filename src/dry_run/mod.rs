@@ -42,6 +42,8 @@ const EARLY: Together = Together {
     gathering: Gathering { quiet: Duration::from_millis(60), longest: Duration::from_millis(200) },
     ..TOGETHER
 };
+/// Most bytes of revert data that are shown: a selector and four words. ERC-20's errors have three, and a cut one cannot be decoded.
+const REVERT_BYTES: usize = 4 + 4 * 32;
 /// The depth at which the meter calls an account: it calls itself first.
 const ACCOUNT_DEPTH: usize = 2;
 
@@ -254,7 +256,7 @@ pub fn decode_revert(data: &Bytes) -> String {
     if let Ok(revert) = Revert::abi_decode(data) {
         return revert.reason;
     }
-    refusals::in_words(data).unwrap_or_else(|| hex::encode_prefixed(&data[..data.len().min(68)]))
+    refusals::in_words(data).unwrap_or_else(|| hex::encode_prefixed(&data[..data.len().min(REVERT_BYTES)]))
 }
 
 /// The gas limit for calls that used this much gas in a trial.

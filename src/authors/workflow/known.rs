@@ -162,9 +162,12 @@ impl Known {
         self.functions.get(&selector).map(Function::signature)
     }
 
-    /// Replaces selectors in an operator's text by the names of the functions.
+    /// Replaces selectors in an operator's text by the names of the functions, and describes one that is revert data.
     #[must_use]
     pub fn with_names(&self, text: &str) -> String {
+        if let Some(data) = text.strip_prefix("0x").and_then(|digits| hex::decode(digits).ok()) {
+            return self.revert(&data);
+        }
         let named = |word: &str| {
             let digits = word.strip_prefix("0x").filter(|digits| digits.len() == 8)?;
             self.signature(hex::decode_to_array(digits).ok()?)
@@ -402,6 +405,10 @@ mod tests {
         let transfer = data("transfer(address,uint256)", &(OWNER, U256::from(5)).abi_encode_params());
         assert_eq!(known.call(&transfer).unwrap(), format!("transfer(to: {OWNER}, amount: 5)"));
         assert_eq!(known.call(&[1, 2, 3, 4]), None);
+        assert_eq!(
+            known.with_names(&hex::encode_prefixed(data("Paused(uint256)", &7_u64.abi_encode()))),
+            "Paused(since: 7)"
+        );
         let told = known.with_names("call 0: no rule allows 0xa9059cbb on 0x01");
         assert_eq!(told, "call 0: no rule allows transfer(address,uint256) on 0x01");
     }
