@@ -52,10 +52,8 @@ pub async fn show(options: &Options) -> anyhow::Result<bool> {
 impl Overload {
     /// Judges steps of so many slots each.
     fn of(steps: Vec<Step>, slots: u64) -> Self {
-        let best_per_slot = steps.iter().map(|step| step.executed_per_slot).fold(0.0, f64::max);
-        let too_much = steps.iter().skip(1).take(BURST.len()).filter(|step| !step.in_time);
-        let least = too_much.map(|step| step.executed_per_slot).reduce(f64::min);
-        let least_share = least.map(|least| least / best_per_slot.max(f64::MIN_POSITIVE));
+        let best_per_slot = best(&steps).map_or(0.0, |best| best.executed_per_slot);
+        let least_share = worst(&steps).map(|worst| worst.executed_per_slot / best_per_slot.max(f64::MIN_POSITIVE));
         let recovered = steps.iter().skip(1 + BURST.len()).position(|step| step.in_time);
         let carried = steps.first().is_some_and(|step| step.in_time);
         Self {
@@ -69,15 +67,26 @@ impl Overload {
     }
 }
 
+/// The step with the most executions.
+fn best(steps: &[Step]) -> Option<&Step> {
+    steps.iter().max_by(|a, b| a.executed_per_slot.total_cmp(&b.executed_per_slot))
+}
+
+/// Of the burst's steps with too much work, the one with the fewest executions.
+fn worst(steps: &[Step]) -> Option<&Step> {
+    let too_much = steps.iter().skip(1).take(BURST.len()).filter(|step| !step.in_time);
+    too_much.min_by(|a, b| a.executed_per_slot.total_cmp(&b.executed_per_slot))
+}
+
 impl Display for Overload {
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
         writeln!(f, "\nworkflows  executed in a slot  of the best  processors  machine's speed")?;
-        let best = self.steps.iter().max_by(|a, b| a.executed_per_slot.total_cmp(&b.executed_per_slot));
-        let best_speed = best.map_or(0.0, |best| best.signatures_per_second);
-        for Step { workflows, executed_per_slot, bottleneck, in_time, signatures_per_second, .. } in &self.steps {
+        let best_speed = best(&self.steps).map_or(0.0, |best| best.signatures_per_second);
+        let speed = |step: &Step| 100.0 * step.signatures_per_second / best_speed.max(f64::MIN_POSITIVE);
+        for step @ Step { workflows, executed_per_slot, bottleneck, in_time, .. } in &self.steps {
             let share = 100.0 * executed_per_slot / self.best_per_slot.max(f64::MIN_POSITIVE);
             let (busy, verdict) = (100.0 * bottleneck.processors, if *in_time { "  all in time" } else { "" });
-            let speed = 100.0 * signatures_per_second / best_speed.max(f64::MIN_POSITIVE);
+            let speed = speed(step);
             writeln!(
                 f,
                 "{workflows:>9}  {executed_per_slot:>18.0}  {share:>9.0} %  {busy:>8.0} %  {speed:>13.0} %{verdict}"
@@ -97,6 +106,12 @@ impl Display for Overload {
                     f,
                     "FAILED: with too much work, it executed {share} % of its best. The target is {wanted} %."
                 )?;
+                if let Some(speed) = worst(&self.steps).map(speed).filter(|speed| *speed < wanted) {
+                    writeln!(
+                        f,
+                        "The machine itself had {speed:.0} % of its speed in that step. Repeat the run on a steadier one."
+                    )?;
+                }
             }
             Some(share) => writeln!(f, "With too much work, the network executed at least {share} % of its best.")?,
         }
@@ -125,6 +140,15 @@ mod tests {
         assert_eq!((well.least_share, well.recovered_after_slots), (Some(0.92), Some(10)));
         let collapsed = judged(&[100, -95, -89, -99, 100]);
         assert!(!collapsed.ok && collapsed.to_string().contains("executed 89 % of its best"), "{collapsed}");
+    }
+
+    #[test]
+    fn a_failure_says_if_the_machine_was_slower() {
+        let mut judged = judged(&[100, -95, -70, -99, 100]);
+        judged.steps.iter_mut().for_each(|step| step.signatures_per_second = 1_000.0);
+        assert!(!judged.to_string().contains("steadier"), "{judged}");
+        judged.steps[2].signatures_per_second = 720.0;
+        assert!(judged.to_string().contains("had 72 % of its speed"), "{judged}");
     }
 
     #[test]
