@@ -14,14 +14,8 @@ use crate::messages::SlotContext;
 const NONCES: U256 = U256::ONE;
 
 impl Plan {
-    /// An account that is new or rare here reads what others do, at its own address. Call it before the funds are read: their load brings that, too.
-    pub(super) fn expect_senders(&self, due: &[Candidate], context: &SlotContext) {
-        let senders = due.iter().map(|due| Sender { account: due.workflow.account, key: due.workflow.session_key });
-        self.chains[&self.network.target_chain].rpc().expect_senders(context.head.hash, senders);
-    }
-
-    /// Each operation has a nonce, and reads much what its account's last one read. Without this, every few of them would cost a
-    /// request.
+    /// Each operation has a nonce, and reads much what its account's last one read, or other accounts of their own. Without this,
+    /// every few of them would cost a request.
     pub(super) fn expect(&self, due: &[Candidate], context: &SlotContext) {
         let places = due.iter().flat_map(|Candidate { workflow, occurrence, .. }| {
             let lane = workflow.lane(*occurrence, context.edition);
@@ -29,7 +23,10 @@ impl Plan {
             let nonces = lane_keys(self.contracts.validator_module, lane).map(nonce);
             nonces.into_iter().chain([Place::Account(workflow.account)])
         });
-        self.chains[&self.network.target_chain].rpc().expect(context.head.hash, places);
+        let senders = due.iter().map(|due| Sender { account: due.workflow.account, key: due.workflow.session_key });
+        let node = self.chains[&self.network.target_chain].rpc();
+        node.expect(context.head.hash, places);
+        node.expect_senders(context.head.hash, senders);
     }
 }
 

@@ -291,11 +291,7 @@ impl Plan {
             open.remove(&occurrence);
             found.extend(candidate);
         }
-        let due = self.due(found, &context).await;
-        if !sits_out {
-            self.expect_senders(&due, &context);
-        }
-        let mut due = self.affordable(due, &context).await;
+        let mut due = self.affordable(self.due(found, &context).await, &context).await;
         self.sort(&mut due, &context);
         let occurrences = due.iter().map(|candidate| candidate.occurrence).chain(open).collect();
         self.announce(&context, Note::Planned { context: context.clone(), due: occurrences, put_off }).await;

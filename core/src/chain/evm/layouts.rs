@@ -14,7 +14,7 @@ use alloy::sol_types::SolValue;
 use ditto_evm::Place;
 
 /// Most slots that are guessed for an account. An operation that moves a token reads half as many of its own.
-const GUESSED: usize = 24;
+pub(super) const SLOTS: usize = 24;
 /// A layout is used when it was seen with so many accounts. Others belong to one workflow.
 const COMMON: u32 = 3;
 /// Most layouts that are counted. Then all counts are halved, and those that were seen once go.
@@ -126,7 +126,7 @@ impl Layout {
     }
 }
 
-/// The senders at one pin whose operations this process does not try regularly.
+/// The senders at one pin whose slots are guessed.
 #[derive(Debug, Default)]
 pub(super) struct Senders {
     keys: HashMap<Address, Address>,
@@ -159,7 +159,7 @@ impl Senders {
         let mut new = layouts.common();
         new.retain(|layout| !self.fetched.contains(layout));
         // So that changing layouts cannot make every load a large one.
-        new.truncate((2 * GUESSED).saturating_sub(self.fetched.len()));
+        new.truncate((2 * SLOTS).saturating_sub(self.fetched.len()));
         let senders = || self.keys.iter().map(|(account, key)| Sender { account: *account, key: *key });
         let places = new.iter().flat_map(|layout| senders().map(|sender| layout.place(sender))).collect();
         self.fetched.extend(new);
@@ -203,7 +203,7 @@ impl Layouts {
         let common = known.iter().filter(|(_, seen)| seen.count >= COMMON);
         let mut common: Vec<_> = common.map(|(layout, seen)| (Reverse(seen.count), layout)).collect();
         common.sort_unstable();
-        common.into_iter().take(GUESSED).map(|(_, layout)| layout.clone()).collect()
+        common.into_iter().take(SLOTS).map(|(_, layout)| layout.clone()).collect()
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<Arc<Layout>, Seen>> {
@@ -277,6 +277,6 @@ mod tests {
             guessed += senders.guess(&layouts).len();
             assert!(layouts.lock().len() <= COUNTED);
         }
-        assert!((3 * GUESSED..=3 * 2 * GUESSED).contains(&guessed), "{guessed}");
+        assert!((3 * SLOTS..=3 * 2 * SLOTS).contains(&guessed), "{guessed}");
     }
 }

@@ -164,7 +164,7 @@ impl Pinned {
 
     /// The next loads bring what the rare ones of these senders will probably read.
     pub fn expect_senders(&self, senders: impl Iterator<Item = Sender>) {
-        lock(&self.senders).add(self.recent.rare(senders, self.number).into_iter());
+        lock(&self.senders).add(self.recent.worth_a_guess(senders, self.number).into_iter());
     }
 
     /// Brings what a call lacks, together with what others lack: one load at a time, and the next one brings everything

@@ -6,10 +6,10 @@
 use std::collections::{BTreeSet, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use alloy::primitives::map::HashMap;
+use alloy::primitives::map::{AddressSet, HashMap};
 use ditto_evm::Place;
 
-use super::layouts::{Layouts, Sender};
+use super::layouts::{Layouts, SLOTS, Sender};
 
 /// Pins after which a place that no call read is fetched no more.
 const IDLE: u64 = 16;
@@ -26,6 +26,8 @@ pub(super) struct Recent {
     most: usize,
     /// What accounts read of their own.
     pub layouts: Layouts,
+    /// Accounts whose slots were guessed, and that had no operation since.
+    idle: Mutex<AddressSet>,
 }
 
 type Places = HashMap<Place, Read>;
@@ -59,12 +61,20 @@ fn shifted(bits: u8, by: u64) -> u8 {
 impl Recent {
     /// Fetches at most this many places, and remembers twice as many.
     pub fn new(most: usize) -> Self {
-        Self { places: Mutex::default(), most, layouts: Layouts::default() }
+        Self { places: Mutex::default(), most, layouts: Layouts::default(), idle: Mutex::default() }
     }
 
     /// Remembers what a call read at a pin. When there is no room, new places wait for the next pin.
     pub fn note(&self, read: impl IntoIterator<Item = Place>, pin: u64, of_trial: bool) {
         let company: Arc<[Place]> = read.into_iter().collect();
+        if of_trial {
+            let mut idle = lock(&self.idle);
+            for place in company.iter() {
+                if let Place::Account(account) = place {
+                    idle.remove(account);
+                }
+            }
+        }
         let mut places = self.lock();
         let mut room = (2 * self.most).saturating_sub(places.len());
         for place in company.iter() {
@@ -133,17 +143,26 @@ impl Recent {
         lacking
     }
 
-    /// Those senders whose operations were not tried at most of the last pins, so that their state is not fetched anyway.
-    pub fn rare(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
-        let places = self.lock();
+    /// The first of these senders whose slots are not fetched anyway, and for which the last guess was not in vain: most runs of a
+    /// workflow that watches a price make no operation.
+    pub fn worth_a_guess(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
+        let (mut idle, places) = (lock(&self.idle), self.lock());
+        if idle.len() >= self.most {
+            idle.clear();
+        }
         let is_regular = |read: &Read| read.of_trial && read.is_regular(pin);
-        senders.filter(|sender| !places.get(&Place::Account(sender.account)).is_some_and(is_regular)).collect()
+        let rare = senders.filter(|sender| !places.get(&Place::Account(sender.account)).is_some_and(is_regular));
+        rare.filter(|sender| idle.insert(sender.account)).take(self.most / SLOTS).collect()
     }
 
     fn lock(&self) -> MutexGuard<'_, Places> {
-        // Each update is one insertion or removal, so a panic cannot leave a partial state.
-        self.places.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.places)
     }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    // Each update is one insertion or removal, so a panic cannot leave a partial state.
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Takes out the places that were not read for longest, until no more than this many are left.
@@ -190,6 +209,21 @@ mod tests {
         }
         assert_eq!(recent.at(20), places(1..4));
         assert_eq!(recent.at(21), places(1..4), "a pin whose calls have not run yet changes nothing");
+    }
+
+    #[test]
+    fn slots_are_guessed_for_accounts_with_rare_operations_and_once_for_those_without() {
+        let recent = Recent::new(4 * SLOTS);
+        let sender = |number| Sender { account: Address::repeat_byte(number), key: Address::ZERO };
+        let guessed = |last: u8, pin| -> Vec<u8> {
+            recent.worth_a_guess((1..=last).map(sender), pin).iter().map(|sender| sender.account[0]).collect()
+        };
+        assert_eq!(guessed(3, 1), [1, 2, 3]);
+        recent.note(places(1..3), 1, true);
+        (2..9).for_each(|pin| recent.note(places(1..2), pin, true));
+        (2..9).for_each(|pin| recent.note(places(3..4), pin, false));
+        assert_eq!(guessed(3, 9), [2], "1 has an operation at every pin, and 3 had none");
+        assert_eq!(guessed(200, 9), [4, 5, 6, 7], "no more than the configured places");
     }
 
     #[test]
