@@ -9,7 +9,7 @@ pub struct EvmConfig {
     /// Who runs them.
     pub calls: CallsAt,
     /// Most accounts and storage slots that are read at every pin because recent calls read them. 10,000 are some two
-    /// requests, and a megabyte.
+    /// requests, and a megabyte. For new accounts, up to twice as many are guessed.
     pub places: usize,
     /// One call of so many is also sent to the node, to compare the answers; 0: only the first one of each kind.
     pub compare: u32,

@@ -2,7 +2,7 @@
 //!
 //! The first operation of an account reads what others did, but at its own address: its session, its deposit, its balance of a token. A
 //! call finds these places one after the other, and runs again after each load. With the layouts, they come with the first load. A wrong
-//! guess costs the bytes of one slot, and changes no answer.
+//! guess makes a load larger, and changes no answer.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -15,8 +15,11 @@ use ditto_evm::Place;
 
 /// Most slots that are guessed for an account. An operation that moves a token reads half as many of its own.
 pub(super) const SLOTS: usize = 24;
-/// A layout is used when it was seen with so many accounts. Others belong to one workflow.
+/// Most slots that are guessed in one load: one request. Calls wait for the load, and the next senders can wait for the next one.
+const AT_ONCE: usize = super::load::TOGETHER;
+/// A layout is used when it has this count, and one part in so many of the highest one. Others belong to a few workflows.
 const COMMON: u32 = 3;
+const PART: u32 = 8;
 /// Most layouts that are counted. Then all counts are halved, and those that were seen once go.
 const COUNTED: usize = 1_024;
 /// Most slots of one call that are looked at, and most of its hashes: a stranger's loop may have thousands.
@@ -97,32 +100,29 @@ impl Hashes {
 /// A slot that every sender has.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Layout {
-    contract: Word,
+    /// `None` for the account itself.
+    contract: Option<Address>,
     slot: Word,
 }
 
 impl Layout {
     /// The layout of a slot that belongs to one of these senders, and that sender's account.
-    fn of(contract: Address, slot: Word, senders: &Senders) -> Option<(Self, Address)> {
-        let mut words = [Word::Fixed(contract.into_word().into()), slot];
-        let mut found = None;
-        for word in &mut words {
-            word.visit(&mut |word| found = found.or_else(|| senders.get(word.address()?)));
-        }
+    fn of(contract: Address, mut slot: Word, senders: &Senders) -> Option<(Self, Address)> {
+        let mut found = senders.get(contract);
+        slot.visit(&mut |word| found = found.or_else(|| senders.get(word.address()?)));
         let sender = found?;
-        for word in &mut words {
-            word.visit(&mut |word| match word.address() {
-                Some(address) if address == sender.account => *word = Word::Account,
-                Some(address) if address == sender.key => *word = Word::Key,
-                _ => {}
-            });
-        }
-        let [contract, slot] = words;
+        slot.visit(&mut |word| match word.address() {
+            Some(address) if address == sender.account => *word = Word::Account,
+            Some(address) if address == sender.key => *word = Word::Key,
+            _ => {}
+        });
+        // Never the key: anybody may name one whose storage no load can read.
+        let contract = (contract != sender.account).then_some(contract);
         Some((Self { contract, slot }, sender.account))
     }
 
     fn place(&self, sender: Sender) -> Place {
-        Place::Slot(Address::from_word(self.contract.of(sender).into()), self.slot.of(sender))
+        Place::Slot(self.contract.unwrap_or(sender.account), self.slot.of(sender))
     }
 }
 
@@ -130,17 +130,15 @@ impl Layout {
 #[derive(Debug, Default)]
 pub(super) struct Senders {
     keys: HashMap<Address, Address>,
-    /// The layouts whose places were asked for.
-    fetched: Vec<Arc<Layout>>,
+    /// In the order of their work, each with the number of layouts whose places were asked for.
+    order: Vec<(Sender, usize)>,
+    layouts: Vec<Arc<Layout>>,
 }
 
 impl Senders {
     pub fn add(&mut self, senders: impl Iterator<Item = Sender>) {
-        let before = self.keys.len();
-        self.keys.extend(senders.map(|sender| (sender.account, sender.key)));
-        if self.keys.len() > before {
-            self.fetched.clear();
-        }
+        let new = senders.filter(|sender| self.keys.insert(sender.account, sender.key).is_none());
+        self.order.extend(new.map(|sender| (sender, 0)));
     }
 
     pub fn is_empty(&self) -> bool {
@@ -151,18 +149,24 @@ impl Senders {
         self.keys.get(&account).map(|key| Sender { account, key: *key })
     }
 
-    /// Their places by the layouts that were not asked for yet.
+    /// The next of their places that were not asked for yet.
     pub fn guess(&mut self, layouts: &Layouts) -> Vec<Place> {
         if self.is_empty() {
             return Vec::new();
         }
         let mut new = layouts.common();
-        new.retain(|layout| !self.fetched.contains(layout));
+        new.retain(|layout| !self.layouts.contains(layout));
         // So that changing layouts cannot make every load a large one.
-        new.truncate((2 * SLOTS).saturating_sub(self.fetched.len()));
-        let senders = || self.keys.iter().map(|(account, key)| Sender { account: *account, key: *key });
-        let places = new.iter().flat_map(|layout| senders().map(|sender| layout.place(sender))).collect();
-        self.fetched.extend(new);
+        new.truncate((2 * SLOTS).saturating_sub(self.layouts.len()));
+        self.layouts.extend(new);
+        let mut places = Vec::new();
+        for (sender, asked) in &mut self.order {
+            if places.len() + self.layouts.len() > AT_ONCE {
+                break;
+            }
+            places.extend(self.layouts.iter().skip(*asked).map(|layout| layout.place(*sender)));
+            *asked = self.layouts.len();
+        }
         places
     }
 }
@@ -200,7 +204,8 @@ impl Layouts {
     /// The most frequent ones.
     fn common(&self) -> Vec<Arc<Layout>> {
         let known = self.lock();
-        let common = known.iter().filter(|(_, seen)| seen.count >= COMMON);
+        let least = COMMON.max(known.values().map(|seen| seen.count).max().unwrap_or_default() / PART);
+        let common = known.iter().filter(|(_, seen)| seen.count >= least);
         let mut common: Vec<_> = common.map(|(layout, seen)| (Reverse(seen.count), layout)).collect();
         common.sort_unstable();
         common.into_iter().take(SLOTS).map(|(_, layout)| layout.clone()).collect()
@@ -264,16 +269,42 @@ mod tests {
         assert_eq!(BTreeSet::from_iter(new.guess(&layouts)), expected);
         assert_eq!(new.guess(&layouts), []);
         new.add([sender(10)].into_iter());
-        assert_eq!(new.guess(&layouts).len(), 4);
+        assert_eq!(new.guess(&layouts).len(), 2);
+    }
+
+    /// Accounts take turns so many times to read these slots of their own.
+    fn read_own(layouts: &Layouts, slots: std::ops::Range<u64>, times: usize) {
+        for account in (1..4).map(Address::repeat_byte).cycle().take(times) {
+            layouts.learn(slots.clone().map(|slot| (account, U256::from(slot))), &Hashes::default(), &senders(1..4));
+        }
+    }
+
+    #[test]
+    fn many_senders_get_the_common_slots_over_several_loads() {
+        let (layouts, mut many) = (Layouts::default(), senders(1..151));
+        read_own(&layouts, 0..21, 100);
+        read_own(&layouts, 50..52, 5);
+        let loads = [(); 3].map(|()| many.guess(&layouts).len());
+        assert!(loads[0] <= AT_ONCE && loads[0] + loads[1] == 150 * 21 && loads[2] == 0, "{loads:?}");
+    }
+
+    #[test]
+    fn a_key_is_never_read_as_a_contract() {
+        let (layouts, mut named) = (Layouts::default(), Senders::default());
+        named.add((1..4).map(|number| Sender { key: CONTRACT, ..sender(number) }));
+        for account in (1..4).map(Address::repeat_byte) {
+            let mut hashes = Hashes::default();
+            let slot = entry(&mut hashes, account, U256::ZERO);
+            layouts.learn([(CONTRACT, slot)].into_iter(), &hashes, &named);
+        }
+        assert!(matches!(senders(9..10).guess(&layouts)[..], [Place::Slot(CONTRACT, _)]));
     }
 
     #[test]
     fn workflows_that_read_a_lot_fill_neither_the_memory_nor_the_loads() {
         let (layouts, mut senders, mut guessed) = (Layouts::default(), senders(1..4), 0);
         for first in (0..100_u64).map(|round| round * 1_000) {
-            for account in (1..4).map(Address::repeat_byte) {
-                layouts.learn((first..).map(|slot| (account, U256::from(slot))), &Hashes::default(), &senders);
-            }
+            read_own(&layouts, first..first + 1_000, 3);
             guessed += senders.guess(&layouts).len();
             assert!(layouts.lock().len() <= COUNTED);
         }
