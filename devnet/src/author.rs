@@ -52,7 +52,7 @@ pub async fn introduce(network: &Network, dir: &Path, page: Option<&str>) -> any
         )
     });
     Ok(format!(
-        "A workflow of your own, for the account {address}. It has ether, a deposit for gas, and {} of the token\n{token}, \
+        "A workflow of your own, for the account {address}. It has ether, a deposit for gas, and at least {} of the token\n{token}, \
          which anybody can mint (`mint(address to, uint256 amount)`):\n\
          \x20 ditto-operator workflow new my-workflow --network {file} --account {address}\n\
          \x20 cd my-workflow\n\

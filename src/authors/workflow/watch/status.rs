@@ -148,12 +148,12 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
             None => Ok(None),
         }
     };
-    let (status, runs) = tokio::join!(look(&network, id, options.last.into(), &nearby, nodes), runs);
-    let mut status = status?;
+    let (status, runs) = tokio::join!(look_and_learn(&network, id, options.last.into(), &nearby, nodes), runs);
+    let (mut status, known) = status?;
     if let Some(runs) = runs? {
         status.runs = runs;
         for reason in status.runs.iter_mut().filter_map(|run| run.reason.as_mut()) {
-            *reason = nearby.known.with_names(reason);
+            *reason = known.with_names(reason);
         }
     }
     // A workflow that has finished is in a good state.
@@ -177,8 +177,18 @@ pub async fn look(
     nearby: &Nearby,
     nodes: Option<&Vec<RpcFlag>>,
 ) -> anyhow::Result<Status> {
+    Ok(look_and_learn(network, id, last, nearby, nodes).await?.0)
+}
+
+/// Like [`look`], with the names that the workflow's code contains.
+async fn look_and_learn(
+    network: &Network,
+    id: WorkflowId,
+    last: usize,
+    nearby: &Nearby,
+    nodes: Option<&Vec<RpcFlag>>,
+) -> anyhow::Result<(Status, Known)> {
     let found = standing::find(network, id).await?;
-    // The workflow's code contains the names of its events, functions and errors.
     let code = attempt::code(network, &found).await;
     let mut known = nearby.known.clone();
     if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
@@ -203,7 +213,7 @@ pub async fn look(
         Some(nodes) => missed(network, &standing, nodes).await,
         None => None,
     };
-    Ok(Status { follows, missed, ..told(network, standing, &known, nearby, attempt) })
+    Ok((Status { follows, missed, ..told(network, standing, &known, nearby, attempt) }, known))
 }
 
 /// The last run that was due and would have acted, if nothing has executed since.
@@ -379,7 +389,9 @@ fn show(network: &Network, status: &Status) {
     // An operator may know more than the chain and a trial run show.
     let refused = status.runs.first().is_some_and(|run| matches!(run.state.as_str(), "refused" | "reverted"));
     if status.hindrances.is_empty() && refused {
-        let said = "its last run came to nothing, for the operator's reason above; neither the chain nor a trial run shows it now";
+        let now =
+            if tried.is_some() { "neither the chain nor a trial run shows it now" } else { "no trial run was made" };
+        let said = format!("its last run came to nothing, for the operator's reason above; {now}");
         entry("stands", &format!("{WARNING}{said}{WARNING:#}"));
     } else if status.hindrances.is_empty() {
         let said = match (tried, &status.missed) {
