@@ -186,7 +186,7 @@ impl SlotStats {
         (late >= LEAST && late.saturating_mul(TOO_MANY) >= due).then(|| {
             format!(
                 "{late} of the last {} due occurrences were not finished in time, so this operator had no verdict on them: this machine \
-                 or its node is too slow. Look at the processors, at the node's answers (`ditto_rpc_seconds`), and at requests \
+                 or its node is too slow, or requests are limited. Look at the processors, at the node's answers (`ditto_rpc_seconds`), and at requests \
                  that wait for `limits.requests_per_second` (`ditto_rpc_paced_total`)",
                 due.max(late)
             )

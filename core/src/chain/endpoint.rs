@@ -27,6 +27,8 @@ const OPEN_LONG: Duration = Duration::from_millis(500);
 /// slow by itself. Asking for its head would not show this, because an endpoint that is busy with calls still
 /// returns its head.
 const PROMPT: Duration = Duration::from_millis(250);
+/// For this long, a wait for the configured rate may explain a delay: about a slot on Ethereum.
+const THROTTLED: Duration = Duration::from_secs(12);
 /// The address whose balance is requested then.
 const ANYBODY: Address = Address::repeat_byte(0xff);
 
@@ -111,6 +113,8 @@ pub(super) struct Endpoint {
     of_blocks: Semaphore,
     /// Most requests per second, and the limiter that counts them.
     pace: Option<(NonZeroU32, DefaultDirectRateLimiter)>,
+    /// When a batch last waited for it.
+    paced: Mutex<Option<Instant>>,
     health: Mutex<Health>,
     /// The last fault since the endpoint last answered.
     trouble: Mutex<Option<String>>,
@@ -205,6 +209,7 @@ impl Endpoint {
             of_blocks: Semaphore::new(limits.concurrency.saturating_sub(1).max(1)),
             pace: NonZeroU32::new(limits.requests_per_second)
                 .map(|requests| (requests, RateLimiter::direct(Quota::per_second(requests)))),
+            paced: Mutex::default(),
             health: Mutex::new(Health::new(limits)),
             trouble: Mutex::default(),
             most: AtomicUsize::new(batch),
@@ -225,6 +230,12 @@ impl Endpoint {
     pub(super) fn trouble(&self) -> Option<String> {
         let trouble = self.trouble.lock().unwrap_or_else(PoisonError::into_inner);
         trouble.as_ref().map(|trouble| format!("{}: {trouble}", self.name))
+    }
+
+    /// The configured limit of requests in a second, if batches wait for it.
+    pub(super) fn throttle(&self) -> Option<NonZeroU32> {
+        let paced = (*self.paced.lock().unwrap_or_else(PoisonError::into_inner))?;
+        self.pace.as_ref().map(|(most, _)| *most).filter(|_| paced.elapsed() < THROTTLED)
     }
 
     pub(super) fn has_false_state(&self) -> bool {
@@ -456,6 +467,7 @@ impl Endpoint {
         while let Ok(Err(early)) = pace.check_n(count.min(*most)) {
             self.meters.paced.increment(u64::from(!has_waited));
             has_waited = true;
+            *self.paced.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
             let now = governor::clock::Clock::now(&governor::clock::DefaultClock::default());
             tokio::time::sleep(early.wait_time_from(now)).await;
         }

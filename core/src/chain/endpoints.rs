@@ -73,6 +73,13 @@ impl Rpc {
         Some(format!("no endpoint of chain {} answers: {}", self.chain(), troubles.join("; ")))
     }
 
+    /// Names the configured rate, if requests wait for it.
+    #[must_use]
+    pub fn throttle(&self) -> Option<String> {
+        let most = self.endpoints().iter().find_map(Endpoint::throttle)?;
+        Some(format!("requests wait for `chains.{}.limits.requests_per_second = {most}`", self.chain()))
+    }
+
     /// Most requests in a batch that every endpoint accepts, as far as known.
     #[must_use]
     pub fn taken_at_once(&self) -> usize {

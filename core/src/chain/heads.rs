@@ -144,13 +144,18 @@ impl Heads {
     }
 
     /// Explains why no block later than a past moment is known, given this machine's time `now_ms`: the nodes, the
-    /// clock or the chain is at fault.
+    /// configured rate, the clock or the chain is at fault.
     #[must_use]
     pub fn lacking(&self, now_ms: u64) -> String {
+        self.rpc.trouble().unwrap_or_else(|| match self.rpc.throttle() {
+            Some(throttle) => format!("{throttle}, so blocks are seen late. Or else {}", self.silence(now_ms)),
+            None => self.silence(now_ms),
+        })
+    }
+
+    /// Why no new block is known although an endpoint answers.
+    fn silence(&self, now_ms: u64) -> String {
         let chain = self.rpc.chain();
-        if let Some(trouble) = self.rpc.trouble() {
-            return trouble;
-        }
         let Some(Head { number, timestamp, .. }) = self.latest() else {
             return format!("no endpoint of chain {chain} has returned a block yet");
         };

@@ -22,13 +22,14 @@ const INDENT: &str = "    ";
 const SLOTS: usize = 8;
 /// A head older than this is highlighted.
 const OLD_SECONDS: u64 = 60;
-/// A column that is shown only if it counts something.
-const LATE: &str = "late";
+/// Columns that are shown only while they have something to say.
+const RARE: [&str; 2] = ["missed", "late"];
 /// The first columns of the slot table, in this order; the others follow by name.
-const FIRST: [&str; 13] = [
+const FIRST: [&str; 14] = [
     "rank",
+    "missed",
     "due",
-    LATE,
+    "late",
     "simulated",
     "operations",
     "proposed",
@@ -307,8 +308,9 @@ fn slots(slots: &Value, width: usize) -> Vec<String> {
     let Some((_, example)) = rows.last_key_value() else { return Vec::new() };
     let rest = example.keys().map(String::as_str).filter(|name| *name != "slot" && !FIRST.contains(name));
     let mut names: Vec<&str> = FIRST.into_iter().filter(|name| example.contains_key(*name)).chain(rest).collect();
-    let is_late = rows.values().rev().take(SLOTS).any(|row| row.get(LATE).and_then(number) > Some(0));
-    names.retain(|name| *name != LATE || is_late);
+    let says = |value: &Value| number(value) > Some(0) || *value == true;
+    let has = |name: &str| rows.values().rev().take(SLOTS).any(|row| row.get(name).is_some_and(says));
+    names.retain(|name| !RARE.contains(name) || has(name));
     let columns = |name: &str| name.chars().count().max(4) + 2;
     let mut left = width.saturating_sub(12);
     names.retain(|name| {

@@ -129,11 +129,12 @@ fn a_hostile_status_does_not_steer_the_terminal_nor_panic() {
 }
 
 #[test]
-fn late_occurrences_have_a_column_while_there_are_some() {
+fn late_occurrences_and_missed_slots_have_columns_while_there_are_some() {
     let has_column = |late: u64| {
-        let rows = json!([{ "slot": 1, "due": 9, "late": late }, { "slot": 2, "due": 9, "late": 0 }]);
-        let frame = frame(&Sample::now(Status { slots: rows, ..Status::default() }), None, "", WIDTH);
-        frame.iter().any(|line| line.contains("due  late"))
+        let row = |slot: u64, late: u64| json!({ "slot": slot, "due": 9, "late": late, "missed": late > 0 });
+        let status = Status { slots: json!([row(1, late), row(2, 0)]), ..Status::default() };
+        let shown = text(&frame(&Sample::now(status), None, "", WIDTH));
+        ["missed", "late"].map(|name| shown.contains(name))
     };
-    assert_eq!([0, 3].map(has_column), [false, true]);
+    assert_eq!([0, 3].map(has_column), [[false; 2], [true; 2]]);
 }

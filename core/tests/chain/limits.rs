@@ -1,9 +1,10 @@
 //! Limits that protect endpoints: batch size, concurrency, rate.
 
 use alloy::primitives::Address;
-use ditto_core::chain::{Batcher, Rpc, RpcConfigError, RpcError};
+use ditto_core::chain::{Batcher, Heads, Rpc, RpcConfigError, RpcError};
 use ditto_core::telemetry::measured;
 use futures::future::join_all;
+use tokio_util::sync::CancellationToken;
 
 use crate::proxy::{Anvil, CHAIN, Mischief, Proxy};
 use crate::{LONG, balance, config, number_at, rpc};
@@ -35,6 +36,12 @@ async fn batches_are_cut_by_number_by_bytes_and_by_rate() {
     config.limits.requests_per_second = 20;
     assert!(ask(config.clone()).await <= 21, "at most one second's worth of requests goes out at once");
     assert!(paced() > 0);
+    let rpc = rpc(&config);
+    assert_eq!(rpc.throttle(), None);
+    rpc.ask_all((1..=100).map(balance).collect()).await;
+    let heads = Heads::follow(rpc, LONG, CancellationToken::new());
+    let told = heads.lacking(0);
+    assert!(told.starts_with("requests wait for `chains.31337.limits.requests_per_second = 20`"), "{told}");
 }
 
 #[tokio::test]
