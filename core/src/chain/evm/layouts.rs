@@ -13,7 +13,7 @@ use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_evm::Place;
 
-/// Most slots that are guessed for an account. An operation that moves a token reads half as many of its own.
+/// Most slots that are guessed for an account. Enough for its session, its own storage and some tokens.
 pub(super) const SLOTS: usize = 24;
 /// Most slots that are guessed in one load: one request. Calls wait for the load, and the next senders can wait for the next one.
 const AT_ONCE: usize = super::load::TOGETHER;
