@@ -1,5 +1,5 @@
 //! Detects whether a run left something behind that the next run in its process would see. The engine compares its own
-//! objects: see `v8x/unchanged.c`.
+//! objects: see `engine/unchanged.c`.
 
 use deno_core::v8;
 

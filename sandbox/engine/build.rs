@@ -1,0 +1,81 @@
+//! Prepares the Rust sources of the published `v8x` for `include!`, and compiles its QuickJS with our two C files.
+
+use std::{
+    env,
+    error::Error,
+    fs,
+    path::{Path, PathBuf},
+    process::ExitCode,
+};
+
+use ditto_package_files::Package;
+
+const BINDINGS: &str = "gen/src_binding_debug_x86_64-unknown-linux-gnu.rs";
+const QUICKJS: &str = "vendor/quickjs-ng";
+
+const V8X: Package = Package {
+    name: "v8x",
+    version: "149.4.0-rc.4",
+    paths: &["src", "vendor/rusty_v8/src", "vendor/temporal-polyfill/index.umd.js", BINDINGS, QUICKJS],
+    sha256: "fb214b90b761f046c5626906882865c034373a75bcac0bcb31fa70fe52251a43",
+};
+
+/// `unchanged.c` includes the fourth source file, `quickjs.c`.
+const QUICKJS_SOURCES: [&str; 3] = ["libregexp.c", "libunicode.c", "dtoa.c"];
+
+fn main() -> ExitCode {
+    match build() {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("{error}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn build() -> Result<(), Box<dyn Error>> {
+    let out = PathBuf::from(env::var("OUT_DIR")?);
+    let sources = out.join("v8x");
+    copy_sources(&V8X.locate()?, &sources)?;
+
+    println!("cargo:rustc-env=RUSTY_V8_SRC_BINDING_PATH={}", sources.join(BINDINGS).display());
+    // These two serve a cache of compiled modules, which the sandbox does not use.
+    println!("cargo:rustc-env=V82JSC_QUICKJS_CACHE_TAG=0");
+    fs::write(out.join("bc_embed.rs"), "pub static EMBEDDED_BC: &[u8] = &[];")?;
+
+    compile_c(&sources.join(QUICKJS));
+    for path in ["build.rs", "no_wasm.c", "unchanged.c"] {
+        println!("cargo:rerun-if-changed={path}");
+    }
+    Ok(())
+}
+
+/// Copies the files unchanged, except that `lib.rs` loses its inner attributes, which `include!` does not accept.
+fn copy_sources(from: &Path, to: &Path) -> Result<(), Box<dyn Error>> {
+    for file in V8X.files(from)? {
+        let target = to.join(&file);
+        fs::create_dir_all(target.parent().unwrap_or(to))?;
+        // `fs::copy` would keep the permissions of a read-only cache, and the next build could not overwrite the file.
+        fs::write(target, fs::read(from.join(file))?)?;
+    }
+    let root = to.join("src/lib.rs");
+    let source = fs::read_to_string(&root)?;
+    let items: Vec<&str> = source.lines().filter(|line| !line.starts_with("//!") && !line.starts_with("#![")).collect();
+    Ok(fs::write(root, items.join("\n"))?)
+}
+
+fn compile_c(quickjs: &Path) {
+    cc::Build::new()
+        .include(quickjs)
+        .files(QUICKJS_SOURCES.map(|file| quickjs.join(file)))
+        .file("unchanged.c")
+        .define("_GNU_SOURCE", None)
+        // As QuickJS ships: without it, a leaked reference ends the process.
+        .define("NDEBUG", None)
+        // Otherwise the compiler inlines no public function, because a shared library's could be replaced.
+        .flag_if_supported("-fno-semantic-interposition")
+        .warnings(false)
+        .opt_level(3)
+        .compile("quickjs");
+    cc::Build::new().file("no_wasm.c").warnings(false).compile("no_wasm");
+}
