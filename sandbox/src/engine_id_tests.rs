@@ -65,7 +65,7 @@ fn a_change_that_could_change_results_is_noticed() {
         let lines = source.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with("//"));
         lines.collect::<Vec<_>>().join("\n")
     };
-    let tables = keccak256(include_bytes!("engine/ens/tables.bin")).to_string();
+    let tables = keccak256(include_bytes!(concat!(env!("OUT_DIR"), "/ens_tables.rs"))).to_string();
     let all: Vec<String> = modules.chain(SOURCES).map(code).chain([tables]).collect();
     let now = (REVISION, hex::encode(&keccak256(all.join("\n"))[..8]));
     assert_eq!(

@@ -98,7 +98,7 @@ fn tokens(label: &str) -> Result<Vec<Token>, String> {
 
 /// The longest emoji at the beginning of a text, and its length there. The text may leave out what asks for colour.
 fn emoji(text: &[Char]) -> Option<(Vec<Char>, usize)> {
-    let length = |emoji: &Vec<Char>| {
+    let length = |emoji: &[Char]| {
         let mut length = 0;
         for char in emoji {
             match text.get(length) {
