@@ -53,6 +53,7 @@ for (const name of contracts) {
 }
 
 // EntryPoint v0.7 as published on npm: its bytecode through the CREATE2 deployer with this salt lands on the canonical address.
+// That bytecode is not ours, so only the interface is written; the devnet and the tests read it from the package.
 const { keccak256, getCreate2Address } = require(path.join(root, "node_modules", "ethers"));
 const entryPoint = require(path.join(root, "node_modules", "@account-abstraction/contracts/artifacts/EntryPoint.json"));
 const create2 = {
@@ -67,13 +68,11 @@ if (getCreate2Address(create2.deployer, create2.salt, keccak256(entryPoint.bytec
 artifacts.set("EntryPoint", {
   contractName: "EntryPoint",
   abi: entryPoint.abi,
-  bytecode: entryPoint.bytecode,
-  deployedBytecode: entryPoint.deployedBytecode,
   create2,
 });
 
 // No chain takes larger code (EIP-170). What stands in for others in simulations is never deployed.
-for (const [name, { deployedBytecode }] of artifacts) {
+for (const [name, { deployedBytecode = "" }] of artifacts) {
   const size = deployedBytecode.length / 2 - 1;
   if (size > 24576 && !["CallMeter", "DryRun"].includes(name)) {
     console.error(`${name} has ${size} bytes of code, and chains take 24576`);

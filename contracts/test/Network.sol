@@ -7,6 +7,7 @@ import {IOBLS} from "../src/interfaces/IOBLS.sol";
 import {IDittoHook} from "../src/interfaces/IDittoHook.sol";
 import {IDittoValidatorModule, Session} from "../src/interfaces/IDittoValidatorModule.sol";
 import "../src/Protocol.sol";
+import {deployCanonicalEntryPoint} from "./CanonicalEntryPoint.sol";
 import {Signing} from "./Signing.sol";
 import "./Vm.sol";
 
@@ -43,7 +44,6 @@ interface IMischief {
 /// Contracts are deployed from their artifacts, so tests compile against interfaces only.
 abstract contract Network {
     address constant ENTRY_POINT = 0x0000000071727De22E5E9d8BAf0edAc6f37da032;
-    address constant CREATE2_DEPLOYER = 0x4e59b44847b379578588920cA78FbF26c0B4956C;
     uint64 constant GENESIS = 1_700_000_000;
     uint32 constant SLOT_SECONDS = 2;
     uint32 constant AGGREGATOR_DEADLINE = 6;
@@ -83,11 +83,7 @@ abstract contract Network {
     function deployNetwork(uint256 size) internal {
         vm.warp(GENESIS + uint256(SLOT) * SLOT_SECONDS);
         vm.prevrandao(keccak256("randomness"));
-        string memory file = vm.readFile("../abi/EntryPoint.json");
-        (bool ok,) = CREATE2_DEPLOYER.call(
-            abi.encodePacked(vm.parseJsonBytes32(file, ".create2.salt"), vm.parseJsonBytes(file, ".bytecode"))
-        );
-        check(ok && ENTRY_POINT.code.length != 0, "EntryPoint at its canonical address");
+        deployCanonicalEntryPoint();
 
         obls = IOBLS(vm.deployCode("OBLS.sol:OBLS", abi.encode(address(this), GRACE)));
         obls.setPowerSource(address(this));

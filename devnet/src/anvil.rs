@@ -139,15 +139,5 @@ fn find(given: Option<&Path>) -> anyhow::Result<PathBuf> {
     if let Some(path) = given {
         return Ok(path.to_owned());
     }
-    let executable = std::env::current_exe().unwrap_or_default();
-    let here = std::env::current_dir().unwrap_or_default();
-    let architecture = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
-    // The package's own platform binary: its launcher needs node, and would intercept our signals.
-    let below = format!("node_modules/@foundry-rs/anvil-linux-{architecture}/bin/anvil");
-    here.ancestors()
-        .chain(executable.ancestors())
-        .map(|ancestor| ancestor.join(&below))
-        .chain(std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()).map(|dir| dir.join("anvil")))
-        .find(|path| path.is_file())
-        .context("there is no anvil: run scripts/setup.sh (npm ci), or name one with --anvil")
+    ditto_testing::npm::foundry("anvil").context("there is no anvil: install it, or name one with --anvil")
 }

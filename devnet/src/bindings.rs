@@ -5,8 +5,6 @@
 
 pub mod entry_point {
     use alloy::primitives::Bytes;
-    use anyhow::Context;
-    use serde::Deserialize;
 
     // Not generated from the artifact, because the generator confuses the scopes of its structs.
     alloy::sol! {
@@ -18,16 +16,9 @@ pub mod entry_point {
         }
     }
 
-    #[derive(Deserialize)]
-    struct Artifact {
-        bytecode: Bytes,
-    }
-
-    /// The deployment bytecode of the canonical EntryPoint.
+    /// The deployment bytecode of the canonical EntryPoint, from its npm package.
     pub fn bytecode() -> anyhow::Result<Bytes> {
-        let artifact: Artifact =
-            serde_json::from_str(include_str!("../../abi/EntryPoint.json")).context("abi/EntryPoint.json")?;
-        Ok(artifact.bytecode)
+        Ok(ditto_testing::npm::account_abstraction("EntryPoint")?)
     }
 }
 

@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {IAccount, IEntryPoint, PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
 import {RecurringCall} from "../../src/entrypoint/RecurringCall.sol";
 import {VaultWorkflows} from "../../src/entrypoint/VaultWorkflows.sol";
+import {deployCanonicalEntryPoint} from "../CanonicalEntryPoint.sol";
 import "./Setting.sol";
 
 interface ISchedules {
@@ -46,7 +47,6 @@ contract Nothing {
 /// forge-config: default.isolate = false
 contract OverheadTest is Setting {
     address constant ENTRY_POINT = 0x0000000071727De22E5E9d8BAf0edAc6f37da032;
-    address constant CREATE2_DEPLOYER = 0x4e59b44847b379578588920cA78FbF26c0B4956C;
     uint256 constant MOST = 32;
 
     address payable signer = payable(signerOf(0));
@@ -63,11 +63,7 @@ contract OverheadTest is Setting {
         deployEntryPoint();
         addExecutor(0, 1 ether);
         nextEpoch(keccak256("first"));
-        string memory file = vm.readFile("../abi/EntryPoint.json");
-        (bool ok,) = CREATE2_DEPLOYER.call(
-            abi.encodePacked(vm.parseJsonBytes32(file, ".create2.salt"), vm.parseJsonBytes(file, ".bytecode"))
-        );
-        check(ok && ENTRY_POINT.code.length != 0, "EntryPoint");
+        deployCanonicalEntryPoint();
         for (uint256 i = 0; i < MOST; ++i) {
             workflows.push(Workflow(address(new EmptyVault{value: 1 ether}(address(dep))), 0));
             address vault = vm.deployCode("RecurringVault.sol:RecurringVault", abi.encode(address(this), dep));

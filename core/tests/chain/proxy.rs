@@ -2,7 +2,6 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, dead_code)]
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -15,6 +14,7 @@ use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
+use ditto_testing::npm;
 use serde_json::{Value, json};
 
 pub const CHAIN: u64 = 31_337;
@@ -35,14 +35,6 @@ impl Drop for Anvil {
     }
 }
 
-fn program() -> PathBuf {
-    let architecture = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
-    let below = format!("node_modules/@foundry-rs/anvil-linux-{architecture}/bin/anvil");
-    let root = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
-    let packaged = root.ancestors().map(|above| above.join(&below)).find(|path| path.is_file());
-    packaged.unwrap_or_else(|| "anvil".into())
-}
-
 impl Anvil {
     /// Chains with another `fork` have other blocks from the first one on.
     pub async fn start(fork: u64) -> Self {
@@ -58,7 +50,7 @@ impl Anvil {
     pub async fn start_on(chain: u64, time: u64, rules: &str) -> Self {
         let port = ditto_core::ports::free_port().unwrap();
         let (port_text, chain, time) = (port.to_string(), chain.to_string(), time.to_string());
-        let child = Command::new(program())
+        let child = Command::new(npm::foundry("anvil").unwrap())
             .args(["--port", &port_text, "--chain-id", &chain, "--timestamp", &time, "--hardfork", rules])
             .args(["--accounts", "1", "--quiet"])
             .stdout(Stdio::null())

@@ -129,7 +129,10 @@ pub async fn deploy(
     all.call("set the time for which sets settle", obls, settles.abi_encode()).await?;
     all.row.finish().await?;
     let code = chain.provider.get_code_at(ENTRY_POINT).await.context("cannot look at the EntryPoint")?;
-    ensure!(!code.is_empty(), "the EntryPoint did not land at {ENTRY_POINT}: abi/EntryPoint.json is not v0.7's");
+    ensure!(
+        !code.is_empty(),
+        "the EntryPoint did not land at {ENTRY_POINT}: @account-abstraction/contracts is not version 0.7.0"
+    );
     let ditto =
         ContractsConfig { attestation_center, obls, hook, validator_module, registry, entry_point: ENTRY_POINT };
     Ok(Contracts { ditto, demo, factory })

@@ -1,7 +1,6 @@
 //! The delegators' guide, word for word: its commands delegate stake on a devnet's contracts, and take it back. The devnet
 //! prints the variables that they need.
 
-use std::path::PathBuf;
 use std::process::{Command, Output};
 
 const GUIDE: &str = include_str!("../../../docs/delegators-guide.md");
@@ -21,11 +20,9 @@ struct Shell {
 
 impl Shell {
     fn new(printed: &str) -> Self {
-        let architecture = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
-        let below = format!("../node_modules/@foundry-rs/cast-linux-{architecture}/bin");
-        let packaged = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(below);
+        let cast = ditto_testing::npm::foundry("cast").unwrap();
         let exports: Vec<&str> = printed.lines().filter(|line| line.starts_with("  export ")).collect();
-        let path = format!("{}:{}", packaged.display(), std::env::var("PATH").unwrap());
+        let path = format!("{}:{}", cast.parent().unwrap().display(), std::env::var("PATH").unwrap());
         Self { path, exports: exports.join("\n") }
     }
 

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, B256, U256, address, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::chain::{ask, deploy, sent};
 use super::town::Town;
@@ -19,13 +19,9 @@ alloy::sol! {
 
 /// Deploys the paymaster, with a deposit of one ether.
 fn paymaster(rpc: &str) -> String {
-    let path = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../node_modules/@account-abstraction/contracts/artifacts/LegacyTokenPaymaster.json"
-    );
-    let artifact: Value = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
+    let creation = ditto_testing::npm::account_abstraction("LegacyTokenPaymaster").unwrap();
     let arguments = (Address::ZERO, "GAS".to_owned(), ENTRY_POINT).abi_encode_params();
-    let code = format!("{}{}", artifact["bytecode"].as_str().unwrap(), alloy::hex::encode(arguments));
+    let code = format!("{creation}{}", alloy::hex::encode(arguments));
     let contract = deploy(rpc, &code);
     let deposit = alloy::hex::encode_prefixed(depositCall {}.abi_encode());
     sent(rpc, json!({ "to": contract, "data": deposit, "value": "0xde0b6b3a7640000" }));

@@ -3,7 +3,7 @@
 
 pub mod turns;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -26,6 +26,7 @@ use ditto_executor::turn::Turn;
 use ditto_executor::verdict::{self, Idle};
 use ditto_settlement::tx::{Account, Broadcast};
 use ditto_testing::entry_point::{self, RecurringCall};
+use ditto_testing::npm;
 use serde_json::{Value, json};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -50,18 +51,6 @@ impl Drop for Anvil {
     }
 }
 
-/// The repository: tests of two packages use this module.
-fn root() -> PathBuf {
-    let package = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
-    package.ancestors().find(|directory| directory.join("abi").is_dir()).unwrap().to_owned()
-}
-
-fn program() -> PathBuf {
-    let architecture = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
-    let packaged = root().join(format!("node_modules/@foundry-rs/anvil-linux-{architecture}/bin/anvil"));
-    if packaged.is_file() { packaged } else { "anvil".into() }
-}
-
 fn chain_config(url: &str) -> ChainConfig {
     serde_json::from_value(json!({ "rpc": [url], "poll_ms": 10, "timeout_ms": 10_000 })).unwrap()
 }
@@ -70,7 +59,7 @@ impl Anvil {
     /// Makes blocks only when told to.
     async fn start() -> Self {
         let port = ditto_core::ports::free_port().unwrap();
-        let child = Command::new(program())
+        let child = Command::new(npm::foundry("anvil").unwrap())
             .args(["--port", &port.to_string(), "--hardfork", "prague", "--gas-limit", "60000000", "--no-mining"])
             .args(["--accounts", "1", "--quiet"])
             .stdout(Stdio::null())

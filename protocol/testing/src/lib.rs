@@ -11,6 +11,7 @@
 #![allow(clippy::unwrap_used, clippy::missing_panics_doc)]
 
 pub mod entry_point;
+pub mod npm;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

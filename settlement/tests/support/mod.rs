@@ -1,7 +1,6 @@
 //! A target chain (anvil) with Ditto's contracts, four registered operators and a few smart accounts.
 #![allow(clippy::unwrap_used, clippy::expect_used, dead_code)]
 
-use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -20,6 +19,7 @@ use ditto_core::network::NetworkConfig;
 use ditto_core::proposal::{ProposedBatch, hash_batch, hash_batches, hash_pins};
 use ditto_core::task::{ConsentTerms, Occurrence, Task};
 use ditto_core::userop::{UserOperation, nonce_key};
+use ditto_testing::npm;
 use serde_json::json;
 
 alloy::sol! {
@@ -56,18 +56,10 @@ impl Drop for Anvil {
     }
 }
 
-/// anvil from npm, or from PATH.
-fn program() -> PathBuf {
-    let architecture = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
-    let below = format!("../node_modules/@foundry-rs/anvil-linux-{architecture}/bin/anvil");
-    let packaged = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(below);
-    if packaged.is_file() { packaged } else { "anvil".into() }
-}
-
 impl Anvil {
     pub fn start(port: u16) -> Self {
         let port_text = port.to_string();
-        let child = Command::new(program())
+        let child = Command::new(npm::foundry("anvil").unwrap())
             .args(["--port", &port_text, "--hardfork", "prague", "--slots-in-an-epoch", "1", "--gas-limit", "60000000"])
             .args(["--accounts", "2", "--quiet"])
             .stdout(Stdio::null())
@@ -238,7 +230,7 @@ impl Chain {
     async fn deploy(&mut self, owner: Address, rules: Rules) {
         let code = |name: &str, current: &Bytes| if rules.first_deployment { released(name) } else { current.clone() };
         // At any address, because only the code matters, and nothing here uses the canonical address.
-        let entry_point = self.create(owner, &bytecode(include_str!("../../../abi/EntryPoint.json")), Vec::new()).await;
+        let entry_point = self.create(owner, &npm::account_abstraction("EntryPoint").unwrap(), Vec::new()).await;
         let obls = self.create(owner, &code("OBLS", &OBLS::BYTECODE), (owner, 600u64).abi_encode_params()).await;
         let nonce = self.nonce(owner).await;
         let (module, center) = (owner.create(nonce + 1), owner.create(nonce + 2));

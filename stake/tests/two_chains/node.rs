@@ -1,6 +1,5 @@
 //! One chain: anvil, with an account for everybody.
 
-use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,6 +7,7 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_core::chain::{ChainConfig, Request, Rpc};
+use ditto_testing::npm;
 use serde_json::{Value, json};
 
 pub struct Node {
@@ -24,19 +24,11 @@ impl Drop for Node {
     }
 }
 
-/// anvil from npm, or from PATH.
-fn program() -> PathBuf {
-    let architecture = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
-    let below = format!("../node_modules/@foundry-rs/anvil-linux-{architecture}/bin/anvil");
-    let packaged = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(below);
-    if packaged.is_file() { packaged } else { "anvil".into() }
-}
-
 impl Node {
     pub async fn start(chain: u64) -> Self {
         let port = ditto_core::ports::free_port().unwrap();
         let (port_text, chain_text) = (port.to_string(), chain.to_string());
-        let child = Command::new(program())
+        let child = Command::new(npm::foundry("anvil").unwrap())
             .args(["--port", &port_text, "--chain-id", &chain_text, "--hardfork", "prague", "--slots-in-an-epoch", "1"])
             .args(["--gas-limit", "60000000", "--accounts", "1", "--auto-impersonate", "--quiet"])
             .stdout(Stdio::null())
