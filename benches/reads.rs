@@ -5,7 +5,7 @@
 
 #[path = "../tests/all/build/fixture.rs"]
 mod fixture;
-#[path = "../core/tests/chain/proxy.rs"]
+#[path = "../crates/core/tests/chain/proxy.rs"]
 mod proxy;
 
 use std::collections::BTreeMap;

@@ -172,7 +172,7 @@ mod tests {
         assert_eq!(
             at,
             curators::ADDRESS,
-            "the bytecode has changed: write this address into core/src/chain/bindings.rs"
+            "the bytecode has changed: write this address into crates/core/src/chain/bindings.rs"
         );
     }
 

@@ -1,4 +1,4 @@
-//! The fuzz crate (`fuzz/`) includes files of this repository by path, but no test compiles it. This test fails
+//! The fuzz crate (`testing/fuzz/`) includes files of this repository by path, but no test compiles it. This test fails
 //! when such a file imports something that the fuzz crate lacks.
 #![allow(clippy::unwrap_used)]
 
@@ -41,7 +41,7 @@ fn with_its_modules(file: &Path) -> Vec<PathBuf> {
 
 #[test]
 fn what_the_fuzz_crate_includes_finds_there_what_it_names() {
-    let fuzz = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz/src");
+    let fuzz = Path::new(env!("CARGO_MANIFEST_DIR")).join("testing/fuzz/src");
     let root = fs::read_to_string(fuzz.join("lib.rs")).unwrap();
     let (mut found, mut missing) = (0, Vec::new());
     for entry in fs::read_dir(&fuzz).unwrap() {
@@ -65,6 +65,6 @@ fn what_the_fuzz_crate_includes_finds_there_what_it_names() {
             }
         }
     }
-    assert_eq!(missing, [""; 0], "fuzz/src must include or import these files");
+    assert_eq!(missing, [""; 0], "testing/fuzz/src must include or import these files");
     assert!(found > 20, "only {found} names were found");
 }

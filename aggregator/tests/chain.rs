@@ -5,7 +5,7 @@
 mod full_disk;
 #[path = "chain/lost_power.rs"]
 mod lost_power;
-#[path = "../../settlement/tests/support/mod.rs"]
+#[path = "../../crates/settlement/tests/support/mod.rs"]
 mod support;
 #[path = "support/whole.rs"]
 mod whole;

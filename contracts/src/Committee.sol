@@ -9,7 +9,7 @@ import {Electorate, IOBLS} from "./interfaces/IOBLS.sol";
 ///         eligible power is cut into as many equal stretches as there are seats, and one point is drawn on each;
 ///         the member whose share contains the point gets the seat. So nobody's seats differ from its share by two
 ///         or more, and one pass along the line finds all owners.
-/// @dev Works on a roster in memory: one word per member, whose low 96 bits are the power. protocol/src/committee.rs
+/// @dev Works on a roster in memory: one word per member, whose low 96 bits are the power. crates/protocol/src/committee.rs
 ///      computes the same.
 library Committee {
     /// @notice Most seats. Drawing and counting a seat costs about 380 gas, so a draw costs less than 100,000; each

@@ -74,7 +74,7 @@ contract CommitteeTest is Network {
 
     // ---------------------------------------------------------------- vectors
 
-    /// Results of an independent implementation (vectors/generate.cjs); protocol/src/committee.rs uses the same.
+    /// Results of an independent implementation (vectors/generate.cjs); crates/protocol/src/committee.rs uses the same.
     function test_vectors() public {
         Draw draw = new Draw();
         string memory json = vm.readFile("test/vectors/committee.json");

@@ -129,7 +129,7 @@ contract GasTest is Network {
         eq(counter.total(), BATCH, "all executed");
     }
 
-    /// Measures the constants of settlement/src/signer_selection.rs: verification costs one point addition per signer, or a
+    /// Measures the constants of crates/settlement/src/signer_selection.rs: verification costs one point addition per signer, or a
     /// fixed price plus one addition per missing member, whichever are fewer.
     function test_signers_against_non_signers() public {
         uint256 size = 96;

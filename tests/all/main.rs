@@ -3,7 +3,7 @@
 
 mod build;
 mod command_line;
-#[path = "../../core/tests/chain/proxy.rs"]
+#[path = "../../crates/core/tests/chain/proxy.rs"]
 mod proxy;
 mod reads;
 mod rooms;

@@ -1,7 +1,7 @@
 //! The operator's guide for vaults' workflows, with the container's entry point on a real chain: register, set a signer, run,
 //! stop, leave.
 
-#[path = "../../executor/tests/support/mod.rs"]
+#[path = "../../crates/executor/tests/support/mod.rs"]
 mod support;
 
 use std::fs::File;

@@ -5,9 +5,9 @@ use ditto_forks::{Recorded, Submission};
 use revm::primitives::U256;
 use revm::primitives::hardfork::SpecId::{self, AMSTERDAM, OSAKA, PRAGUE};
 
-#[path = "../../../settlement/src/submit/gas.rs"]
+#[path = "../../../crates/settlement/src/submit/gas.rs"]
 mod gas;
-#[path = "../../../core/src/chain/storage_price.rs"]
+#[path = "../../../crates/core/src/chain/storage_price.rs"]
 #[allow(dead_code)]
 mod storage_price;
 

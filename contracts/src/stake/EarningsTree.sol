@@ -6,7 +6,7 @@ import {Earned, IRewards} from "./IRewards.sol";
 
 /// @title The Merkle tree over all earnings.
 /// @notice Leaves are hashed twice, so no inner node can pass for one. Pairs are hashed in ascending order, as
-///         OpenZeppelin's MerkleProof expects; a node without a partner goes up unchanged. stake/src/rewards/tree.rs
+///         OpenZeppelin's MerkleProof expects; a node without a partner goes up unchanged. crates/stake/src/rewards/tree.rs
 ///         computes the same.
 library EarningsTree {
     function leafOf(Earned calldata earned) internal pure returns (bytes32) {

@@ -1,6 +1,6 @@
 // Messages between peers, made by independent implementations (@chainsafe/ssz encodes, ethers and noble-curves hash
 // and sign) that follow docs/protocol.md alone.
-//   node contracts/test/vectors/wire.mjs          writes protocol/src/wire/vectors.json
+//   node contracts/test/vectors/wire.mjs          writes crates/protocol/src/wire/vectors.json
 // The Rust core's tests read that file, and another implementation's tests can, too. The output is deterministic.
 import fs from "node:fs";
 import { ByteListType, ByteVectorType, ContainerType, ListCompositeType, UintBigintType, UintNumberType } from "@chainsafe/ssz";
@@ -240,7 +240,7 @@ refusedFields("peers", "nine addresses", "malformed", known, (list) => { list[0]
 refusedFields("peers", "an id that is none", "range", known, (list) => { list[0].id = "0x1234"; });
 refusedFields("peers", "an address that is none", "range", known, (list) => { list[0].addresses = ["0xffff"]; });
 
-fs.writeFileSync(new URL("../../../protocol/src/wire/vectors.json", import.meta.url), JSON.stringify({
+fs.writeFileSync(new URL("../../../crates/protocol/src/wire/vectors.json", import.meta.url), JSON.stringify({
   about: "Made by contracts/test/vectors/wire.mjs. Integers are decimal, bytes hexadecimal. What each field is: docs/protocol.md, sections 8, 15 and 16.",
   version: VERSION,
   signing: { chain_id: chainId, attestation_center: center, entry_point: entryPoint.toLowerCase(), realm, from, to, consensus_key: consensusKey, performer: addressOf(performer), aggregator: addressOf(aggregator) },

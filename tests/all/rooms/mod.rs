@@ -11,9 +11,11 @@ use std::path::Path;
 
 /// The directories of the workspace's crates.
 fn crates(root: &Path) -> Vec<String> {
-    let manifest = fs::read_to_string(root.join("Cargo.toml")).unwrap();
-    let members = manifest.split_once("members = [").unwrap().1.split_once(']').unwrap().0;
-    members.split('"').skip(1).step_by(2).map(str::to_owned).collect()
+    let below = |group: &'static str| {
+        let entries = fs::read_dir(root.join(group)).unwrap();
+        entries.map(move |entry| format!("{group}/{}", entry.unwrap().file_name().display()))
+    };
+    [".".to_owned(), "aggregator".to_owned()].into_iter().chain(below("crates")).chain(below("testing")).collect()
 }
 
 #[test]

@@ -14,7 +14,7 @@ use super::{Hazard, Severity, first_event, mistyped, unawaited};
 use crate::authors::workflow::{habits, place};
 
 /// The module that removes everything but the language from a run. It lists the names that stay.
-const LOCKDOWN: &str = include_str!("../../../../sandbox/src/sdk/1/lockdown.js");
+const LOCKDOWN: &str = include_str!("../../../../crates/sandbox/src/sdk/1/lockdown.js");
 /// What to use instead of the names that authors miss most.
 const INSTEAD: [(&str, &str); 8] = [
     ("fetch", "a run reads chains and nothing else, so that all operators see the same"),

@@ -1,0 +1,148 @@
+//! Contract bindings, generated from the checked-in artifacts in `abi/`.
+//!
+//! Each contract has its own module, because the generator repeats the structs that contracts share. The devnet
+//! binds the contracts that only it needs (EntryPoint, accounts, demo targets).
+
+#![allow(missing_docs, clippy::too_many_arguments, clippy::pub_underscore_fields)]
+
+pub mod attestation_center {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        AttestationCenter,
+        "../../abi/AttestationCenter.json"
+    );
+}
+
+pub mod obls {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        OBLS,
+        "../../abi/OBLS.json"
+    );
+}
+
+/// The part of the `InternalTaskHandler` that elections depend on.
+pub mod rests {
+    alloy::sol!(
+        #[derive(Debug, PartialEq, Eq)]
+        interface PerformerRests {
+            struct Resting {
+                address operator;
+                uint64 until;
+            }
+            function resting() external view returns (Resting[] memory);
+        }
+    );
+}
+
+pub mod hook {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        DittoHook,
+        "../../abi/DittoHook.json"
+    );
+}
+
+pub mod validator_module {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        DittoValidatorModule,
+        "../../abi/DittoValidatorModule.json"
+    );
+}
+
+pub mod registry {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        WorkflowRegistry,
+        "../../abi/WorkflowRegistry.json"
+    );
+}
+
+pub mod curators {
+    use alloy::primitives::{Address, address};
+
+    alloy::sol!(
+        #[derive(Debug, PartialEq, Eq)]
+        Curators,
+        "../../abi/Curators.json"
+    );
+
+    /// Where this contract is on every chain: [`DEPLOYER`] puts it there, whoever asks for it.
+    pub const ADDRESS: Address = address!("4470603A3D09cc411F338bebE5B556621596B815");
+    /// The deterministic deployer. It takes a salt, which is zero here, and the bytecode.
+    pub const DEPLOYER: Address = address!("4e59b44847b379578588920cA78FbF26c0B4956C");
+}
+
+pub mod call_meter {
+    alloy::sol!(
+        #[derive(Debug, PartialEq, Eq)]
+        CallMeter,
+        "../../abi/CallMeter.json"
+    );
+}
+
+pub mod dry_run {
+    alloy::sol!(
+        #[derive(Debug, PartialEq, Eq)]
+        DryRun,
+        "../../abi/DryRun.json"
+    );
+}
+
+pub use ditto_protocol::userop::PackedUserOperation;
+
+/// The generated modules have their own copies of the type.
+macro_rules! copied_in {
+    ($($copy:ty),*) => {$(
+        impl From<PackedUserOperation> for $copy {
+            fn from(op: PackedUserOperation) -> Self {
+                Self {
+                    sender: op.sender,
+                    nonce: op.nonce,
+                    initCode: op.initCode,
+                    callData: op.callData,
+                    accountGasLimits: op.accountGasLimits,
+                    preVerificationGas: op.preVerificationGas,
+                    gasFees: op.gasFees,
+                    paymasterAndData: op.paymasterAndData,
+                    signature: op.signature,
+                }
+            }
+        }
+    )*};
+}
+copied_in!(attestation_center::AttestationCenter::PackedUserOperation, dry_run::DryRun::PackedUserOperation);
+
+alloy::sol! {
+    /// The part of EntryPoint v0.7 that operators read.
+    #[sol(rpc)]
+    #[derive(Debug)]
+    interface EntryPoint {
+        event UserOperationEvent(
+            bytes32 indexed userOpHash,
+            address indexed sender,
+            address indexed paymaster,
+            uint256 nonce,
+            bool success,
+            uint256 actualGasCost,
+            uint256 actualGasUsed
+        );
+        event UserOperationRevertReason(
+            bytes32 indexed userOpHash, address indexed sender, uint256 nonce, bytes revertReason
+        );
+        event PostOpRevertReason(
+            bytes32 indexed userOpHash, address indexed sender, uint256 nonce, bytes revertReason
+        );
+        error PostOpReverted(bytes returnData);
+        error FailedOp(uint256 opIndex, string reason);
+        error FailedOpWithRevert(uint256 opIndex, string reason, bytes inner);
+        function getNonce(address sender, uint192 key) external view returns (uint256 nonce);
+        function balanceOf(address account) external view returns (uint256);
+    }
+}

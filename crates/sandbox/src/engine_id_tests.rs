@@ -1,0 +1,95 @@
+#![allow(clippy::unwrap_used)]
+
+use alloy::primitives::{b256, hex};
+
+use super::*;
+
+const EDITIONS: [Edition; 2] = [Edition::One, Edition::Two];
+
+/// Everything that can change a result of the second edition, besides the versions in its id.
+const SOURCES: [&str; 12] = [
+    include_str!("engine/abi/mod.rs"),
+    include_str!("engine/abi/signature.rs"),
+    include_str!("engine/abi/typed_data.rs"),
+    include_str!("engine/abi/value.rs"),
+    include_str!("engine/compile.rs"),
+    include_str!("engine/ens/mod.rs"),
+    include_str!("engine/ens/normal_form.rs"),
+    include_str!("engine/ens/tables.rs"),
+    include_str!("engine/imports.rs"),
+    include_str!("engine/nesting.rs"),
+    include_str!("event.rs"),
+    include_str!("read.rs"),
+];
+
+#[test]
+fn the_first_edition_is_the_first_release() {
+    // From `workflow run --json` of that release.
+    assert_eq!(engine_id(), b256!("42f001b58acead3e7b645389d3cacedcf68a19696c2867645f1eed80e2197d98"));
+}
+
+#[test]
+fn every_limit_that_shows_makes_another_engine() {
+    let default = Limits::default();
+    let all = serde_json::to_value(&default).unwrap();
+    for edition in EDITIONS {
+        let id = engine_id_of(edition, &default);
+        for (name, value) in all.as_object().unwrap() {
+            let mut other = all.clone();
+            other[name] = (value.as_u64().unwrap() + 1).into();
+            let other: Limits = serde_json::from_value(other).unwrap();
+            let shows = !["wall_ms", "log_lines", "log_line_bytes"].contains(&name.as_str());
+            assert_eq!(engine_id_of(edition, &other) != id, shows, "{name}");
+        }
+        // Another timeout for attesters does not make another engine.
+        assert_eq!(engine_id_of(edition, &default.times(3)), id);
+    }
+}
+
+#[test]
+fn the_second_edition_names_what_decides_and_no_release() {
+    let text = description(Edition::Two, &Limits::default());
+    for part in [DENO_CORE, BACKEND, V8X, OXC, DYN_ABI, LIBM, "reads 64"] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+    assert!(!text.contains(env!("CARGO_PKG_VERSION")) && !text.contains("0x"), "{text}");
+}
+
+#[test]
+fn a_change_that_could_change_results_is_noticed() {
+    let sdk = Edition::Two.sdk();
+    let modules = sdk.modules.iter().chain([&sdk.driver, &sdk.lockdown]).map(|(_, source)| *source);
+    // Comments and tests cannot change results.
+    let code = |source: &str| {
+        let source = source.split("#[cfg(test)]").next().unwrap_or_default();
+        let lines = source.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with("//"));
+        lines.collect::<Vec<_>>().join("\n")
+    };
+    let tables = keccak256(include_bytes!(concat!(env!("OUT_DIR"), "/ens_tables.rs"))).to_string();
+    let all: Vec<String> = modules.chain(SOURCES).map(code).chain([tables]).collect();
+    let now = (REVISION, hex::encode(&keccak256(all.join("\n"))[..8]));
+    assert_eq!(
+        now,
+        (1, "eba62189aa2a91ae".into()),
+        "could a run of the second edition now end otherwise? Then raise REVISION, from the first release that has the edition on. \
+         If not, only the fingerprint here is new"
+    );
+}
+
+#[test]
+fn names_the_pinned_versions() {
+    let manifest = include_str!("../../../Cargo.toml");
+    assert!(manifest.contains(&format!("deno_core = {{ version = \"={DENO_CORE}\"")));
+    assert!(manifest.contains(&format!("oxc = {{ version = \"={OXC}\"")));
+    assert!(manifest.contains(&format!("libm = \"={LIBM}\"")));
+    assert!(manifest.contains(&format!("features = [\"{BACKEND}\"")));
+    let lock = include_str!("../../../Cargo.lock");
+    assert!(lock.contains(&format!("name = \"v8x\"\nversion = \"{V8X}\"")));
+    assert!(lock.contains(&format!("name = \"alloy-dyn-abi\"\nversion = \"{DYN_ABI}\"")));
+    assert_eq!(lock.matches("name = \"alloy-dyn-abi\"").count(), 1);
+    // The first edition cannot use another engine: that would need a separate executable
+    // (docs/decisions/0014-editions.md).
+    for version in [DENO_CORE, BACKEND, V8X, OXC, DYN_ABI, LIBM] {
+        assert!(FIRST.contains(version), "{version}");
+    }
+}

@@ -1,0 +1,264 @@
+//! Tries a submission on the latest state before anything is signed for it.
+//!
+//! It is not enough that `submit` does not revert: the AttestationCenter of the first deployment also succeeds when
+//! every operation failed, and the submitter pays. So a state override of `eth_call` puts a probe's code at the
+//! submitter's own address. The probe makes the call, and reports which tasks are settled afterwards, how much gas
+//! the call used and what the submitter earned. If nothing would be settled, the operations are tried one by one to
+//! find the reasons.
+
+use std::collections::BTreeMap;
+use std::sync::Once;
+
+use alloy::primitives::{Address, Bytes, U64, U256, address};
+use alloy::sol_types::{SolCall, SolStruct};
+use ditto_core::chain::bindings::dry_run::DryRun;
+use ditto_core::chain::{Request, RpcError};
+use ditto_core::verdict::Verdict;
+use serde_json::json;
+
+use self::probe::SubmitProbe;
+use super::{Hindrance, Submit, call};
+use crate::batch::Certified;
+
+#[allow(missing_docs, clippy::pub_underscore_fields)]
+mod probe {
+    alloy::sol!(
+        #[derive(Debug)]
+        SubmitProbe,
+        "../../abi/SubmitProbe.json"
+    );
+}
+
+/// The caller of the probe: an address without a key, because endpoints may refuse calls from an address with code.
+const CALLER: Address = address!("00000000000000000000000000000000d1770b0b");
+/// The caller's balance in wei: enough for any gas at any fee.
+const PLENTY: U256 = U256::from_limbs([0, 0, 1, 0]);
+/// Gas for trying operations one by one; every endpoint allows this much for a call.
+const ONE_BY_ONE: u64 = 30_000_000;
+/// Gas that the probe uses besides `submit`, including its own calldata.
+const AROUND: u64 = 500_000;
+/// Most times that a submission without enough gas gets more.
+const MORE_GAS: usize = 3;
+/// JSON-RPC error code for parameters that a method does not accept.
+const INVALID_PARAMS: i64 = -32_602;
+
+/// Result of a trial.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Trial {
+    /// The gas limit of its transaction.
+    pub gas: u64,
+    /// Gas that it uses, including the transaction's own; 0 if the endpoint cannot say.
+    pub used: u64,
+    /// What the operations pay the submitter, in wei.
+    pub earned: U256,
+}
+
+impl Submit {
+    /// Tries the exact call at the latest block.
+    ///
+    /// # Errors
+    /// When the call would revert or settle no operation, or no endpoint answers.
+    pub(super) async fn attempt(&self, certified: &Certified, data: &Bytes) -> Result<Trial, Hindrance> {
+        let mut gas = self.gas_limit(certified, data).await?;
+        let approved = places(certified);
+        let (mut best, mut longer): (Option<(U256, Trial)>, bool) = (None, false);
+        for _ in 0..=MORE_GAS {
+            let Some(outcome) = self.probe(certified, data, gas).await? else { return self.plain(data, gas).await };
+            if !outcome.ok {
+                // The cost of verification depends on the chain: pairings cost nearly three times as much on
+                // Polygon.
+                if let Some(missing) = call::missing_gas(&outcome.reason).filter(|_| gas < call::GAS_CAP) {
+                    gas = gas.saturating_add(missing).saturating_add(missing / 4).min(call::GAS_CAP);
+                    continue;
+                }
+                if let Some((_, trial)) = best {
+                    return Ok(trial);
+                }
+                return Err(self.reverts(certified, &outcome).await);
+            }
+            let open = approved & !outcome.before;
+            let settled = open & outcome.afterwards;
+            if open.is_zero() {
+                return Err(Hindrance::Done);
+            }
+            let used = outcome.gasUsed.saturating_to::<u64>().saturating_add(call::intrinsic_gas(data));
+            if !settled.is_zero() && best.is_none_or(|(most, _)| settled.count_ones() > most.count_ones()) {
+                best = Some((settled, Trial { gas, used, earned: outcome.earned }));
+            }
+            // One failing operation prevents the whole batch, and the gas used until then is missing when each is
+            // tried alone.
+            if settled == open || longer || gas >= call::GAS_CAP {
+                break;
+            }
+            longer = true;
+            gas = gas.saturating_add(first_pass(certified)).min(call::GAS_CAP);
+        }
+        match best {
+            Some((_, trial)) => Ok(trial),
+            None => Err(self.settles_nothing(certified, approved).await?),
+        }
+    }
+
+    async fn gas_limit(&self, certified: &Certified, data: &Bytes) -> Result<u64, Hindrance> {
+        // The latest block, as this process knows it: then the process can run the call itself.
+        let head = self.head().ok_or_else(|| Hindrance::Node("no endpoint has answered yet".into()))?;
+        let asked = Request::call(self.contracts.attestation_center, &call::required_gas(certified), head);
+        let required: U256 = match self.rpc.ask_for(asked).await {
+            Err(RpcError::Reverted(data)) => return Err(Hindrance::WouldRevert(call::reason(&data))),
+            required => required?,
+        };
+        Ok(call::gas_limit(certified, data, required.saturating_to(), self.config.gas_margin_percent))
+    }
+
+    /// Lets the probe make the call. `None`: the endpoint supports no state overrides.
+    async fn probe(
+        &self,
+        certified: &Certified,
+        data: &Bytes,
+        gas: u64,
+    ) -> Result<Option<SubmitProbe::Outcome>, Hindrance> {
+        let given = gas.saturating_sub(call::intrinsic_gas(data));
+        let id = certified.batch.id;
+        let call = SubmitProbe::probeCall {
+            center: self.contracts.attestation_center,
+            proposal: id.proposal,
+            index: id.index,
+            gasGiven: U256::from(given),
+            submission: data.clone(),
+        };
+        // Without a fee, endpoints set the base fee to zero, and operations would seem to pay nothing.
+        let base = self.heads.latest().map_or(0, |head| head.base_fee);
+        let fee = U256::from(base.saturating_mul(8).saturating_add(1_000_000_000));
+        let submitter = self.account.address();
+        let around = AROUND.saturating_add(2 * call::intrinsic_gas(data)).saturating_add(gas / 32);
+        let asked = json!([
+            {
+                "from": CALLER, "to": submitter, "data": Bytes::from(call.abi_encode()),
+                "gas": U64::from(gas.saturating_add(around)), "maxFeePerGas": fee, "maxPriorityFeePerGas": "0x0",
+            },
+            "latest",
+            { submitter.to_string(): { "code": SubmitProbe::DEPLOYED_BYTECODE }, CALLER.to_string(): { "balance": PLENTY } },
+        ]);
+        let answer: Result<Bytes, RpcError> = self.rpc.ask_for(Request::new("eth_call", &asked)).await;
+        match answer {
+            Ok(returned) if returned.is_empty() => Ok(None),
+            Ok(returned) => match SubmitProbe::probeCall::abi_decode_returns(&returned) {
+                Ok(outcome) => Ok(Some(outcome)),
+                Err(error) => {
+                    Err(Hindrance::Node(format!("an endpoint returned an unexpected result for the probe: {error}")))
+                }
+            },
+            Err(RpcError::Node { code, message, .. }) if code == INVALID_PARAMS || message.contains("too many") => {
+                Ok(None)
+            }
+            Err(RpcError::Reverted(_)) => {
+                Err(Hindrance::Node("an endpoint gives calls too little gas to try the submission".into()))
+            }
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// Makes the call alone, for endpoints without state overrides. It shows reverts, but not submissions that
+    /// settle nothing.
+    async fn plain(&self, data: &Bytes, gas: u64) -> Result<Trial, Hindrance> {
+        static TOLD: Once = Once::new();
+        TOLD.call_once(|| {
+            tracing::warn!(
+                "the node takes no state overrides in eth_call, so submissions that settle nothing are not noticed before they are paid for; use another node"
+            );
+        });
+        let center = self.contracts.attestation_center;
+        let from = self.account.address();
+        let asked = json!([{ "from": from, "to": center, "data": data, "gas": U64::from(gas) }, "latest"]);
+        match self.rpc.ask(Request::new("eth_call", &asked)).await {
+            Err(RpcError::Reverted(data)) => Err(reverted(&data)),
+            Err(error) => Err(error.into()),
+            Ok(_) => Ok(Trial { gas, used: 0, earned: U256::ZERO }),
+        }
+    }
+
+    /// Why the call would revert. A later AttestationCenter also reverts when it settles nothing; then the
+    /// operations say more.
+    async fn reverts(&self, certified: &Certified, outcome: &SubmitProbe::Outcome) -> Hindrance {
+        let plain = reverted(&outcome.reason);
+        if call::is_of_the_certificate(&outcome.reason) {
+            return plain;
+        }
+        match self.settles_nothing(certified, places(certified) & !outcome.before).await {
+            Ok(Hindrance::SettlesNothing(reasons)) if reasons.is_empty() => plain,
+            Ok(hindrance) => hindrance,
+            Err(_) => plain,
+        }
+    }
+
+    /// Why none of these operations would execute. Each is tried as if it were certified alone.
+    async fn settles_nothing(&self, certified: &Certified, open: U256) -> Result<Hindrance, Hindrance> {
+        let (contracts, mut reasons) = (self.contracts, BTreeMap::new());
+        let tasks = (0u16..).zip(&certified.batch.proposed.tasks).filter(|(place, _)| open.bit(usize::from(*place)));
+        let mut left: Vec<_> = tasks.collect();
+        let tried = left.len();
+        while !left.is_empty() {
+            let operations = left.iter().map(|(_, task)| DryRun::Certified {
+                op: task.packed_for_trial(),
+                consent: self.domain.consent(task).eip712_hash_struct(),
+            });
+            let call = DryRun::dryRunCall {
+                entryPoint: contracts.entry_point,
+                module: contracts.validator_module,
+                operations: operations.collect(),
+                beneficiary: self.account.address(),
+            };
+            let asked = json!([
+                { "to": contracts.hook, "data": Bytes::from(call.abi_encode()), "gas": U64::from(ONE_BY_ONE) },
+                "latest",
+                { contracts.hook.to_string(): { "code": DryRun::DEPLOYED_BYTECODE } },
+            ]);
+            let returned: Bytes = self.rpc.ask_for(Request::new("eth_call", &asked)).await?;
+            let answers = DryRun::dryRunCall::abi_decode_returns(&returned).map_err(|error| {
+                Hindrance::Node(format!("an endpoint returned an unexpected result for the operations: {error}"))
+            })?;
+            if answers.is_empty() {
+                break;
+            }
+            let answered = answers.len().min(left.len());
+            for ((place, _), answer) in left.drain(..answered).zip(answers) {
+                if !answer.ok {
+                    reasons.insert(place, call::handover_reason(&answer.reason));
+                }
+            }
+        }
+        let all = |code: &str| reasons.len() == tried && reasons.values().all(|reason| reason.starts_with(code));
+        Ok(if all(call::NONCE_TAKEN) {
+            Hindrance::Superseded
+        } else if all(call::OUT_OF_TIME) {
+            Hindrance::TooLate
+        } else {
+            Hindrance::SettlesNothing(reasons)
+        })
+    }
+}
+
+fn reverted(data: &[u8]) -> Hindrance {
+    match call::reason(data) {
+        _ if call::is_done(data) => Hindrance::Done,
+        reason if call::lost_power(data) => Hindrance::NoQuorum(reason),
+        reason => Hindrance::WouldRevert(reason),
+    }
+}
+
+/// One bit for each task that a certificate approves.
+fn places(certified: &Certified) -> U256 {
+    let mut places = U256::ZERO;
+    for (place, verdict) in certified.verdicts.0.iter().enumerate().take(256) {
+        places.set_bit(place, *verdict == Verdict::Approve);
+    }
+    places
+}
+
+/// Gas that the EntryPoint may use for all operations before one of them prevents the whole batch: it validates
+/// each, and executes none until all are valid.
+fn first_pass(certified: &Certified) -> u64 {
+    let tasks = certified.batch.proposed.tasks.iter().zip(&certified.verdicts.0);
+    let approved = tasks.filter(|(_, verdict)| **verdict == Verdict::Approve);
+    approved.map(|(task, _)| task.op.verification_gas.saturating_add(40_000)).fold(0, u64::saturating_add)
+}

@@ -1,0 +1,66 @@
+//! Bindings of the contracts that only this crate needs, generated from `abi/`.
+
+#![allow(missing_docs, clippy::too_many_arguments, clippy::pub_underscore_fields)]
+
+pub mod governance {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        AvsGovernance,
+        "../../abi/AvsGovernance.json"
+    );
+}
+
+pub mod handler {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        InternalTaskHandler,
+        "../../abi/InternalTaskHandler.json"
+    );
+}
+
+pub mod treasury {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        Rewards,
+        "../../abi/Rewards.json"
+    );
+}
+
+pub mod challenges {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        ChallengeManager,
+        "../../abi/ChallengeManager.json"
+    );
+}
+
+pub mod messages {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        MessageHandler,
+        "../../abi/MessageHandler.json"
+    );
+}
+
+pub mod powers {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        StakePowers,
+        "../../abi/StakePowers.json"
+    );
+}
+
+pub mod payments {
+    alloy::sol!(
+        #[sol(rpc)]
+        #[derive(Debug, PartialEq, Eq)]
+        StakerPayments,
+        "../../abi/StakerPayments.json"
+    );
+}

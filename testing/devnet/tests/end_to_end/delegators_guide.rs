@@ -1,0 +1,81 @@
+//! The delegators' guide, word for word: its commands delegate stake on a devnet's contracts, and take it back. The devnet
+//! prints the variables that they need.
+
+use std::process::{Command, Output};
+
+const GUIDE: &str = include_str!("../../../../docs/delegators-guide.md");
+/// Blocks of a devnet for which stake that leaves can be slashed.
+const UNBONDING: u64 = 10;
+
+/// The guide's commands, block by block.
+fn blocks() -> Vec<&'static str> {
+    GUIDE.split("```sh\n").skip(1).map(|rest| rest.split("```").next().unwrap()).collect()
+}
+
+/// A shell with `cast`, and with the variables that the devnet prints.
+struct Shell {
+    path: String,
+    exports: String,
+}
+
+impl Shell {
+    fn new(printed: &str) -> Self {
+        let cast = ditto_testing::npm::foundry("cast").unwrap();
+        let exports: Vec<&str> = printed.lines().filter(|line| line.starts_with("  export ")).collect();
+        let path = format!("{}:{}", cast.parent().unwrap().display(), std::env::var("PATH").unwrap());
+        Self { path, exports: exports.join("\n") }
+    }
+
+    fn run(&self, script: &str) -> Output {
+        let script = format!("set -euo pipefail\n{}\n{script}", self.exports);
+        Command::new("bash").args(["-c", &script]).env("PATH", &self.path).output().unwrap()
+    }
+
+    /// What a script prints that succeeds.
+    fn says(&self, script: &str) -> String {
+        let Output { status, stdout, stderr } = self.run(script);
+        let (said, errors) = (String::from_utf8_lossy(&stdout).into_owned(), String::from_utf8_lossy(&stderr));
+        assert!(status.success(), "{script}\n{said}{errors}");
+        said
+    }
+
+    /// A number that a contract on L1 returns.
+    fn number(&self, call: &str) -> u64 {
+        let said = self.says(&format!("cast call --rpc-url $L1 {call}"));
+        said.split_whitespace().next().unwrap().trim_matches(['[', ']']).parse().unwrap()
+    }
+}
+
+pub fn works_word_for_word(printed: &str) {
+    let shell = Shell::new(printed);
+    // A block for each transaction, however long the commands take. Some blocks after the beginning, somebody can slash.
+    for request in ["evm_setIntervalMining 0", "evm_setAutomine true", &format!("anvil_mine {}", 2 * UNBONDING)] {
+        shell.says(&format!("cast rpc --rpc-url $L1 {request}"));
+    }
+
+    let [on_target, on_l1, delegating, leaving, back] = blocks()[..] else { panic!("other blocks than these") };
+    let ether = 10_u64.pow(18);
+    let tokens = || shell.number("$TOKEN 'balanceOf(address)(uint256)' $STAKER");
+    let delegated = || {
+        shell.number(
+            "$DELEGATION 'getOperatorsShares(address[],address[])(uint256[][])' \"[$OPERATOR]\" \"[$STRATEGY]\"",
+        )
+    };
+    let told = shell.says(on_target);
+    let told: Vec<&str> = told.lines().collect();
+    assert_eq!(told, ["100000000000000000 [1e17]", "600", "2", "0"], "a tenth, for ten minutes, and never yet");
+    let told = shell.says(on_l1);
+    assert!(told.contains("(1000000000000000000 [1e18], 0, 0)"), "all is allocated: {told}");
+    assert!(!told.lines().next().unwrap().contains("0x0000000000000000000000000000000000000000"), "{told}");
+
+    let own = delegated();
+    shell.says(delegating);
+    assert_eq!((tokens(), delegated()), (9 * ether, own + ether), "the staker's, and the operator's own");
+    shell.says(leaving);
+    assert_eq!((tokens(), delegated()), (9 * ether, own), "on the way");
+    let early = shell.run(back);
+    assert!(!early.status.success(), "the delay is not over");
+    shell.says(&format!("cast rpc --rpc-url $L1 anvil_mine {UNBONDING}"));
+    shell.says(back);
+    assert_eq!(tokens(), 10 * ether);
+}

@@ -1,0 +1,220 @@
+//! The contracts' answers to `eth_call`.
+
+use alloy::primitives::aliases::{U48, U96};
+use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::SolCall;
+use ditto_core::chain::bindings::attestation_center::AttestationCenter as Center;
+use ditto_core::chain::bindings::call_meter::CallMeter;
+use ditto_core::chain::bindings::dry_run::DryRun;
+use ditto_core::chain::bindings::obls::OBLS;
+use ditto_core::chain::bindings::registry::WorkflowRegistry;
+use ditto_core::chain::bindings::rests::PerformerRests::{Resting, restingCall};
+use ditto_core::chain::bindings::validator_module::DittoValidatorModule as Module;
+
+use super::submit::{failed_op, refused};
+use super::{Block, Chain, GAUGE, State, gauge};
+
+#[allow(missing_docs, clippy::pub_underscore_fields)]
+mod probe {
+    alloy::sol!(SubmitProbe, "../../abi/SubmitProbe.json");
+}
+use probe::SubmitProbe;
+
+/// The power source of `OBLS`.
+const HANDLER: Address = Address::repeat_byte(0x17);
+/// The gas that an operation's calls use.
+const GAS: u64 = 50_000;
+
+fn selector(data: &[u8]) -> [u8; 4] {
+    data.first_chunk().copied().unwrap_or_default()
+}
+
+fn decoded<C: SolCall>(data: &[u8]) -> Result<C, Bytes> {
+    C::abi_decode(data).map_err(|_| Bytes::new())
+}
+
+impl Chain {
+    /// Answers a call at a block.
+    ///
+    /// # Errors
+    /// The revert data.
+    pub(super) fn call(
+        &mut self,
+        block: &Block,
+        (from, to): (Address, Address),
+        data: &[u8],
+        overridden: bool,
+    ) -> Result<Bytes, Bytes> {
+        let (contracts, state) = (self.terms.contracts, &block.state);
+        let returned = match selector(data) {
+            Center::taskDefinitionCall::SELECTOR => {
+                Center::taskDefinitionCall::abi_encode_returns(&Center::TaskDefinition {
+                    approveNumerator: 2,
+                    approveDenominator: 3,
+                    rejectNumerator: 1,
+                    rejectDenominator: 3,
+                    minimumPower: U96::ZERO,
+                    active: true,
+                    maxAttesters: self.terms.seats,
+                    minimumAttesterPower: U96::ZERO,
+                })
+            }
+            Center::aggregatorDeadlineCall::SELECTOR => {
+                Center::aggregatorDeadlineCall::abi_encode_returns(&self.terms.deadline)
+            }
+            Center::doneCall::SELECTOR => {
+                let call = decoded::<Center::doneCall>(data)?;
+                let done = state.done.get(&(call.proposal, call.index)).copied().unwrap_or_default();
+                Center::doneCall::abi_encode_returns(&done)
+            }
+            Center::requiredGasCall::SELECTOR => {
+                let call = decoded::<Center::requiredGasCall>(data)?;
+                Center::requiredGasCall::abi_encode_returns(&U256::from(500_000 * call.operations.len()))
+            }
+            Center::submitCall::SELECTOR => {
+                let mut after = State::clone(state);
+                self.submit(&mut after, (block.number + 1, block.time + 1), from, data)?;
+                Vec::new()
+            }
+            SubmitProbe::probeCall::SELECTOR if overridden => {
+                let call = decoded::<SubmitProbe::probeCall>(data)?;
+                let name = (call.proposal, call.index);
+                let done = |state: &State| state.done.get(&name).copied().unwrap_or_default();
+                let (before, mut after) = (done(state), State::clone(state));
+                let went = self.submit(&mut after, (block.number + 1, block.time + 1), to, &call.submission);
+                SubmitProbe::probeCall::abi_encode_returns(&SubmitProbe::Outcome {
+                    ok: went.is_ok(),
+                    gasUsed: U256::from(600_000),
+                    before,
+                    afterwards: if went.is_ok() { done(&after) } else { before },
+                    earned: U256::from(1_000_000_000_000_000u64),
+                    reason: went.err().unwrap_or_default(),
+                })
+            }
+            DryRun::fundsCall::SELECTOR if overridden => {
+                let call = decoded::<DryRun::fundsCall>(data)?;
+                let held = |_| DryRun::Funds { deposit: U256::from(10).pow(U256::from(20)), balance: U256::ZERO };
+                DryRun::fundsCall::abi_encode_returns(&call.accounts.iter().map(held).collect())
+            }
+            DryRun::standingCall::SELECTOR if overridden => {
+                let call = decoded::<DryRun::standingCall>(data)?;
+                let standing = |question: &DryRun::Question| {
+                    let key: U256 = U256::from(question.nonceKey);
+                    let next = state.lanes.get(&(question.account, key)).copied().unwrap_or_default();
+                    let session = DryRun::Session {
+                        sessionKey: question.sessionKey,
+                        validAfter: U48::ZERO,
+                        validUntil: U48::ZERO,
+                        policyHash: self.terms.policy,
+                    };
+                    DryRun::Standing { known: true, session, nonce: (key << 64) | U256::from(next) }
+                };
+                DryRun::standingCall::abi_encode_returns(&call.questions.iter().map(standing).collect())
+            }
+            DryRun::dryRunCall::SELECTOR if overridden => {
+                let call = decoded::<DryRun::dryRunCall>(data)?;
+                let tried = |certified: &DryRun::Certified| {
+                    let op = Center::PackedUserOperation {
+                        sender: certified.op.sender,
+                        nonce: certified.op.nonce,
+                        initCode: certified.op.initCode.clone(),
+                        callData: certified.op.callData.clone(),
+                        accountGasLimits: certified.op.accountGasLimits,
+                        preVerificationGas: certified.op.preVerificationGas,
+                        gasFees: certified.op.gasFees,
+                        paymasterAndData: certified.op.paymasterAndData.clone(),
+                        signature: certified.op.signature.clone(),
+                    };
+                    let reason = refused(state, &op, block.time).map(failed_op);
+                    DryRun::Tried { ok: reason.is_none(), gasUsed: U256::from(GAS), reason: reason.unwrap_or_default() }
+                };
+                DryRun::dryRunCall::abi_encode_returns(&call.operations.iter().map(tried).collect())
+            }
+            CallMeter::meterCall::SELECTOR if overridden => {
+                let call = decoded::<CallMeter::meterCall>(data)?;
+                let tried = |_| CallMeter::Tried { ok: true, gasUsed: U256::from(GAS), reason: Bytes::new() };
+                CallMeter::meterCall::abi_encode_returns(&call.executions.iter().map(tried).collect())
+            }
+            WorkflowRegistry::codeOfCall::SELECTOR | WorkflowRegistry::policyOfCall::SELECTOR
+                if to == contracts.registry =>
+            {
+                // Both take a hash and return bytes.
+                let call = decoded::<WorkflowRegistry::codeOfCall>(
+                    &[&WorkflowRegistry::codeOfCall::SELECTOR[..], &data[4..]].concat(),
+                )?;
+                let content = self.terms.contents.get(&call.codeHash).ok_or_else(Bytes::new)?;
+                WorkflowRegistry::codeOfCall::abi_encode_returns(content)
+            }
+            Module::spentCall::SELECTOR => {
+                let call = decoded::<Module::spentCall>(data)?;
+                let asked = call.accounts.into_iter().zip(call.sessionNonces);
+                Module::spentCall::abi_encode_returns(&asked.map(|one| state.spent.contains(&one)).collect())
+            }
+            Module::spentWordsCall::SELECTOR => {
+                let call = decoded::<Module::spentWordsCall>(data)?;
+                let mut words = vec![U256::ZERO; call.count.to()];
+                for (_, occurrence) in state.spent.iter().filter(|(account, _)| *account == call.account) {
+                    let place = (*occurrence >> 8usize).checked_sub(call.first).and_then(|at| usize::try_from(at).ok());
+                    if let Some(word) = place.and_then(|place| words.get_mut(place)) {
+                        word.set_bit(occurrence.byte(0).into(), true);
+                    }
+                }
+                Module::spentWordsCall::abi_encode_returns(&words)
+            }
+            restingCall::SELECTOR if to == HANDLER => {
+                let resting = state.resting.iter().filter(|(_, until)| **until > block.time);
+                let rest = |(operator, until): (&Address, &u64)| Resting { operator: *operator, until: *until };
+                restingCall::abi_encode_returns(&resting.map(rest).collect())
+            }
+            _ if to == GAUGE => U256::from(gauge(block.time)).to_be_bytes::<32>().to_vec(),
+            _ if to == contracts.obls => return self.operators(block, data),
+            _ => return Err(Bytes::new()),
+        };
+        Ok(returned.into())
+    }
+
+    fn operators(&self, block: &Block, data: &[u8]) -> Result<Bytes, Bytes> {
+        let state = &block.state;
+        let returned = match selector(data) {
+            OBLS::currentSetIdCall::SELECTOR => {
+                OBLS::currentSetIdCall::abi_encode_returns(&u32::try_from(state.sets.len()).unwrap_or_default())
+            }
+            OBLS::powerSourceCall::SELECTOR => OBLS::powerSourceCall::abi_encode_returns(&HANDLER),
+            OBLS::isAcceptedCall::SELECTOR => {
+                let id = decoded::<OBLS::isAcceptedCall>(data)?.setId;
+                OBLS::isAcceptedCall::abi_encode_returns(&state.accepts(id, block.time, self.terms.grace))
+            }
+            OBLS::setOfCall::SELECTOR => {
+                let set = state.set(decoded::<OBLS::setOfCall>(data)?.setId).ok_or_else(Bytes::new)?;
+                OBLS::setOfCall::abi_encode_returns(&OBLS::Set {
+                    createdAtBlock: set.created.0,
+                    supersededAt: set.superseded.unwrap_or_default(),
+                    size: u32::try_from(set.members.len()).unwrap_or_default(),
+                    totalPower: U96::from(set.members.iter().map(|member| member.power).sum::<u64>()),
+                    keys: Vec::new(),
+                    randomness: set.randomness,
+                })
+            }
+            OBLS::jailedOfCall::SELECTOR => {
+                let set = state.set(decoded::<OBLS::jailedOfCall>(data)?.setId).ok_or_else(Bytes::new)?;
+                let mut word = U256::ZERO;
+                for (at, member) in set.members.iter().enumerate() {
+                    word.set_bit(at, state.is_jailed(member.controller));
+                }
+                OBLS::jailedOfCall::abi_encode_returns(&vec![word])
+            }
+            OBLS::membersOfCall::SELECTOR => {
+                let set = state.set(decoded::<OBLS::membersOfCall>(data)?.setId).ok_or_else(Bytes::new)?;
+                let member = |member: &super::Member| OBLS::Member {
+                    controller: member.controller,
+                    signer: member.signer,
+                    power: U96::from(member.power),
+                    key: member.key.to_eip2537().to_vec().into(),
+                };
+                OBLS::membersOfCall::abi_encode_returns(&set.members.iter().map(member).collect())
+            }
+            _ => return Err(Bytes::new()),
+        };
+        Ok(returned.into())
+    }
+}
