@@ -271,8 +271,7 @@ pub fn make_state_dir(config: &OperatorConfig) -> anyhow::Result<()> {
 }
 
 #[cfg(test)]
-#[path = "guides_tests.rs"]
-mod guides;
+mod guides_tests;
 
 #[cfg(test)]
 mod tests {

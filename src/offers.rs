@@ -105,5 +105,4 @@ impl Offers {
 }
 
 #[cfg(test)]
-#[path = "offers_tests.rs"]
 mod tests;

@@ -342,5 +342,4 @@ fn task_bytes(task: &Task) -> usize {
 }
 
 #[cfg(test)]
-#[path = "propose_tests.rs"]
 mod tests;

@@ -327,5 +327,4 @@ fn most_done<'a>(slots: impl Iterator<Item = &'a Counts>) -> usize {
 }
 
 #[cfg(test)]
-#[path = "quota_tests.rs"]
 mod tests;

@@ -244,5 +244,4 @@ fn check(loaded: &Loaded<AggregatorConfig>) -> Result<(), ConfigError> {
 }
 
 #[cfg(test)]
-#[path = "config_tests.rs"]
 mod tests;

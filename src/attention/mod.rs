@@ -94,5 +94,4 @@ impl Attention {
 }
 
 #[cfg(test)]
-#[path = "attention_tests.rs"]
 mod tests;

@@ -133,5 +133,4 @@ impl Sign {
 }
 
 #[cfg(test)]
-#[path = "sign_tests.rs"]
 mod tests;

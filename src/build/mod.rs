@@ -392,5 +392,4 @@ async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) 
 }
 
 #[cfg(test)]
-#[path = "build_tests.rs"]
 mod tests;

@@ -133,5 +133,4 @@ pub fn files(state_dir: &Path) -> Vec<PathBuf> {
 }
 
 #[cfg(test)]
-#[path = "challenges_tests.rs"]
 mod tests;

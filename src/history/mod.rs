@@ -229,5 +229,4 @@ impl Files {
 }
 
 #[cfg(test)]
-#[path = "history_tests.rs"]
 mod tests;

@@ -493,5 +493,4 @@ fn sits_out(context: &SlotContext) -> bool {
 }
 
 #[cfg(test)]
-#[path = "plan_tests.rs"]
 mod tests;

@@ -148,5 +148,4 @@ fn hexadecimal(json: &str) -> Option<String> {
 }
 
 #[cfg(test)]
-#[path = "answer_tests.rs"]
 mod tests;

@@ -336,5 +336,4 @@ impl Reads for Reader {
 }
 
 #[cfg(test)]
-#[path = "reads_tests.rs"]
 mod tests;

@@ -323,5 +323,4 @@ fn shape(rpc: &Rpc, cause: String) -> RpcError {
 }
 
 #[cfg(test)]
-#[path = "registry_tests.rs"]
 mod tests;

@@ -306,5 +306,4 @@ impl Published {
 }
 
 #[cfg(test)]
-#[path = "published_tests.rs"]
 mod tests;

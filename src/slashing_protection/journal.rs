@@ -479,9 +479,7 @@ pub(super) fn key(occurrence: Occurrence, slot: Slot) -> [u8; 24] {
 }
 
 #[cfg(test)]
-#[path = "journal_tests.rs"]
 mod tests;
 
 #[cfg(test)]
-#[path = "journal_crash_tests.rs"]
 mod crash_tests;

@@ -227,5 +227,4 @@ impl Actor for Certify {
 }
 
 #[cfg(test)]
-#[path = "certify_tests.rs"]
 mod tests;

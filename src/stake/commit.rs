@@ -98,5 +98,4 @@ impl Actor for Commit {
 }
 
 #[cfg(test)]
-#[path = "commit_tests.rs"]
 mod tests;

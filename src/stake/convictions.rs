@@ -91,5 +91,4 @@ impl Convictions {
 }
 
 #[cfg(test)]
-#[path = "convictions_tests.rs"]
 mod tests;

@@ -194,5 +194,4 @@ pub(crate) fn own_key(key: &PublicKey) -> B256 {
 }
 
 #[cfg(test)]
-#[path = "rounds_tests.rs"]
 mod tests;

@@ -59,5 +59,4 @@ impl Stakers {
 }
 
 #[cfg(test)]
-#[path = "stakers_tests.rs"]
 mod tests;

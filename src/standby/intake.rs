@@ -226,5 +226,4 @@ fn gossip(topic: Topic, bytes: Vec<u8>, from: PeerId) -> Event {
 }
 
 #[cfg(test)]
-#[path = "intake_tests.rs"]
 mod tests;

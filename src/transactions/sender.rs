@@ -310,5 +310,4 @@ impl Sender {
 }
 
 #[cfg(test)]
-#[path = "sender_tests.rs"]
 mod tests;

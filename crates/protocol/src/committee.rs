@@ -201,5 +201,4 @@ fn point(seed: B256, seat: u128, width: u128) -> u128 {
 }
 
 #[cfg(test)]
-#[path = "committee_tests.rs"]
 mod tests;

@@ -88,5 +88,4 @@ fn description(edition: Edition, limits: &Limits) -> String {
 }
 
 #[cfg(test)]
-#[path = "engine_id_tests.rs"]
 mod tests;

@@ -322,5 +322,4 @@ fn calls(mut body: &[u8], limit: usize) -> Result<Vec<Call>, MessageError> {
 }
 
 #[cfg(test)]
-#[path = "message_tests.rs"]
 mod tests;

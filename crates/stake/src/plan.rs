@@ -74,5 +74,4 @@ fn members(l1: &L1State, chain: &ChainState) -> Vec<Seat> {
 }
 
 #[cfg(test)]
-#[path = "plan_tests.rs"]
 mod tests;

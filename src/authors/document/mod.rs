@@ -359,5 +359,4 @@ fn readable(field: &Field<'_>, options: &Options) -> Result<u64, ImportError> {
 }
 
 #[cfg(test)]
-#[path = "document_tests.rs"]
 mod tests;

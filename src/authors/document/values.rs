@@ -175,5 +175,4 @@ fn not(wanted: &str, json: &Value) -> String {
 }
 
 #[cfg(test)]
-#[path = "values_tests.rs"]
 mod tests;

@@ -150,8 +150,7 @@ fn every_minute(fields: &[&str]) -> Option<String> {
 }
 
 #[cfg(test)]
-#[path = "schedule_tests.rs"]
-mod second;
+mod second_tests;
 
 #[cfg(test)]
 mod tests {

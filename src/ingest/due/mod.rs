@@ -353,5 +353,4 @@ fn returned(answer: ReadAnswer) -> Result<Bytes, Unknown> {
 }
 
 #[cfg(test)]
-#[path = "due_tests.rs"]
 mod tests;

@@ -97,5 +97,4 @@ pub(super) fn names_a_day(schedule: &str) -> bool {
 }
 
 #[cfg(test)]
-#[path = "cron_tests.rs"]
 mod tests;

@@ -207,5 +207,4 @@ pub fn crons_have_a_common_minute(schedules: &[&str]) -> bool {
 }
 
 #[cfg(test)]
-#[path = "triggers_tests.rs"]
 mod tests;

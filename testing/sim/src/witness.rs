@@ -275,5 +275,4 @@ impl Witness {
 }
 
 #[cfg(test)]
-#[path = "witness_tests.rs"]
 mod tests;

@@ -196,5 +196,4 @@ impl Batcher {
 }
 
 #[cfg(test)]
-#[path = "logs_tests.rs"]
 mod tests;

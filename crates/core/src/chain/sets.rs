@@ -315,5 +315,4 @@ async fn in_office(look: &mut Look<'_>, newest: u32) -> Result<u32, SetError> {
 }
 
 #[cfg(test)]
-#[path = "sets_tests.rs"]
 mod tests;

@@ -411,5 +411,4 @@ pub(super) fn cut(line: &str, width: usize) -> String {
 }
 
 #[cfg(test)]
-#[path = "draw_tests.rs"]
 mod tests;

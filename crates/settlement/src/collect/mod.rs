@@ -276,5 +276,4 @@ impl Collect {
 }
 
 #[cfg(test)]
-#[path = "collect_tests.rs"]
 mod tests;

@@ -341,5 +341,4 @@ impl Heard {
 }
 
 #[cfg(test)]
-#[path = "screening_tests.rs"]
 mod tests;

@@ -194,5 +194,4 @@ pub fn list(state_dir: &Path) -> Result<Vec<Listed>, StoreError> {
 }
 
 #[cfg(test)]
-#[path = "tests.rs"]
 mod tests;

@@ -307,5 +307,4 @@ fn plant<S: Scheme>(leaves: &[S::Sum], first: usize) -> (Tree<S>, S::Sum) {
 }
 
 #[cfg(test)]
-#[path = "bisect_tests.rs"]
 mod tests;

@@ -123,5 +123,4 @@ impl Allowance {
 }
 
 #[cfg(test)]
-#[path = "gossiped_votes_tests.rs"]
 mod tests;

@@ -325,13 +325,10 @@ pub async fn timer(
 }
 
 #[cfg(test)]
-#[path = "reopen_tests.rs"]
-mod reopen;
+mod reopen_tests;
 
 #[cfg(test)]
-#[path = "liars_tests.rs"]
-mod liars;
+mod liars_tests;
 
 #[cfg(test)]
-#[path = "split_tests.rs"]
 mod tests;

@@ -259,5 +259,4 @@ pub fn digest_of(batch: &Batch, verdicts: &VerdictVector, domain: &ditto_core::c
 }
 
 #[cfg(test)]
-#[path = "vote_pool_tests.rs"]
 mod tests;

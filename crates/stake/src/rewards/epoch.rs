@@ -109,5 +109,4 @@ impl<'a> Shares<'a> {
 }
 
 #[cfg(test)]
-#[path = "epoch_tests.rs"]
 mod tests;

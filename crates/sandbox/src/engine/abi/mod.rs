@@ -337,5 +337,4 @@ fn bytes(text: &str) -> Result<Vec<u8>, String> {
 const MAX_SAFE: U256 = U256::from_limbs([(1 << 53) - 1, 0, 0, 0]);
 
 #[cfg(test)]
-#[path = "tests.rs"]
 mod tests;

@@ -28,11 +28,8 @@ use crate::reads::SlotReads;
 use crate::slashing_protection::Journal;
 use crate::slot_stats::SlotStats;
 
-#[path = "judge_conflict_tests.rs"]
 mod conflicts;
-#[path = "judge_gossip_tests.rs"]
 mod gossip;
-#[path = "judge_question_tests.rs"]
 mod questions;
 
 const SLOT: Slot = 10;

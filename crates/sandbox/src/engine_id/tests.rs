@@ -8,18 +8,18 @@ const EDITIONS: [Edition; 2] = [Edition::One, Edition::Two];
 
 /// Everything that can change a result of the second edition, besides the versions in its id.
 const SOURCES: [&str; 12] = [
-    include_str!("engine/abi/mod.rs"),
-    include_str!("engine/abi/signature.rs"),
-    include_str!("engine/abi/typed_data.rs"),
-    include_str!("engine/abi/value.rs"),
-    include_str!("engine/compile.rs"),
-    include_str!("engine/ens/mod.rs"),
-    include_str!("engine/ens/normal_form.rs"),
-    include_str!("engine/ens/tables.rs"),
-    include_str!("engine/imports.rs"),
-    include_str!("engine/nesting.rs"),
-    include_str!("event.rs"),
-    include_str!("read.rs"),
+    include_str!("../engine/abi/mod.rs"),
+    include_str!("../engine/abi/signature.rs"),
+    include_str!("../engine/abi/typed_data.rs"),
+    include_str!("../engine/abi/value.rs"),
+    include_str!("../engine/compile.rs"),
+    include_str!("../engine/ens/mod.rs"),
+    include_str!("../engine/ens/normal_form.rs"),
+    include_str!("../engine/ens/tables.rs"),
+    include_str!("../engine/imports.rs"),
+    include_str!("../engine/nesting.rs"),
+    include_str!("../event.rs"),
+    include_str!("../read.rs"),
 ];
 
 #[test]
@@ -78,12 +78,12 @@ fn a_change_that_could_change_results_is_noticed() {
 
 #[test]
 fn names_the_pinned_versions() {
-    let manifest = include_str!("../../../Cargo.toml");
+    let manifest = include_str!("../../../../Cargo.toml");
     assert!(manifest.contains(&format!("deno_core = {{ version = \"={DENO_CORE}\"")));
     assert!(manifest.contains(&format!("oxc = {{ version = \"={OXC}\"")));
     assert!(manifest.contains(&format!("libm = \"={LIBM}\"")));
     assert!(manifest.contains(&format!("features = [\"{BACKEND}\"")));
-    let lock = include_str!("../../../Cargo.lock");
+    let lock = include_str!("../../../../Cargo.lock");
     assert!(lock.contains(&format!("name = \"v8x\"\nversion = \"{V8X}\"")));
     assert!(lock.contains(&format!("name = \"alloy-dyn-abi\"\nversion = \"{DYN_ABI}\"")));
     assert_eq!(lock.matches("name = \"alloy-dyn-abi\"").count(), 1);

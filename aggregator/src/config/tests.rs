@@ -4,7 +4,7 @@ use ditto_core::keystore::{self, Cost, Password};
 use ditto_core::stage::StageConfig;
 use std::os::unix::fs::PermissionsExt;
 
-pub(crate) const EXAMPLE: &str = include_str!("../aggregator.example.toml");
+pub(crate) const EXAMPLE: &str = include_str!("../../aggregator.example.toml");
 
 fn load(text: &str, set: &[(&str, &str)]) -> Result<AggregatorConfig, ConfigError> {
     let mut layers = Layers::new();

@@ -24,9 +24,7 @@ use super::*;
 use crate::reads::{ReadsConfig, SlotReads};
 use crate::registry::triggers::{Comparison, EventFilter, KIND_CONDITION, KIND_EVENT, KIND_INTERVAL, Reading, Trigger};
 
-#[path = "due_executions_tests.rs"]
 mod executed;
-#[path = "turn_tests.rs"]
 mod turn;
 
 const GENESIS: u64 = 1_000;

@@ -77,7 +77,7 @@ fn problems(text: &str, ours: &dyn Fn(&str) -> bool, load: &dyn Fn(&Path) -> Vec
 
 #[test]
 fn the_page_on_configuration_has_every_key_with_its_default() {
-    let text = documented(include_str!("../docs/configuration.md"));
+    let text = documented(include_str!("../../docs/configuration.md"));
     let load = |file: &Path| OperatorConfig::load(Some(file), &[], None).unwrap().shown().unwrap();
     assert_eq!(problems(text, &|_| true, &load), [""; 0]);
     // The check finds missing and wrong values.
@@ -95,8 +95,8 @@ fn the_packages_examples_name_every_rule_and_are_whole_with_each_preset() {
             _ => AggregatorConfig::load(Some(file.path()), &[]).unwrap().network,
         }
     };
-    let operator = include_str!("../systemd/operator.toml");
-    for (what, example) in [("operator", operator), ("aggregator", include_str!("../systemd/aggregator.toml"))] {
+    let operator = include_str!("../../systemd/operator.toml");
+    for (what, example) in [("operator", operator), ("aggregator", include_str!("../../systemd/aggregator.toml"))] {
         let rules = serde_json::to_value(load(example, what)).unwrap();
         let commented = commented(example);
         for (rule, default) in rules.as_object().unwrap() {
@@ -120,7 +120,7 @@ fn the_packages_examples_name_every_rule_and_are_whole_with_each_preset() {
 
 #[test]
 fn the_presets_of_the_page_are_those_there_are() {
-    let page = include_str!("../docs/configuration.md");
+    let page = include_str!("../../docs/configuration.md");
     for Preset { name, chain, slot_seconds, pin_lag_seconds, poll_ms, set_settles_blocks, confirmations, .. } in PRESETS
     {
         let row = page.lines().find(|line| line.starts_with(&format!("| `{name}` | {chain} | "))).unwrap_or_default();
@@ -134,7 +134,7 @@ fn the_presets_of_the_page_are_those_there_are() {
 
 #[test]
 fn the_aggregator_s_guide_has_every_key_of_its_own_with_its_default() {
-    let text = documented(include_str!("../docs/aggregators-guide.md"));
+    let text = documented(include_str!("../../docs/aggregators-guide.md"));
     let load = |file: &Path| AggregatorConfig::loaded(Some(file), &[]).unwrap().shown().unwrap();
     // The other keys are the operator's, and are in its guide.
     let ours = |key: &str| !["network.", "chains.", "p2p.", "telemetry."].iter().any(|table| key.starts_with(table));
