@@ -5,7 +5,7 @@
 
 #[path = "../tests/all/build/fixture.rs"]
 mod fixture;
-#[path = "../crates/core/tests/chain/proxy.rs"]
+#[path = "../crates/chain/tests/all/proxy.rs"]
 mod proxy;
 
 use std::collections::BTreeMap;
@@ -13,9 +13,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, Bytes};
-use ditto_core::chain::{Batcher, ChainConfig, Request, Rpc};
-use ditto_core::proposal::Pin;
+use ditto_chain::{Batcher, ChainConfig, Request, Rpc};
 use ditto_operator::reads::{ReadCache, ReadsConfig};
+use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
 use fixture::Fixture;
 use futures::future::join_all;
@@ -148,7 +148,7 @@ impl Stack {
                         let request = match read {
                             Read::Call { to, data } => Request::call(to, &data, pin.hash),
                             Read::Balance { address } => {
-                                Request::new("eth_getBalance", &json!([address, ditto_core::chain::at(pin.hash)]))
+                                Request::new("eth_getBalance", &json!([address, ditto_chain::at(pin.hash)]))
                             }
                             _ => unreachable!("workflows of this bench make no other reads"),
                         };

@@ -8,8 +8,8 @@ use alloy::primitives::{Address, U256};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
-use ditto_core::chain::Rpc;
-use ditto_core::chain::bindings::obls::OBLS;
+use ditto_chain::Rpc;
+use ditto_chain::bindings::obls::OBLS;
 use ditto_settlement::tx::Account;
 use tokio::task::JoinHandle;
 

@@ -8,9 +8,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_core::clock::Slot;
-use ditto_core::stage::Outcome;
 use ditto_core::telemetry::Check;
+use ditto_protocol::clock::Slot;
+use ditto_runtime::stage::Outcome;
 use tokio_util::sync::CancellationToken;
 
 /// Pause between two checks.

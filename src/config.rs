@@ -7,19 +7,19 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use ditto_core::chain::{ChainConfig, ContractsConfig};
+use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
 use ditto_core::doctor::network::Shared;
 use ditto_core::exposed::shown;
-use ditto_core::network::NetworkConfig;
 use ditto_core::onchain_config::Announcement;
-use ditto_core::owner;
-use ditto_core::p2p::P2pConfig;
 use ditto_core::secret::SecretSource;
-use ditto_core::stage::StageConfig;
-use ditto_core::store::WriterConfig;
 use ditto_core::telemetry::TelemetryConfig;
 use ditto_executor::config::ExecutorConfig;
+use ditto_p2p::P2pConfig;
+use ditto_protocol::network::NetworkConfig;
+use ditto_runtime::owner;
+use ditto_runtime::stage::StageConfig;
+use ditto_runtime::store::WriterConfig;
 use ditto_sandbox::SandboxConfig;
 use serde::{Deserialize, Serialize};
 

@@ -9,8 +9,8 @@ use std::collections::HashSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use ditto_core::stage::Deadline;
-use ditto_core::task::WorkflowId;
+use ditto_protocol::task::WorkflowId;
+use ditto_runtime::stage::Deadline;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.

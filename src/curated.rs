@@ -8,9 +8,9 @@
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol;
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::chain::bindings::curators::Curators::Version;
-use ditto_core::chain::bindings::curators::{self, Curators};
-use ditto_core::chain::{Batcher, Head, Request, RpcError};
+use ditto_chain::bindings::curators::Curators::Version;
+use ditto_chain::bindings::curators::{self, Curators};
+use ditto_chain::{Batcher, Head, Request, RpcError};
 
 use crate::policy::{self, Policy};
 
@@ -172,7 +172,7 @@ mod tests {
         assert_eq!(
             at,
             curators::ADDRESS,
-            "the bytecode has changed: write this address into crates/core/src/chain/bindings.rs"
+            "the bytecode has changed: write this address into crates/chain/src/bindings.rs"
         );
     }
 

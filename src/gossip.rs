@@ -1,10 +1,10 @@
 //! Passes messages of the network to the pipeline.
 
-use ditto_core::admission::AcceptedSets;
-use ditto_core::p2p::{Acceptance, Event, Topic, Transport};
-use ditto_core::proposal::BatchId;
-use ditto_core::stage::{Deadline, Outbox, Refused};
-use ditto_core::wire::{self, Split};
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Acceptance, Event, Topic, Transport};
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::wire::{self, Split};
+use ditto_runtime::stage::{Deadline, Outbox, Refused};
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
@@ -119,13 +119,13 @@ pub async fn questions(mut asked: mpsc::Receiver<Split>, judge: Outbox<JudgeInpu
 mod tests {
     use super::*;
     use alloy::primitives::{Address, B256};
-    use ditto_core::bls::SecretKey;
-    use ditto_core::clock::SlotClock;
-    use ditto_core::operators::{Member, OperatorSet};
-    use ditto_core::p2p::{MessageToken, NullTransport, PeerId, Role};
-    use ditto_core::stage::{Pipeline, StageConfig};
     use ditto_core::telemetry::measured;
-    use ditto_core::verdict::VerdictVector;
+    use ditto_p2p::{MessageToken, NullTransport, PeerId, Role};
+    use ditto_protocol::bls::SecretKey;
+    use ditto_protocol::clock::SlotClock;
+    use ditto_protocol::operators::{Member, OperatorSet};
+    use ditto_protocol::verdict::VerdictVector;
+    use ditto_runtime::stage::{Pipeline, StageConfig};
     use std::time::Duration;
 
     #[test]

@@ -7,10 +7,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
-use ditto_core::admission::AcceptedSets;
-use ditto_core::bls::PublicKey;
-use ditto_core::chain::Heads;
+use ditto_chain::Heads;
 use ditto_core::telemetry::status::IncomeStatus;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::bls::PublicKey;
 use ditto_stake::ReadError;
 use ditto_stake::bindings::treasury::Rewards::{freeCall, lastCertifiedCall, settledOfCall};
 use ditto_stake::rewards::{Books, Epochs, Standing};

@@ -2,9 +2,9 @@
 
 use alloy::primitives::B256;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::bls::SecretKey;
 use ditto_core::exposed::shown;
 use ditto_core::keystore::{Kept, KeyKind, SecretSource};
+use ditto_protocol::bls::SecretKey;
 
 use crate::config::OperatorConfig;
 

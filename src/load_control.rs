@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use ditto_core::clock::Slot;
-use ditto_core::stage::Deadline;
-use ditto_core::task::Occurrence;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::Occurrence;
+use ditto_runtime::stage::Deadline;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 
 use crate::quota::Quota;

@@ -1,7 +1,8 @@
 //! Describes the operator's metrics, with units and help texts.
 
-use ditto_core::stage::Handler;
-use ditto_core::{stage, store, telemetry};
+use ditto_core::telemetry;
+use ditto_runtime::stage::Handler;
+use ditto_runtime::{stage, store};
 use metrics::{Unit, counter, describe_counter, describe_gauge, describe_histogram};
 
 use crate::simulate::Simulate;
@@ -115,7 +116,7 @@ pub fn describe() {
     crate::income::describe();
     crate::stake::describe();
     ditto_sandbox::describe_metrics();
-    ditto_core::chain::describe();
+    ditto_chain::describe();
     zero();
 }
 

@@ -8,13 +8,13 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use alloy::primitives::Address;
-use ditto_core::admission::AcceptedSets;
-use ditto_core::clock::{Slot, SlotClock};
-use ditto_core::committee::Electorate;
-use ditto_core::operators::OperatorSet;
-use ditto_core::p2p::{Acceptance, Role, Topic, Transport};
-use ditto_core::quorum::TaskRule;
-use ditto_core::wire::Offer;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Acceptance, Role, Topic, Transport};
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::quorum::TaskRule;
+use ditto_protocol::wire::Offer;
 
 /// Offers are for so many slots after the present one at most: one for working ahead, the next one, and one for another clock.
 const AHEAD: Slot = 3;

@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use alloy::primitives::Address;
-use ditto_core::clock::Slot;
-use ditto_core::operators::OperatorSet;
-use ditto_core::verdict::{Verdict, VerdictVector};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
 
 /// The last turns of a performer count.
 const LAST: usize = 5;
@@ -75,7 +75,7 @@ impl Performances {
 
 #[cfg(test)]
 mod tests {
-    use ditto_core::verdict::Reason;
+    use ditto_protocol::verdict::Reason;
     use ditto_testing::{controller, operator_set};
 
     use super::*;

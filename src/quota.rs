@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use ditto_core::clock::Slot;
+use ditto_protocol::clock::Slot;
 use tokio::sync::Notify;
 
 use crate::capacity::{Meter, Period};

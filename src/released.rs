@@ -16,7 +16,7 @@ pub mod attest {
     pub mod interchange {
         use std::path::Path;
 
-        use ditto_core::store::StoreIdentity;
+        use ditto_runtime::store::StoreIdentity;
 
         pub use crate::slashing_protection::interchange::{
             Elsewhere, Exporting, Imported, Interchange, InterchangeError, Metadata, SignedProposal, SignedVerdicts,

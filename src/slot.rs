@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use alloy::primitives::{B256, keccak256};
-use ditto_core::chain::Batcher;
-use ditto_core::clock::{Slot, SlotClock};
-use ditto_core::network::Edition;
-use ditto_core::task::WorkflowId;
+use ditto_chain::Batcher;
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::network::Edition;
+use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Limits;
 
 #[doc(hidden)]

@@ -5,11 +5,11 @@ use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
-use ditto_core::clock::{Slot, SlotClock};
-use ditto_core::proposal::BatchId;
-use ditto_core::task::Occurrence;
 use ditto_core::telemetry::status::Done;
 use ditto_core::telemetry::{Check, Readiness};
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::task::Occurrence;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
@@ -320,7 +320,7 @@ pub async fn log_slots(stats: Arc<SlotStats>, clock: SlotClock, stopping: Cancel
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ditto_core::clock::SlotSchedule;
+    use ditto_protocol::clock::SlotSchedule;
     use ditto_testing::ManualClock;
 
     #[tokio::test]

@@ -8,16 +8,16 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, U256};
-use ditto_core::admission::AcceptedSets;
-use ditto_core::bls::PublicKey;
-use ditto_core::chain::{Heads, Request, Rpc};
-use ditto_core::clock::{Slot, SlotClock};
-use ditto_core::election::performers;
-use ditto_core::operators::OperatorSet;
-use ditto_core::p2p::Network;
-use ditto_core::stage::Depths;
+use ditto_chain::{Heads, Request, Rpc};
 use ditto_core::telemetry::status::{BalanceStatus, ChainStatus, RoleStatus, SetStatus, Status, TurnStatus};
 use ditto_core::telemetry::{Readiness, StatusFn};
+use ditto_p2p::Network;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::bls::PublicKey;
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::election::performers;
+use ditto_protocol::operators::OperatorSet;
+use ditto_runtime::stage::Depths;
 use ditto_settlement::report::Report;
 use serde_json::json;
 use tokio_util::sync::CancellationToken;
@@ -301,8 +301,8 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use ditto_core::bls::SecretKey;
-    use ditto_core::operators::Member;
+    use ditto_protocol::bls::SecretKey;
+    use ditto_protocol::operators::Member;
 
     use alloy::primitives::B256;
 
@@ -361,8 +361,8 @@ mod tests {
 
     #[tokio::test]
     async fn what_is_there_is_told_and_what_is_not_yet_is_left_out() {
-        use ditto_core::clock::SystemClock;
         use ditto_core::telemetry::measured;
+        use ditto_protocol::clock::SystemClock;
         let url = node("0x16345785d8a0000").await;
         let text = format!(
             r#"
@@ -403,7 +403,7 @@ mod tests {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
         stop.cancel();
-        let batch = ditto_core::proposal::BatchId { proposal: B256::repeat_byte(3), index: 1 };
+        let batch = ditto_protocol::proposal::BatchId { proposal: B256::repeat_byte(3), index: 1 };
         stats.voted(7, batch, "direct");
         for slot in [6, 5] {
             stats.certified(slot, batch);

@@ -17,9 +17,11 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
-use ditto_core::clock::Slot;
-use ditto_core::store::{ReadableTable, Store, StoreError, StoreIdentity, TableDefinition, Writer, WriterConfig, redb};
-use ditto_core::task::{Occurrence, WorkflowId};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_runtime::store::{
+    ReadableTable, Store, StoreError, StoreIdentity, TableDefinition, Writer, WriterConfig, redb,
+};
 
 /// Workflow -> the slot of the last moment at which there was nothing to do.
 const NOTHING: TableDefinition<'static, u64, u64> = TableDefinition::new("nothing");

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use ditto_core::chain::RpcError;
+use ditto_chain::RpcError;
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::hindrance::Hindrance;
 use ditto_executor::service::{Executor, Shared, StartError};

@@ -9,11 +9,11 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use ditto_aggregator_benches::{Attesters, Hand, asking, batch, domain, network, result, stage, write};
-use ditto_core::chain::{ChainConfig, Heads, Rpc};
-use ditto_core::clock::SlotClock;
-use ditto_core::p2p::{Event, PeerId, Role, VoteReply};
-use ditto_core::proposal::BatchId;
-use ditto_core::stage::{Actor, DONE, Deadline, Outcome, Pipeline};
+use ditto_chain::{ChainConfig, Heads, Rpc};
+use ditto_protocol::clock::SlotClock;
+use ditto_p2p::{Event, PeerId, Role, VoteReply};
+use ditto_protocol::proposal::BatchId;
+use ditto_runtime::stage::{Actor, DONE, Deadline, Outcome, Pipeline};
 use ditto_core::telemetry::Readiness;
 use ditto_settlement::aggregate::Aggregate;
 use ditto_settlement::claims::Claims;

@@ -16,9 +16,9 @@ use commonware_cryptography::bls12381::primitives::variant::MinSig;
 use commonware_parallel::Sequential;
 use commonware_utils::{non_empty, test_rng};
 use ditto_aggregator_benches::{Attesters, Bench, Hand, SLOT, batch, controller, result, write};
-use ditto_core::bls::{Purpose, Signature, SignatureSum};
-use ditto_core::p2p::PeerId;
-use ditto_core::wire::Vote;
+use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
+use ditto_p2p::PeerId;
+use ditto_protocol::wire::Vote;
 use ditto_settlement::verify::{Job, Verified, VerifyOutput};
 use ditto_settlement::votes::VoteOrigin;
 

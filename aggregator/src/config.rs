@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 
 use alloy::primitives::B256;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::chain::{ChainConfig, ContractsConfig};
+use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
-use ditto_core::consent::SigningDomain;
 use ditto_core::keystore::KeyKind;
-use ditto_core::network::NetworkConfig;
-use ditto_core::p2p::P2pConfig;
 use ditto_core::secret::{SecretError, SecretSource};
 use ditto_core::telemetry::TelemetryConfig;
+use ditto_p2p::P2pConfig;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::NetworkConfig;
 use serde::{Deserialize, Serialize};
 
 pub use ditto_settlement::config::{

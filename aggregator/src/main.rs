@@ -9,7 +9,7 @@ use clap::{Args, CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
 use ditto_aggregator::config::{AggregatorConfig, with_pipeline};
 use ditto_aggregator::{doctor, node};
-use ditto_core::chain::{Rpc, RpcUrl};
+use ditto_chain::{Rpc, RpcUrl};
 use ditto_core::config::{ConfigError, Loaded, show};
 use ditto_core::console;
 use ditto_core::doctor::network::{Shared, ask};

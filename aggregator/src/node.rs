@@ -5,13 +5,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::admission::{AcceptedSets, SetAdmission, SubmitterIdentity};
-use ditto_core::chain::{Clients, ContractsConfig, Heads, RpcConfigError};
-use ditto_core::clock::{SlotClock, SystemClock};
-use ditto_core::owner;
-use ditto_core::p2p::{self, KeyFileError, Network, P2pError};
+use ditto_chain::{Clients, ContractsConfig, Heads, RpcConfigError};
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, TelemetryError, supervisor};
+use ditto_p2p::admission::{AcceptedSets, SetAdmission, SubmitterIdentity};
+use ditto_p2p::{self as p2p, KeyFileError, Network, P2pError};
+use ditto_protocol::clock::{SlotClock, SystemClock};
+use ditto_runtime::owner;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::service::{self, Checks, Service, ServiceError};
 use ditto_settlement::submit::RightOfWay;

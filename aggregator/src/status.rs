@@ -4,13 +4,13 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use alloy::primitives::{Address, B256};
-use ditto_core::chain::Heads;
-use ditto_core::clock::SlotClock;
-use ditto_core::network::NetworkConfig;
-use ditto_core::p2p::Network;
-use ditto_core::stage::Depths;
+use ditto_chain::Heads;
 use ditto_core::telemetry::status::{BalanceStatus, ChainStatus, SetStatus, Status};
 use ditto_core::telemetry::{Readiness, StatusFn};
+use ditto_p2p::Network;
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::network::NetworkConfig;
+use ditto_runtime::stage::Depths;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::ledger::Ledger;
 use ditto_settlement::report::Report;

@@ -3,10 +3,10 @@
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_core::chain::{LogEntry, LogFilter};
-use ditto_core::clock::Slot;
-use ditto_core::operators::OperatorSet;
+use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+use ditto_chain::{LogEntry, LogFilter};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::operators::OperatorSet;
 use ditto_stake::ReadError;
 use ditto_stake::bindings::treasury::Rewards::Exposed;
 use ditto_stake::rewards::attention::{is_silent, shown};
@@ -86,7 +86,7 @@ fn is_exposed(
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use ditto_core::operators::Member;
+    use ditto_protocol::operators::Member;
 
     use super::super::tests::ran;
     use super::super::{Attention, Rule};

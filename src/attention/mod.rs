@@ -15,9 +15,9 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::{Mutex, PoisonError, RwLock};
 
 use alloy::primitives::{Address, B256};
-use ditto_core::evidence::hash_evidence;
-use ditto_core::task::{ProofOfTask, Task};
-use ditto_core::verdict::{Verdict, VerdictVector};
+use ditto_protocol::evidence::hash_evidence;
+use ditto_protocol::task::{ProofOfTask, Task};
+use ditto_protocol::verdict::{Verdict, VerdictVector};
 use ditto_stake::rewards::attention::{is_silent, secret_of};
 
 pub(crate) use exposed::describe;

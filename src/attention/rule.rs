@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256};
-use ditto_core::chain::bindings::obls::OBLS::powerSourceCall;
-use ditto_core::chain::{Rpc, RpcError};
+use ditto_chain::bindings::obls::OBLS::powerSourceCall;
+use ditto_chain::{Rpc, RpcError};
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::bindings::treasury::Rewards::{currentEpochCall, epochEndCall, epochSecondsCall, ratesOfCall};
 use ditto_stake::rewards::Epochs;

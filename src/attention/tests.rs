@@ -1,6 +1,6 @@
 #![allow(clippy::unwrap_used)]
 use alloy::primitives::U256;
-use ditto_core::verdict::Reason;
+use ditto_protocol::verdict::Reason;
 use ditto_stake::rewards::attention::{secret, shown};
 use ditto_testing::task;
 

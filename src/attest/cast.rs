@@ -9,8 +9,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use ditto_core::p2p::{PublishError, SendError, Topic, Transport, VoteRefusal};
-use ditto_core::stage::{Deadline, Handler, Outcome};
+use ditto_p2p::{PublishError, SendError, Topic, Transport, VoteRefusal};
+use ditto_runtime::stage::{Deadline, Handler, Outcome};
 
 use super::resend::Sent;
 use crate::messages::Ballot;
@@ -91,12 +91,12 @@ pub(super) mod tests {
 
     use super::*;
     use alloy::primitives::{Address, B256, U256};
-    use ditto_core::clock::Slot;
-    use ditto_core::consent::Proposal;
-    use ditto_core::p2p::{Acceptance, MessageToken, PeerId, VoteReceipt};
-    use ditto_core::proposal::{BatchId, ProposedBatch};
     use ditto_core::telemetry::measured;
-    use ditto_core::verdict::VerdictVector;
+    use ditto_p2p::{Acceptance, MessageToken, PeerId, VoteReceipt};
+    use ditto_protocol::clock::Slot;
+    use ditto_protocol::consent::Proposal;
+    use ditto_protocol::proposal::{BatchId, ProposedBatch};
+    use ditto_protocol::verdict::VerdictVector;
     use futures::future::BoxFuture;
 
     /// A vote with these bytes on a batch without tasks.

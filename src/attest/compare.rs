@@ -1,8 +1,8 @@
 //! Decides verdicts: compares a proposed task with this operator's own result.
 
 use alloy::primitives::B256;
-use ditto_core::task::Task;
-use ditto_core::verdict::{Reason, Verdict};
+use ditto_protocol::task::Task;
+use ditto_protocol::verdict::{Reason, Verdict};
 
 use crate::messages::LocalResult;
 
@@ -41,8 +41,8 @@ pub fn verdict(task: &Task, hash: B256, finding: Option<&LocalResult>, planned: 
 mod tests {
     use super::*;
     use alloy::primitives::{Address, U256};
-    use ditto_core::evidence::{Observation, Observed};
-    use ditto_core::userop::lane_keys;
+    use ditto_protocol::evidence::{Observation, Observed};
+    use ditto_protocol::userop::lane_keys;
 
     fn observation() -> Observation {
         Observation {

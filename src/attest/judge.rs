@@ -11,17 +11,17 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256};
-use ditto_core::clock::{Slot, SlotClock};
-use ditto_core::consent::SigningDomain;
-use ditto_core::network::NetworkConfig;
-use ditto_core::operators::OperatorSet;
-use ditto_core::p2p::{Acceptance, MessageToken, PeerId, Transport};
-use ditto_core::proposal::{BatchId, ProposedBatch};
-use ditto_core::stage::{Actor, Deadline, Outbox, Outcome};
-use ditto_core::task::{Occurrence, Task, TaskHashes};
 use ditto_core::telemetry::spans;
-use ditto_core::verdict::{Verdict, VerdictVector};
-use ditto_core::wire::Split;
+use ditto_p2p::{Acceptance, MessageToken, PeerId, Transport};
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::proposal::{BatchId, ProposedBatch};
+use ditto_protocol::task::{Occurrence, Task, TaskHashes};
+use ditto_protocol::verdict::{Verdict, VerdictVector};
+use ditto_protocol::wire::Split;
+use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_settlement::evidence::{Evidence, SignedProposal, Store};
 use tracing::Instrument;
 
@@ -118,7 +118,7 @@ impl OpenSlot {
         let other = proposals.values().next().filter(|_| others > 0).map(|heard| heard.signed.clone());
         let heard = proposals.entry(id.proposal);
         let heard = heard.or_insert_with(|| Heard { signed: SignedProposal::from(batch), batches: HashSet::new() });
-        // A proposal has at most [`MAX_BATCHES`](ditto_core::proposal::MAX_BATCHES) batches: their indices are
+        // A proposal has at most [`MAX_BATCHES`](ditto_protocol::proposal::MAX_BATCHES) batches: their indices are
         // already checked.
         if heard.batches.insert(id.index) { Ok(other) } else { Err("duplicate") }
     }

@@ -16,14 +16,14 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolCall;
-use ditto_core::admission::AcceptedSets;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::{Head, Heads, Request, Rpc, RpcError};
-use ditto_core::clock::SlotSchedule;
-use ditto_core::p2p::{PublishError, Topic, Transport};
-use ditto_core::proposal::BatchId;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{Head, Heads, Request, Rpc, RpcError};
 use ditto_core::telemetry::spans;
-use ditto_core::verdict::Verdict;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{PublishError, Topic, Transport};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::verdict::Verdict;
 use ditto_settlement::batch::AccountNonce;
 use ditto_settlement::submit::ContractDeadline;
 use futures::future::join_all;
@@ -208,14 +208,14 @@ mod tests {
     use std::time::Instant;
 
     use crate::attest::ballot;
-    use ditto_core::bls::SecretKey;
-    use ditto_core::chain::ChainConfig;
-    use ditto_core::operators::{Member, OperatorSet};
-    use ditto_core::p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt, VoteRefusal};
-    use ditto_core::proposal::ProposedBatch;
-    use ditto_core::stage::Deadline;
-    use ditto_core::task::Task;
-    use ditto_core::verdict::VerdictVector;
+    use ditto_chain::ChainConfig;
+    use ditto_p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt, VoteRefusal};
+    use ditto_protocol::bls::SecretKey;
+    use ditto_protocol::operators::{Member, OperatorSet};
+    use ditto_protocol::proposal::ProposedBatch;
+    use ditto_protocol::task::Task;
+    use ditto_protocol::verdict::VerdictVector;
+    use ditto_runtime::stage::Deadline;
     use futures::future::BoxFuture;
 
     /// Keeps gossip. Peers answer a vote like this, or never.

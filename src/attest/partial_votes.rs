@@ -9,9 +9,9 @@
 use std::sync::Arc;
 
 use alloy::primitives::B256;
-use ditto_core::proposal::ProposedBatch;
-use ditto_core::verdict::{Verdict, VerdictVector};
-use ditto_core::wire::Split;
+use ditto_protocol::proposal::ProposedBatch;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
+use ditto_protocol::wire::Split;
 
 use crate::messages::FIRST_STANDBYS;
 
@@ -64,8 +64,8 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use alloy::primitives::{Address, U256};
-    use ditto_core::consent::Proposal;
-    use ditto_core::proposal::BatchId;
+    use ditto_protocol::consent::Proposal;
+    use ditto_protocol::proposal::BatchId;
     use proptest::prelude::*;
 
     fn vector(bytes: &[u8]) -> VerdictVector {

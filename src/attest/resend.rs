@@ -7,9 +7,9 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use ditto_core::clock::Slot;
-use ditto_core::p2p::{SendError, Transport};
-use ditto_core::stage::Deadline;
+use ditto_p2p::{SendError, Transport};
+use ditto_protocol::clock::Slot;
+use ditto_runtime::stage::Deadline;
 use futures::StreamExt;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
@@ -124,7 +124,7 @@ async fn serve(sent: &Sent, transport: &dyn Transport, collector: [u8; 20]) {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
-    use ditto_core::p2p::{Acceptance, MessageToken, PeerId, PublishError, Topic, VoteReceipt};
+    use ditto_p2p::{Acceptance, MessageToken, PeerId, PublishError, Topic, VoteReceipt};
     use std::time::{Duration, Instant};
 
     use crate::attest::ballot;

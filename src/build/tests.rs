@@ -1,9 +1,9 @@
 #![allow(clippy::unwrap_used)]
 use std::time::Duration;
 
-use ditto_core::chain::{ChainConfig, Rpc};
-use ditto_core::stage::{Pipeline, StageConfig};
-use ditto_core::task::Occurrence;
+use ditto_chain::{ChainConfig, Rpc};
+use ditto_protocol::task::Occurrence;
+use ditto_runtime::stage::{Pipeline, StageConfig};
 use serde_json::json;
 
 use super::*;

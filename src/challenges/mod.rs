@@ -16,8 +16,8 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolInterface;
-use ditto_core::chain::bindings::obls::OBLS::powerSourceCall;
-use ditto_core::chain::{ContractsConfig, Request, Rpc, RpcError, SetError, SetReader};
+use ditto_chain::bindings::obls::OBLS::powerSourceCall;
+use ditto_chain::{ContractsConfig, Request, Rpc, RpcError, SetError, SetReader};
 use ditto_settlement::evidence::{self, Evidence};
 use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors as Refusal;
 use ditto_stake::convictions::challenges;

@@ -3,8 +3,8 @@
 use alloy::primitives::aliases::U48;
 use alloy::primitives::{B256, U256};
 use alloy::sol_types::SolCall;
-use ditto_core::bls::{PublicKey, Signature};
-use ditto_core::operators::OperatorSet;
+use ditto_protocol::bls::{PublicKey, Signature};
+use ditto_protocol::operators::OperatorSet;
 use ditto_settlement::evidence::{self, Consent, Evidence, Fault, Header};
 use ditto_stake::bindings::challenges::ChallengeManager::{
     Proposal, SignedProposal, SignedVote, UserOpConsent, UserOpRejection, challengeProposalsCall, challengeVotesCall,

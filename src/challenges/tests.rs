@@ -1,8 +1,8 @@
 #![allow(clippy::unwrap_used)]
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolCall;
-use ditto_core::bls::{Purpose, SecretKey};
-use ditto_core::operators::{Member, OperatorSet};
+use ditto_protocol::bls::{Purpose, SecretKey};
+use ditto_protocol::operators::{Member, OperatorSet};
 use ditto_settlement::evidence::{Consent, Fault, Header, Rejection, SignedProposal, SignedVote};
 use ditto_stake::bindings::challenges::ChallengeManager::{challengeProposalsCall, challengeVotesCall};
 

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, U256};
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::chain::{ContractsConfig, Rpc, SetError};
+use ditto_chain::{ContractsConfig, Rpc, SetError};
 use ditto_settlement::evidence;
 use ditto_settlement::tx::Account;
 use tokio_util::sync::CancellationToken;

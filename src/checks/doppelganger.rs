@@ -10,11 +10,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_core::admission::AcceptedSets;
-use ditto_core::bls::PublicKey;
-use ditto_core::clock::{Slot, SlotClock};
-use ditto_core::p2p::{PeerInfo, Role};
 use ditto_core::telemetry::Check;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{PeerInfo, Role};
+use ditto_protocol::bls::PublicKey;
+use ditto_protocol::clock::{Slot, SlotClock};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
@@ -86,10 +86,10 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use alloy::primitives::{Address, B256};
-    use ditto_core::bls::SecretKey;
-    use ditto_core::operators::{Member, OperatorSet};
-    use ditto_core::p2p::PeerId;
-    use ditto_core::store::WriterConfig;
+    use ditto_p2p::PeerId;
+    use ditto_protocol::bls::SecretKey;
+    use ditto_protocol::operators::{Member, OperatorSet};
+    use ditto_runtime::store::WriterConfig;
 
     fn key(n: u8) -> PublicKey {
         SecretKey::derive(&[n; 32]).unwrap().public()

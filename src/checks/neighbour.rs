@@ -12,7 +12,7 @@ use std::os::unix::net::{SocketAddr, UnixListener as StdListener, UnixStream as 
 use std::time::Duration;
 
 use alloy::primitives::{B256, Keccak256};
-use ditto_core::bls::SecretKey;
+use ditto_protocol::bls::SecretKey;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::watch;

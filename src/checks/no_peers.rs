@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_core::doctor::network::{Compared, Contract, in_words, remedy, untold};
-use ditto_core::p2p::{OthersRules, PeerInfo};
+use ditto_p2p::{OthersRules, PeerInfo};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 

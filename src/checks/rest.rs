@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use chrono::DateTime;
-use ditto_core::admission::AcceptedSets;
-use ditto_core::bls::PublicKey;
 use ditto_core::telemetry::Check;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::bls::PublicKey;
 use tokio_util::sync::CancellationToken;
 
 /// Pause between two checks: a rest lasts for many slots.

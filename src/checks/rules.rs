@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_core::chain::{Heads, Rpc};
+use ditto_chain::{Heads, Rpc};
 use ditto_core::config::Difference;
 use ditto_core::doctor::network::{Compared, consequence, in_words, remedy};
 use ditto_core::onchain_config::{Announcement, AnnouncementError};

@@ -5,9 +5,9 @@
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_core::admission::AcceptedSets;
-use ditto_core::bls::PublicKey;
 use ditto_core::telemetry::Check;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::bls::PublicKey;
 use tokio_util::sync::CancellationToken;
 
 /// Pause between two checks: sets change rarely.
@@ -51,8 +51,8 @@ mod tests {
     use std::sync::Arc;
 
     use alloy::primitives::B256;
-    use ditto_core::bls::SecretKey;
-    use ditto_core::operators::{Member, OperatorSet};
+    use ditto_protocol::bls::SecretKey;
+    use ditto_protocol::operators::{Member, OperatorSet};
 
     use super::*;
 

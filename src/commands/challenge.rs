@@ -9,7 +9,7 @@ use alloy::sol_types::SolCall;
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 use ditto_settlement::evidence::{self, Evidence, Listed};
 use ditto_stake::bindings::challenges::ChallengeManager::{bountyCall, convictionOfCall, freeCall, payBountyCall};
 use serde_json::{Value, json};

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 use ditto_core::config::Loaded;
 use ditto_core::doctor::network::{ask, id};
 use ditto_core::exposed::without_keys;

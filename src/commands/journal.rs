@@ -6,11 +6,11 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::Context;
 use clap::Subcommand;
-use ditto_core::clock::{Slot, SlotClock, SystemClock};
 use ditto_core::exposed::shown;
 use ditto_core::keystore::write_new_when;
-use ditto_core::store::StoreIdentity;
 use ditto_core::text;
+use ditto_protocol::clock::{Slot, SlotClock, SystemClock};
+use ditto_runtime::store::StoreIdentity;
 
 use crate::config::{OperatorConfig, make_state_dir};
 use crate::keyring::Keys;

@@ -8,10 +8,10 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use anyhow::Context;
 use chrono::DateTime;
-use ditto_core::bls::PublicKey;
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::{Head, Heads, Rpc, RpcError, SetError, SetReader, TakesOver};
-use ditto_core::operators::Member;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Head, Heads, Rpc, RpcError, SetError, SetReader, TakesOver};
+use ditto_protocol::bls::PublicKey;
+use ditto_protocol::operators::Member;
 use tokio_util::sync::CancellationToken;
 
 use super::executor::first_head;

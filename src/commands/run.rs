@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use clap::Args;
-use ditto_core::clock::SystemClock;
 use ditto_core::telemetry::reload::InForce;
 use ditto_core::telemetry::{log, supervisor};
+use ditto_protocol::clock::SystemClock;
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::journal;

@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 
 use alloy::primitives::Address;
 use clap::Args;
-use ditto_core::chain::{ChainConfig, RpcUrl};
+use ditto_chain::{ChainConfig, RpcUrl};
 use ditto_core::config::{Layers, Loaded};
 use ditto_core::onchain_config::Announcement;
 use ditto_core::telemetry::TelemetryConfig;

@@ -2,9 +2,9 @@
 
 use anyhow::Context;
 use clap::Args;
-use ditto_core::chain::Rpc;
-use ditto_core::clock::{Clock, Slot, SystemClock};
-use ditto_core::network::NetworkConfig;
+use ditto_chain::Rpc;
+use ditto_protocol::clock::{Clock, Slot, SystemClock};
+use ditto_protocol::network::NetworkConfig;
 
 use crate::config::OperatorConfig;
 use crate::history::{Event, Line, chain, is_ended, trace};

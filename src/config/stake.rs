@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
-use ditto_core::chain::{ChainConfig, RpcUrl};
-use ditto_core::clock::SlotSchedule;
+use ditto_chain::{ChainConfig, RpcUrl};
+use ditto_protocol::clock::SlotSchedule;
 use serde::{Deserialize, Serialize};
 
 /// How operators follow the stake on L1. Without this table, an operator takes no part in it.
@@ -18,7 +18,7 @@ pub struct StakeConfig {
     pub chain: u64,
     /// L1's endpoints, in order of preference; by default those of the chain's own table. They are not in `[chains]`,
     /// because every chain there is part of each slot's pins, and so of what operators vote on.
-    #[serde(default, deserialize_with = "ditto_core::chain::urls")]
+    #[serde(default, deserialize_with = "ditto_chain::urls")]
     pub rpc: Vec<RpcUrl>,
     /// Length of a round. Equal on every node, or their messages differ.
     #[serde(default = "StakeConfig::default_round")]

@@ -13,13 +13,13 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, U256, hex};
 use alloy::sol_types::{SolCall, SolStruct};
-use ditto_core::chain::bindings::call_meter::CallMeter;
-use ditto_core::chain::bindings::dry_run::DryRun;
-use ditto_core::chain::{Batcher, ContractsConfig, Gathering, RpcError, StoragePrice};
-use ditto_core::consent::SigningDomain;
-use ditto_core::task::Task;
-use ditto_core::userop::lane_key;
+use ditto_chain::bindings::call_meter::CallMeter;
+use ditto_chain::bindings::dry_run::DryRun;
+use ditto_chain::{Batcher, ContractsConfig, Gathering, RpcError, StoragePrice};
 use ditto_evm::Course;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::task::Task;
+use ditto_protocol::userop::lane_key;
 use ditto_settlement::refusals;
 
 use self::coalesce::{Coalescer, Together, Weigh};

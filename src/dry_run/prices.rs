@@ -3,7 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 
 use alloy::primitives::B256;
-use ditto_core::chain::{Batcher, RpcError, StoragePrice};
+use ditto_chain::{Batcher, RpcError, StoragePrice};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{B256, LogData, U64};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::bindings::EntryPoint::{UserOperationEvent, UserOperationRevertReason};
-use ditto_core::chain::bindings::attestation_center::AttestationCenter::{BatchCertified, TaskRejected};
-use ditto_core::chain::{ContractsConfig, LogEntry, Request, Rpc, RpcError};
-use ditto_core::proposal::BatchId;
-use ditto_core::task::Occurrence;
-use ditto_core::verdict::Verdict;
+use ditto_chain::bindings::EntryPoint::{UserOperationEvent, UserOperationRevertReason};
+use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, TaskRejected};
+use ditto_chain::{ContractsConfig, LogEntry, Request, Rpc, RpcError};
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::verdict::Verdict;
 use serde_json::json;
 
 use super::{Event, Line};
@@ -192,7 +192,7 @@ pub(super) mod tests {
     use super::*;
     use alloy::primitives::{Address, Bytes, U256};
     use alloy::sol_types::{Revert, SolError};
-    use ditto_core::verdict::Reason;
+    use ditto_protocol::verdict::Reason;
 
     pub const CENTER: Address = Address::repeat_byte(1);
     pub const ENTRY_POINT: Address = Address::repeat_byte(2);

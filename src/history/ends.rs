@@ -7,10 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use ditto_core::chain::{ContractsConfig, Head, Heads, Rpc};
-use ditto_core::clock::Slot;
-use ditto_core::network::NetworkConfig;
-use ditto_core::task::Occurrence;
+use ditto_chain::{ContractsConfig, Head, Heads, Rpc};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::task::Occurrence;
 use tokio_util::sync::CancellationToken;
 
 use super::chain::{Names, search};
@@ -120,7 +120,7 @@ mod tests {
     use alloy::primitives::{Address, B256};
     use axum::routing::post;
     use axum::{Json, Router};
-    use ditto_core::chain::{ChainConfig, LogEntry};
+    use ditto_chain::{ChainConfig, LogEntry};
     use serde_json::{Value, json};
 
     use super::super::chain::tests::{CENTER, ENTRY_POINT, certified, contracts, ended, log};

@@ -1,8 +1,8 @@
 //! The events in an occurrence's history.
 
 use alloy::primitives::{Address, B256};
-use ditto_core::clock::Slot;
-use ditto_core::task::Occurrence;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::Occurrence;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -17,9 +17,9 @@ use std::thread::{self, Thread};
 use std::time::Duration;
 
 use crossbeam_channel::{Receiver, RecvTimeoutError, Sender, bounded};
-use ditto_core::clock::{Clock, Slot, SystemClock};
-use ditto_core::owner;
-use ditto_core::task::Occurrence;
+use ditto_protocol::clock::{Clock, Slot, SystemClock};
+use ditto_protocol::task::Occurrence;
+use ditto_runtime::owner;
 use serde::{Deserialize, Serialize};
 
 use ends::Open;

@@ -6,8 +6,8 @@
 use std::collections::{HashMap, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use ditto_core::clock::Slot;
-use ditto_core::task::WorkflowId;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 
 use crate::history::{Event, Line};

@@ -1,7 +1,7 @@
 #![allow(clippy::unwrap_used)]
 
 use alloy::primitives::B256;
-use ditto_core::task::Occurrence;
+use ditto_protocol::task::Occurrence;
 
 use super::trace::is_ended;
 use super::*;

@@ -4,9 +4,9 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 
-use ditto_core::clock::Slot;
-use ditto_core::proposal::BatchId;
-use ditto_core::task::Occurrence;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::task::Occurrence;
 
 use super::{Event, Line, directory, files};
 

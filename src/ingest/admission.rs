@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use ditto_core::network::Edition;
-use ditto_core::quorum::TaskRule;
-use ditto_core::task::Occurrence;
+use ditto_protocol::network::Edition;
+use ditto_protocol::quorum::TaskRule;
+use ditto_protocol::task::Occurrence;
 
 use super::Plan;
 use super::due::{Candidate, Look, Position};

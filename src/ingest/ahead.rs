@@ -9,9 +9,9 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use ditto_core::clock::Slot;
-use ditto_core::proposal::Pin;
-use ditto_core::stage::Deadline;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::proposal::Pin;
+use ditto_runtime::stage::Deadline;
 use tokio::sync::{oneshot, watch};
 use tokio_util::sync::CancellationToken;
 

@@ -2,9 +2,9 @@
 
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_core::chain::Sender;
-use ditto_core::userop::lane_keys;
+use ditto_chain::Sender;
 use ditto_evm::Place;
+use ditto_protocol::userop::lane_keys;
 
 use super::Plan;
 use super::due::Candidate;

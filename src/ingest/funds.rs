@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, U256};
-use ditto_core::chain::bindings::dry_run::DryRun;
-use ditto_core::network::Edition;
-use ditto_core::paymaster::Payer;
+use ditto_chain::bindings::dry_run::DryRun;
+use ditto_protocol::network::Edition;
+use ditto_protocol::paymaster::Payer;
 
 use super::Plan;
 use super::due::Candidate;

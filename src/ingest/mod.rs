@@ -12,8 +12,8 @@ mod funds;
 mod pins;
 mod plan;
 
-use ditto_core::clock::{Slot, SlotClock};
-use ditto_core::stage::{Deadline, Outbox, Refused};
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_runtime::stage::{Deadline, Outbox, Refused};
 use tokio_util::sync::CancellationToken;
 
 use crate::slot::begins;
@@ -56,9 +56,9 @@ pub async fn slots(clock: SlotClock, plan: Outbox<Slot>, stopping: CancellationT
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
-    use ditto_core::clock::{Clock, SlotSchedule};
-    use ditto_core::stage::{Handler, Outcome, Pipeline, StageConfig};
     use ditto_core::telemetry::measured;
+    use ditto_protocol::clock::{Clock, SlotSchedule};
+    use ditto_runtime::stage::{Handler, Outcome, Pipeline, StageConfig};
     use std::collections::VecDeque;
     use std::sync::{Arc, Mutex};
     use std::time::Duration;

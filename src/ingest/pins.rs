@@ -7,11 +7,11 @@
 //! chains that are fast enough for the slot's length, or give a slow one a longer pin lag. In the protocol's second
 //! edition, a read-only chain without a block for a minute is left out, and delays only workflows that read it.
 
-use ditto_core::chain::{Head, Heads, Rpc};
-use ditto_core::clock::Slot;
-use ditto_core::network::Edition;
-use ditto_core::proposal::Pin;
-use ditto_core::stage::Deadline;
+use ditto_chain::{Head, Heads, Rpc};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::Edition;
+use ditto_protocol::proposal::Pin;
+use ditto_runtime::stage::Deadline;
 
 use super::plan::{NoPlan, Plan};
 

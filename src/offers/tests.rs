@@ -1,10 +1,10 @@
 #![allow(clippy::unwrap_used)]
 
 use alloy::primitives::B256;
-use ditto_core::bls::SecretKey;
-use ditto_core::clock::SlotSchedule;
-use ditto_core::operators::Member;
-use ditto_core::p2p::NullTransport;
+use ditto_p2p::NullTransport;
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::operators::Member;
 use ditto_testing::ManualClock;
 use proptest::prelude::*;
 

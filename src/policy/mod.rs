@@ -13,7 +13,7 @@ pub mod account;
 use alloy::primitives::{Address, FixedBytes, U256};
 use alloy::sol;
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::paymaster::validatePaymasterUserOpCall;
+use ditto_protocol::paymaster::validatePaymasterUserOpCall;
 use ditto_sandbox::Call;
 
 sol! {

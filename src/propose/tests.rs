@@ -4,12 +4,12 @@
 use std::sync::Mutex;
 
 use alloy::primitives::Address;
-use ditto_core::bls::SecretKey;
-use ditto_core::chain::Head;
-use ditto_core::p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt};
-use ditto_core::proposal::{Pin, hash_pins};
-use ditto_core::stage::{Inbox, Pipeline, StageConfig};
-use ditto_core::store::WriterConfig;
+use ditto_chain::Head;
+use ditto_p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt};
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_runtime::stage::{Inbox, Pipeline, StageConfig};
+use ditto_runtime::store::WriterConfig;
 use ditto_testing::ManualClock;
 use futures::future::BoxFuture;
 

@@ -13,8 +13,8 @@
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::serde::quantity;
-use ditto_core::chain::{Anchor, Batcher, CALL_GAS, LogFilter, Request, RpcError, at};
-use ditto_core::proposal::Pin;
+use ditto_chain::{Anchor, Batcher, CALL_GAS, LogFilter, Request, RpcError, at};
+use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -14,9 +14,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use alloy::primitives::B256;
-use ditto_core::chain::RpcError;
-use ditto_core::clock::Slot;
-use ditto_core::proposal::Pin;
+use ditto_chain::RpcError;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer, ReadReply, ReadRequest, Reads};
 use futures::FutureExt;
 use metrics::Counter;

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use ditto_core::chain::Heads;
-use ditto_core::clock::SlotClock;
-use ditto_core::proposal::Pin;
+use ditto_chain::Heads;
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::proposal::Pin;
 use tokio_util::sync::CancellationToken;
 
 use super::ReadCache;

@@ -6,7 +6,7 @@ use std::collections::{HashMap, HashSet};
 use alloy::primitives::{Address, Bytes, U256, keccak256};
 use axum::Json;
 use axum::extract::State;
-use ditto_core::chain::{Batcher, ChainConfig, Rpc};
+use ditto_chain::{Batcher, ChainConfig, Rpc};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 

@@ -1,8 +1,8 @@
 //! When the clock makes a workflow due. Operators decide by these rules, and authors' tools predict due times with
 //! them.
 
-use ditto_core::clock::{Slot, SlotSchedule};
-use ditto_core::network::Edition;
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::Edition;
 
 use super::Workflow;
 use super::triggers::Trigger;

@@ -24,10 +24,10 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, keccak256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::{Batcher, LogFilter, Request, Rpc, RpcError};
-use ditto_core::proposal::Pin;
-use ditto_core::stage::Deadline;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{Batcher, LogFilter, Request, Rpc, RpcError};
+use ditto_protocol::proposal::Pin;
+use ditto_runtime::stage::Deadline;
 use futures::StreamExt;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -53,7 +53,7 @@ pub struct Registry {
     address: Address,
     first_block: u64,
     /// Blocks to request at once: reduced when an endpoint refuses a range, increased after a success, and never
-    /// more than [`RpcLimits::log_blocks`](ditto_core::chain::RpcLimits::log_blocks).
+    /// more than [`RpcLimits::log_blocks`](ditto_chain::RpcLimits::log_blocks).
     range: u64,
     published: Published,
     codes: HashMap<B256, Arc<[u8]>>,

@@ -3,8 +3,8 @@
 //! The registry has no field for them, so they are part of the published arguments, under a key that scripts do not
 //! see: `{"amount": "5", "$ditto": {"late_hours": 48}}`. The first edition does not change the arguments.
 
-use ditto_core::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
-use ditto_core::task::WorkflowId;
+use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
+use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 

@@ -11,11 +11,11 @@ use std::sync::{Arc, OnceLock};
 use alloy::primitives::{Address, B256, keccak256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolEvent, SolValue};
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::clock::{Slot, SlotSchedule};
-use ditto_core::network::Edition;
-use ditto_core::paymaster::{Payer, Paymaster};
-use ditto_core::task::{Occurrence, WorkflowId};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::Edition;
+use ditto_protocol::paymaster::{Payer, Paymaster};
+use ditto_protocol::task::{Occurrence, WorkflowId};
 
 use super::options::{Options, OptionsError, for_script};
 use super::triggers::{Condition, EventFilter, Limit, Span, Trigger, TriggerError};

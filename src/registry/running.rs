@@ -4,9 +4,9 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use alloy::primitives::B256;
-use ditto_core::chain::{Batcher, Head};
-use ditto_core::network::Edition;
-use ditto_core::stage::Deadline;
+use ditto_chain::{Batcher, Head};
+use ditto_protocol::network::Edition;
+use ditto_runtime::stage::Deadline;
 use futures::future::join_all;
 
 use super::{CodeError, Registry};

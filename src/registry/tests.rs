@@ -9,9 +9,9 @@ use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolCall;
 use axum::Json;
 use axum::extract::State;
-use ditto_core::chain::bindings::curators::Curators;
-use ditto_core::chain::{ChainConfig, Head};
-use ditto_core::network::Edition;
+use ditto_chain::bindings::curators::Curators;
+use ditto_chain::{ChainConfig, Head};
+use ditto_protocol::network::Edition;
 use serde_json::{Value, json};
 
 /// A simulated chain.

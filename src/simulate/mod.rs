@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use alloy::primitives::{B256, keccak256};
-use ditto_core::network::{Edition, NetworkConfig};
-use ditto_core::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_sandbox::{Busy, Input, Job, Limits, ReadRequest, Reads, Report, Sandbox};
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;

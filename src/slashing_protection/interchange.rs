@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use alloy::primitives::B256;
-use ditto_core::clock::Slot;
-use ditto_core::store::{ReadableTable, Store, StoreError, StoreIdentity, redb};
-use ditto_core::task::Occurrence;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::Occurrence;
+use ditto_runtime::store::{ReadableTable, Store, StoreError, StoreIdentity, redb};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::journal::{

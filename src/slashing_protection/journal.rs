@@ -17,15 +17,15 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use alloy::primitives::B256;
-use ditto_core::bls::PublicKey;
-use ditto_core::clock::Slot;
-use ditto_core::owner;
-use ditto_core::store::{
+use ditto_protocol::bls::PublicKey;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
+use ditto_runtime::owner;
+use ditto_runtime::store::{
     Distrust, ReadableTable, Store, StoreError, StoreIdentity, TableDefinition, WriteTransaction, Writer, WriterConfig,
     redb,
 };
-use ditto_core::task::Occurrence;
-use ditto_core::verdict::{Verdict, VerdictVector};
 use tokio_util::sync::CancellationToken;
 
 use super::record::Record;

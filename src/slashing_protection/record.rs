@@ -1,7 +1,7 @@
 //! The verdicts on one occurrence in one slot, and which further verdicts are allowed.
 
 use alloy::primitives::B256;
-use ditto_core::verdict::Verdict;
+use ditto_protocol::verdict::Verdict;
 
 /// Most rejected operations remembered per occurrence and slot. An honest slot has none; beyond the limit the
 /// operator abstains, so that forged operations cannot grow the journal.

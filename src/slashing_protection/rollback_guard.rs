@@ -19,10 +19,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-use ditto_core::chain::Heads;
-use ditto_core::clock::{Slot, SlotClock};
+use ditto_chain::Heads;
 use ditto_core::doctor::ports::SIGNS_SOON;
 use ditto_core::telemetry::Check;
+use ditto_protocol::clock::{Slot, SlotClock};
 use tokio_util::sync::CancellationToken;
 
 use super::Journal;

@@ -1,7 +1,7 @@
 //! Why an operator signs nothing in a round.
 
 use alloy::primitives::Address;
-use ditto_core::chain::{RpcError, SetError};
+use ditto_chain::{RpcError, SetError};
 use ditto_stake::ReadError;
 
 /// Why this operator signs nothing in a round. The others go on without it.

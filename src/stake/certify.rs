@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
-use ditto_core::bls::SecretKey;
-use ditto_core::operators::OperatorSet;
-use ditto_core::p2p::{Acceptance, MessageToken, PublishError, Topic, Transport};
-use ditto_core::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_p2p::{Acceptance, MessageToken, PublishError, Topic, Transport};
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::operators::OperatorSet;
+use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_stake::{Certified, Domain, Elsewhere, Message, Round, Vote, VoteError};
 
 use super::early::{Early, Kept};

@@ -5,8 +5,8 @@ use std::time::Instant;
 
 use alloy::primitives::U256;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::chain::Rpc;
-use ditto_core::stage::{Actor, Deadline, Outcome};
+use ditto_chain::Rpc;
+use ditto_runtime::stage::{Actor, Deadline, Outcome};
 use ditto_settlement::tx::Account;
 use ditto_stake::Certified;
 

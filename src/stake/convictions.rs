@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use alloy::primitives::{Address, B256};
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
 use ditto_stake::convictions::{Conviction, Court, Progress, challenges, convictions, message_id};
 use ditto_stake::{L1State, ReadError};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ditto_core::operators::OperatorSet;
+use ditto_protocol::operators::OperatorSet;
 use ditto_stake::{Vote, VoteError};
 
 /// Most votes of one member that are kept for a round. A round has fewer messages.

@@ -7,9 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256};
-use ditto_core::chain::{Batcher, RpcError, SetReader};
-use ditto_core::clock::SlotSchedule;
-use ditto_core::consent::SigningDomain;
+use ditto_chain::{Batcher, RpcError, SetReader};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::rewards::{Books, Certifiable};
 use ditto_stake::{Message, ReadError};

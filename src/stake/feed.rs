@@ -1,7 +1,7 @@
 //! The way of gossiped votes to the stage that counts them.
 
-use ditto_core::p2p::{Acceptance, MessageToken, PeerId, Transport};
-use ditto_core::stage::{Deadline, Outbox};
+use ditto_p2p::{Acceptance, MessageToken, PeerId, Transport};
+use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::Vote;
 
 use super::Input;

@@ -34,9 +34,9 @@ mod verdicts;
 
 use std::sync::Arc;
 
-use ditto_core::chain::Rpc;
-use ditto_core::clock::Clock;
-use ditto_core::stage::StageConfig;
+use ditto_chain::Rpc;
+use ditto_protocol::clock::Clock;
+use ditto_runtime::stage::StageConfig;
 use ditto_settlement::tx::Account;
 
 use crate::config::StakeConfig;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::Address;
-use ditto_core::chain::{Rpc, SetReader};
+use ditto_chain::{Rpc, SetReader};
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
 use ditto_stake::convictions::Court;
 use ditto_stake::{Certified, Elsewhere, L1Block, Message, ReadError};

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use alloy::primitives::B256;
-use ditto_core::chain::{Rpc, RpcError};
-use ditto_core::operators::{Member, OperatorSet};
+use ditto_chain::{Rpc, RpcError};
+use ditto_protocol::operators::{Member, OperatorSet};
 use ditto_stake::bindings::handler::InternalTaskHandler::PerformerRest;
 use ditto_stake::{Domain, Message};
 
@@ -65,7 +65,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::{Address, Bytes};
     use alloy::sol_types::SolValue;
-    use ditto_core::verdict::{Reason, Verdict, VerdictVector};
+    use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
     use ditto_testing::{controller, operator_set};
     use serde_json::{Value, json};
 

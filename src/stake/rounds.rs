@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, keccak256};
-use ditto_core::bls::PublicKey;
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::{Heads, Rpc, RpcError, SetReader};
-use ditto_core::clock::SlotClock;
-use ditto_core::stage::{Deadline, Outbox};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Heads, Rpc, RpcError, SetReader};
+use ditto_protocol::bls::PublicKey;
+use ditto_protocol::clock::SlotClock;
+use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
 use ditto_stake::{ChainState, Domain, L1Block, L1State, ReadError, finalized_at, follows, plan};
 use tokio_util::sync::CancellationToken;

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use axum::routing::post;
 use axum::{Json, Router};
-use ditto_core::chain::{CallsAt, ChainConfig, Rpc};
+use ditto_chain::{CallsAt, ChainConfig, Rpc};
 use serde_json::{Value, json};
 
 /// Answers a request by method and parameters; an error is the node's message about a revert.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::Address;
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
 use ditto_stake::convictions::Court;
 use ditto_stake::rewards::Books;

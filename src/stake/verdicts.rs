@@ -2,7 +2,7 @@
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
-use ditto_core::chain::{Batcher, RpcError};
+use ditto_chain::{Batcher, RpcError};
 use ditto_executor::checks::Records;
 use ditto_executor::verdict::{JudgeError, idle};
 use ditto_stake::bindings::handler::InternalTaskHandler::IdleExecutor;

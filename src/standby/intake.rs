@@ -10,11 +10,11 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use alloy::primitives::Address;
-use ditto_core::admission::AcceptedSets;
-use ditto_core::p2p::{Event, MessageToken, PeerId, Role, Topic, VoteRefusal, VoteReply};
-use ditto_core::proposal::BatchId;
-use ditto_core::stage::Deadline;
-use ditto_core::wire::{Vote, encode_batch};
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Event, MessageToken, PeerId, Role, Topic, VoteRefusal, VoteReply};
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::wire::{Vote, encode_batch};
+use ditto_runtime::stage::Deadline;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 

@@ -17,16 +17,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::admission::AcceptedSets;
-use ditto_core::chain::{ContractsConfig, Heads, Rpc};
-use ditto_core::clock::SlotClock;
-use ditto_core::consent::SigningDomain;
-use ditto_core::network::NetworkConfig;
-use ditto_core::p2p::{
-    Acceptance, MessageToken, Network, PeerId, PublishError, SendError, Topic, Transport, VoteReceipt,
-};
+use ditto_chain::{ContractsConfig, Heads, Rpc};
 use ditto_core::telemetry::Readiness;
-use ditto_core::wire::Split;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Acceptance, MessageToken, Network, PeerId, PublishError, SendError, Topic, Transport, VoteReceipt};
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::wire::Split;
 use ditto_settlement::config::{
     CollectionConfig, EvidenceConfig, LedgerConfig, StagesConfig, SubmissionConfig, Tuning,
 };

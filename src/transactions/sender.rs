@@ -13,7 +13,7 @@ use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::rpc::types::{TransactionReceipt, TransactionRequest};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail};
-use ditto_core::chain::{Request, Rpc, RpcError};
+use ditto_chain::{Request, Rpc, RpcError};
 use ditto_settlement::tx::{Account, NodeReply};
 use serde_json::json;
 
@@ -27,7 +27,7 @@ const TRIES: usize = 5;
 /// to have used it.
 const LOST_LOOKS: usize = 4;
 /// EIP-7825: most gas of one transaction.
-pub const TRANSACTION_GAS: u64 = ditto_core::network::NetworkConfig::TRANSACTION_GAS;
+pub const TRANSACTION_GAS: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GAS;
 
 /// Fees per unit of gas.
 #[derive(Clone, Copy, Debug)]

@@ -3,7 +3,7 @@
 
 mod build;
 mod command_line;
-#[path = "../../crates/core/tests/chain/proxy.rs"]
+#[path = "../../crates/chain/tests/all/proxy.rs"]
 mod proxy;
 mod reads;
 mod rooms;

@@ -1,7 +1,7 @@
 #![allow(clippy::unwrap_used)]
 use super::*;
 use ditto_core::keystore::{self, Cost, Password};
-use ditto_core::stage::StageConfig;
+use ditto_runtime::stage::StageConfig;
 use std::os::unix::fs::PermissionsExt;
 
 pub(crate) const EXAMPLE: &str = include_str!("../../aggregator.example.toml");

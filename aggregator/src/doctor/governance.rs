@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::{Head, Rpc, SetError, SetReader};
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{Head, Rpc, SetError, SetReader};
 use ditto_core::doctor::Findings;
 
 use crate::config::AggregatorConfig;

@@ -6,7 +6,7 @@ mod submitter;
 
 use ditto_core::config::{ConfigError, Loaded};
 use ditto_core::doctor::{Finding, Findings, chain, clock, config, disk, network, pace, ports, resolver, storage};
-use ditto_core::store::StoreError;
+use ditto_runtime::store::StoreError;
 
 use ditto_settlement::ledger::{self, LedgerError};
 

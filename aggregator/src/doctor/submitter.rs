@@ -2,7 +2,7 @@
 
 use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, U256};
-use ditto_core::chain::{Head, Request, Rpc, at};
+use ditto_chain::{Head, Request, Rpc, at};
 use ditto_core::doctor::Findings;
 use serde_json::json;
 

@@ -7,7 +7,7 @@ use revm::primitives::hardfork::SpecId::{self, AMSTERDAM, OSAKA, PRAGUE};
 
 #[path = "../../../crates/settlement/src/submit/gas.rs"]
 mod gas;
-#[path = "../../../crates/core/src/chain/storage_price.rs"]
+#[path = "../../../crates/chain/src/storage_price.rs"]
 #[allow(dead_code)]
 mod storage_price;
 

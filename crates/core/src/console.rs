@@ -1,36 +1,22 @@
 //! Messages of commands when output fails or the command line is unsafe.
 
-use std::cell::Cell;
 use std::io::{Write, stderr};
-use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use ditto_runtime::panics;
+#[doc(hidden)]
+pub use ditto_runtime::panics::quietly;
 
 use crate::exposed::{self, HIDDEN, without_keys};
 
 /// The message with which a failed `println!` panics.
 const PRINTING: &str = "failed printing to stdout";
 
-thread_local! {
-    /// Whether panics on this thread are caught and reported by the caller.
-    static CAUGHT: Cell<bool> = const { Cell::new(false) };
-}
-
-/// Runs code that may panic on bad input, without the panic's text on the terminal: the caller reports a clear error.
-///
-/// # Errors
-/// When the code panicked.
-pub fn quietly<T>(work: impl FnOnce() -> T) -> std::thread::Result<T> {
-    let before = CAUGHT.replace(true);
-    let done = catch_unwind(AssertUnwindSafe(work));
-    CAUGHT.set(before);
-    done
-}
-
 /// Ends the process with a message, and not with a panic, when standard output is full; and silently when its
 /// reader has ended, as `head` does.
 fn output_may_end(binary: &'static str) {
     let others = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
-        if CAUGHT.get() {
+        if panics::are_caught() {
             return;
         }
         let payload = panic.payload();

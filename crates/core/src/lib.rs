@@ -1,20 +1,11 @@
-//! How a daemon of the Ditto Network is built: what operators and aggregators share besides the protocol.
+//! What the operator's and the aggregator's binaries share: configuration, keys, telemetry and diagnostics.
 //!
-//! The protocol itself is the crate [`ditto_protocol`]: what is signed, and when it is enough. Its modules are also
-//! available here.
-//!
-//! - [`p2p`], [`admission`]: the transport of messages, and which peers are admitted;
-//! - [`chain`]: contract bindings, JSON-RPC, heads and pins, operator sets;
-//! - [`onchain_config`]: a network as its contract announces it;
-//! - [`stage`], [`store`]: bounded, measured stages, and durable files that notice a rollback;
-//! - [`config`], [`keystore`], [`secret`], [`exposed`]: configuration and keys;
-//! - [`telemetry`], [`top`], [`doctor`], [`console`], [`terminal`], [`text`]: what people see;
-//! - [`hardening`], [`threads`], [`ports`], [`owner`]: the process, and whose its files are.
+//! - [`config`], [`onchain_config`]: configuration from files, variables and the network's announcement;
+//! - [`keystore`], [`secret`], [`exposed`], [`hardening`]: keys, and keeping them out of any output;
+//! - [`telemetry`], [`top`], [`doctor`], [`console`], [`terminal`], [`text`]: metrics, logs, checks and terminal output.
 //!
 //! Nothing here links a JavaScript engine, and only [`config::presets`] names particular chains.
 
-pub mod admission;
-pub mod chain;
 pub mod config;
 pub mod console;
 pub mod doctor;
@@ -22,24 +13,21 @@ pub mod exposed;
 pub mod hardening;
 pub mod keystore;
 pub mod onchain_config;
-pub mod owner;
-pub mod p2p;
-pub mod ports;
 pub mod secret;
-pub mod stage;
-pub mod store;
 pub mod telemetry;
 pub mod terminal;
 pub mod text;
-pub mod threads;
 pub mod top;
 
-#[doc(no_inline)]
-pub use ditto_protocol::{
-    bls, clock, committee, consent, election, evidence, network, operators, paymaster, proposal, quorum, task, terms,
-    userop, verdict, wire,
-};
-
-// A former name.
+// Released paths of modules that are in other crates or have another name: docs/promises.md.
 #[doc(hidden)]
-pub use onchain_config as announcement;
+pub use {
+    ditto_chain as chain,
+    ditto_p2p::{self as p2p, admission},
+    ditto_protocol::{
+        bls, clock, committee, consent, election, evidence, network, operators, paymaster, proposal, quorum, task,
+        terms, userop, verdict, wire,
+    },
+    ditto_runtime::{owner, ports, stage, store, threads},
+    onchain_config as announcement,
+};

@@ -10,11 +10,11 @@ use alloy::sol_types::SolCall;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::chain::bindings::attestation_center::AttestationCenter;
-use crate::chain::bindings::hook::DittoHook;
-use crate::chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
 use crate::config::{ConfigError, Difference, Layers};
-use crate::network::{Later, NetworkConfig};
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
+use ditto_protocol::network::{Later, NetworkConfig};
 
 /// Why a network's settings cannot be read from its contract.
 #[derive(Debug, thiserror::Error)]

@@ -12,7 +12,7 @@ use std::sync::{Arc, OnceLock};
 
 use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolValue;
-use ditto_core::store::{
+use ditto_runtime::store::{
     ReadableTable, ReadableTableMetadata, Store, StoreError, StoreIdentity, TableDefinition, WriteTransaction, Writer,
     WriterConfig, redb,
 };

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use alloy::primitives::U256;
 use alloy::sol_types::SolCall;
-use ditto_core::chain::{Heads, RpcError};
-use ditto_core::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_chain::{Heads, RpcError};
+use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 
 use ditto_settlement::tx::Fees;
 

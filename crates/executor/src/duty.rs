@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolCall, SolInterface};
-use ditto_core::chain::{Head, Heads, RpcError, Still};
-use ditto_core::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_chain::{Head, Heads, RpcError, Still};
+use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use metrics::gauge;
 
 use crate::config::ExecutorConfig;

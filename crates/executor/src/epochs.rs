@@ -6,7 +6,7 @@
 use alloy::primitives::{Address, Bytes, U256, keccak256};
 use alloy::rpc::types::Block;
 use alloy::sol_types::SolCall;
-use ditto_core::chain::{Request, RpcError};
+use ditto_chain::{Request, RpcError};
 use serde_json::json;
 
 use crate::contracts::DittoEntryPoint::{arrangeExecutorsCall, beginEpochCall};

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use alloy::primitives::{Address, Bytes};
-use ditto_core::clock::{Clock, SystemClock};
+use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_settlement::tx::{self, Account, Fees, Signed};
 
 /// What a transaction is for.

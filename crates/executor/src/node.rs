@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
-use ditto_core::chain::{Anchor, Answer, Batcher, Request, RpcError, at};
+use ditto_chain::{Anchor, Answer, Batcher, Request, RpcError, at};
 use serde::de::DeserializeOwned;
 use serde_json::json;
 

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
-use ditto_core::chain::RpcError;
-use ditto_core::stage::{Actor, Deadline, Outcome};
+use ditto_chain::RpcError;
+use ditto_runtime::stage::{Actor, Deadline, Outcome};
 
 use crate::checks::{Check, Checks};
 use crate::contracts::DittoEntryPoint::{executorAtCall, getAssignedOperatorCall};

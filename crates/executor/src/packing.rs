@@ -13,7 +13,7 @@ use alloy::primitives::U256;
 use crate::contracts::Workflow;
 
 /// Most gas of a transaction (EIP-7825).
-pub const MOST_GAS: u64 = ditto_core::network::NetworkConfig::TRANSACTION_GAS;
+pub const MOST_GAS: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GAS;
 
 /// Gas of a transaction without workflows, and of paying the executor.
 const BASE: u64 = 60_000;

@@ -21,9 +21,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_core::chain::{Head, Heads};
-use ditto_core::clock::{Clock, SystemClock};
-use ditto_core::stage::{Deadline, Outbox, Pipeline, StageConfig};
+use ditto_chain::{Head, Heads};
+use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_runtime::stage::{Deadline, Outbox, Pipeline, StageConfig};
 use ditto_settlement::tx::{Account, Broadcast};
 use tokio_util::sync::CancellationToken;
 

@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use alloy::primitives::{B256, U256};
-use ditto_core::chain::RpcError;
+use ditto_chain::RpcError;
 
 use crate::contracts::DittoEntryPoint::{Epoch, isValidExecutorCall};
 use crate::node::{Node, decoded};

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use alloy::primitives::{B256, Bytes, U256};
-use ditto_core::chain::Request;
-use ditto_core::stage::{Actor, Deadline, Outcome};
+use ditto_chain::Request;
+use ditto_runtime::stage::{Actor, Deadline, Outcome};
 use ditto_settlement::tx::{Account, Broadcast, Fees, NodeReply, Receipt};
 use metrics::counter;
 use serde_json::json;

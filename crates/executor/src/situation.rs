@@ -1,7 +1,7 @@
 //! What a block says about this executor, read in one batch.
 
 use alloy::primitives::{U64, U256};
-use ditto_core::chain::{Head, Request, RpcError};
+use ditto_chain::{Head, Request, RpcError};
 use serde_json::json;
 
 use crate::contracts::DittoEntryPoint::{

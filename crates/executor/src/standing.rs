@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, LogData, U256};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::{Head, LogEntry, LogFilter, Request, RpcError};
+use ditto_chain::{Head, LogEntry, LogFilter, Request, RpcError};
 use serde::Deserialize;
 use serde_json::json;
 

@@ -3,9 +3,9 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use alloy::primitives::U256;
-use ditto_core::clock::{Clock, SystemClock};
-use ditto_core::store::{StoreError, TableDefinition, Writer};
 use ditto_core::telemetry::status::MissedTurn;
+use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_runtime::store::{StoreError, TableDefinition, Writer};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex as AsyncMutex;
 

@@ -6,7 +6,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use alloy::primitives::Address;
-use ditto_core::chain::Still;
+use ditto_chain::Still;
 use ditto_core::telemetry::Check;
 use metrics::{counter, gauge};
 

@@ -14,8 +14,8 @@ use std::collections::BTreeSet;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, LogData, U256};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::{Batcher, LogEntry, LogFilter, RpcError};
-use ditto_core::store::StoreError;
+use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
+use ditto_runtime::store::StoreError;
 
 use crate::checks::{Check, Records};
 use crate::contracts::DittoEntryPoint::{

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::{Heads, LogEntry, LogFilter, RpcError};
+use ditto_chain::{Heads, LogEntry, LogFilter, RpcError};
 
 use crate::contracts::DittoEntryPoint::{
     DittoEntryPointCancelWorkflow as Cancelled, DittoEntryPointRegisterWorkflow as Registered, getActiveWorkflowsCall,

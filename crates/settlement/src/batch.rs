@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolStruct;
-use ditto_core::bls::Signature;
-use ditto_core::clock::Slot;
-use ditto_core::consent::{SigningDomain, UserOpRejection, VerdictBatch};
-use ditto_core::proposal::{BatchId, ProposedBatch};
-use ditto_core::task::Task;
 use ditto_core::telemetry::spans;
-use ditto_core::verdict::{Verdict, VerdictVector};
+use ditto_protocol::bls::Signature;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::consent::{SigningDomain, UserOpRejection, VerdictBatch};
+use ditto_protocol::proposal::{BatchId, ProposedBatch};
+use ditto_protocol::task::Task;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
 use tracing::Span;
 
 use crate::task_state::TaskState;

@@ -8,7 +8,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use ditto_core::verdict::Verdict;
+use ditto_protocol::verdict::Verdict;
 
 use crate::batch::{AccountNonce, Certified, PartId};
 
@@ -50,8 +50,8 @@ mod tests {
     use super::*;
     use crate::batch::Batch;
     use crate::testing::*;
-    use ditto_core::bls::Purpose;
-    use ditto_core::verdict::VerdictVector;
+    use ditto_protocol::bls::Purpose;
+    use ditto_protocol::verdict::VerdictVector;
 
     fn certified(batch: Arc<Batch>, verdicts: &[u8]) -> Certified {
         Certified {

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use ditto_core::chain::{Heads, RpcUrl};
-use ditto_core::stage::StageConfig;
-use ditto_core::store::WriterConfig;
+use ditto_chain::{Heads, RpcUrl};
+use ditto_runtime::stage::StageConfig;
+use ditto_runtime::store::WriterConfig;
 use serde::{Deserialize, Serialize};
 
 /// The tables that configure the pipeline, wherever it runs.
@@ -188,7 +188,7 @@ pub struct SubmissionConfig {
     pub wait_slots: u64,
     /// Relays (http or https) that receive the transactions instead of the chain's endpoints: the first that
     /// answers. Reads still use the chain's endpoints.
-    #[serde(deserialize_with = "ditto_core::chain::urls")]
+    #[serde(deserialize_with = "ditto_chain::urls")]
     pub rpc: Vec<RpcUrl>,
 }
 

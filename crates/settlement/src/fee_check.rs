@@ -2,10 +2,10 @@
 //! nothing.
 
 use alloy::primitives::utils::format_units;
-use ditto_core::chain::Head;
+use ditto_chain::Head;
 use ditto_core::config::presets::Preset;
 use ditto_core::doctor::Findings;
-use ditto_core::network::NetworkConfig;
+use ditto_protocol::network::NetworkConfig;
 
 use crate::config::SubmissionConfig;
 

@@ -7,17 +7,15 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use std::time::Duration;
 
-use ditto_core::admission::AcceptedSets;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::{
-    ContractsConfig, Head, Heads, Request, Rpc, RpcError, SetError, SetReader, Settling, task_rule,
-};
-use ditto_core::clock::Slot;
-use ditto_core::committee::Electorate;
-use ditto_core::operators::OperatorSet;
-use ditto_core::p2p::Network;
-use ditto_core::quorum::TaskRule;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{ContractsConfig, Head, Heads, Request, Rpc, RpcError, SetError, SetReader, Settling, task_rule};
 use ditto_core::telemetry::Check;
+use ditto_p2p::Network;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::quorum::TaskRule;
 use tokio_util::sync::CancellationToken;
 
 /// Pause after a failed update.

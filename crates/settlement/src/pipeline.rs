@@ -28,13 +28,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::chain::{ContractsConfig, Heads, Rpc};
-use ditto_core::clock::SlotClock;
-use ditto_core::consent::SigningDomain;
-use ditto_core::network::NetworkConfig;
-use ditto_core::p2p::{Event, Transport};
-use ditto_core::stage::{Deadline, Pipeline, PoolError};
+use ditto_chain::{ContractsConfig, Heads, Rpc};
 use ditto_core::telemetry::Check;
+use ditto_p2p::{Event, Transport};
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::NetworkConfig;
+use ditto_runtime::stage::{Deadline, Pipeline, PoolError};
 use tokio::sync::mpsc;
 
 use crate::aggregate::Aggregate;
@@ -263,8 +263,8 @@ async fn resume(
     unfinished: Vec<Unfinished>,
     held_back: &HashSet<PartId>,
     attempts: u32,
-    submit: ditto_core::stage::Outbox<Order>,
-    confirm: ditto_core::stage::Outbox<Watch>,
+    submit: ditto_runtime::stage::Outbox<Order>,
+    confirm: ditto_runtime::stage::Outbox<Watch>,
 ) {
     for left in unfinished {
         let Some(certified) = left.certified else { continue };

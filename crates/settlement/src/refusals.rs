@@ -1,8 +1,8 @@
 //! Explains in words why the EntryPoint or an account's validator module refuses an operation.
 
 use alloy::sol_types::{Revert, SolError, SolInterface};
-use ditto_core::chain::bindings::EntryPoint::{FailedOp, FailedOpWithRevert};
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::DittoValidatorModuleErrors as Refusal;
+use ditto_chain::bindings::EntryPoint::{FailedOp, FailedOpWithRevert};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::DittoValidatorModuleErrors as Refusal;
 
 /// Longest text from another contract that is shown.
 const SHOWN: usize = 300;
@@ -110,7 +110,7 @@ fn printable(text: &str) -> String {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::{Address, U256};
-    use ditto_core::chain::bindings::validator_module::DittoValidatorModule as Module;
+    use ditto_chain::bindings::validator_module::DittoValidatorModule as Module;
 
     use super::*;
 

@@ -6,11 +6,13 @@ use std::time::Instant;
 
 use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, B256, U256};
-use ditto_core::clock::{Slot, SlotClock, SlotSchedule};
+use ditto_core::telemetry;
 use ditto_core::telemetry::Check;
 use ditto_core::telemetry::status::Done;
-use ditto_core::verdict::Verdict;
-use ditto_core::{p2p, stage, store, telemetry};
+use ditto_p2p as p2p;
+use ditto_protocol::clock::{Slot, SlotClock, SlotSchedule};
+use ditto_protocol::verdict::Verdict;
+use ditto_runtime::{stage, store};
 use metrics::{Unit, counter, describe_counter, describe_gauge, describe_histogram, gauge, histogram};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -101,7 +103,7 @@ impl Report {
     /// Creates an empty report; every series is exported as zero.
     #[must_use]
     pub fn new(schedule: SlotSchedule) -> Self {
-        ditto_core::chain::describe();
+        ditto_chain::describe();
         describe();
         Self { schedule, slots: Arc::default(), last: Arc::default(), funds: Arc::default() }
     }
@@ -281,7 +283,7 @@ pub fn describe_all() {
     stage::describe();
     store::describe();
     p2p::describe();
-    ditto_core::chain::describe();
+    ditto_chain::describe();
     describe();
 }
 
@@ -335,7 +337,7 @@ fn describe() {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ditto_core::task::Occurrence;
+    use ditto_protocol::task::Occurrence;
 
     fn moved(slot: Slot, workflow: u64, state: TaskState) -> TaskTransition {
         TaskTransition { slot, task: Occurrence { workflow, slot }, state }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use ditto_core::committee::Electorate;
+use ditto_protocol::committee::Electorate;
 
 /// Gas of OBLS.verify per signer, measured with 96 members (`contracts/test/Gas.t.sol` checks these constants).
 const PER_SIGNER: u64 = 1_450;
@@ -54,7 +54,7 @@ pub fn cheapest(
 mod tests {
     use super::*;
     use crate::testing::{electorate, operator_set};
-    use ditto_core::quorum::TaskRule;
+    use ditto_protocol::quorum::TaskRule;
 
     #[test]
     fn all_when_that_is_cheap_and_few_with_margin_when_not() {

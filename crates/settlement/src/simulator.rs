@@ -5,16 +5,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_core::admission::AcceptedSets;
-use ditto_core::bls::{Purpose, Signature, SignatureSum};
-use ditto_core::clock::SlotClock;
-use ditto_core::committee::Electorate;
-use ditto_core::operators::OperatorSet;
-use ditto_core::p2p::{NullTransport, PeerId};
-use ditto_core::quorum::{QuorumRule, TaskRule};
-use ditto_core::stage::{Pipeline, StageConfig};
-use ditto_core::verdict::VerdictVector;
-use ditto_core::wire::{Split, Vote};
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{NullTransport, PeerId};
+use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::quorum::{QuorumRule, TaskRule};
+use ditto_protocol::verdict::VerdictVector;
+use ditto_protocol::wire::{Split, Vote};
+use ditto_runtime::stage::{Pipeline, StageConfig};
 use ditto_testing::ManualClock;
 
 use crate::ask::signed;

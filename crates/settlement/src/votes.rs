@@ -4,10 +4,10 @@ use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use alloy::primitives::Address;
-use ditto_core::bls::Signature;
-use ditto_core::p2p::{PeerId, VoteRefusal};
-use ditto_core::proposal::BatchId;
-use ditto_core::verdict::VerdictVector;
+use ditto_p2p::{PeerId, VoteRefusal};
+use ditto_protocol::bls::Signature;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::verdict::VerdictVector;
 
 use crate::batch::Batch;
 

@@ -26,9 +26,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{B256, U64, U256};
-use ditto_core::chain::{Head, SetReader};
-use ditto_core::operators::OperatorSet;
+use ditto_chain::{Head, SetReader};
 use ditto_core::telemetry::measured;
+use ditto_protocol::operators::OperatorSet;
 use ditto_settlement::batch::Certified;
 use ditto_settlement::config::{StandbyConfig, SubmissionConfig};
 use ditto_settlement::tx::Stage;

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use alloy::primitives::B256;
-use ditto_core::bls::{Purpose, Signature, SignatureSum};
-use ditto_core::committee::Electorate;
-use ditto_core::operators::{Member, OperatorSet, signer_bitmap};
-use ditto_core::quorum::TaskRule;
+use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::operators::{Member, OperatorSet, signer_bitmap};
+use ditto_protocol::quorum::TaskRule;
 
 use crate::{Vote, VoteError};
 
@@ -97,7 +97,7 @@ impl Ballot {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::Address;
-    use ditto_core::bls::SecretKey;
+    use ditto_protocol::bls::SecretKey;
 
     use super::*;
 

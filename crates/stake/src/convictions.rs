@@ -7,8 +7,8 @@
 
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::{Rpc, RpcError};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Rpc, RpcError};
 
 use crate::bindings::challenges::ChallengeManager::{convictionCountCall, convictionOfCall};
 use crate::bindings::governance::AvsGovernance::{slashCall, slasherCall};

@@ -6,7 +6,7 @@
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{B256, U64};
-use ditto_core::chain::{Request, Rpc, RpcError};
+use ditto_chain::{Request, Rpc, RpcError};
 use serde::Deserialize;
 
 use crate::ReadError;

@@ -1,7 +1,7 @@
 //! What L1 says about operators, at one block.
 
 use alloy::primitives::{Address, B256};
-use ditto_core::chain::{Rpc, RpcError};
+use ditto_chain::{Rpc, RpcError};
 
 use crate::L1Block;
 use crate::bindings::governance::AvsGovernance::{barredCall, operatorsCall, stakesOfCall, termsCall};

@@ -37,7 +37,7 @@ pub use round::{Certified, Elsewhere, Round};
 pub use target::{ChainState, Registration, Rescue, Seat};
 pub use vote::{Vote, VoteError};
 
-use ditto_core::chain::{RpcError, SetError};
+use ditto_chain::{RpcError, SetError};
 
 /// Why a round has no result for this operator. The others go on without it.
 #[derive(Clone, Debug, thiserror::Error)]

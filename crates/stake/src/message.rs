@@ -2,8 +2,8 @@
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{Eip712Domain, SolCall, SolStruct};
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::{Rpc, RpcError};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Rpc, RpcError};
 
 use crate::Certificate;
 use crate::bindings::handler::InternalTaskHandler::{
@@ -75,7 +75,7 @@ impl Message {
         matches!(self, Self::Idle(_) | Self::Rest(_))
     }
 
-    /// The EIP-712 digest that consensus keys sign, as votes ([`ditto_core::bls::Purpose::Vote`]): the contract
+    /// The EIP-712 digest that consensus keys sign, as votes ([`ditto_protocol::bls::Purpose::Vote`]): the contract
     /// checks it like a vote.
     #[must_use]
     pub fn digest(&self, domain: &Domain) -> B256 {

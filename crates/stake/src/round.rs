@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use alloy::primitives::{B256, Bytes};
-use ditto_core::bls::{Purpose, SecretKey};
-use ditto_core::operators::OperatorSet;
+use ditto_protocol::bls::{Purpose, SecretKey};
+use ditto_protocol::operators::OperatorSet;
 
 use crate::{Ballot, Certificate, Domain, Message, Vote, VoteError};
 
@@ -139,7 +139,7 @@ impl Round {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::Address;
-    use ditto_core::operators::Member;
+    use ditto_protocol::operators::Member;
 
     use super::*;
     use crate::bindings::handler::InternalTaskHandler::{JailList, RescueRefusal};

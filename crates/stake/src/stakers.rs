@@ -9,8 +9,8 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::{Rpc, RpcError};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Rpc, RpcError};
 use futures::future::try_join_all;
 
 use crate::ReadError;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256};
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::{Rpc, RpcError};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Rpc, RpcError};
 
 use crate::L1State;
 use crate::bindings::handler::InternalTaskHandler::{

@@ -1,8 +1,8 @@
 //! A member's signature of one message, as operators send it to each other.
 
 use alloy::primitives::B256;
-use ditto_core::bls::{Purpose, Signature};
-use ditto_core::operators::OperatorSet;
+use ditto_protocol::bls::{Purpose, Signature};
+use ditto_protocol::operators::OperatorSet;
 
 /// Why a vote does not count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -84,7 +84,7 @@ impl Vote {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use ditto_core::bls::SecretKey;
+    use ditto_protocol::bls::SecretKey;
     use proptest::prelude::*;
 
     use super::*;

@@ -6,17 +6,17 @@ use std::sync::Mutex;
 use alloy::primitives::{Address, U256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::bls::SecretKey;
-use ditto_core::chain::Head;
-use ditto_core::consent::Proposal;
-use ditto_core::operators::{Member, OperatorSet};
-use ditto_core::p2p::NullTransport;
-use ditto_core::proposal::{Pin, hash_batch, hash_batches, hash_pins};
-use ditto_core::stage::{Pipeline, StageConfig, Work};
-use ditto_core::store::{Store, StoreIdentity, TableDefinition, Writer, WriterConfig};
-use ditto_core::task::Task;
+use ditto_chain::Head;
 use ditto_core::telemetry::measured;
-use ditto_core::verdict::Reason;
+use ditto_p2p::NullTransport;
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::consent::Proposal;
+use ditto_protocol::operators::{Member, OperatorSet};
+use ditto_protocol::proposal::{Pin, hash_batch, hash_batches, hash_pins};
+use ditto_protocol::task::Task;
+use ditto_protocol::verdict::Reason;
+use ditto_runtime::stage::{Pipeline, StageConfig, Work};
+use ditto_runtime::store::{Store, StoreIdentity, TableDefinition, Writer, WriterConfig};
 use ditto_settlement::config::EvidenceConfig;
 use ditto_settlement::evidence;
 use ditto_testing::ManualClock;
@@ -42,7 +42,7 @@ impl<T: Send + 'static> Actor for Keep<T> {
     type Item = T;
     async fn handle(&mut self, item: T, _: Deadline) -> Outcome {
         self.0.lock().unwrap().push(item);
-        ditto_core::stage::DONE
+        ditto_runtime::stage::DONE
     }
 }
 
@@ -93,7 +93,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
     let later = || Deadline::after(Duration::from_secs(60));
     Arc::new(SlotContext {
         slot,
-        edition: ditto_core::network::Edition::One,
+        edition: ditto_protocol::network::Edition::One,
         terms: Default::default(),
         start_seconds: 1_000 + slot * 2,
         head: Head { number: 5, hash: B256::repeat_byte(5), parent: B256::ZERO, timestamp: 1_019, base_fee: 0 },
@@ -104,7 +104,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         ranks: vec![0, 1],
         own_rank: None,
         own_index: Some(2),
-        own_standing: ditto_core::committee::Eligibility::Attests,
+        own_standing: ditto_protocol::committee::Eligibility::Attests,
         funds: std::sync::OnceLock::new(),
         end: later(),
         proposed_until: later(),

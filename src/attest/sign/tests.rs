@@ -3,10 +3,10 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use alloy::primitives::B256;
-use ditto_core::proposal::BatchId;
-use ditto_core::stage::{Actor, Pipeline, StageConfig};
-use ditto_core::store::WriterConfig;
-use ditto_core::verdict::VerdictVector;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::verdict::VerdictVector;
+use ditto_runtime::stage::{Actor, Pipeline, StageConfig};
+use ditto_runtime::store::WriterConfig;
 use ditto_testing::{domain, propose, signer_key, task};
 
 use super::*;
@@ -22,7 +22,7 @@ impl Actor for Keep {
     type Item = Ballot;
     async fn handle(&mut self, ballot: Ballot, _: Deadline) -> Outcome {
         self.0.lock().unwrap().push(ballot);
-        ditto_core::stage::DONE
+        ditto_runtime::stage::DONE
     }
 }
 

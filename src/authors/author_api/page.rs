@@ -14,10 +14,10 @@ use alloy::transports::http::reqwest;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Redirect, Response};
-use ditto_core::chain::{ContractsConfig, Rpc};
-use ditto_core::clock::{Clock, SystemClock};
-use ditto_core::network::NetworkConfig;
-use ditto_core::task::WorkflowId;
+use ditto_chain::{ContractsConfig, Rpc};
+use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::task::WorkflowId;
 use tokio::sync::Semaphore;
 
 use super::html::Text;

@@ -8,7 +8,7 @@ use axum::extract::{Path, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Json};
 use axum::routing::get;
-use ditto_core::task::WorkflowId;
+use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;

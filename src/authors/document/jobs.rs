@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashSet};
 use alloy::dyn_abi::{DynSolType, DynSolValue, JsonAbiExt};
 use alloy::json_abi::Param;
 use alloy::primitives::{Address, FixedBytes, U256};
-use ditto_core::proposal::MAX_CALL_DATA;
+use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_sandbox::Call;
 use serde_json::Value;
 

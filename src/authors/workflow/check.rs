@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use anstream::println;
 use clap::Args;
-use ditto_core::clock::{Clock, SystemClock};
+use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_sandbox::{Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Sandbox, SandboxConfig};
 use serde::Serialize;
 

@@ -1,15 +1,15 @@
 //! Computes the cost of an operation for the account, by the rules with which operators build one.
 
 use alloy::primitives::{Address, B256, Bytes, U256, address};
-use ditto_core::chain::bindings::EntryPoint;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::{ChainConfig, Request, Rpc, RpcError, at};
-use ditto_core::clock::{Slot, SlotSchedule};
+use ditto_chain::bindings::EntryPoint;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{ChainConfig, Request, Rpc, RpcError, at};
 use ditto_core::config;
-use ditto_core::network::{Edition, NetworkConfig};
-use ditto_core::paymaster::Paymaster;
-use ditto_core::terms::{DataPrice, Terms};
-use ditto_core::userop::UserOperation;
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::paymaster::Paymaster;
+use ditto_protocol::terms::{DataPrice, Terms};
+use ditto_protocol::userop::UserOperation;
 use serde_json::{Value, json};
 
 use super::nodes::Block;

@@ -4,9 +4,9 @@
 use alloy::primitives::{Address, B256, Bytes, Uint};
 use alloy::sol_types::SolValue;
 use chrono::{DateTime, Utc};
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::clock::{Clock, Slot, SlotSchedule, SystemClock};
-use ditto_core::network::Edition;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_protocol::clock::{Clock, Slot, SlotSchedule, SystemClock};
+use ditto_protocol::network::Edition;
 
 use super::manifest::Manifest;
 use super::publication;

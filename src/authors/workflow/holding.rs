@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use alloy::primitives::Bytes;
 use alloy::rpc::types::Log;
-use ditto_core::chain::{Request, Rpc, RpcError};
+use ditto_chain::{Request, Rpc, RpcError};
 use ditto_sandbox::{Event, first_events};
 use serde::Serialize;
 use serde_json::json;

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, keccak256};
 use chrono::DateTime;
-use ditto_core::chain::{ChainConfig, ContractsConfig};
-use ditto_core::clock::SlotSchedule;
+use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
-use ditto_core::paymaster::Paymaster;
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::paymaster::Paymaster;
 use serde::{Deserialize, Serialize};
 
 use super::amount::Amount;

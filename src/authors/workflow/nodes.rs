@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{B256, U64};
 use anyhow::{Context, bail};
-use ditto_core::chain::{CallsAt, ChainConfig, ContractsConfig, Request, Rpc};
+use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Request, Rpc};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

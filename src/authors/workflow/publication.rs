@@ -3,8 +3,8 @@
 use alloy::json_abi::Function;
 use alloy::primitives::{Address, FixedBytes};
 use alloy::sol_types::SolValue;
-use ditto_core::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
-use ditto_core::task::WorkflowId;
+use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
+use ditto_protocol::task::WorkflowId;
 
 use super::limits;
 use super::manifest::{AllowTable, Manifest, TriggerTable};

@@ -9,7 +9,7 @@ use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, B256, Bytes, I256, U64, U256, b256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
-use ditto_core::chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_sandbox::Call;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::chain::{Batcher, Rpc};
-use ditto_core::clock::SlotSchedule;
-use ditto_core::proposal::{Pin, hash_pins};
-use ditto_core::task::{Occurrence, WorkflowId};
-use ditto_core::userop::UserOperation;
+use ditto_chain::{Batcher, Rpc};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::userop::UserOperation;
 use ditto_sandbox::{
     Call, Event, Input, Job, Outcome, Report, Sandbox, SandboxConfig, compile_module_of, engine_id_of,
 };

@@ -2,10 +2,10 @@
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::SolCall;
-use ditto_core::chain::bindings::EntryPoint;
-use ditto_core::chain::{Request, Rpc, RpcError, at};
-use ditto_core::paymaster::validatePaymasterUserOpCall;
-use ditto_core::userop::UserOperation;
+use ditto_chain::bindings::EntryPoint;
+use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_protocol::paymaster::validatePaymasterUserOpCall;
+use ditto_protocol::userop::UserOperation;
 use serde::Serialize;
 use serde_json::json;
 

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256};
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 
 use super::rehearsal::{self, Unit};
 

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
-use ditto_core::chain::{Anchor, Batcher, ContractsConfig, Request, Rpc, RpcError, at};
+use ditto_chain::{Anchor, Batcher, ContractsConfig, Request, Rpc, RpcError, at};
 use ditto_sandbox::Call;
 use serde_json::{Value, json};
 

@@ -2,10 +2,10 @@
 //! changes at OBLS apply from the next set on, and only this check tells an operator when that is.
 
 use alloy::primitives::Address;
-use ditto_core::bls::PublicKey;
-use ditto_core::chain::bindings::obls::OBLS;
+use ditto_chain::bindings::obls::OBLS;
 use ditto_core::doctor::Findings;
-use ditto_core::operators::{Member, OperatorSet};
+use ditto_protocol::bls::PublicKey;
+use ditto_protocol::operators::{Member, OperatorSet};
 
 use crate::commands::leaving::{Leaving, Place};
 

@@ -1,8 +1,8 @@
 //! Opens the journal as the operator does, so both find the same problems.
 
-use ditto_core::clock::{SlotClock, SystemClock};
 use ditto_core::doctor::{Findings, disk};
-use ditto_core::store::StoreError;
+use ditto_protocol::clock::{SlotClock, SystemClock};
+use ditto_runtime::store::StoreError;
 use std::sync::Arc;
 
 use crate::config::OperatorConfig;

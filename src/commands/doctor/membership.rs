@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_core::bls::PublicKey;
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::{Request, Rpc, SetError, SetReader, at};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Request, Rpc, SetError, SetReader, at};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
-use ditto_core::operators::{Member, OperatorSet};
+use ditto_protocol::bls::PublicKey;
+use ditto_protocol::operators::{Member, OperatorSet};
 use serde_json::json;
 
 use super::coming;

@@ -15,7 +15,7 @@ use ditto_core::config::Loaded;
 use ditto_core::doctor::{
     Finding, Findings, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
 };
-use ditto_core::p2p::P2pConfig;
+use ditto_p2p::P2pConfig;
 use ditto_settlement::fee_check;
 
 use super::executor::{Place, settings, signer};

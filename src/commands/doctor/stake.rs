@@ -1,8 +1,8 @@
 //! Checks the way from the stake on L1 to this operator's power, where the network has that.
 
 use alloy::primitives::{Address, B256, U64};
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::{Request, Rpc, RpcError};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Request, Rpc, RpcError};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
 use ditto_stake::bindings::handler::InternalTaskHandler::{isConvictedCall, oblsCall};
@@ -161,8 +161,8 @@ async fn power_source(findings: &mut Findings, config: &OperatorConfig, heads: &
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::signers::local::PrivateKeySigner;
-    use ditto_core::bls::SecretKey;
     use ditto_core::doctor::Status;
+    use ditto_protocol::bls::SecretKey;
     use ditto_stake::Stake;
 
     use super::*;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, U256};
-use ditto_core::chain::{Head, Rpc};
+use ditto_chain::{Head, Rpc};
 use ditto_core::doctor::Findings;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_executor::config::ExecutorConfig;

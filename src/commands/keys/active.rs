@@ -2,7 +2,7 @@
 
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
-use ditto_core::chain::bindings::obls::OBLS;
+use ditto_chain::bindings::obls::OBLS;
 use serde_json::json;
 
 use crate::config::OperatorConfig;

@@ -7,7 +7,7 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::signers::SignerSync;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 use ditto_executor::contracts::DittoEntryPoint as Dep;
 use serde_json::json;
 

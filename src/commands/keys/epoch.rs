@@ -4,7 +4,7 @@
 use alloy::signers::local::PrivateKeySigner;
 use anstream::{eprintln, println};
 use anyhow::Context;
-use ditto_core::chain::Heads;
+use ditto_chain::Heads;
 use ditto_executor::epochs::{self, Progress, Step};
 use ditto_executor::node::Node;
 use ditto_executor::situation::Situation;

@@ -10,11 +10,11 @@ use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::bls::{Purpose, SecretKey, possession_digest};
-use ditto_core::chain::bindings::obls::OBLS;
+use ditto_chain::bindings::obls::OBLS;
 use ditto_core::keystore::KeyKind;
 use ditto_core::keystore::command::PasswordFlags;
 use ditto_core::secret::SecretSource;
+use ditto_protocol::bls::{Purpose, SecretKey, possession_digest};
 use serde_json::json;
 
 use crate::commands::leaving::Former;

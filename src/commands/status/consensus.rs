@@ -6,7 +6,7 @@ use std::time::Duration;
 use alloy::primitives::{Address, U256};
 use anstream::println;
 use anyhow::Context;
-use ditto_core::chain::{Heads, Request, Rpc, SetReader};
+use ditto_chain::{Heads, Request, Rpc, SetReader};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 

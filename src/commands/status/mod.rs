@@ -11,7 +11,7 @@ use alloy::primitives::{Address, U256};
 use anstream::println;
 use anyhow::anyhow;
 use clap::Args;
-use ditto_core::chain::{Rpc, Still, still};
+use ditto_chain::{Rpc, Still, still};
 use ditto_core::doctor::ports;
 use ditto_core::telemetry::STARTING;
 use ditto_core::telemetry::status::Status;

@@ -4,7 +4,7 @@ use alloy::primitives::{Address, U256};
 use anstream::println;
 use anyhow::Context;
 use chrono::DateTime;
-use ditto_core::chain::Still;
+use ditto_chain::Still;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::hindrance::Hindrance;

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use alloy::primitives::B256;
 use alloy::serde::quantity;
-use ditto_core::proposal::Pin;
+use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
 use serde::Deserialize;
 

@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
-use ditto_core::chain::{Batcher, RpcError};
-use ditto_core::clock::{Slot, SlotSchedule};
-use ditto_core::stage::Deadline;
-use ditto_core::task::{Region, Share, WorkflowId};
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{Batcher, RpcError};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::task::{Region, Share, WorkflowId};
+use ditto_runtime::stage::Deadline;
 
 use super::{Candidate, Unknown};
 use crate::messages::SlotContext;

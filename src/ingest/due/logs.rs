@@ -1,8 +1,8 @@
 //! Finds the logs of a window, as evidence.
 
-use ditto_core::chain::LogEntry;
-use ditto_core::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
-use ditto_core::proposal::Pin;
+use ditto_chain::LogEntry;
+use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
+use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{LOG_RANGE_BLOCKS, ReadAnswer};
 
 use super::Unknown;

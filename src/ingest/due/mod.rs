@@ -28,13 +28,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, keccak256};
-use ditto_core::chain::{Batcher, ChainConfig, ContractsConfig};
-use ditto_core::clock::{Slot, SlotSchedule};
-use ditto_core::evidence::{Observation, Observed};
-use ditto_core::network::{Edition, NetworkConfig};
-use ditto_core::proposal::Pin;
-use ditto_core::stage::Deadline;
-use ditto_core::task::{Occurrence, Region};
+use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::evidence::{Observation, Observed};
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::{Occurrence, Region};
+use ditto_runtime::stage::Deadline;
 use ditto_sandbox::{Read, ReadAnswer};
 
 pub use crate::messages::Events;

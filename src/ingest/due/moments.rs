@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 
-use ditto_core::clock::{Slot, SlotSchedule};
-use ditto_core::task::WorkflowId;
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::task::WorkflowId;
 
 use crate::registry::Workflow;
 

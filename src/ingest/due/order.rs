@@ -7,9 +7,9 @@
 //! and a network near its limit would never recover from a burst.
 
 use alloy::primitives::{B256, U256, keccak256};
-use ditto_core::clock::{Slot, SlotSchedule};
-use ditto_core::network::Edition;
-use ditto_core::task::Occurrence;
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::Edition;
+use ditto_protocol::task::Occurrence;
 
 use crate::messages::SlotContext;
 use crate::registry::Workflow;

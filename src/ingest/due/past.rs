@@ -10,11 +10,11 @@ use std::sync::{Mutex, PoisonError};
 
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::LogEntry;
-use ditto_core::chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_core::clock::Slot;
-use ditto_core::task::{Occurrence, Region, Share, WorkflowId};
-use ditto_core::userop::lane_keys;
+use ditto_chain::LogEntry;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
+use ditto_protocol::userop::lane_keys;
 use ditto_sandbox::{LOG_RANGE_BLOCKS, Read, ReadAnswer};
 
 use super::{Occurrences, Unknown, pin_of};

@@ -7,9 +7,9 @@
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 
-use ditto_core::chain::LogEntry;
-use ditto_core::proposal::Pin;
-use ditto_core::task::WorkflowId;
+use ditto_chain::LogEntry;
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, ReadAnswer, next_run};
 
 use super::Unknown;

@@ -10,12 +10,12 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolEvent;
 use alloy::sol_types::{SolCall, SolValue};
 use alloy::transports::http::reqwest::Url;
-use ditto_core::chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
-use ditto_core::chain::{Head, Played, Rpc};
-use ditto_core::proposal::hash_pins;
-use ditto_core::task::Share;
-use ditto_core::userop::lane_key;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{Head, Played, Rpc};
+use ditto_protocol::proposal::hash_pins;
+use ditto_protocol::task::Share;
+use ditto_protocol::userop::lane_key;
 use futures::future::BoxFuture;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -261,7 +261,7 @@ impl Operator {
             pins_hash: hash_pins(&pins),
             reads: Arc::new(reads),
             pins,
-            own_standing: ditto_core::committee::Eligibility::Powerless,
+            own_standing: ditto_protocol::committee::Eligibility::Powerless,
             end: later(),
             findings_until: later(),
             votes_until: later(),

@@ -12,9 +12,9 @@
 use std::pin::pin;
 use std::sync::Arc;
 
-use ditto_core::clock::Slot;
-use ditto_core::evidence::Observation;
-use ditto_core::task::Occurrence;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::Observation;
+use ditto_protocol::task::Occurrence;
 
 use super::past::{Past, REVERTS, Why};
 use super::{Candidate, Fired, Look, Looked, Occurrences, Unknown, all, moments, pin_of};

@@ -14,8 +14,8 @@
 
 use std::collections::BTreeMap;
 
-use ditto_core::clock::Slot;
-use ditto_core::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
 use ditto_sandbox::{Event, next_run};
 
 use super::logs::Window;

@@ -5,7 +5,7 @@
 
 use alloy::primitives::{Address, Bytes, I256, U256};
 use alloy::sol_types::SolValue;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::registry::WorkflowRegistry;
 
 use super::MAX_TRIGGER_BYTES;
 

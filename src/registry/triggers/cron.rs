@@ -9,7 +9,7 @@
 use chrono::{DateTime, Utc};
 use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
-use ditto_core::clock::SlotSchedule;
+use ditto_protocol::clock::SlotSchedule;
 
 use super::Span;
 

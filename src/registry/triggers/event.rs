@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolValue;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_sandbox::{LOG_ALTERNATIVES, Read};
 
 use super::MAX_TRIGGER_BYTES;

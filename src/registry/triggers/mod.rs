@@ -12,8 +12,8 @@ mod event;
 
 use alloy::sol_types::SolValue;
 use croner::Cron;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::clock::{Slot, SlotSchedule};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_protocol::clock::{Slot, SlotSchedule};
 
 pub use condition::{Comparison, Condition, Reading};
 pub use event::EventFilter;

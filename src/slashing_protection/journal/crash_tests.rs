@@ -10,9 +10,9 @@ use std::sync::{Arc, Mutex};
 
 use super::*;
 use crate::slashing_protection::rollback_guard::RESTART;
-use ditto_core::store::Marks;
-use ditto_core::task::Occurrence;
-use ditto_core::verdict::Reason;
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::verdict::Reason;
+use ditto_runtime::store::Marks;
 
 /// A small random generator; its whole state is the printed seed.
 struct Chance(u64);

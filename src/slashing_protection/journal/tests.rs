@@ -2,8 +2,8 @@
 use super::*;
 use crate::slashing_protection::interchange::{self, Elsewhere, Exporting, Interchange, InterchangeError};
 use crate::slashing_protection::rollback_guard::APART;
-use ditto_core::bls::SecretKey;
-use ditto_core::verdict::Reason;
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::verdict::Reason;
 use proptest::prelude::*;
 
 const OCCURRENCE: Occurrence = Occurrence { workflow: 3, slot: 9 };

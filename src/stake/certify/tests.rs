@@ -3,10 +3,10 @@
 use std::sync::Mutex;
 
 use alloy::primitives::{B256, Bytes};
-use ditto_core::operators::Member;
-use ditto_core::p2p::{PeerId, SendError, VoteReceipt};
-use ditto_core::stage::Pipeline;
 use ditto_core::telemetry::measured;
+use ditto_p2p::{PeerId, SendError, VoteReceipt};
+use ditto_protocol::operators::Member;
+use ditto_runtime::stage::Pipeline;
 use ditto_stake::bindings::handler::InternalTaskHandler::{IdleExecutor, JailList, RescueRefusal};
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
 use futures::future::BoxFuture;
@@ -50,7 +50,7 @@ impl Actor for Keep {
     type Item = Due;
     async fn handle(&mut self, due: Due, _: Deadline) -> Outcome {
         self.0.lock().unwrap().push(due);
-        ditto_core::stage::DONE
+        ditto_runtime::stage::DONE
     }
 }
 

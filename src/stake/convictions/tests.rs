@@ -3,9 +3,9 @@
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::bls::SecretKey;
-use ditto_core::chain::bindings::obls::OBLS;
+use ditto_chain::bindings::obls::OBLS;
 use ditto_core::telemetry::measured;
+use ditto_protocol::bls::SecretKey;
 use ditto_stake::bindings::challenges::ChallengeManager::{convictionCountCall, convictionOfCall};
 use ditto_stake::bindings::governance::AvsGovernance::{slashCall, slasherCall};
 use ditto_stake::bindings::handler::InternalTaskHandler::challengesCall;

@@ -3,9 +3,9 @@
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Bytes, U64};
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::bls::SecretKey;
-use ditto_core::chain::Batcher;
-use ditto_core::clock::SystemClock;
+use ditto_chain::Batcher;
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::clock::SystemClock;
 use ditto_stake::bindings::governance::AvsGovernance::termsCall;
 use serde_json::{Value, json};
 

@@ -3,8 +3,8 @@ use super::*;
 use crate::attest::ballot;
 use std::time::{Duration, Instant};
 
-use ditto_core::p2p::VoteReceipt;
 use ditto_core::telemetry::measured;
+use ditto_p2p::VoteReceipt;
 
 fn soon() -> Deadline {
     Deadline::at(Instant::now() + Duration::from_secs(600))
@@ -96,10 +96,10 @@ fn an_operator_that_does_not_stand_by_wants_no_votes_and_one_that_is_busy_says_s
 
 #[test]
 fn only_operators_whose_turn_comes_in_time_collect_votes() {
-    use ditto_core::operators::{Member, OperatorSet};
+    use ditto_protocol::operators::{Member, OperatorSet};
     let member = |byte: u8| {
         let (address, key) =
-            (Address::repeat_byte(byte), ditto_core::bls::SecretKey::derive(&[byte; 32]).unwrap().public());
+            (Address::repeat_byte(byte), ditto_protocol::bls::SecretKey::derive(&[byte; 32]).unwrap().public());
         Member { controller: address, signer: address, power: 1, key }
     };
     let sets = AcceptedSets::new();

@@ -8,7 +8,7 @@ use alloy::eips::eip2718::Decodable2718;
 use alloy::primitives::Bloom;
 use axum::routing::post;
 use axum::{Json, Router};
-use ditto_core::chain::ChainConfig;
+use ditto_chain::ChainConfig;
 use serde_json::Value;
 
 use super::*;

@@ -7,7 +7,7 @@ use alloy::eips::BlockId;
 use alloy::primitives::U64;
 use alloy::providers::{DynProvider, Provider, ProviderBuilder};
 use anyhow::{Context, bail};
-use ditto_core::ports::free_port;
+use ditto_runtime::ports::free_port;
 
 use crate::process::Children;
 
@@ -92,7 +92,7 @@ impl Chain {
     /// Aligns blocks with full seconds, as on chains whose block times and slots follow the same clock. A block's
     /// timestamp is the previous full second: blocks that appear late in their second would delay every pin.
     pub(crate) async fn mine_on_the_second(&self) -> anyhow::Result<()> {
-        let into = ditto_core::clock::Clock::now_ms(&ditto_core::clock::SystemClock) % 1_000;
+        let into = ditto_protocol::clock::Clock::now_ms(&ditto_protocol::clock::SystemClock) % 1_000;
         tokio::time::sleep(Duration::from_millis(1_010 - into)).await;
         self.mine_every(1).await
     }

@@ -1,5 +1,5 @@
 //! Bindings of contracts that only the devnet uses: the EntryPoint's deposits, accounts, demo targets.
-//! The others are in `ditto_core::chain::bindings`.
+//! The others are in `ditto_chain::bindings`.
 
 #![allow(missing_docs, clippy::too_many_arguments, clippy::pub_underscore_fields)]
 

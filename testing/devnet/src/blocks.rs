@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use alloy::providers::Provider;
 use anyhow::Context;
-use ditto_core::clock::{Slot, SlotClock};
+use ditto_protocol::clock::{Slot, SlotClock};
 use tokio_util::sync::CancellationToken;
 
 use crate::anvil::Chain;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use alloy::eips::BlockNumberOrTag;
 use alloy::providers::Provider;
 use anyhow::Context;
-use ditto_core::chain::{Head, Rpc, SetReader};
-use ditto_core::clock::Slot;
-use ditto_core::election;
+use ditto_chain::{Head, Rpc, SetReader};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::election;
 
 use crate::anvil::CHAIN_ID;
 use crate::setup::Network;

@@ -13,9 +13,9 @@ use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::trace::geth::{CallConfig, CallFrame, GethDebugTracingOptions, GethTrace};
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
-use ditto_core::chain::ContractsConfig;
-use ditto_core::chain::bindings::EntryPoint::getNonceCall;
-use ditto_core::userop::handleOpsCall;
+use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_protocol::userop::handleOpsCall;
 use serde::Serialize;
 
 use crate::bindings::account::DittoAccount::validateUserOpCall;

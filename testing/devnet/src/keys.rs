@@ -8,7 +8,7 @@ use std::path::Path;
 use alloy::primitives::{Address, B256, keccak256};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::Context;
-use ditto_core::bls::SecretKey;
+use ditto_protocol::bls::SecretKey;
 
 /// The purpose of a key; part of its derivation.
 #[derive(Clone, Copy, Debug)]

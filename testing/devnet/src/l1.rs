@@ -9,7 +9,7 @@ use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail, ensure};
-use ditto_core::chain::{ChainConfig, Rpc};
+use ditto_chain::{ChainConfig, Rpc};
 use serde_json::json;
 
 use crate::anvil::Chain;

@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
-use ditto_core::chain::ChainConfig;
-use ditto_core::network::NetworkConfig;
-use ditto_core::p2p::P2pConfig;
-use ditto_core::ports::free_port;
+use ditto_chain::ChainConfig;
 use ditto_core::secret::SecretSource;
 use ditto_core::telemetry::{LogConfig, LogFormat, TelemetryConfig};
 use ditto_operator::config::StakeConfig;
+use ditto_p2p::P2pConfig;
+use ditto_protocol::network::NetworkConfig;
+use ditto_runtime::ports::free_port;
 use serde::Serialize;
 
 use crate::anvil::CHAIN_ID;

@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use clap::Parser;
 use clap::builder::ArgPredicate;
-use ditto_core::clock::Slot;
+use ditto_protocol::clock::Slot;
 
 use crate::anvil::BLOCK_GAS;
 

@@ -2,8 +2,8 @@
 
 use std::fmt::{Display, Formatter};
 
-use ditto_core::clock::SlotSchedule;
-use ditto_core::network::NetworkConfig;
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::network::NetworkConfig;
 use serde::Serialize;
 
 use crate::anvil;
@@ -203,8 +203,8 @@ mod tests {
     use std::collections::BTreeMap;
 
     use alloy::primitives::{Address, B256};
-    use ditto_core::task::Occurrence;
-    use ditto_core::userop::nonce_key;
+    use ditto_protocol::task::Occurrence;
+    use ditto_protocol::userop::nonce_key;
 
     use super::*;
     use crate::nodes::Node;

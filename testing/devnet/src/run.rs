@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use ditto_core::clock::{Slot, SlotClock, SystemClock};
+use ditto_protocol::clock::{Slot, SlotClock, SystemClock};
 use serde::Serialize;
 use tokio::signal::unix::{SignalKind, signal};
 

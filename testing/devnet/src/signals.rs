@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use alloy::primitives::{I256, U256};
 use alloy::sol_types::SolCall;
-use ditto_core::clock::SlotClock;
+use ditto_protocol::clock::SlotClock;
 use tokio_util::sync::CancellationToken;
 
 use crate::bindings::oracle::DemoOracle;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ditto_core::clock::{Slot, SlotClock};
+use ditto_protocol::clock::{Slot, SlotClock};
 use tokio_util::sync::CancellationToken;
 
 use crate::restaking::Restaking;

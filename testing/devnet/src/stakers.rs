@@ -10,7 +10,7 @@ use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::Filter;
 use alloy::sol_types::{SolEvent, SolValue};
 use anyhow::{Context, ensure};
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::payments::StakerPayments;
 use ditto_stake::stakers::StakerPay;

@@ -7,8 +7,8 @@ use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use anyhow::Context;
 use chrono::{DateTime, Utc};
 use croner::Cron;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::clock::{Slot, SlotSchedule};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_protocol::clock::{Slot, SlotSchedule};
 
 use crate::anvil::CHAIN_ID;
 use crate::bindings::oracle::DemoOracle;

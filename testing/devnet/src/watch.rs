@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use ditto_core::clock::{Clock, Slot, SlotClock, SystemClock};
+use ditto_protocol::clock::{Clock, Slot, SlotClock, SystemClock};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio_util::sync::{CancellationToken, DropGuard};
 

@@ -27,7 +27,7 @@ pub struct WrongNode {
 /// # Errors
 /// When it cannot listen.
 pub async fn start(real: &str) -> anyhow::Result<WrongNode> {
-    let port = ditto_core::ports::free_port()?;
+    let port = ditto_runtime::ports::free_port()?;
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.context("the wrong node cannot listen")?;
     let state = (reqwest::Client::new(), real.to_owned());
     let router = Router::new().route("/", post(answer)).with_state(state);

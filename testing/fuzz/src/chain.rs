@@ -1,14 +1,14 @@
 //! From the core: an endpoint's answer to a batch of requests.
 #[allow(dead_code)]
-#[path = "../../../crates/core/src/chain/jsonrpc.rs"]
+#[path = "../../../crates/chain/src/jsonrpc.rs"]
 mod jsonrpc;
-#[path = "../../../crates/core/src/chain/refused.rs"]
+#[path = "../../../crates/chain/src/refused.rs"]
 mod refused;
 #[allow(dead_code)]
-#[path = "../../../crates/core/src/chain/request.rs"]
+#[path = "../../../crates/chain/src/request.rs"]
 mod request;
 
-use ditto_core::chain::Request;
+use ditto_chain::Request;
 
 /// The results of this many requests, whose ids begin at 0, as JSON. A request without a result is `None`; the
 /// whole is `None` when the body answers none of them.

@@ -2,7 +2,7 @@
 #[path = "../../../src/reads/answer.rs"]
 mod answer;
 
-use ditto_core::proposal::Pin;
+use ditto_protocol::proposal::Pin;
 
 use crate::read::Read;
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use alloy::transports::http::reqwest::Url;
-use ditto_core::chain::Played;
+use ditto_chain::Played;
 use futures::future::BoxFuture;
 use tokio::sync::oneshot;
 

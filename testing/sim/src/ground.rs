@@ -6,12 +6,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use alloy::primitives::{Address, keccak256};
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::bls::SecretKey;
-use ditto_core::chain::{ChainConfig, ContractsConfig};
-use ditto_core::consent::SigningDomain;
-use ditto_core::network::NetworkConfig;
-use ditto_core::p2p::{Keypair, PeerId, Role};
+use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_operator::config::OperatorConfig;
+use ditto_p2p::{Keypair, PeerId, Role};
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::NetworkConfig;
 use ditto_settlement::config::{SubmissionConfig, Tuning};
 use serde_json::json;
 use tokio::runtime::Runtime;

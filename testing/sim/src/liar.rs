@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::bls::{Purpose, SecretKey};
-use ditto_core::consent::SigningDomain;
-use ditto_core::p2p::Topic;
-use ditto_core::proposal::{BatchId, ProposedBatch, hash_batch, hash_batches};
-use ditto_core::verdict::{Reason, Verdict};
-use ditto_core::wire::{Vote, decode_batch, encode_batch};
+use ditto_p2p::Topic;
+use ditto_protocol::bls::{Purpose, SecretKey};
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::proposal::{BatchId, ProposedBatch, hash_batch, hash_batches};
+use ditto_protocol::verdict::{Reason, Verdict};
+use ditto_protocol::wire::{Vote, decode_batch, encode_batch};
 
 /// How an operator lies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

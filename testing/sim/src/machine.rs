@@ -4,8 +4,8 @@
 //! too much to do gets slower in the way that a real one does. Everything else takes no time.
 
 use alloy::sol_types::SolCall;
-use ditto_core::chain::bindings::call_meter::CallMeter;
-use ditto_core::chain::bindings::dry_run::DryRun;
+use ditto_chain::bindings::call_meter::CallMeter;
+use ditto_chain::bindings::dry_run::DryRun;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
@@ -87,7 +87,7 @@ fn trials(params: &str) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use alloy::primitives::{Address, B256, Bytes, U256};
-    use ditto_core::chain::Request;
+    use ditto_chain::Request;
 
     use super::*;
 

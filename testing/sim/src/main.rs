@@ -95,7 +95,7 @@ fn main() -> anyhow::Result<ExitCode> {
         return many::run(options.from..options.from + options.seeds, options.jobs, options.twice);
     };
     os::seed(seed);
-    ditto_core::threads::do_without();
+    ditto_runtime::threads::do_without();
     // Hash tables are ordered by random numbers that each thread draws at its start, so the whole simulation runs
     // in a new thread.
     let running = std::thread::Builder::new().stack_size(64 << 20).spawn(move || one(seed, &options))?;

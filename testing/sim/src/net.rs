@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{B256, keccak256};
-use ditto_core::p2p::{
+use ditto_p2p::{
     Acceptance, Event, MessageToken, Multiaddr, PeerId, PeerInfo, PublishError, SendError, Topic, Transport,
     VoteReceipt, VoteReply,
 };

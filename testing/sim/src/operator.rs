@@ -7,13 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::admission::AcceptedSets;
-use ditto_core::bls::SecretKey;
-use ditto_core::chain::{Batcher, Heads, Rpc, SetReader};
-use ditto_core::clock::{SlotClock, SystemClock};
-use ditto_core::consent::SigningDomain;
-use ditto_core::p2p::{Event, Network, PeerId, PeerInfo};
-use ditto_core::stage::Pipeline;
+use ditto_chain::{Batcher, Heads, Rpc, SetReader};
 use ditto_core::telemetry::Readiness;
 use ditto_operator::config::OperatorConfig;
 use ditto_operator::history::History;
@@ -24,6 +18,12 @@ use ditto_operator::slashing_protection::{Journal, rollback_guard};
 use ditto_operator::slot_stats::SlotStats;
 use ditto_operator::standby::{self, Standby};
 use ditto_operator::turns::Turns;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Event, Network, PeerId, PeerInfo};
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::clock::{SlotClock, SystemClock};
+use ditto_protocol::consent::SigningDomain;
+use ditto_runtime::stage::Pipeline;
 use tokio::sync::{Notify, mpsc, watch};
 use tokio_util::sync::CancellationToken;
 

@@ -4,7 +4,7 @@
 //! and sent. Liars always want everybody to rest.
 
 use alloy::primitives::Address;
-use ditto_core::wire::decode_batch;
+use ditto_protocol::wire::decode_batch;
 
 use crate::chain::Deed;
 use crate::os::{self, BEGINNING, SECOND};

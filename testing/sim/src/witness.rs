@@ -14,12 +14,12 @@ use std::fmt;
 use std::hash::{DefaultHasher, Hash};
 
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
-use ditto_core::consent::SigningDomain;
-use ditto_core::p2p::Topic;
-use ditto_core::proposal::{BatchId, ProposedBatch};
-use ditto_core::task::Occurrence;
-use ditto_core::verdict::Verdict;
-use ditto_core::wire::{Vote, decode_batch};
+use ditto_p2p::Topic;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::proposal::{BatchId, ProposedBatch};
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::verdict::Verdict;
+use ditto_protocol::wire::{Vote, decode_batch};
 use ditto_settlement::ledger::{TaskRecord, TaskState};
 
 use crate::chain::{Block, Executed};

@@ -6,7 +6,7 @@
 
 use alloy::primitives::{Address, Bytes, FixedBytes, U256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_core::chain::bindings::registry::WorkflowRegistry::{Trigger, Workflow};
+use ditto_chain::bindings::registry::WorkflowRegistry::{Trigger, Workflow};
 use ditto_operator::policy::{Policy, Rule};
 use ditto_operator::registry::triggers::{
     Comparison, Condition, EventFilter, KIND_CONDITION, KIND_EVENT, KIND_INTERVAL, Reading,

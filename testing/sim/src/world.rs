@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use alloy::primitives::B256;
-use ditto_core::p2p::{Event, PeerId, PeerInfo, Role};
+use ditto_p2p::{Event, PeerId, PeerInfo, Role};
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 

@@ -8,14 +8,8 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, Uint, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::Session;
-use ditto_core::chain::{Batcher, ChainConfig, ContractsConfig, Head, Rpc};
-use ditto_core::consent::SigningDomain;
-use ditto_core::network::NetworkConfig;
-use ditto_core::operators::OperatorSet;
-use ditto_core::proposal::{Pin, hash_pins};
-use ditto_core::stage::{Deadline, Handler, Inbox, Pipeline, StageConfig};
-use ditto_core::task::Occurrence;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
+use ditto_chain::{Batcher, ChainConfig, ContractsConfig, Head, Rpc};
 use ditto_operator::build::Build;
 use ditto_operator::dry_run::DryRuns;
 use ditto_operator::history::History;
@@ -24,6 +18,12 @@ use ditto_operator::policy::{Policy, Rule};
 use ditto_operator::reads::SlotReads;
 use ditto_operator::registry::Workflow;
 use ditto_operator::slot_stats::SlotStats;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_protocol::task::Occurrence;
+use ditto_runtime::stage::{Deadline, Handler, Inbox, Pipeline, StageConfig};
 use ditto_sandbox::{Call, Outcome};
 use serde_json::json;
 
@@ -84,7 +84,7 @@ impl Fixture {
         config.timeout_ms = 30_000;
         let rpc = Arc::new(Rpc::new(CHAIN, &config).unwrap());
         // The check of the chain does not belong to a slot.
-        rpc.ask(ditto_core::chain::Request::block(0)).await.unwrap();
+        rpc.ask(ditto_chain::Request::block(0)).await.unwrap();
         let network: NetworkConfig = serde_json::from_value(json!({
             "name": "test", "target_chain": CHAIN, "genesis_seconds": 1, "slot_seconds": 12, "aggregator": HOOK,
         }))
@@ -94,8 +94,8 @@ impl Fixture {
         let pins = vec![Pin { chain_id: CHAIN, number: block.number, hash: block.hash }];
         let context = Arc::new(SlotContext {
             slot: 100,
-            edition: ditto_core::network::Edition::Two,
-            terms: network.terms(ditto_core::network::Edition::Two),
+            edition: ditto_protocol::network::Edition::Two,
+            terms: network.terms(ditto_protocol::network::Edition::Two),
             funds: std::sync::OnceLock::new(),
             start_seconds: 1_201,
             head,
@@ -104,7 +104,7 @@ impl Fixture {
             ranks: Vec::new(),
             own_rank: None,
             own_index: None,
-            own_standing: ditto_core::committee::Eligibility::Attests,
+            own_standing: ditto_protocol::committee::Eligibility::Attests,
             reads: Arc::new(SlotReads::new(Arc::new(BTreeMap::new()), &pins)),
             pins,
             end: Deadline::none(),

@@ -4,7 +4,7 @@ mod fixture;
 
 use std::time::Duration;
 
-use ditto_core::chain::{Batcher, Heads};
+use ditto_chain::{Batcher, Heads};
 use fixture::Fixture;
 use futures::future::join_all;
 use serde_json::json;

@@ -7,7 +7,7 @@ use alloy::primitives::Address;
 use serde_json::{Value, json};
 
 use super::{ConfigError, Layers, Origin};
-use crate::network::{Later, NetworkConfig};
+use ditto_protocol::network::{Later, NetworkConfig};
 
 /// Prefix of lines that only releases after the first one read. The first release refuses unknown keys, but treats
 /// such a line as a comment.

@@ -101,7 +101,7 @@ mod tests {
 
     use super::super::Layers;
     use super::*;
-    use crate::chain::ChainConfig;
+    use ditto_chain::ChainConfig;
 
     #[derive(Serialize, Deserialize)]
     #[serde(default, deny_unknown_fields)]

@@ -8,9 +8,9 @@ use serde::Deserialize;
 
 use super::presets::PRESETS;
 use super::*;
-use crate::chain::Heads;
 use crate::keystore::SecretSource;
-use crate::stage::{Overflow, StageConfig};
+use ditto_chain::Heads;
+use ditto_runtime::stage::{Overflow, StageConfig};
 
 #[derive(Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]

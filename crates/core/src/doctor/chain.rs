@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::finding::Findings;
 use super::network::to_write;
-use crate::chain::{CallsAt, ChainConfig, ContractsConfig, Head, OwnCalls, Request, Rpc, RpcError, at, still};
+use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Head, OwnCalls, Request, Rpc, RpcError, at, still};
 
 const SECTION: &str = "chains";
 /// The configured chains, by EIP-155 id.

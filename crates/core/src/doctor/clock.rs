@@ -2,8 +2,8 @@
 
 use super::chain::{Heads, StandStill};
 use super::finding::Findings;
-use crate::clock::{Clock, SlotSchedule, SystemClock};
 use crate::telemetry::kernel_clock::KernelClock;
+use ditto_protocol::clock::{Clock, SlotSchedule, SystemClock};
 
 const SECTION: &str = "clock";
 /// Operators ignore proposals that are more than 200 ms early by their clocks: half of that is left for the

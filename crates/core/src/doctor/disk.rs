@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 use rustix::fs::{statfs, statvfs};
 
 use super::finding::Findings;
-use crate::owner;
-use crate::p2p::{KeyFileError, known_peer_id};
 use crate::telemetry::disk;
+use ditto_p2p::{KeyFileError, known_peer_id};
+use ditto_runtime::owner;
 
 const SECTION: &str = "disk";
 /// Below this, space should be freed soon.
@@ -243,7 +243,7 @@ mod tests {
             status(&findings.list(), "p2p.key")
         };
         assert_eq!(key(), None, "the first start makes it");
-        crate::p2p::load_or_create(dir.path()).unwrap();
+        ditto_p2p::load_or_create(dir.path()).unwrap();
         assert_eq!(key(), Some(Status::Ok));
         fs::write(dir.path().join("p2p.key"), "junk").unwrap();
         assert_eq!(key(), Some(Status::Fail));

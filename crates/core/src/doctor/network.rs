@@ -8,12 +8,12 @@ use serde_json::Value;
 use super::chain::Chains;
 use super::finding::Findings;
 use super::rule_search::explain;
-use crate::chain::ChainConfig;
 use crate::config::presets::Preset;
 use crate::config::{ConfigError, Difference, Origin};
-use crate::network::NetworkConfig;
 use crate::onchain_config::{Announcement, AnnouncementError, beyond_defaults};
-use crate::p2p::{OthersRules, P2pConfig, rules_of_bootstrap};
+use ditto_chain::ChainConfig;
+use ditto_p2p::{OthersRules, P2pConfig, rules_of_bootstrap};
+use ditto_protocol::network::NetworkConfig;
 
 const SECTION: &str = "network";
 /// Where to start without an own configuration of this block.

@@ -3,9 +3,9 @@
 
 use super::chain::{Block, Chains, Heads};
 use super::finding::Findings;
-use crate::chain::{Request, Rpc};
 use crate::config::presets::Preset;
-use crate::network::NetworkConfig;
+use ditto_chain::{Request, Rpc};
+use ditto_protocol::network::NetworkConfig;
 
 const SECTION: &str = "chains";
 /// Blocks between the two whose times are compared. Times are whole seconds, and the fastest chain produces five

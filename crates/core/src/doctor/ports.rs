@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use super::finding::Findings;
 use super::holder::Holder;
-use crate::p2p::P2pConfig;
 use crate::telemetry::STARTING;
 use crate::telemetry::status::{CheckStatus, Status};
 use crate::top::fetch;
+use ditto_p2p::P2pConfig;
 
 const SECTION: &str = "ports";
 

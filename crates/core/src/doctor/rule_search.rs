@@ -6,9 +6,9 @@
 use ditto_protocol::contracts::TargetChain;
 use serde_json::{Value, json};
 
-use crate::chain::ChainConfig;
 use crate::config::Difference;
-use crate::network::NetworkConfig;
+use ditto_chain::ChainConfig;
+use ditto_protocol::network::NetworkConfig;
 
 /// The rules that are numbers.
 const NUMBERS: [&str; 14] = [

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use super::chain::Chains;
 use super::finding::Findings;
-use crate::chain::bindings::attestation_center::AttestationCenter;
-use crate::chain::{Batcher, Head, Rpc};
-use crate::network::NetworkConfig;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{Batcher, Head, Rpc};
+use ditto_protocol::network::NetworkConfig;
 
 const SECTION: &str = "network";
 const WHAT: &str = "gas terms";

@@ -8,8 +8,8 @@ use sha2::{Digest, Sha256};
 use super::kdf::{self, Cost};
 use super::web3::uuid;
 use super::{Described, KeyKind, KeystoreError, Password, exactly, hex, parse, random};
-use crate::bls::SecretKey;
 use crate::secret::Secret;
+use ditto_protocol::bls::SecretKey;
 
 #[derive(Deserialize)]
 struct Stored {

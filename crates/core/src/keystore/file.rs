@@ -1,5 +1,5 @@
 //! Writes key files atomically, readable only by their owner, and never over an existing file. What root writes belongs to
-//! the owner of the directory ([`crate::owner`]).
+//! the owner of the directory ([`ditto_runtime::owner`]).
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
@@ -7,7 +7,7 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use crate::exposed::shown;
-use crate::owner;
+use ditto_runtime::owner;
 
 /// Why a key file was not written.
 #[derive(Debug, thiserror::Error)]

@@ -25,7 +25,7 @@ impl Default for TelemetryConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct LogConfig {
-    /// Log filter: a level (`info`), or levels by module (`info,ditto_core::p2p=debug`).
+    /// Log filter: a level (`info`), or levels by module (`info,ditto_p2p=debug`).
     pub filter: String,
     /// Format of the log: `human`, `json`, or `auto` (human when standard error is a terminal, JSON otherwise).
     pub format: LogFormat,

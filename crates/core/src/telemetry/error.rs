@@ -16,9 +16,7 @@ pub enum TelemetryError {
         cause: std::io::Error,
     },
     /// The log filter is invalid.
-    #[error(
-        "`telemetry.log.filter`: invalid filter {filter:?} ({cause}); write for example `info,ditto_core::p2p=debug`"
-    )]
+    #[error("`telemetry.log.filter`: invalid filter {filter:?} ({cause}); write for example `info,ditto_p2p=debug`")]
     Filter {
         filter: String,
         /// The parser's error.

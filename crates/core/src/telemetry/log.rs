@@ -114,7 +114,7 @@ fn is_misspelt_level(part: &str) -> bool {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
-    use crate::task::Occurrence;
+    use ditto_protocol::task::Occurrence;
     use serde_json::{Value, json};
     use tracing::subscriber::with_default;
 
@@ -122,7 +122,7 @@ mod tests {
     fn a_bad_filter_names_the_field() {
         let error = filter("ditto_core=shouting").unwrap_err().to_string();
         assert!(error.contains("`telemetry.log.filter`") && error.contains("shouting"), "{error}");
-        filter("info,ditto_core::p2p=debug").unwrap();
+        filter("info,ditto_p2p=debug").unwrap();
     }
 
     #[test]

@@ -14,9 +14,7 @@
 pub mod catalog;
 mod config;
 pub mod disk;
-mod endpoints;
 mod error;
-mod health;
 mod http;
 pub mod kernel_clock;
 pub mod log;
@@ -28,7 +26,7 @@ pub mod status;
 pub mod supervisor;
 
 pub use config::{LogConfig, LogFormat, TelemetryConfig};
+pub use ditto_runtime::health::{Check, Readiness, STARTING};
 pub use error::TelemetryError;
-pub use health::{Check, Readiness, STARTING};
 pub use http::{Serving, StatusFn, serve};
 pub use recorder::{Metrics, describe, measured};

@@ -9,9 +9,9 @@ use serde_json::Value;
 
 use super::log::Log;
 use super::{Check, LogConfig, supervisor};
-use crate::chain::{ChainConfig, Clients, RpcUrl};
 use crate::config::{changes, redacted};
 use crate::exposed;
+use ditto_chain::{ChainConfig, Clients, RpcUrl};
 
 /// This key and each chain's `rpc` can change in a running process. Peers, stages and the sandbox start with the
 /// other values; changing them needs a restart, which drains and takes a second.

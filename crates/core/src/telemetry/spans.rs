@@ -1,6 +1,6 @@
 //! The context of log lines: one task, one batch or one slot, with the same field names in both binaries.
 //!
-//! A span starts with the work that it describes, and stages pass it on with each item ([`crate::stage`]). Every
+//! A span starts with the work that it describes, and stages pass it on with each item ([`ditto_runtime::stage`]). Every
 //! log line within it carries its fields, so lines need not repeat them. Spans have no parent: a line belongs to
 //! its task, not to the event that triggered it. They have the level *error*, so that a filter that shows a line
 //! also shows its context. A task's span costs 6 µs of CPU time over all stages; a run costs more than 1,000.
@@ -9,8 +9,8 @@ use std::fmt::Display;
 
 use tracing::{Span, error_span};
 
-use crate::clock::Slot;
-use crate::task::Occurrence;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::Occurrence;
 
 /// Enables these spans, whatever else a filter says.
 pub(super) const ALWAYS: &str = concat!(module_path!(), "=error");

@@ -4,11 +4,12 @@
 
 use std::collections::BTreeMap;
 
+pub use ditto_runtime::health::CheckStatus;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::chain::Head;
-pub use crate::stage::StageStatus;
+use ditto_chain::Head;
+pub use ditto_runtime::stage::StageStatus;
 
 /// The response of `/status`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -86,19 +87,6 @@ pub struct Status {
     /// Fields of one binary only: public keys, addresses, open batches.
     #[serde(flatten)]
     pub more: Map<String, Value>,
-}
-
-/// A readiness check, as in `/health/ready`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct CheckStatus {
-    /// Whether the component can work.
-    pub ready: bool,
-    /// Why not; or what needs attention, although it works.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub reason: Option<String>,
-    /// Time in this state.
-    pub since_seconds: u64,
 }
 
 /// An operator's role in a slot.

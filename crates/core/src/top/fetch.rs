@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use alloy::transports::http::reqwest::{self, redirect};
 
-use crate::chain::RpcUrl;
 use crate::telemetry::status::Status;
+use ditto_chain::RpcUrl;
 
 /// Timeout of the request.
 const TIMEOUT: Duration = Duration::from_secs(3);

@@ -11,7 +11,7 @@ use std::io::{IsTerminal, Write};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
-use crate::chain::RpcUrl;
+use ditto_chain::RpcUrl;
 use draw::Sample;
 use fetch::FetchError;
 use screen::{Key, Screen};

@@ -2,8 +2,8 @@
 
 use alloy::primitives::{Address, U256};
 use ditto_core::config::presets::PRESETS;
-use ditto_core::network::{Edition, NetworkConfig};
-use ditto_core::terms::{DataPrice, Terms};
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::terms::{DataPrice, Terms};
 
 const GWEI: u128 = 1_000_000_000;
 

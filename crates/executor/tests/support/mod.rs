@@ -12,8 +12,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, Bytes, U64, U256, address};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
-use ditto_core::chain::{Batcher, ChainConfig, Heads, Request, Rpc};
-use ditto_core::stage::Pipeline;
+use ditto_chain::{Batcher, ChainConfig, Heads, Request, Rpc};
 use ditto_core::telemetry::{Check, Readiness};
 use ditto_executor::checks::{Checks, Records};
 use ditto_executor::config::ExecutorConfig;
@@ -24,6 +23,7 @@ use ditto_executor::standing::Standing;
 use ditto_executor::tally::{Tally, Totals};
 use ditto_executor::turn::Turn;
 use ditto_executor::verdict::{self, Idle};
+use ditto_runtime::stage::Pipeline;
 use ditto_settlement::tx::{Account, Broadcast};
 use ditto_testing::entry_point::{self, RecurringCall};
 use ditto_testing::npm;
@@ -58,7 +58,7 @@ fn chain_config(url: &str) -> ChainConfig {
 impl Anvil {
     /// Makes blocks only when told to.
     async fn start() -> Self {
-        let port = ditto_core::ports::free_port().unwrap();
+        let port = ditto_runtime::ports::free_port().unwrap();
         let child = Command::new(npm::foundry("anvil").unwrap())
             .args(["--port", &port.to_string(), "--hardfork", "prague", "--gas-limit", "60000000", "--no-mining"])
             .args(["--accounts", "1", "--quiet"])

@@ -41,7 +41,8 @@ struct Vectors {
 /// same.
 #[test]
 fn it_is_drawn_as_by_others() {
-    let vectors: Vectors = serde_json::from_str(include_str!("../../../../contracts/test/vectors/committee.json")).unwrap();
+    let vectors: Vectors =
+        serde_json::from_str(include_str!("../../../../contracts/test/vectors/committee.json")).unwrap();
     assert_eq!(vectors.cases.len(), 14);
     for (at, case) in vectors.cases.iter().enumerate() {
         let powers: Vec<u128> = case.powers.iter().map(|power| power.parse().unwrap()).collect();

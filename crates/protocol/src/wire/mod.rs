@@ -1,7 +1,7 @@
 //! Messages between peers: versioned SSZ.
 //!
 //! A message is one version byte, then the SSZ encoding of its type; the topic or protocol determines the type.
-//! Claims and peer lists have the same format (their types are in `ditto_core::p2p`). `vectors.json` holds messages
+//! Claims and peer lists have the same format (their types are in `ditto_p2p`). `vectors.json` holds messages
 //! that an independent implementation encoded.
 //!
 //! The decoder enforces a limit on every list before it allocates, and the transport limits the whole message. A

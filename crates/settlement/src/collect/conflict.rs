@@ -7,10 +7,10 @@
 use std::collections::{BTreeSet, HashMap};
 
 use alloy::primitives::B256;
-use ditto_core::clock::Slot;
-use ditto_core::proposal::BatchId;
-use ditto_core::task::Occurrence;
-use ditto_core::verdict::Verdict;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::verdict::Verdict;
 
 use crate::batch::Batch;
 use crate::votes::SignedStatement;

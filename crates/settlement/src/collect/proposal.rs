@@ -1,14 +1,14 @@
 //! Checks whether this network may attest a gossiped batch.
 
 use alloy::primitives::Address;
-use ditto_core::admission::Accepted;
-use ditto_core::clock::Slot;
-use ditto_core::consent::SigningDomain;
-use ditto_core::election::candidates;
-use ditto_core::network::NetworkConfig;
-use ditto_core::p2p::Acceptance;
-use ditto_core::proposal::{BatchId, Malformed, ProposedBatch};
-use ditto_core::task::TaskHashes;
+use ditto_p2p::Acceptance;
+use ditto_p2p::admission::Accepted;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::election::candidates;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::proposal::{BatchId, Malformed, ProposedBatch};
+use ditto_protocol::task::TaskHashes;
 
 /// Why a batch is refused. The label counts it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -116,9 +116,9 @@ mod tests {
 
     use super::*;
     use crate::testing::*;
-    use ditto_core::admission::AcceptedSets;
-    use ditto_core::election::performers;
-    use ditto_core::operators::OperatorSet;
+    use ditto_p2p::admission::AcceptedSets;
+    use ditto_protocol::election::performers;
+    use ditto_protocol::operators::OperatorSet;
 
     fn judge(proposed: &ProposedBatch, now_ms: u64) -> Result<BatchId, Unfit> {
         judge_by(operator_set(&[1; 6]), proposed, now_ms)

@@ -12,13 +12,13 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 use alloy::primitives::Address;
-use ditto_core::bls::Signature;
-use ditto_core::clock::Slot;
-use ditto_core::committee::Eligibility;
-use ditto_core::p2p::PeerId;
-use ditto_core::proposal::{BatchId, ProposedBatch};
-use ditto_core::verdict::VerdictVector;
-use ditto_core::wire::Vote;
+use ditto_p2p::PeerId;
+use ditto_protocol::bls::Signature;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::committee::Eligibility;
+use ditto_protocol::proposal::{BatchId, ProposedBatch};
+use ditto_protocol::verdict::VerdictVector;
+use ditto_protocol::wire::Vote;
 
 use super::conflict::{Twins, contradict};
 use crate::bans::Bans;

@@ -1,12 +1,12 @@
 #![allow(clippy::unwrap_used)]
-use ditto_core::admission::AcceptedSets;
-use ditto_core::chain::{ChainConfig, Rpc};
-use ditto_core::election::performers;
-use ditto_core::quorum::TaskRule;
-use ditto_core::stage::{Pipeline, StageConfig};
-use ditto_core::task::Task;
+use ditto_chain::{ChainConfig, Rpc};
 use ditto_core::telemetry::Readiness;
-use ditto_core::wire::encode_batch;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::election::performers;
+use ditto_protocol::quorum::TaskRule;
+use ditto_protocol::task::Task;
+use ditto_protocol::wire::encode_batch;
+use ditto_runtime::stage::{Pipeline, StageConfig};
 use ditto_testing::ManualClock;
 
 use super::*;

@@ -6,9 +6,9 @@ use std::time::Instant;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{B256, Bytes, U64, U256};
 use alloy::sol_types::{SolCall, SolEvent};
-use ditto_core::chain::bindings::EntryPoint;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::{Anchor, Head, Request, RpcError};
+use ditto_chain::bindings::EntryPoint;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{Anchor, Head, Request, RpcError};
 use serde::Deserialize;
 use serde_json::json;
 

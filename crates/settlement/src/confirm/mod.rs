@@ -22,11 +22,11 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, U64, U256};
-use ditto_core::chain::{ContractsConfig, Head, Heads, Request, Rpc, RpcError};
-use ditto_core::clock::SlotClock;
-use ditto_core::consent::SigningDomain;
-use ditto_core::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_chain::{ContractsConfig, Head, Heads, Request, Rpc, RpcError};
 use ditto_core::telemetry::Check;
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::consent::SigningDomain;
+use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use metrics::{counter, gauge, histogram};
 use serde_json::json;
 use tracing::Instrument;

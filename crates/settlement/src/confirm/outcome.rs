@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{B256, LogData};
 use alloy::sol_types::{SolError, SolEvent, SolStruct};
-use ditto_core::chain::ContractsConfig;
-use ditto_core::chain::bindings::EntryPoint;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::bindings::hook::DittoHook;
-use ditto_core::consent::SigningDomain;
-use ditto_core::verdict::Verdict;
+use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::EntryPoint;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::bindings::hook::DittoHook;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::verdict::Verdict;
 
 use crate::batch::{AccountNonce, Batch};
 use crate::submit::call;
@@ -130,7 +130,7 @@ mod tests {
     use super::*;
     use crate::testing::*;
     use alloy::primitives::{Address, U256};
-    use ditto_core::verdict::Reason;
+    use ditto_protocol::verdict::Reason;
 
     fn contracts() -> ContractsConfig {
         ContractsConfig {

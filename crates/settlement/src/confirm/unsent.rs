@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
-use ditto_core::chain::Head;
-use ditto_core::stage::Deadline;
-use ditto_core::verdict::Verdict;
+use ditto_chain::Head;
+use ditto_protocol::verdict::Verdict;
+use ditto_runtime::stage::Deadline;
 
 use super::outcome::NOT_SUBMITTED;
 use super::{Confirm, PollError, count};

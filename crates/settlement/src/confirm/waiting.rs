@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use ditto_core::chain::Head;
+use ditto_chain::Head;
 
 use crate::batch::{Certified, PartId};
 use crate::config::SubmissionConfig;
@@ -109,8 +109,8 @@ mod tests {
     use super::*;
     use crate::testing::*;
     use alloy::primitives::B256;
-    use ditto_core::bls::Purpose;
-    use ditto_core::verdict::VerdictVector;
+    use ditto_protocol::bls::Purpose;
+    use ditto_protocol::verdict::VerdictVector;
 
     #[test]
     fn each_waits_for_its_own_reason_and_not_beyond_its_validity() {

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_core::admission::AcceptedSets;
+use ditto_p2p::admission::AcceptedSets;
 
 use super::Look;
 use super::waiting::Waiting;

@@ -3,12 +3,12 @@
 use alloy::primitives::aliases::U48;
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::SolStruct;
-use ditto_core::bls::{PublicKey, Purpose, Signature};
-use ditto_core::clock::Slot;
-use ditto_core::consent::{Proposal, SigningDomain, UserOpConsent, UserOpRejection, VerdictBatch};
-use ditto_core::operators::{Member, OperatorSet};
-use ditto_core::proposal::{ProposedBatch, recover};
-use ditto_core::verdict::Verdict;
+use ditto_protocol::bls::{PublicKey, Purpose, Signature};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::consent::{Proposal, SigningDomain, UserOpConsent, UserOpRejection, VerdictBatch};
+use ditto_protocol::operators::{Member, OperatorSet};
+use ditto_protocol::proposal::{ProposedBatch, recover};
+use ditto_protocol::verdict::Verdict;
 use serde::{Deserialize, Serialize};
 
 use crate::batch::Batch;
@@ -209,11 +209,11 @@ fn contradict(one: &SignedVote, other: &SignedVote) -> bool {
 }
 
 impl Consent {
-    /// Workflow and slot of the occurrence. Its operations may spend different numbers ([`ditto_core::task::Share`]).
+    /// Workflow and slot of the occurrence. Its operations may spend different numbers ([`ditto_protocol::task::Share`]).
     #[must_use]
     pub fn occurrence(&self) -> (U256, Slot) {
         let [low, ..] = *self.session_nonce.as_limbs();
-        (self.session_nonce >> 64, ditto_core::task::Share::read(low).0)
+        (self.session_nonce >> 64, ditto_protocol::task::Share::read(low).0)
     }
 }
 

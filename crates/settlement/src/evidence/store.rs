@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use alloy::primitives::keccak256;
-use ditto_core::owner;
+use ditto_runtime::owner;
 
 use super::record::{Evidence, Unproven};
 use crate::config::EvidenceConfig;

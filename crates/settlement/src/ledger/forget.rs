@@ -3,8 +3,8 @@
 //! A start checks the whole file, so its duration depends on the file's size. So removal goes by age and, for busy
 //! networks, by number.
 
-use ditto_core::clock::Slot;
-use ditto_core::store::{ReadTransaction, ReadableTable, ReadableTableMetadata, WriteTransaction, redb};
+use ditto_protocol::clock::Slot;
+use ditto_runtime::store::{ReadTransaction, ReadableTable, ReadableTableMetadata, WriteTransaction, redb};
 
 use super::record::TaskRecord;
 use super::table::{BATCHES, SLOTS, TASKS, batch_key, read_slot_key, slot_key, stored, task_key};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use ditto_core::proposal::BatchId;
+use ditto_protocol::proposal::BatchId;
 
 use crate::batch::{AccountNonce, PartId};
 

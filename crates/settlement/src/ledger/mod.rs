@@ -6,7 +6,7 @@
 //! each of its tasks belongs to one of them. `slots` finds the oldest batches, which are forgotten after a while. A
 //! start loads only open batches.
 //!
-//! Writes are synced before they return (group commit in [`ditto_core::store`]). Each change of state is decided
+//! Writes are synced before they return (group commit in [`ditto_runtime::store`]). Each change of state is decided
 //! inside the write transaction, by the state on disk, so two concurrent changes cannot both end a task.
 
 mod certificate;
@@ -21,12 +21,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use alloy::primitives::Address;
-use ditto_core::clock::{Clock, Slot, SystemClock};
-use ditto_core::consent::SigningDomain;
-use ditto_core::proposal::BatchId;
-use ditto_core::store::{ReadableTable, Store, StoreError, StoreIdentity, WriteTransaction, Writer, redb};
-use ditto_core::task::Occurrence;
-use ditto_core::wire;
+use ditto_protocol::clock::{Clock, Slot, SystemClock};
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::wire;
+use ditto_runtime::store::{ReadableTable, Store, StoreError, StoreIdentity, WriteTransaction, Writer, redb};
 use tokio_util::sync::CancellationToken;
 
 pub use certificate::Recorded;

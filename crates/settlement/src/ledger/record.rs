@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use alloy::primitives::{B256, Bytes};
-use ditto_core::clock::Slot;
-use ditto_core::proposal::BatchId;
-use ditto_core::task::Occurrence;
-use ditto_core::verdict::Verdict;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::verdict::Verdict;
 use serde::{Deserialize, Serialize};
 
 use crate::batch::{Batch, Certified, PartId};

@@ -1,9 +1,9 @@
 //! The ledger's tables: keys, entries, and changes within a write transaction.
 
 use alloy::primitives::B256;
-use ditto_core::clock::Slot;
-use ditto_core::proposal::BatchId;
-use ditto_core::store::{ReadableTable, TableDefinition, WriteTransaction, redb};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::proposal::BatchId;
+use ditto_runtime::store::{ReadableTable, TableDefinition, WriteTransaction, redb};
 
 use super::record::{BatchRecord, TaskRecord, TaskState};
 use super::{LedgerError, TaskTransition};

@@ -6,8 +6,8 @@ use crate::batch::Certified;
 use crate::testing::*;
 use crate::tx::Signed;
 use alloy::primitives::B256;
-use ditto_core::bls::Purpose;
-use ditto_core::verdict::VerdictVector;
+use ditto_protocol::bls::Purpose;
+use ditto_protocol::verdict::VerdictVector;
 
 fn open(dir: &Path) -> Ledger {
     open_with(dir, LedgerConfig::default())

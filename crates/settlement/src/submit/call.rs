@@ -2,13 +2,13 @@
 
 use alloy::primitives::{Bytes, FixedBytes};
 use alloy::sol_types::{SolCall, SolError, SolInterface};
-use ditto_core::chain::bindings::EntryPoint::{self, FailedOpWithRevert};
-use ditto_core::chain::bindings::attestation_center::AttestationCenter as Center;
-use ditto_core::chain::bindings::hook::DittoHook;
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::operators::signer_bitmap;
-use ditto_core::task::Task;
-use ditto_core::verdict::Verdict;
+use ditto_chain::bindings::EntryPoint::{self, FailedOpWithRevert};
+use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
+use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_protocol::operators::signer_bitmap;
+use ditto_protocol::task::Task;
+use ditto_protocol::verdict::Verdict;
 
 use super::gas;
 pub use super::gas::{GAS_CAP, intrinsic as intrinsic_gas};
@@ -178,7 +178,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use std::sync::Arc;
 
-    use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
+    use ditto_chain::bindings::validator_module::DittoValidatorModule;
 
     use super::*;
     use crate::batch::Batch;
@@ -186,10 +186,10 @@ mod tests {
     use crate::tx::Payload;
     use crate::tx::{Account, Fees};
     use alloy::sol_types::SolError;
-    use ditto_core::bls::Purpose;
-    use ditto_core::network::NetworkConfig;
-    use ditto_core::proposal::{MAX_BATCHES, MAX_CALL_DATA};
-    use ditto_core::verdict::VerdictVector;
+    use ditto_protocol::bls::Purpose;
+    use ditto_protocol::network::NetworkConfig;
+    use ditto_protocol::proposal::{MAX_BATCHES, MAX_CALL_DATA};
+    use ditto_protocol::verdict::VerdictVector;
 
     fn certified() -> Certified {
         Certified {

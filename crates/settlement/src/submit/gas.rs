@@ -3,7 +3,7 @@
 //! `contracts/forks` includes this file and tests it on chains before and after Glamsterdam; it therefore has no dependencies.
 
 /// One transaction's gas cap (EIP-7825).
-pub const GAS_CAP: u64 = ditto_core::network::NetworkConfig::TRANSACTION_GAS;
+pub const GAS_CAP: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GAS;
 /// The contract's work around the handover: proposal, digests, set and pairing, and the bits of settled tasks. The
 /// measured value is lower, also with expensive storage (EIP-8037).
 const VERIFICATION: u64 = 450_000;

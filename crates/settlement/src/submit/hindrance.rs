@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, U256};
-use ditto_core::chain::RpcError;
+use ditto_chain::RpcError;
 
 use super::NoTurn;
 use crate::ledger::LedgerError;

@@ -20,10 +20,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use alloy::primitives::{B256, Bytes, U256};
-use ditto_core::chain::{ContractsConfig, Heads, Request, Rpc, RpcError};
-use ditto_core::clock::SlotClock;
-use ditto_core::consent::SigningDomain;
-use ditto_core::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError};
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::consent::SigningDomain;
+use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use metrics::counter;
 use serde_json::json;
 use tracing::{Instrument, Span};

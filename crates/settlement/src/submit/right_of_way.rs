@@ -8,10 +8,10 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::{Request, Rpc, RpcError};
-use ditto_core::clock::SlotSchedule;
-use ditto_core::p2p::{PeerInfo, Role};
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{Request, Rpc, RpcError};
+use ditto_p2p::{PeerInfo, Role};
+use ditto_protocol::clock::SlotSchedule;
 use serde_json::json;
 use tokio::sync::{OnceCell, watch};
 
@@ -27,7 +27,7 @@ pub enum RightOfWay {
     Named,
     /// It is a standby process with a configured rank.
     Standby(StandbyConfig),
-    /// It is an operator. Its rank changes with the slot ([`ditto_core::operators::OperatorSet::standbys`]), and it
+    /// It is an operator. Its rank changes with the slot ([`ditto_protocol::operators::OperatorSet::standbys`]), and it
     /// comes after the standby processes, which it sees among its peers.
     Member {
         /// The operator sets.
@@ -131,8 +131,8 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use crate::testing::*;
-    use ditto_core::admission::AcceptedSets;
-    use ditto_core::p2p::Keypair;
+    use ditto_p2p::Keypair;
+    use ditto_p2p::admission::AcceptedSets;
 
     #[test]
     fn operators_take_turns_after_the_processes_that_stand_by_and_never_with_anothers_key() {

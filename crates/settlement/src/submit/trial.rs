@@ -11,9 +11,9 @@ use std::sync::Once;
 
 use alloy::primitives::{Address, Bytes, U64, U256, address};
 use alloy::sol_types::{SolCall, SolStruct};
-use ditto_core::chain::bindings::dry_run::DryRun;
-use ditto_core::chain::{Request, RpcError};
-use ditto_core::verdict::Verdict;
+use ditto_chain::bindings::dry_run::DryRun;
+use ditto_chain::{Request, RpcError};
+use ditto_protocol::verdict::Verdict;
 use serde_json::json;
 
 use self::probe::SubmitProbe;

@@ -7,7 +7,7 @@ use alloy::eips::eip2718::Encodable2718;
 use alloy::primitives::{Address, Bytes, TxKind, U64, U256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::chain::{Request, Rpc, RpcError};
+use ditto_chain::{Request, Rpc, RpcError};
 use tokio::sync::{Mutex, MutexGuard};
 
 use super::nonces::Nonces;

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use alloy::rpc::json_rpc::{ErrorPayload, Response, ResponsePayload};
 use alloy::transports::http::reqwest::{Client, Url, redirect};
-use ditto_core::chain::{Answer, Rpc, RpcError, RpcUrl};
+use ditto_chain::{Answer, Rpc, RpcError, RpcUrl};
 use futures::future::join_all;
 use serde_json::json;
 use serde_json::value::RawValue;

@@ -6,7 +6,7 @@
 
 use alloy::primitives::{Address, LogData, U256};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::bindings::EntryPoint;
+use ditto_chain::bindings::EntryPoint;
 use metrics::{Unit, counter, describe_counter};
 
 use super::receipt::Receipt;

@@ -1,6 +1,6 @@
 //! Sends a transaction to a node and interprets the response.
 
-use ditto_core::chain::{Answer, Request, RpcError};
+use ditto_chain::{Answer, Request, RpcError};
 use serde_json::json;
 
 use super::broadcast::Broadcast;

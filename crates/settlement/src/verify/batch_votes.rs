@@ -6,9 +6,9 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Instant;
 
-use ditto_core::bls::Signature;
-use ditto_core::committee::Electorate;
-use ditto_core::verdict::{Verdict, VerdictVector};
+use ditto_protocol::bls::Signature;
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
 
 use super::gossiped_votes::GossipedVotes;
 use super::messages::{Effect, ReadyGroup, Sender};

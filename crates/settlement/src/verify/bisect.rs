@@ -11,9 +11,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
 
-use ditto_core::bls::{Purpose, Scheme};
-use ditto_core::committee::Electorate;
-use ditto_core::operators::OperatorSet;
+use ditto_protocol::bls::{Purpose, Scheme};
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::operators::OperatorSet;
 use rand::Rng;
 
 use crate::signer_selection::cheapest;
@@ -35,7 +35,7 @@ pub struct Found<S: Scheme, Tag> {
 }
 
 /// Searches for a certificate. Removes invalid votes from `candidates`.
-pub fn certificate<S: Scheme<Key = ditto_core::bls::PublicKey>, Tag>(
+pub fn certificate<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     set: &OperatorSet,
     electorate: &Electorate,
     candidates: &mut Candidates<S, Tag>,
@@ -64,7 +64,7 @@ pub fn certificate<S: Scheme<Key = ditto_core::bls::PublicKey>, Tag>(
 
 /// Removes invalid votes from `candidates` until the sum of every member's first vote is valid. The remaining votes
 /// are reliable for counting, though their sum may never be submitted.
-pub fn sift<S: Scheme<Key = ditto_core::bls::PublicKey>, Tag>(
+pub fn sift<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     set: &OperatorSet,
     candidates: &mut Candidates<S, Tag>,
     digest: &[u8; 32],
@@ -103,7 +103,7 @@ pub struct Sorted<S: Scheme> {
 /// arrival. `failed`: the sum of all votes is known to fail. `deep`: an earlier attempt decided too little, so the
 /// search follows each failing group to its end first; then every few checks decide a vote, however the forgeries
 /// are distributed.
-pub fn sort<S: Scheme<Key = ditto_core::bls::PublicKey>>(
+pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
     set: &OperatorSet,
     votes: &[(usize, S::Signature)],
     digest: &[u8; 32],
@@ -153,7 +153,7 @@ pub fn sort<S: Scheme<Key = ditto_core::bls::PublicKey>>(
 
 /// Removes the invalid votes of a failed sum from `candidates`. `false`: there are none; each vote is valid but
 /// their sum is not. Only a sum that is infinity does that, and nobody is to blame.
-fn cull<S: Scheme<Key = ditto_core::bls::PublicKey>, Tag>(
+fn cull<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     set: &OperatorSet,
     candidates: &mut Candidates<S, Tag>,
     chosen: &[usize],
@@ -192,7 +192,7 @@ fn weight(rng: &mut impl Rng) -> u16 {
     }
 }
 
-fn held<'a, S: Scheme<Key = ditto_core::bls::PublicKey>, Tag>(
+fn held<'a, S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     set: &'a OperatorSet,
     candidates: &'a Candidates<S, Tag>,
     chosen: &[usize],

@@ -10,8 +10,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use ditto_core::bls::Signature;
-use ditto_core::verdict::VerdictVector;
+use ditto_protocol::bls::Signature;
+use ditto_protocol::verdict::VerdictVector;
 
 use super::messages::UnverifiedVotes;
 use crate::batch::Batch;

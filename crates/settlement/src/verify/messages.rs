@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use ditto_core::bls::{Bls12381, Signature};
-use ditto_core::p2p::PeerId;
-use ditto_core::verdict::VerdictVector;
+use ditto_p2p::PeerId;
+use ditto_protocol::bls::{Bls12381, Signature};
+use ditto_protocol::verdict::VerdictVector;
 
 use super::bisect::Candidates;
 use super::task_set::TaskSet;

@@ -51,13 +51,13 @@ mod vote_pool;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_core::bls::{Bls12381, Purpose, Signature};
-use ditto_core::clock::SlotClock;
-use ditto_core::committee::Electorate;
-use ditto_core::consent::SigningDomain;
-use ditto_core::operators::OperatorSet;
-use ditto_core::p2p::Transport;
-use ditto_core::stage::{Deadline, Outbox, Outcome, Work};
+use ditto_p2p::Transport;
+use ditto_protocol::bls::{Bls12381, Purpose, Signature};
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::operators::OperatorSet;
+use ditto_runtime::stage::{Deadline, Outbox, Outcome, Work};
 use tokio_util::sync::CancellationToken;
 
 pub use messages::{ContestedBatch, Job, ReadyGroup, Sender, UnverifiedVotes, Verified, VerifyOutput};

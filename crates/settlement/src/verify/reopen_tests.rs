@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
-use ditto_core::quorum::TaskRule;
+use ditto_protocol::quorum::TaskRule;
 
 use super::*;
 use crate::batch::{Certified, PartId};

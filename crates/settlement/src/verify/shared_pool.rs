@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use ditto_core::verdict::VerdictVector;
+use ditto_protocol::verdict::VerdictVector;
 use tokio::sync::Notify;
 
 use super::messages::Job;

@@ -15,8 +15,8 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use ditto_core::committee::Electorate;
-use ditto_core::verdict::{Verdict, VerdictVector};
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
 
 use super::batch_votes::BatchVotes;
 use super::messages::{ContestedBatch, Effect};

@@ -3,9 +3,9 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::fmt;
 
-use ditto_core::committee::Electorate;
-use ditto_core::proposal::BatchId;
-use ditto_core::verdict::{Verdict, VerdictVector};
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
 
 /// Finished batches whose tallies are kept until their tasks are written off.
 const KEPT: usize = 1_024;

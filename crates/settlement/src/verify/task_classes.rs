@@ -8,8 +8,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ditto_core::committee::Electorate;
-use ditto_core::verdict::{Verdict, VerdictVector};
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
 
 use super::task_set::TaskSet;
 
@@ -114,7 +114,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use crate::testing::{electorate, operator_set};
-    use ditto_core::quorum::QuorumRule;
+    use ditto_protocol::quorum::QuorumRule;
     use proptest::prelude::*;
 
     fn support(said: &[Vec<u8>]) -> Support {

@@ -1,7 +1,7 @@
 //! Sets of a batch's tasks.
 
-use ditto_core::proposal::MAX_TASKS;
-use ditto_core::verdict::{Verdict, VerdictVector};
+use ditto_protocol::proposal::MAX_TASKS;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
 
 /// A set of task indices in a batch: one bit per task, as in the contract.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

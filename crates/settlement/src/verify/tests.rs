@@ -1,13 +1,13 @@
 //! Disputed batches from the first vote to the last certificate, with votes and timers in any order.
 #![allow(clippy::unwrap_used)]
-use ditto_core::bls::Purpose;
-use ditto_core::quorum::TaskRule;
+use ditto_protocol::bls::Purpose;
+use ditto_protocol::quorum::TaskRule;
 use proptest::prelude::*;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use rand::{Rng, SeedableRng};
 
-use super::liars::{liar, withhold_nothing};
+use super::liars_tests::{liar, withhold_nothing};
 use crate::confirm::outcome::written_off;
 use crate::simulator::{Behaviour, RULE, Simulation, honest};
 use crate::task_state::TaskState;

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use ditto_core::bls::{Bls12381, Signature};
-use ditto_core::committee::Electorate;
+use ditto_protocol::bls::{Bls12381, Signature};
+use ditto_protocol::committee::Electorate;
 
 use super::bisect::Candidates;
 use super::messages::Sender;

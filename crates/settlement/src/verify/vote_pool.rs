@@ -10,10 +10,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::B256;
-use ditto_core::bls::Bls12381;
-use ditto_core::committee::Electorate;
-use ditto_core::proposal::BatchId;
-use ditto_core::verdict::VerdictVector;
+use ditto_protocol::bls::Bls12381;
+use ditto_protocol::committee::Electorate;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::verdict::VerdictVector;
 
 use super::batch_votes::BatchVotes;
 use super::bisect::{Candidates, Found, Sorted};
@@ -254,7 +254,7 @@ fn first_part(decides: &TaskSet) -> Option<u16> {
 
 /// The digest that the group's votes sign.
 #[must_use]
-pub fn digest_of(batch: &Batch, verdicts: &VerdictVector, domain: &ditto_core::consent::SigningDomain) -> B256 {
+pub fn digest_of(batch: &Batch, verdicts: &VerdictVector, domain: &ditto_protocol::consent::SigningDomain) -> B256 {
     batch.digest(domain, verdicts)
 }
 

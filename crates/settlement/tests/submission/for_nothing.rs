@@ -1,6 +1,6 @@
 //! Submissions that would achieve nothing are not sent, and their tasks end with the right reason.
 
-use ditto_core::task::Task;
+use ditto_protocol::task::Task;
 use ditto_settlement::ledger::TaskState;
 
 use super::*;

@@ -8,17 +8,17 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use alloy::primitives::{Address, B256, Bytes, U64, U256, keccak256};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::bls::{Purpose, SecretKey, possession_digest};
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::bindings::hook::DittoHook;
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
-use ditto_core::chain::{ChainConfig, ContractsConfig, Request, Rpc};
-use ditto_core::consent::{Proposal, SigningDomain};
-use ditto_core::network::NetworkConfig;
-use ditto_core::proposal::{ProposedBatch, hash_batch, hash_batches, hash_pins};
-use ditto_core::task::{ConsentTerms, Occurrence, Task};
-use ditto_core::userop::{UserOperation, nonce_key};
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{ChainConfig, ContractsConfig, Request, Rpc};
+use ditto_protocol::bls::{Purpose, SecretKey, possession_digest};
+use ditto_protocol::consent::{Proposal, SigningDomain};
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::proposal::{ProposedBatch, hash_batch, hash_batches, hash_pins};
+use ditto_protocol::task::{ConsentTerms, Occurrence, Task};
+use ditto_protocol::userop::{UserOperation, nonce_key};
 use ditto_testing::npm;
 use serde_json::json;
 
@@ -37,7 +37,7 @@ pub const CHAIN: u64 = 31_337;
 pub const SLOT_SECONDS: u64 = 2;
 
 pub fn free_port() -> u16 {
-    ditto_core::ports::free_port().unwrap()
+    ditto_runtime::ports::free_port().unwrap()
 }
 
 pub fn now_ms() -> u64 {

@@ -6,14 +6,14 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::bls::{Purpose, SignatureSum};
-use ditto_core::chain::{ChainConfig, Heads, Rpc};
-use ditto_core::clock::{Clock, SlotClock, SystemClock};
-use ditto_core::operators::OperatorSet;
-use ditto_core::stage::{Deadline, Outbox, Pipeline};
-use ditto_core::task::Task;
+use ditto_chain::{ChainConfig, Heads, Rpc};
 use ditto_core::telemetry::Readiness;
-use ditto_core::verdict::VerdictVector;
+use ditto_protocol::bls::{Purpose, SignatureSum};
+use ditto_protocol::clock::{Clock, SlotClock, SystemClock};
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::task::Task;
+use ditto_protocol::verdict::VerdictVector;
+use ditto_runtime::stage::{Deadline, Outbox, Pipeline};
 use ditto_settlement::batch::{Batch, Certified};
 use ditto_settlement::claims::Claims;
 use ditto_settlement::config::{LedgerConfig, StagesConfig, StandbyConfig, SubmissionConfig};
@@ -236,7 +236,7 @@ impl Rig {
         // The async tasks that hold the ledger open end at their next await.
         let path = directory.path().join("ledger.redb");
         for _ in 0..500 {
-            if ditto_core::store::redb::Database::open(&path).is_ok() {
+            if ditto_runtime::store::redb::Database::open(&path).is_ok() {
                 return directory;
             }
             tokio::time::sleep(Duration::from_millis(10)).await;

@@ -10,7 +10,7 @@ use alloy::primitives::{Address, B256, U256, keccak256};
 
 /// What a proof of task is the hash of: eight words of the run, the evidence's hash, and the terms.
 pub const RUN_BYTES: usize = 8 * 32 + 32 + 64;
-/// Where the hash of the reads is among them ([`ditto_core::task::ProofOfTask`]).
+/// Where the hash of the reads is among them ([`ditto_protocol::task::ProofOfTask`]).
 const READS: std::ops::Range<usize> = 5 * 32..6 * 32;
 
 /// What only those know who ran all approved tasks of a vote: the hash over their reads, in the batch's order.

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, U64};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::{Batcher, LogEntry, LogFilter, Request, RpcError, SetReader};
-use ditto_core::clock::SlotSchedule;
-use ditto_core::consent::SigningDomain;
+use ditto_chain::{Batcher, LogEntry, LogFilter, Request, RpcError, SetReader};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::consent::SigningDomain;
 use serde::Deserialize;
 
 use super::certified::event;

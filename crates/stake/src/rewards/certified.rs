@@ -2,11 +2,9 @@
 
 use alloy::primitives::{Address, B256, Bytes, LogData};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
-use ditto_core::chain::bindings::attestation_center::AttestationCenter::{
-    BatchCertified, submitCall, submitWithSchemeCall,
-};
-use ditto_core::chain::{Batcher, LogEntry, Request, RpcError};
-use ditto_core::consent::{Proposal, SigningDomain};
+use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, submitCall, submitWithSchemeCall};
+use ditto_chain::{Batcher, LogEntry, Request, RpcError};
+use ditto_protocol::consent::{Proposal, SigningDomain};
 use serde::Deserialize;
 
 /// A proposal has eight fields of fixed size, and stands directly behind the function's selector.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_core::operators::OperatorSet;
+use ditto_protocol::operators::OperatorSet;
 
 use super::{Certified, Earned, Exposure, Sums, attention};
 use crate::bindings::treasury::Rewards::{self, ratesOfReturn};

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::RpcError;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_core::consent::Proposal;
-use ditto_core::operators::OperatorSet;
+use ditto_chain::RpcError;
+use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+use ditto_protocol::consent::Proposal;
+use ditto_protocol::operators::OperatorSet;
 use futures::{StreamExt, TryStreamExt};
 
 use super::books::{Books, Epochs};
@@ -20,7 +20,7 @@ use crate::ReadError;
 use crate::bindings::treasury::Rewards::{Exposed, ratesOfCall};
 
 /// Requests for logs at once, each of as many blocks as endpoints give
-/// ([`ditto_core::chain::RpcLimits::log_blocks`]).
+/// ([`ditto_chain::RpcLimits::log_blocks`]).
 const RANGES: u64 = 8;
 /// Transactions that are requested at once. Each has up to 128 KiB, and is not kept.
 const TRANSACTIONS: usize = 16;

@@ -3,12 +3,12 @@
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolValue;
-use ditto_core::bls::{Purpose, SecretKey};
-use ditto_core::chain::SetReader;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::bindings::hook::DittoHook;
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::SetReader;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_protocol::bls::{Purpose, SecretKey};
 use ditto_stake::bindings::challenges::ChallengeManager::{self, Proposal, SignedVote, UserOpConsent};
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler::setChallengesCall;

@@ -8,9 +8,9 @@ mod rewards;
 mod stakers;
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::{Head, SetReader};
-use ditto_core::election::performers;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Head, SetReader};
+use ditto_protocol::election::performers;
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler;
 use ditto_stake::{Message, ReadError, Round, VoteError, finalized_at};

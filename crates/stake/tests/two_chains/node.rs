@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
-use ditto_core::chain::{ChainConfig, Request, Rpc};
+use ditto_chain::{ChainConfig, Request, Rpc};
 use ditto_testing::npm;
 use serde_json::{Value, json};
 
@@ -26,7 +26,7 @@ impl Drop for Node {
 
 impl Node {
     pub async fn start(chain: u64) -> Self {
-        let port = ditto_core::ports::free_port().unwrap();
+        let port = ditto_runtime::ports::free_port().unwrap();
         let (port_text, chain_text) = (port.to_string(), chain.to_string());
         let child = Command::new(npm::foundry("anvil").unwrap())
             .args(["--port", &port_text, "--chain-id", &chain_text, "--hardfork", "prague", "--slots-in-an-epoch", "1"])

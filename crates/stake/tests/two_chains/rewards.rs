@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U256, bytes, keccak256};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
-use ditto_core::chain::bindings::attestation_center::AttestationCenter::{
+use ditto_chain::bindings::attestation_center::AttestationCenter::{
     Batch, BatchCertified, Certificate, Proposal, submitCall,
 };
-use ditto_core::chain::{Batcher, SetReader};
-use ditto_core::clock::SlotSchedule;
-use ditto_core::consent::{Proposal as Signed, SigningDomain};
+use ditto_chain::{Batcher, SetReader};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::consent::{Proposal as Signed, SigningDomain};
 use ditto_stake::bindings::handler::InternalTaskHandler::setRewardsCall;
 use ditto_stake::bindings::treasury::Rewards;
 use ditto_stake::rewards::attention::{RUN_BYTES, is_silent, secret};

@@ -4,7 +4,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, Bytes, LogData, U64, U256};
 use alloy::sol_types::{SolEvent, SolValue};
-use ditto_core::chain::SetReader;
+use ditto_chain::SetReader;
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::payments::StakerPayments;
 use ditto_stake::convictions::Court;

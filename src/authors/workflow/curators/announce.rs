@@ -10,9 +10,9 @@ use alloy::sol_types::{SolCall, SolValue};
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::chain::bindings::curators::{self, Curators};
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::{Request, Rpc, at};
+use ditto_chain::bindings::curators::{self, Curators};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{Request, Rpc, at};
 use serde_json::json;
 
 use super::{name, versions};

@@ -2,9 +2,9 @@
 
 use alloy::primitives::{Address, B256, Bytes, keccak256};
 use anyhow::{Context, bail};
-use ditto_core::chain::bindings::curators::Curators::Version;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::{ContractsConfig, Rpc, RpcError};
+use ditto_chain::bindings::curators::Curators::Version;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{ContractsConfig, Rpc, RpcError};
 use serde::Serialize;
 
 use super::{signing, text, versions};

@@ -8,8 +8,8 @@ pub mod show;
 pub mod signing;
 
 use alloy::primitives::{Address, B256, Bytes};
-use ditto_core::chain::bindings::curators::Curators::Version;
-use ditto_core::chain::{Rpc, RpcError};
+use ditto_chain::bindings::curators::Curators::Version;
+use ditto_chain::{Rpc, RpcError};
 
 use super::nodes::Block;
 use crate::curated;

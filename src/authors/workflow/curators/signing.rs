@@ -1,10 +1,10 @@
 //! What an owner signs to follow a curator: the name, the version to begin with, and the limits of all versions.
 
 use anyhow::Context;
-use ditto_core::chain::bindings::curators::Curators::Version;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
-use ditto_core::chain::{ContractsConfig, Rpc, RpcError};
+use ditto_chain::bindings::curators::Curators::Version;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{ContractsConfig, Rpc, RpcError};
 
 use super::{name, text};
 use crate::authors::workflow::manifest::Manifest;

@@ -6,7 +6,7 @@
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 use ditto_sandbox::Call;
 
 use crate::authors::workflow::rehearsal::{self, Made, Simulated};

@@ -3,7 +3,7 @@
 
 use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, Bytes, U256};
-use ditto_core::chain::{Request, Rpc, at};
+use ditto_chain::{Request, Rpc, at};
 use ditto_sandbox::{Edition, Limits, compile_module_of};
 use serde_json::json;
 

@@ -7,7 +7,7 @@ use alloy::primitives::{Address, Bytes, hex};
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::chain::{ChainConfig, Request, Rpc};
+use ditto_chain::{ChainConfig, Request, Rpc};
 use serde_json::json;
 
 use super::ImportOptions;

@@ -3,7 +3,7 @@
 use alloy::dyn_abi::DynSolType;
 use alloy::primitives::{Address, FixedBytes, U256};
 use alloy::sol_types::SolValue;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, Budget, CallRule, Limits};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, Budget, CallRule, Limits};
 
 use super::{Allowed, Bound, ETHER, Entry};
 use crate::authors::workflow::publication::ManifestError;

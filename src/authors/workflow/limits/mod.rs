@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use alloy::dyn_abi::DynSolType;
 use alloy::json_abi::Param;
 use alloy::primitives::{Address, FixedBytes, U256};
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::Limits;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use serde_json::Value;
 
 use super::manifest::{AllowTable, BudgetTable, Manifest};

@@ -1,7 +1,7 @@
 //! The session's limits on the chain, and whether they allow a run's calls: `SessionLimits.sol` in Rust.
 
 use alloy::primitives::{Address, FixedBytes, U256};
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::{CallRule, Limits};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{CallRule, Limits};
 
 use super::ETHER;
 

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{B256, b256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::ArgumentRule;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::ArgumentRule;
 use ditto_sandbox::Call;
 
 use super::super::manifest::tests::{GOOD, load};

@@ -10,9 +10,9 @@ use std::collections::BTreeMap;
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_core::chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
-use ditto_core::chain::{ContractsConfig, Request, Rpc, RpcError};
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
+use ditto_chain::{ContractsConfig, Request, Rpc, RpcError};
 use serde::Deserialize;
 use serde_json::json;
 

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use anyhow::bail;
-use ditto_core::chain::ChainConfig;
-use ditto_core::clock::SlotSchedule;
+use ditto_chain::ChainConfig;
+use ditto_protocol::clock::SlotSchedule;
 
 use crate::authors::workflow::manifest::Manifest;
 use crate::authors::workflow::nodes::RpcFlag;

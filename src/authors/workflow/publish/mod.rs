@@ -33,8 +33,8 @@ use alloy::sol_types::SolEvent;
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::{ContractsConfig, Rpc};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{ContractsConfig, Rpc};
 use serde_json::json;
 
 use super::amount::{Amount, with_unit};

@@ -3,11 +3,11 @@
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::SolCall;
 use anyhow::bail;
-use ditto_core::chain::bindings::EntryPoint;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
-use ditto_core::chain::{ContractsConfig, Request, Rpc, RpcError, at};
-use ditto_core::task::WorkflowId;
+use ditto_chain::bindings::EntryPoint;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{ContractsConfig, Request, Rpc, RpcError, at};
+use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
 use crate::authors::workflow::nodes::Block;

@@ -11,10 +11,10 @@ use alloy::signers::local::PrivateKeySigner;
 use alloy::sol;
 use alloy::sol_types::{SolCall, SolError, SolEvent};
 use anyhow::{Context, bail};
-use ditto_core::chain::bindings::EntryPoint as EntryPointReads;
-use ditto_core::chain::{ContractsConfig, Request, Rpc, RpcError};
-use ditto_core::network::NetworkConfig;
-use ditto_core::userop::{UserOperation, handleOpsCall};
+use ditto_chain::bindings::EntryPoint as EntryPointReads;
+use ditto_chain::{ContractsConfig, Request, Rpc, RpcError};
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::userop::{UserOperation, handleOpsCall};
 use ditto_sandbox::Call;
 use serde_json::json;
 

@@ -6,7 +6,7 @@ use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol;
 use anyhow::{Context, bail};
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 use ditto_core::secret::SecretSource;
 
 /// The variable that holds the key when no file is named.

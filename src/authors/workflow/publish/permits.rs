@@ -227,7 +227,7 @@ pub fn allowed(allow: &AllowTable, known: &Known) -> String {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::{B256, I256, address};
-    use ditto_core::chain::bindings::validator_module::DittoValidatorModule::Limits;
+    use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 
     use super::*;
     use crate::authors::workflow::manifest::tests::{GOOD, load};

@@ -3,9 +3,9 @@
 use alloy::primitives::{Address, B256, Bytes, U256, Uint, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use anyhow::{Context, bail};
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::{ContractsConfig, Rpc, RpcError};
-use ditto_core::task::WorkflowId;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{ContractsConfig, Rpc, RpcError};
+use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 use serde_json::json;
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, FixedBytes, U256};
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::registry::WorkflowRegistry;
 
 use crate::policy::Policy;
 use crate::registry::declared_calls;

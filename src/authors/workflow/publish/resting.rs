@@ -1,7 +1,7 @@
 //! Finds published versions that operators let rest, because their last operations reverted. Publishing the same
 //! workflow again makes it run again.
 
-use ditto_core::task::WorkflowId;
+use ditto_protocol::task::WorkflowId;
 
 use super::onchain::OnChain;
 use super::plan::{self, Target};

@@ -3,7 +3,7 @@
 use alloy::primitives::Uint;
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::{
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     Session, enableSessionCall, enableSessionWithLimitsCall,
 };
 
@@ -92,8 +92,8 @@ pub fn opening(
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::{Address, B256, U256};
-    use ditto_core::chain::bindings::registry::WorkflowRegistry;
-    use ditto_core::chain::bindings::validator_module::DittoValidatorModule::Limits;
+    use ditto_chain::bindings::registry::WorkflowRegistry;
+    use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 
     use super::*;
     use crate::authors::workflow::manifest::tests::{GOOD, load};

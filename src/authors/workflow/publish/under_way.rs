@@ -2,7 +2,7 @@
 //! Without a warning, an author who corrects an amount would be surprised by a payment of the old one.
 
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
 
 use super::onchain::Earlier;
 use super::plan::Plan;

@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, B256};
 use alloy::sol;
 use anyhow::bail;
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 
 sol! {
     /// ERC-7579.

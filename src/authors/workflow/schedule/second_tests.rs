@@ -3,7 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 use chrono::{DateTime, Datelike, Timelike, Utc};
-use ditto_core::clock::SlotSchedule;
+use ditto_protocol::clock::SlotSchedule;
 use proptest::prelude::*;
 
 use super::as_crontab;

@@ -7,9 +7,9 @@ use std::path::PathBuf;
 
 use alloy::primitives::{Bytes, U256};
 use anyhow::bail;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
-use ditto_core::clock::Slot;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_protocol::clock::Slot;
 use serde::Serialize;
 use serde_json::json;
 

@@ -3,8 +3,8 @@
 use std::str::FromStr;
 
 use anyhow::{Context, bail};
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::task::WorkflowId;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_protocol::task::WorkflowId;
 
 use super::list::{Publication, published};
 use super::network::Network;

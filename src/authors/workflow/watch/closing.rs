@@ -5,11 +5,9 @@
 
 use alloy::primitives::Uint;
 use alloy::sol_types::{SolCall, SolEvent};
-use ditto_core::chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::{
-    Session, enableSessionCall, revokeSessionCall,
-};
-use ditto_core::task::WorkflowId;
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{Session, enableSessionCall, revokeSessionCall};
+use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 
 use super::list::{Publication, published};

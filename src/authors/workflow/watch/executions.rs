@@ -10,13 +10,13 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolError, SolEvent};
 use anyhow::Context;
-use ditto_core::chain::bindings::EntryPoint::{
+use ditto_chain::bindings::EntryPoint::{
     PostOpRevertReason, PostOpReverted, UserOperationEvent, UserOperationRevertReason,
 };
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
-use ditto_core::chain::{Request, RpcError};
-use ditto_core::clock::{Slot, SlotSchedule};
-use ditto_core::task::{ConsentTerms, Occurrence, Region, Share, WorkflowId};
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{Request, RpcError};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::task::{ConsentTerms, Occurrence, Region, Share, WorkflowId};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

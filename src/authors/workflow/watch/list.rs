@@ -7,9 +7,9 @@ use alloy::sol_types::{SolCall, SolEvent};
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::{Request, Rpc};
-use ditto_core::task::WorkflowId;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{Request, Rpc};
+use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
 use serde_json::{Value, json};
 

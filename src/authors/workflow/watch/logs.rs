@@ -2,7 +2,7 @@
 //! first.
 
 use alloy::rpc::types::Log;
-use ditto_core::chain::{Request, Rpc, RpcError};
+use ditto_chain::{Request, Rpc, RpcError};
 use serde_json::{Value, json};
 
 /// Parts that are requested together.

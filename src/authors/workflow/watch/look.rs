@@ -2,8 +2,8 @@
 //! the web page for authors all use it, so that they agree.
 
 use alloy::primitives::{Address, U256};
-use ditto_core::clock::Slot;
-use ditto_core::task::{Occurrence, WorkflowId};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, WorkflowId};
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 

@@ -8,12 +8,12 @@ use std::sync::Arc;
 use alloy::primitives::{Address, U64};
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::{ChainConfig, ContractsConfig, Request, Rpc, RpcUrl};
-use ditto_core::clock::SlotSchedule;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{ChainConfig, ContractsConfig, Request, Rpc, RpcUrl};
 use ditto_core::config::{Layers, rules};
-use ditto_core::network::Edition;
 use ditto_core::onchain_config::Announcement;
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::network::Edition;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use alloy::transports::http::reqwest::{self, redirect};
 use anyhow::{Context, bail};
-use ditto_core::task::WorkflowId;
+use ditto_protocol::task::WorkflowId;
 use serde::Deserialize;
 
 use crate::history::recent::Run;

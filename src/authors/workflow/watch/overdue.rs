@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use ditto_core::chain::{Request, Rpc};
-use ditto_core::task::WorkflowId;
+use ditto_chain::{Request, Rpc};
+use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
 use super::attempt::{self, Attempt};

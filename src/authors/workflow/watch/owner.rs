@@ -3,7 +3,7 @@
 
 use alloy::primitives::Address;
 use anstream::println;
-use ditto_core::chain::{ChainConfig, RpcUrl};
+use ditto_chain::{ChainConfig, RpcUrl};
 use ditto_executor::service::entry_point_at;
 use serde_json::{Value, json};
 

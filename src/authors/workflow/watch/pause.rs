@@ -8,7 +8,7 @@ use alloy::sol_types::SolCall;
 use anyhow::bail;
 use chrono::DateTime;
 use clap::Args;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::{Session, enableSessionCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{Session, enableSessionCall};
 use ditto_sandbox::Call;
 
 use super::chosen::Chosen;

@@ -3,8 +3,8 @@
 
 use alloy::primitives::{B256, U256};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
-use ditto_core::task::WorkflowId;
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
+use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
 use super::logs::logs;

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
-use ditto_core::chain::Rpc;
+use ditto_chain::Rpc;
 
 use super::network::{Network, NetworkFlags};
 use super::vaults::{Place, VaultWorkflow};

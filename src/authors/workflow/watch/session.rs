@@ -1,7 +1,7 @@
 //! For how long a session is open, paused or ended.
 
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::Session;
-use ditto_core::task::WorkflowId;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
+use ditto_protocol::task::WorkflowId;
 
 use super::state::State;
 use crate::authors::workflow::units::date;

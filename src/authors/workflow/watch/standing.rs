@@ -3,11 +3,11 @@
 use alloy::primitives::{B256, U256};
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, bail};
-use ditto_core::chain::RpcError;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
-use ditto_core::clock::Slot;
-use ditto_core::task::WorkflowId;
+use ditto_chain::RpcError;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::WorkflowId;
 
 use super::super::sponsor::Sponsor;
 use super::network::Network;

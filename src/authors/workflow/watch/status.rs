@@ -4,8 +4,8 @@
 use alloy::primitives::{Address, B256, U256};
 use anstream::println;
 use clap::Args;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule::Session;
-use ditto_core::task::WorkflowId;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
+use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;

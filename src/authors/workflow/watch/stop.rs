@@ -12,8 +12,8 @@ use alloy::sol_types::SolCall;
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_sandbox::Call;
 use serde_json::{Value, json};
 

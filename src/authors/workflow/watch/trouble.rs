@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_core::task::WorkflowId;
+use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 
 /// What can be wrong.

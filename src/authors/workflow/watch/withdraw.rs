@@ -9,8 +9,8 @@ use alloy::sol_types::SolCall;
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::chain::bindings::EntryPoint;
-use ditto_core::chain::{Request, Rpc, at};
+use ditto_chain::bindings::EntryPoint;
+use ditto_chain::{Request, Rpc, at};
 use ditto_sandbox::Call;
 use serde_json::{Value, json};
 

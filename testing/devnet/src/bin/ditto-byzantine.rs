@@ -12,21 +12,19 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use clap::{Args, Parser, Subcommand};
-use ditto_core::bls::{Purpose, SecretKey};
-use ditto_core::chain::Clients;
-use ditto_core::clock::{Slot, SystemClock};
-use ditto_core::consent::SigningDomain;
-use ditto_core::p2p::{
-    Acceptance, Event, MessageToken, PeerId, PublishError, SendError, Topic, Transport, VoteReceipt,
-};
-use ditto_core::proposal::{BatchId, ProposedBatch, hash_batch, hash_batches};
-use ditto_core::task::Task;
+use ditto_chain::Clients;
 use ditto_core::telemetry::log;
-use ditto_core::verdict::{Reason, Verdict, VerdictVector};
-use ditto_core::wire::{self, Vote};
 use ditto_operator::config::OperatorConfig;
 use ditto_operator::keyring::Keys;
 use ditto_operator::node::{Ends, Node};
+use ditto_p2p::{Acceptance, Event, MessageToken, PeerId, PublishError, SendError, Topic, Transport, VoteReceipt};
+use ditto_protocol::bls::{Purpose, SecretKey};
+use ditto_protocol::clock::{Slot, SystemClock};
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::proposal::{BatchId, ProposedBatch, hash_batch, hash_batches};
+use ditto_protocol::task::Task;
+use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
+use ditto_protocol::wire::{self, Vote};
 use futures::future::BoxFuture;
 use tokio::sync::mpsc;
 

@@ -9,10 +9,10 @@ use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::{Filter, Log};
 use alloy::sol_types::{SolCall, SolEvent};
 use anyhow::Context;
-use ditto_core::chain::ContractsConfig;
-use ditto_core::chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::clock::{Clock, SystemClock};
+use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_protocol::clock::{Clock, SystemClock};
 use futures::future::try_join_all;
 use tokio_util::sync::CancellationToken;
 

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, HashMap};
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_core::clock::Slot;
-use ditto_core::task::Occurrence;
-use ditto_core::userop::nonce_key;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::userop::nonce_key;
 
 use crate::setup::workflows::{Published, Window};
 use crate::triggers::{Pins, Signal};
@@ -252,7 +252,7 @@ pub fn percentile(sorted: &[u64], percent: usize) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use ditto_core::clock::SlotSchedule;
+    use ditto_protocol::clock::SlotSchedule;
 
     use super::*;
     use crate::setup::workflows::Example;

@@ -1,6 +1,6 @@
 //! One line per slot while the network runs.
 
-use ditto_core::clock::Slot;
+use ditto_protocol::clock::Slot;
 
 use super::ledger::{Ledger, percentile};
 use super::scrape::{Heard, Scraper, SlotCounts};

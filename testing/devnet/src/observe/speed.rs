@@ -5,7 +5,7 @@
 use std::hint::black_box;
 use std::time::Duration;
 
-use ditto_core::bls::{Purpose, SecretKey};
+use ditto_protocol::bls::{Purpose, SecretKey};
 use rustix::time::{ClockId, clock_gettime};
 
 /// The signatures since the speed was last taken.

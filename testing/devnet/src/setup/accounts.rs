@@ -7,8 +7,8 @@ use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{SolCall, SolValue};
 use anyhow::Context;
-use ditto_core::chain::ContractsConfig;
-use ditto_core::chain::bindings::registry::WorkflowRegistry::{self, Policy, Rule};
+use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::registry::WorkflowRegistry::{self, Policy, Rule};
 use futures::future::try_join_all;
 
 use super::Demo;

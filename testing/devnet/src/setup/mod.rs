@@ -9,11 +9,11 @@ pub mod workflows;
 use alloy::primitives::Address;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::Context;
-use ditto_core::chain::{ChainConfig, ContractsConfig};
-use ditto_core::clock::{Clock, SystemClock};
-use ditto_core::network::NetworkConfig;
-use ditto_core::ports::free_port;
+use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_operator::config::StakeConfig;
+use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_protocol::network::NetworkConfig;
+use ditto_runtime::ports::free_port;
 use serde_json::json;
 
 pub use accounts::Account;

@@ -3,9 +3,9 @@
 use alloy::primitives::{Address, U256, Uint};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
-use ditto_core::bls::{Purpose, SecretKey, possession_digest};
-use ditto_core::chain::ContractsConfig;
-use ditto_core::chain::bindings::obls::OBLS;
+use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_protocol::bls::{Purpose, SecretKey, possession_digest};
 
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::keys::{Role, Seed};

@@ -11,10 +11,10 @@ use alloy::rpc::types::TransactionRequest;
 use alloy::signers::SignerSync;
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use anyhow::{Context, ensure};
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::clock::Slot;
-use ditto_core::task::WorkflowId;
-use ditto_core::userop::{PackedUserOperation, UserOperation, handleOpsCall};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::WorkflowId;
+use ditto_protocol::userop::{PackedUserOperation, UserOperation, handleOpsCall};
 
 use super::contracts::ORACLE_FLOOR;
 use super::growth::Growth;

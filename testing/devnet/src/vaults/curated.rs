@@ -2,8 +2,8 @@
 
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::chain::bindings::curators::{self, Curators};
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::curators::{self, Curators};
+use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_operator::policy::{Policy, Rule};
 
 use super::PAYMENT;

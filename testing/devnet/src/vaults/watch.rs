@@ -8,7 +8,7 @@ use alloy::providers::Provider;
 use alloy::rpc::types::Filter;
 use alloy::sol_types::SolEvent;
 use anyhow::Context;
-use ditto_core::chain::bindings::obls::OBLS;
+use ditto_chain::bindings::obls::OBLS;
 use ditto_executor::contracts::DittoEntryPoint as Dep;
 use ditto_stake::bindings::handler::InternalTaskHandler;
 use futures::future::try_join_all;

@@ -8,10 +8,10 @@ use std::process::{Child, Command, Output, Stdio};
 
 use alloy::primitives::{Address, U256, Uint};
 use alloy::sol_types::SolCall;
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::ports::free_port;
+use ditto_chain::bindings::obls::OBLS;
 use ditto_devnet::keys::{self, Role, Seed};
 use ditto_devnet::transactions::{Row, Sender};
+use ditto_runtime::ports::free_port;
 use serde_json::json;
 
 use super::chain::ask;

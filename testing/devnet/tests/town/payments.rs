@@ -9,7 +9,7 @@ use alloy::primitives::{Address, I256, U256, address};
 use alloy::providers::Provider;
 use alloy::rpc::types::Filter;
 use alloy::sol_types::{SolCall, SolEvent};
-use ditto_core::chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_devnet::anvil::CHAIN_ID;
 use ditto_devnet::bindings::oracle::DemoOracle;
 use ditto_devnet::bindings::pool::DemoPool;

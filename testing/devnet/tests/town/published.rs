@@ -4,8 +4,8 @@ use std::process::{Command, Output};
 
 use alloy::primitives::{Address, B256};
 use alloy::providers::Provider;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_devnet::{anvil, keys};
 use serde_json::{Value, json};
 

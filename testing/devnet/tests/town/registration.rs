@@ -5,9 +5,9 @@ use std::process::{Command, Output, Stdio};
 
 use alloy::primitives::{Address, U256};
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::bls::SecretKey;
-use ditto_core::chain::bindings::obls::OBLS;
+use ditto_chain::bindings::obls::OBLS;
 use ditto_devnet::{anvil, keys};
+use ditto_protocol::bls::SecretKey;
 use serde_json::{Value, json};
 
 use super::chain::ask;

@@ -4,9 +4,9 @@ use alloy::consensus::Transaction;
 use alloy::network::TransactionResponse;
 use alloy::providers::Provider;
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter::TaskRejected;
-use ditto_core::chain::bindings::hook::DittoHook::OperationFailed;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::attestation_center::AttestationCenter::TaskRejected;
+use ditto_chain::bindings::hook::DittoHook::OperationFailed;
 use ditto_devnet::setup::Network;
 
 /// The state may change between sending and mining: of so many transactions or operations, one may execute nothing.

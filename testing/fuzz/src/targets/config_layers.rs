@@ -6,12 +6,12 @@ use std::os::unix::ffi::OsStringExt;
 use std::path::Path;
 
 use alloy::primitives::Address;
-use ditto_core::chain::ChainConfig;
+use ditto_chain::ChainConfig;
 use ditto_core::config::{Layers, Origin};
-use ditto_core::network::NetworkConfig;
-use ditto_core::p2p::P2pConfig;
+use ditto_protocol::network::NetworkConfig;
+use ditto_p2p::P2pConfig;
 use ditto_core::secret::SecretSource;
-use ditto_core::stage::StageConfig;
+use ditto_runtime::stage::StageConfig;
 use serde::Deserialize;
 
 /// The same kinds of values as in the binaries' configurations.

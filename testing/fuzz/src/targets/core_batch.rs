@@ -1,9 +1,9 @@
 //! Decodes a proposed batch.
 use crate::golden;
 use alloy::primitives::Address;
-use ditto_core::consent::SigningDomain;
-use ditto_core::proposal::{MAX_BATCHES, MAX_CALL_DATA, MAX_PINS, MAX_TASKS};
-use ditto_core::wire::{decode_batch, encode_batch};
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::proposal::{MAX_BATCHES, MAX_CALL_DATA, MAX_PINS, MAX_TASKS};
+use ditto_protocol::wire::{decode_batch, encode_batch};
 
 pub fn examples() -> Vec<Vec<u8>> {
     golden("batch")

@@ -1,5 +1,5 @@
 //! Decodes public keys that strangers register, with blst, which is written in C and assembly.
-use ditto_core::bls::{PublicKey, SecretKey};
+use ditto_protocol::bls::{PublicKey, SecretKey};
 
 pub fn examples() -> Vec<Vec<u8>> {
     let key = |n| SecretKey::derive(&[n; 32]).map(|secret| secret.public());

@@ -1,10 +1,10 @@
 //! Decodes a request for votes in parts.
 use crate::golden;
 use alloy::primitives::Address;
-use ditto_core::consent::SigningDomain;
-use ditto_core::proposal::MAX_TASKS;
-use ditto_core::verdict::Verdict;
-use ditto_core::wire::{MAX_SPLIT_BYTES, Split};
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::proposal::MAX_TASKS;
+use ditto_protocol::verdict::Verdict;
+use ditto_protocol::wire::{MAX_SPLIT_BYTES, Split};
 
 pub fn examples() -> Vec<Vec<u8>> {
     golden("split")

@@ -1,8 +1,8 @@
 //! Decodes a vote, and the point in it.
 use crate::golden;
-use ditto_core::bls::Signature;
-use ditto_core::verdict::VerdictVector;
-use ditto_core::wire::{MAX_VOTE_BYTES, Vote};
+use ditto_protocol::bls::Signature;
+use ditto_protocol::verdict::VerdictVector;
+use ditto_protocol::wire::{MAX_VOTE_BYTES, Vote};
 
 pub fn examples() -> Vec<Vec<u8>> {
     golden("vote")

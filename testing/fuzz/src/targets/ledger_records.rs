@@ -1,5 +1,5 @@
 //! Reads lines of the aggregator's ledger from a damaged disk.
-use ditto_core::wire::decode_batch;
+use ditto_protocol::wire::decode_batch;
 use ditto_settlement::ledger::{BatchRecord, TaskRecord};
 
 pub fn examples() -> Vec<Vec<u8>> {

@@ -1,6 +1,6 @@
 //! Reads an endpoint's answers: which request each belongs to, and the single form in which workflows see it.
 use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_core::proposal::Pin;
+use ditto_protocol::proposal::Pin;
 use serde_json::{Value, json};
 
 use crate::{chain, read::Read, reads};

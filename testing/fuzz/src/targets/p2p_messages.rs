@@ -2,7 +2,7 @@
 //! peers.
 use std::sync::LazyLock;
 
-use ditto_core::p2p::{Ends, Identity, Keypair, Multiaddr, PeerId, fuzz_api};
+use ditto_p2p::{Ends, Identity, Keypair, Multiaddr, PeerId, fuzz_api};
 
 const NETWORK: (&str, u64) = ("fuzz", 31337);
 /// The largest requests and responses of all protocols have about this size.
@@ -57,7 +57,7 @@ pub fn run(data: &[u8]) {
             if let Ok(claim) = fuzz_api::claim(NETWORK.0, NETWORK.1, ends(), bytes) {
                 // Only a claim for this network, chain and peer is accepted, and its binding is the digest computed
                 // here.
-                let expected = ditto_core::p2p::binding_digest(NETWORK.0, NETWORK.1, ends(), claim.kind);
+                let expected = ditto_p2p::binding_digest(NETWORK.0, NETWORK.1, ends(), claim.kind);
                 assert_eq!(claim.binding, expected);
                 assert!(!claim.key.is_empty() && claim.key.len() <= 256 && claim.signature.len() <= 256);
                 let other = fuzz_api::claim(NETWORK.0, NETWORK.1 + 1, ends(), bytes);

@@ -1,8 +1,8 @@
 //! Describes revert data, which any contract may have written, for the log and the ledger.
 use alloy::primitives::{B256, U256};
 use alloy::sol_types::{Revert, SolError};
-use ditto_core::chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::chain::bindings::obls::OBLS;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::bindings::obls::OBLS;
 use ditto_settlement::submit::call;
 
 pub fn examples() -> Vec<Vec<u8>> {

@@ -1,8 +1,8 @@
 //! Decodes an operator's vote on an internal message.
 use crate::stake_vote::Vote;
 use alloy::primitives::B256;
-use ditto_core::bls::{Purpose, SecretKey};
-use ditto_core::operators::OperatorSet;
+use ditto_protocol::bls::{Purpose, SecretKey};
+use ditto_protocol::operators::OperatorSet;
 
 pub fn examples() -> Vec<Vec<u8>> {
     let (key, digest) = (SecretKey::derive(&[1; 32]).expect("a valid key"), B256::repeat_byte(7));

@@ -4,8 +4,8 @@ use crate::registry::triggers::{self, Span, Trigger};
 use crate::job::ReadRequest;
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolValue;
-use ditto_core::chain::bindings::registry::WorkflowRegistry::{ConditionTrigger, EventTrigger, LimitTrigger};
-use ditto_core::clock::SlotSchedule;
+use ditto_chain::bindings::registry::WorkflowRegistry::{ConditionTrigger, EventTrigger, LimitTrigger};
+use ditto_protocol::clock::SlotSchedule;
 
 const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 1_700_000_000, slot_seconds: 2 };
 

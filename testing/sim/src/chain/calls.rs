@@ -3,13 +3,13 @@
 use alloy::primitives::aliases::{U48, U96};
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter as Center;
-use ditto_core::chain::bindings::call_meter::CallMeter;
-use ditto_core::chain::bindings::dry_run::DryRun;
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
-use ditto_core::chain::bindings::rests::PerformerRests::{Resting, restingCall};
-use ditto_core::chain::bindings::validator_module::DittoValidatorModule as Module;
+use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
+use ditto_chain::bindings::call_meter::CallMeter;
+use ditto_chain::bindings::dry_run::DryRun;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::rests::PerformerRests::{Resting, restingCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule as Module;
 
 use super::submit::{failed_op, refused};
 use super::{Block, Chain, GAUGE, State, gauge};

@@ -1,9 +1,9 @@
 //! Who decides a slot's tasks: what `OperatorSets.verifyAmong` counts.
 
 use alloy::primitives::{Address, B256};
-use ditto_core::committee::seats;
-use ditto_core::operators::{Member, OperatorSet};
-use ditto_core::quorum::TaskRule;
+use ditto_protocol::committee::seats;
+use ditto_protocol::operators::{Member, OperatorSet};
+use ditto_protocol::quorum::TaskRule;
 
 use super::state::Set;
 use super::{State, Terms};

@@ -16,11 +16,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, LogData, U256, keccak256};
-use ditto_core::bls::PublicKey;
-use ditto_core::chain::ContractsConfig;
-use ditto_core::chain::bindings::registry::WorkflowRegistry::Workflow;
-use ditto_core::consent::SigningDomain;
-use ditto_core::network::NetworkConfig;
+use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::registry::WorkflowRegistry::Workflow;
+use ditto_protocol::bls::PublicKey;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::NetworkConfig;
 
 pub use node::View;
 pub use state::{Executed, State};

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256, LogData, U256};
 use alloy::sol_types::SolEvent;
-use ditto_core::chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::registry::WorkflowRegistry;
 
 use super::electorate::Quorum;
 use super::watched::{BELL, ring};

@@ -2,13 +2,13 @@
 
 use alloy::primitives::{Address, B256, Bytes, LogData, U256, keccak256};
 use alloy::sol_types::{SolCall, SolError, SolEvent, SolStruct, SolValue};
-use ditto_core::bls::{KeySum, Purpose, Signature, SignatureSum};
-use ditto_core::chain::bindings::EntryPoint;
-use ditto_core::chain::bindings::attestation_center::AttestationCenter as Center;
-use ditto_core::chain::bindings::hook::DittoHook;
-use ditto_core::chain::bindings::obls::OBLS;
-use ditto_core::consent::{Proposal, UserOpConsent, UserOpRejection, VerdictBatch};
-use ditto_core::proposal::{hash_batches, recover};
+use ditto_chain::bindings::EntryPoint;
+use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
+use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_protocol::bls::{KeySum, Purpose, Signature, SignatureSum};
+use ditto_protocol::consent::{Proposal, UserOpConsent, UserOpRejection, VerdictBatch};
+use ditto_protocol::proposal::{hash_batches, recover};
 
 use super::state::Executed;
 use super::{Chain, State};

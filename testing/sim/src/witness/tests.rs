@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use ditto_core::verdict::{Reason, VerdictVector};
-use ditto_core::wire::encode_batch;
+use ditto_protocol::verdict::{Reason, VerdictVector};
+use ditto_protocol::wire::encode_batch;
 use ditto_testing::{SLOT, domain, propose, signer, signer_key, task};
 
 use super::*;
@@ -26,8 +26,8 @@ fn proposal(call: u8) -> ProposedBatch {
 fn vote(batch: &ProposedBatch, verdict: Verdict) -> Vec<u8> {
     let verdicts = VerdictVector(vec![verdict]);
     // The witness does not check signatures, so any point of the curve is fine.
-    let signature = ditto_core::bls::SecretKey::derive(&[7; 32]).unwrap();
-    let signature = signature.sign(&[0; 32], ditto_core::bls::Purpose::Vote).to_bytes();
+    let signature = ditto_protocol::bls::SecretKey::derive(&[7; 32]).unwrap();
+    let signature = signature.sign(&[0; 32], ditto_protocol::bls::Purpose::Vote).to_bytes();
     Vote { batch: batch.id(&domain()), set_id: 1, attester: 0, verdicts, signature }.encode().unwrap()
 }
 

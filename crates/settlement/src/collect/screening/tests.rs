@@ -2,8 +2,8 @@
 use super::*;
 use crate::testing::*;
 use alloy::primitives::B256;
-use ditto_core::admission::AcceptedSets;
-use ditto_core::quorum::TaskRule;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::quorum::TaskRule;
 
 struct Bench {
     screening: Screening,

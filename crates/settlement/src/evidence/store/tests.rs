@@ -8,7 +8,7 @@ use crate::batch::Batch;
 use crate::evidence::Fault;
 use crate::testing::*;
 use crate::votes::{Contradiction, SignedStatement};
-use ditto_core::verdict::VerdictVector;
+use ditto_protocol::verdict::VerdictVector;
 
 fn said(batch: &Arc<Batch>, attester: usize, verdicts: &[u8]) -> SignedStatement {
     let signature = vote(batch, attester, verdicts).signature;
@@ -113,7 +113,7 @@ fn evidence_survives_is_listed_once_and_has_bounds() {
 
 #[test]
 fn operations_for_some_and_for_all_events_are_of_one_occurrence() {
-    use ditto_core::task::Share;
+    use ditto_protocol::task::Share;
 
     let batch = batch(0, 1);
     let Fault::Votes { mut first, .. } = of_votes(1, said(&batch, 1, &[0]), said(&batch, 1, &[0])).fault else {

@@ -2,8 +2,8 @@
 use super::*;
 use crate::testing::{electorate, negative, operator_set, secret, sum};
 use alloy::primitives::keccak256;
-use ditto_core::bls::{Bls12381, KeySum, PublicKey, Signature};
-use ditto_core::quorum::QuorumRule;
+use ditto_protocol::bls::{Bls12381, KeySum, PublicKey, Signature};
+use ditto_protocol::quorum::QuorumRule;
 use proptest::prelude::*;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;

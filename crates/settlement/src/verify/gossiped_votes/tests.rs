@@ -1,5 +1,5 @@
 #![allow(clippy::unwrap_used)]
-use ditto_core::bls::Purpose;
+use ditto_protocol::bls::Purpose;
 
 use super::*;
 use crate::simulator::{Behaviour, Simulation};

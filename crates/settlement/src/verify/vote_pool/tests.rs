@@ -1,8 +1,8 @@
 #![allow(clippy::unwrap_used)]
 use std::collections::BTreeMap;
 
-use ditto_core::bls::Signature;
-use ditto_core::p2p::PeerId;
+use ditto_p2p::PeerId;
+use ditto_protocol::bls::Signature;
 
 use super::*;
 use crate::testing::*;
@@ -105,7 +105,7 @@ fn a_gossiped_vote_is_not_heard_before_it_was_believed() {
 fn what_an_earlier_run_certified_is_not_decided_again() {
     let (set, batch) = (Arc::new(electorate(&operator_set(&[1; 4]))), batch(0, 2));
     let mut pool = VotePool::default();
-    pool.certified(&batch, 1, &ditto_core::verdict::VerdictVector::from_bytes(&[0, 255]).unwrap());
+    pool.certified(&batch, 1, &ditto_protocol::verdict::VerdictVector::from_bytes(&[0, 255]).unwrap());
     for attester in 0..4 {
         assert!(matches!(pool.add(screened(&batch, attester, &[0, 255], true), &set), Effect::Late));
         let added = pool.add(screened(&batch, attester, &[0, 0], true), &set);

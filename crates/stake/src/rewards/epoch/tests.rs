@@ -1,8 +1,8 @@
 #![allow(clippy::unwrap_used)]
 use alloy::primitives::{B256, Bytes, keccak256};
-use ditto_core::bls::SecretKey;
-use ditto_core::consent::Proposal;
-use ditto_core::operators::{Member, signer_bitmap};
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::consent::Proposal;
+use ditto_protocol::operators::{Member, signer_bitmap};
 use proptest::collection::vec;
 use proptest::prelude::*;
 

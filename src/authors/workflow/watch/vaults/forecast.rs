@@ -4,7 +4,7 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
 use alloy::sol_types::SolError;
 use anyhow::Context;
-use ditto_core::chain::{Batcher, Head, RpcError};
+use ditto_chain::{Batcher, Head, RpcError};
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint::{
     DittoEntryPoint_NotRunnable as NotRunnable, DittoEntryPoint_PrefundTooLow as PrefundTooLow, executorAtCall,

@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes, U64, U256};
 use anyhow::Context;
-use ditto_core::chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, at};
+use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, at};
 use ditto_evm::Step;
 use ditto_executor::contracts::DittoEntryPoint::{creditOfCall, protocolFeesCall};
 use futures::{StreamExt, TryStreamExt, stream};

@@ -4,7 +4,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
-use ditto_core::chain::Request;
+use ditto_chain::Request;
 use ditto_evm::Step;
 use ditto_sandbox::Call;
 use serde::{Deserialize, Serialize};

@@ -6,8 +6,8 @@ use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol;
 use alloy::sol_types::{SolCall, SolEvent};
 use anyhow::Context;
-use ditto_core::chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
-use ditto_core::chain::{Request, Rpc, RpcError};
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
+use ditto_chain::{Request, Rpc, RpcError};
 use ditto_executor::contracts::DittoEntryPoint::{
     DittoEntryPointRegisterWorkflow as Registered, getActiveWorkflowsCall, getAmountActiveWorkflowsCall,
 };

@@ -10,7 +10,7 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use anyhow::Context;
-use ditto_core::chain::{Request, Rpc};
+use ditto_chain::{Request, Rpc};
 use ditto_executor::contracts::DittoEntryPoint::{
     DittoEntryPointExecutorPaid as ExecutorPaid, DittoEntryPointRegisterWorkflow as Registered,
     DittoEntryPointWorkflowFailed as Failed, DittoEntryPointWorkflowSuccess as Succeeded,

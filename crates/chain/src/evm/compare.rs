@@ -1,0 +1,141 @@
+//! Compares answers with the node's: the first one to each kind of call, and some of the others.
+//!
+//! One difference is enough for the node to answer all calls until the next start: operators that do not find the same
+//! are useless to the network, and whoever is wrong, the others ask their nodes.
+
+use std::collections::HashSet;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use alloy::primitives::{Address, Bytes};
+use ditto_evm::Call;
+use metrics::Counter;
+use tokio::sync::Semaphore;
+
+use super::source::Source;
+use super::{Evm, Returned};
+use crate::jsonrpc::Reply;
+use crate::rpc::next;
+use crate::{Request, RpcError};
+
+/// Most comparisons at once: they must not take the node from others.
+const AT_ONCE: usize = 4;
+/// Kinds of calls that are remembered. When there are more, all are forgotten.
+const KINDS: usize = 8_192;
+
+/// Calls of one function, with or without state overrides.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Kind {
+    to: Option<Address>,
+    selector: [u8; 4],
+    has_overrides: bool,
+}
+
+impl Kind {
+    pub fn of(call: &Call) -> Self {
+        let selector = call.data.first_chunk().copied().unwrap_or_default();
+        Self { to: call.to, selector, has_overrides: !call.overrides.is_empty() }
+    }
+}
+
+/// Which answers are compared, and how that went.
+pub(super) struct Checks {
+    one_in: u32,
+    known: Mutex<HashSet<Kind>>,
+    places: Semaphore,
+    same: Counter,
+    different: Counter,
+}
+
+impl Checks {
+    pub fn new(chain: u64, one_in: u32) -> Self {
+        let counter = |result: &'static str| {
+            let labels = [("chain", chain.to_string()), ("result", result.to_owned())];
+            let counter = metrics::counter!("ditto_evm_compared_total", &labels);
+            counter.increment(0);
+            counter
+        };
+        Self {
+            one_in,
+            known: Mutex::default(),
+            places: Semaphore::new(AT_ONCE),
+            same: counter("same"),
+            different: counter("different"),
+        }
+    }
+
+    /// Whether to compare the answer to a call of this kind.
+    pub fn are_due(&self, kind: Kind) -> bool {
+        if self.places.available_permits() == 0 {
+            return false;
+        }
+        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        if known.len() >= KINDS {
+            known.clear();
+        }
+        known.insert(kind) || (self.one_in > 0 && rand::random_range(0..self.one_in) == 0)
+    }
+}
+
+impl Evm {
+    /// Sends the request to a node, and compares its answer with ours. The caller does not wait for it.
+    pub(super) fn compare(self: Arc<Self>, source: Source, request: Arc<Request>, ours: Returned) {
+        tokio::spawn(async move {
+            let Ok(_place) = self.checks.places.try_acquire() else { return };
+            let Some((endpoint, _)) = next(&source.endpoints, request.anchor.hash(), &[]) else { return };
+            let reply = endpoint.send(&[&request], false).await.ok().and_then(|replies| replies.into_iter().next());
+            let Some(theirs) = reply.and_then(|reply| ran(self.chain, reply)) else { return };
+            if theirs == ours {
+                self.checks.same.increment(1);
+                return;
+            }
+            let is_first = !self.off.swap(true, Ordering::Relaxed);
+            self.checks.different.increment(1);
+            if is_first {
+                let (chain, endpoint, request) = (self.chain, &endpoint.name, cut(&request.params));
+                let (ours, theirs) = (cut(&format!("{ours:?}")), cut(&format!("{theirs:?}")));
+                tracing::error!(
+                    chain,
+                    endpoint,
+                    // Without quotes, so that it can be pasted.
+                    %request,
+                    ours,
+                    theirs,
+                    "a call gave another result here than at the node; the node runs all calls until the next start"
+                );
+            }
+        });
+    }
+}
+
+/// What a node's answer says of the call; `None` when it only says something of the node.
+fn ran(chain: u64, reply: Reply) -> Option<Returned> {
+    match reply {
+        Reply::Result(result) => serde_json::from_str::<Bytes>(result.get()).ok().map(Ok),
+        Reply::Error(error) => match RpcError::of(chain, &error) {
+            RpcError::Reverted(data) => Some(Err(data)),
+            _ => None,
+        },
+        Reply::None => None,
+    }
+}
+
+/// The beginning of a text, for the log.
+fn cut(text: &str) -> String {
+    text.chars().take(1_000).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_call_of_each_kind_is_compared_and_some_others() {
+        let kind = |byte: u8| Kind { to: Some(Address::repeat_byte(byte)), selector: [0; 4], has_overrides: false };
+        let checks = Checks::new(1, 0);
+        assert!(checks.are_due(kind(1)) && checks.are_due(kind(2)) && !checks.are_due(kind(1)));
+        let checks = Checks::new(1, 2);
+        let compared = (0..1_000).filter(|_| checks.are_due(kind(1))).count();
+        assert!((300..700).contains(&compared), "{compared}");
+    }
+}

@@ -1,0 +1,125 @@
+//! Keeps calls from running here by rules that the chain has left behind.
+//!
+//! A fork has no sign of its own in the headers of some chains, and its name or date would have to be known before. So the node
+//! shows by which rules it runs calls: with a pin's state it is asked for the result of [`probe`], which must be the one that the
+//! rules known here give. Otherwise it runs the calls, at this block and until it shows known rules again.
+
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Mutex, PoisonError};
+
+use alloy::primitives::{Address, B256, address};
+use ditto_evm::{Block, Call, Nothing, Outcome, Rules, probe};
+use metrics::Gauge;
+use serde_json::{Map, json};
+
+use super::LIMITS;
+use super::load::call;
+use crate::Request;
+
+/// An unused address for the probe.
+const PROBE: Address = address!("d177000000000000000000000000000000000005");
+/// Seconds after a checked block for which later heads are not checked. The next pin comes sooner in operators, and heads decide
+/// nothing on which operators have to agree.
+const HEADS_TRUST: u64 = 60;
+
+pub(super) struct ForkGuard {
+    chain: u64,
+    /// Blocks up to this time have known rules, because one of this time has.
+    known_until: AtomicU64,
+    /// The newest checked block has other rules.
+    is_unknown: AtomicBool,
+    /// What the probe returns by the rules that were needed last.
+    expected: Mutex<Option<(Rules, B256)>>,
+    unknown: Gauge,
+}
+
+impl ForkGuard {
+    pub fn new(chain: u64) -> Self {
+        let unknown = metrics::gauge!("ditto_evm_unknown_rules", "chain" => chain.to_string());
+        unknown.set(0.0);
+        Self {
+            chain,
+            known_until: AtomicU64::new(0),
+            is_unknown: AtomicBool::new(false),
+            expected: Mutex::default(),
+            unknown,
+        }
+    }
+
+    /// The request that shows a block's rules; `None` if they are known. `time` is the block's, if its header is known.
+    pub fn ask(&self, block: B256, time: Option<u64>, is_pin: bool) -> Option<Request> {
+        let trusted = self.known_until.load(Ordering::Relaxed).saturating_add(if is_pin { 0 } else { HEADS_TRUST });
+        let is_known = !self.is_unknown.load(Ordering::Relaxed) && time.is_some_and(|time| time <= trusted);
+        (!is_known).then(|| self.request(block))
+    }
+
+    /// Asks for the probe's result.
+    pub fn request(&self, block: B256) -> Request {
+        // Anybody can send something to the address, and then some instructions would cost more.
+        let code = json!({ "code": probe(self.chain), "balance": "0x0" });
+        call(PROBE, &[], Map::from_iter([(PROBE.to_string(), code)]), block)
+    }
+
+    /// Whether the block has these rules, by the probe's result there.
+    pub fn confirms(&self, rules: Rules, block: &Block, shown: B256) -> bool {
+        self.expected(rules, block) == Some(shown)
+    }
+
+    fn expected(&self, rules: Rules, block: &Block) -> Option<B256> {
+        let mut expected = self.expected.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, known)) = expected.as_ref().filter(|(of, _)| *of == rules) {
+            return Some(*known);
+        }
+        let call = Call::read(&self.request(B256::ZERO).params).ok()?;
+        // This takes some milliseconds, once.
+        let Outcome::Returned(returned) = ditto_evm::call(&call, block, rules, &Nothing, &LIMITS) else { return None };
+        let hash = B256::try_from(returned.as_ref()).ok()?;
+        *expected = Some((rules, hash));
+        Some(hash)
+    }
+
+    /// Notes whether a block's rules are known, and reports a change.
+    pub fn note(&self, block: &Block, is_known: bool) {
+        let newest = self.known_until.load(Ordering::Relaxed);
+        if is_known {
+            self.known_until.fetch_max(block.timestamp, Ordering::Relaxed);
+        }
+        // Rules of the past say nothing of today's.
+        if block.timestamp < newest || self.is_unknown.swap(!is_known, Ordering::Relaxed) != is_known {
+            return;
+        }
+        self.unknown.set(if is_known { 0.0 } else { 1.0 });
+        let (chain, number) = (self.chain, block.number);
+        if is_known {
+            tracing::info!(chain, number, "the chain's rules are known here: calls run in this process again");
+        } else {
+            tracing::warn!(
+                chain,
+                number,
+                "the chain's nodes run calls by rules that this release does not know, as after a fork. They run all calls now: \
+                 nothing is wrong, but it costs more requests. Look for an update"
+            );
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rules_are_checked_at_pins_and_heads_trust_them_for_a_while() {
+        let guard = ForkGuard::new(1);
+        let asks = |time, is_pin| guard.ask(B256::ZERO, time, is_pin).is_some();
+        assert!(asks(Some(500), true) && asks(Some(500), false) && asks(None, true));
+        let at = |timestamp| Block { timestamp, ..Block::default() };
+        guard.note(&at(1_000), true);
+        assert!(!asks(Some(1_000), true) && !asks(Some(1_000 + HEADS_TRUST), false));
+        assert!(asks(Some(1_001), true) && asks(Some(1_001 + HEADS_TRUST), false) && asks(None, false));
+        guard.note(&at(1_010), false);
+        assert!(asks(Some(1_000), true) && asks(Some(1_011), false));
+        guard.note(&at(900), false);
+        guard.note(&at(1_020), true);
+        assert!(!asks(Some(1_020), true));
+    }
+}

@@ -1,0 +1,219 @@
+//! Brings accounts and storage of a block from a node, thousands of them in one request.
+//!
+//! `eth_getProof` needs a request for every account, and `eth_getStorageAt` one for every slot; providers bill them one by
+//! one. `eth_call` reads them together: state overrides put code at each contract that returns the slots it is asked
+//! for, and code at an unused address that collects them. Dry-runs need overrides anyway.
+
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+
+use alloy::hex;
+use alloy::primitives::map::HashMap;
+use alloy::primitives::{Address, B256, Bytes, KECCAK256_EMPTY, U256, address};
+use ditto_evm::{Account, Code, Place};
+use serde_json::value::RawValue;
+use serde_json::{Map, Value, json};
+
+use super::source::Source;
+use crate::{Anchor, CALL_GAS, Request, at};
+
+/// An unused address for the code that reads. Calls place code at others, whose storage may have to be read.
+pub(super) const READER: Address = address!("d177000000000000000000000000000000000003");
+/// Returns the contents of the slots in the call data: `for i in 0..CALLDATASIZE step 32 { MSTORE(i, SLOAD(CALLDATALOAD(i))) }`.
+const READ_SLOTS: &str = "0x60005b8036111560155780355481526020016002565b366000f3";
+/// Calls contracts, and returns what they return in one piece. The call data has an address, a length and so many bytes
+/// for each. Halts if a contract returns another length.
+const COLLECT: &str = "0x600060005b368110156035578060200135808260400184378083818185355afa3d8214161560335780920191016040016004565bfe5b506000f3";
+/// Returns `BALANCE` and `EXTCODEHASH` of the addresses in the call data.
+pub(super) const READ_ACCOUNTS: &str = "0x60005b3681101560205780358031828001523f818001602001526020016002565b80016000f3";
+/// Returns `EXTCODESIZE` and the code of the addresses in the call data.
+pub(super) const READ_CODES: &str =
+    "0x600060005b36811015602b578035803b80845280600085602001843c9050602001820191506020016004565b506000f3";
+/// Most places in one request. A slot of its own contract costs some 5,000 gas to read, so these need half of a call's gas.
+pub(super) const TOGETHER: usize = 3_000;
+/// Most codes in one request: at 24 kB each, 1.5 MB of memory.
+const CODES_TOGETHER: usize = 64;
+/// Most bytes of codes that are kept. Beyond that all are forgotten, and read again as calls need them.
+const CODE_BYTES: usize = 64 << 20;
+
+/// Some of a block's state.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Layer {
+    pub accounts: HashMap<Address, Account>,
+    pub slots: HashMap<(Address, U256), U256>,
+    /// The codes of these accounts, by hash.
+    pub codes: HashMap<B256, Code>,
+}
+
+impl Layer {
+    pub fn len(&self) -> usize {
+        self.accounts.len() + self.slots.len() + self.codes.len()
+    }
+
+    pub fn has(&self, place: &Place) -> bool {
+        match place {
+            Place::Account(address) => self.accounts.contains_key(address),
+            Place::Code(_, hash) => self.codes.contains_key(hash),
+            Place::Slot(address, slot) => self.slots.contains_key(&(*address, *slot)),
+            Place::BlockHash(_) => false,
+        }
+    }
+
+    pub fn with(mut self, more: Self) -> Self {
+        self.accounts.extend(more.accounts);
+        self.slots.extend(more.slots);
+        self.codes.extend(more.codes);
+        self
+    }
+}
+
+/// Contracts' codes by hash. They never change, so all blocks share them.
+#[derive(Debug, Default)]
+pub(super) struct Codes(Mutex<(usize, HashMap<B256, Code>)>);
+
+impl Codes {
+    fn get(&self, hash: B256) -> Option<Code> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).1.get(&hash).cloned()
+    }
+
+    fn keep(&self, code: &Code) {
+        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let length = code.bytes().len();
+        if kept.0 + length > CODE_BYTES {
+            *kept = Default::default();
+        }
+        kept.0 += length;
+        kept.1.insert(code.hash(), code.clone());
+    }
+}
+
+/// What a node gave.
+pub(super) struct Loaded {
+    /// The endpoint's index.
+    pub endpoint: usize,
+    /// The answers to the additional requests.
+    pub others: Vec<Box<RawValue>>,
+    pub layer: Layer,
+}
+
+/// Reads places of a block from one endpoint, and sends other requests about the block with them. `None` when no endpoint
+/// answers everything. Hashes of earlier blocks are not read.
+pub(super) async fn load(
+    source: &Source,
+    block: B256,
+    places: &BTreeSet<Place>,
+    others: Vec<Request>,
+    codes: &Codes,
+) -> Option<Loaded> {
+    let accounts: Vec<Address> = places
+        .iter()
+        .filter_map(|place| if let Place::Account(address) = place { Some(*address) } else { None })
+        .collect();
+    // In the set's order, so a contract's slots are neighbours.
+    let slots: Vec<(Address, U256)> = places
+        .iter()
+        .filter_map(|place| if let Place::Slot(address, slot) = place { Some((*address, *slot)) } else { None })
+        .collect();
+    let mut requests = others;
+    let count = requests.len();
+    requests.extend(accounts.chunks(TOGETHER).map(|some| of_accounts(READER, READ_ACCOUNTS, some, block)));
+    requests.extend(slots.chunks(TOGETHER).map(|some| of_slots(READER, some, block)));
+    let (endpoint, mut others) = source.ask_one(block, &requests).await?;
+    let mut told = others.split_off(count).into_iter();
+
+    let mut facts = Vec::with_capacity(accounts.len());
+    for some in accounts.chunks(TOGETHER) {
+        let words = words(&told.next()?, 2 * some.len())?;
+        facts.extend(
+            some.iter().zip(words.chunks_exact(2)).map(|(address, two)| (*address, two[0], B256::from(two[1]))),
+        );
+    }
+    let mut layer = Layer::default();
+    for some in slots.chunks(TOGETHER) {
+        layer.slots.extend(some.iter().copied().zip(words(&told.next()?, some.len())?));
+    }
+
+    let mut unknown: HashMap<B256, Address> = HashMap::default();
+    for (address, balance, hash) in facts {
+        // Zero: an account that does not exist.
+        let exists = !hash.is_zero();
+        let code_hash = if exists { hash } else { KECCAK256_EMPTY };
+        // Contracts cannot read nonces, except that one that does not exist has none.
+        layer.accounts.insert(address, Account { nonce: (!exists).then_some(0), balance, code_hash });
+        if code_hash == KECCAK256_EMPTY {
+            continue;
+        }
+        match codes.get(code_hash) {
+            Some(code) => drop(layer.codes.insert(code_hash, code)),
+            None => drop(unknown.insert(code_hash, address)),
+        }
+    }
+    if !unknown.is_empty() {
+        let addresses: Vec<Address> = unknown.values().copied().collect();
+        let requests: Vec<_> =
+            addresses.chunks(CODES_TOGETHER).map(|some| of_accounts(READER, READ_CODES, some, block)).collect();
+        let (_, told) = source.ask_one(block, &requests).await?;
+        for code in
+            told.iter().map(|told| split_codes(&returned(told)?)).collect::<Option<Vec<_>>>()?.into_iter().flatten()
+        {
+            codes.keep(&code);
+            layer.codes.insert(code.hash(), code);
+        }
+        // A code with another hash than the account has is no answer.
+        if unknown.keys().any(|hash| !layer.codes.contains_key(hash)) {
+            return None;
+        }
+    }
+    Some(Loaded { endpoint, others, layer })
+}
+
+/// A call with state overrides.
+pub(super) fn call(to: Address, data: &[u8], overrides: Map<String, Value>, block: B256) -> Request {
+    let call = json!({ "from": Address::ZERO, "to": to, "data": hex::encode_prefixed(data), "gas": CALL_GAS });
+    Request::new("eth_call", &json!([call, at(block), overrides])).anchored(Anchor::Hash(block))
+}
+
+/// Runs this code on addresses, at an unused one.
+pub(super) fn of_accounts(reader: Address, code: &str, addresses: &[Address], block: B256) -> Request {
+    let data: Vec<u8> = addresses.iter().flat_map(|address| address.into_word().0).collect();
+    let overrides = Map::from_iter([(reader.to_string(), json!({ "code": code }))]);
+    call(reader, &data, overrides, block)
+}
+
+/// Reads storage by way of an unused address.
+pub(super) fn of_slots(reader: Address, slots: &[(Address, U256)], block: B256) -> Request {
+    let mut data = Vec::with_capacity(40 * slots.len());
+    let mut overrides = Map::new();
+    for of_one in slots.chunk_by(|one, next| one.0 == next.0) {
+        let Some((address, _)) = of_one.first() else { continue };
+        data.extend(address.into_word());
+        data.extend(U256::from(32 * of_one.len()).to_be_bytes::<32>());
+        data.extend(of_one.iter().flat_map(|(_, slot)| slot.to_be_bytes::<32>()));
+        // Without a checksum, which would take a hash for each.
+        overrides.insert(hex::encode_prefixed(address), json!({ "code": READ_SLOTS }));
+    }
+    overrides.insert(reader.to_string(), json!({ "code": COLLECT }));
+    call(reader, &data, overrides, block)
+}
+
+fn returned(result: &RawValue) -> Option<Bytes> {
+    serde_json::from_str(result.get()).ok()
+}
+
+/// Exactly so many words.
+fn words(result: &RawValue, count: usize) -> Option<Vec<U256>> {
+    let bytes = returned(result)?;
+    (bytes.len() == 32 * count).then(|| bytes.chunks_exact(32).map(U256::from_be_slice).collect())
+}
+
+/// What [`READ_CODES`] returned.
+pub(super) fn split_codes(returned: &[u8]) -> Option<Vec<Code>> {
+    let (mut codes, mut rest) = (Vec::new(), returned);
+    while let Some((length, after)) = rest.split_at_checked(32) {
+        let length = usize::try_from(U256::from_be_slice(length)).ok()?;
+        let (code, after) = after.split_at_checked(length)?;
+        codes.push(Code::new(Bytes::copy_from_slice(code)));
+        rest = after;
+    }
+    rest.is_empty().then_some(codes)
+}

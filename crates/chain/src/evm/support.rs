@@ -1,0 +1,76 @@
+//! Whether a node has what calls in this process need, for people who choose it.
+
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, Bytes, U256};
+use ditto_evm::{Block, Elsewhere, Rules};
+use serde_json::json;
+
+use super::load::{READER, TOGETHER, of_slots};
+use super::proofs::Proof;
+use super::{Client, Evm, client};
+use crate::endpoint::Endpoint;
+use crate::{Anchor, Request, Rpc, RpcError, at};
+
+/// What a chain's node allows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum OwnCalls {
+    /// Calls run in this process. `Err`: the node proves no state, so only the comparison of answers finds a false one.
+    Run { proofs: Result<(), RpcError> },
+    /// The node runs them, because the rules of this chain are not known here.
+    UnknownChain,
+    /// The same, because the chain has had a fork.
+    UnknownRules,
+    /// The node does not deliver the state for them.
+    NoState(RpcError),
+}
+
+impl Rpc {
+    /// Whether calls can run in this process, on this block's state.
+    ///
+    /// # Errors
+    /// When the node does not answer, or lacks the block.
+    pub async fn own_calls(&self, block: B256) -> Result<OwnCalls, RpcError> {
+        let Some(evm) = &self.evm else { return Ok(OwnCalls::UnknownChain) };
+        let by_hash = Request::new("eth_getBlockByHash", &json!([block, false])).anchored(Anchor::Hash(block));
+        let header = self.ask(by_hash).await?;
+        let shape = |cause: &str| RpcError::shape(self.chain(), cause);
+        let header = Block::read(header.get()).ok_or_else(|| shape("a header without what calls see"))?;
+        evm.supported(self, &self.endpoints(), block, &header).await
+    }
+}
+
+impl Evm {
+    async fn supported(
+        &self,
+        rpc: &Rpc,
+        endpoints: &Arc<[Endpoint]>,
+        block: B256,
+        header: &Block,
+    ) -> Result<OwnCalls, RpcError> {
+        let shape = |cause: &str| RpcError::shape(self.chain, cause);
+        let client = client(&self.source(endpoints), block).await.map_err(|()| shape("it does not say what it is"))?;
+        let rules = match client {
+            Client::Anvil(fork) => Rules::anvil(self.chain, fork),
+            Client::Other => match Rules::of(self.chain, header) {
+                Ok(rules) => rules,
+                Err(Elsewhere::Chain) => return Ok(OwnCalls::UnknownChain),
+                Err(_) => return Ok(OwnCalls::UnknownRules),
+            },
+        };
+        // As much as one request brings.
+        let slots: Vec<_> = (0..TOGETHER).map(|slot| (Address::repeat_byte(0xd1), U256::from(slot))).collect();
+        match rpc.ask_for::<Bytes>(of_slots(READER, &slots, block)).await {
+            Ok(told) if told.len() == 32 * slots.len() => {}
+            Ok(_) => return Ok(OwnCalls::NoState(shape("it ignores state overrides"))),
+            Err(error) => return Ok(OwnCalls::NoState(error)),
+        }
+        match rpc.ask_for::<B256>(self.fork.request(block)).await {
+            Ok(shown) if self.fork.confirms(rules, header, shown) => {}
+            Ok(_) => return Ok(OwnCalls::UnknownRules),
+            Err(error) => return Ok(OwnCalls::NoState(error)),
+        }
+        let proof = Request::new("eth_getProof", &json!([Address::ZERO, [], at(block)])).anchored(Anchor::Hash(block));
+        Ok(OwnCalls::Run { proofs: rpc.ask_for::<Proof>(proof).await.map(drop) })
+    }
+}

@@ -1,0 +1,343 @@
+//! A chain's recent heads, and the pins that follow from them.
+//!
+//! One task polls the head and keeps the last blocks of the node's canonical chain. A pin is known as soon as a
+//! later block has been seen: only then is "the last block at or before" final for this view of the chain.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::B256;
+use backon::{BackoffBuilder, ExponentialBuilder};
+use serde::Deserialize;
+use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
+
+use super::rhythm::Rhythm;
+use super::still::{ENOUGH, Still, next_block, no_block_since};
+use super::{Request, Rpc, RpcError};
+use ditto_protocol::clock::{Clock, SystemClock};
+
+/// Longest pause between two polls while no endpoint answers.
+const DOWN: Duration = Duration::from_secs(2);
+/// After our block was outvoted, how long to wait for the other endpoints' block before checking again.
+const OUTVOTED: Duration = Duration::from_millis(100);
+
+/// A chain counts as active if its last block arrived within this time.
+const COMING: Duration = Duration::from_secs(30);
+
+/// A block of a good chain is known so many seconds after its time, which is a whole second.
+const FRESH_SECONDS: u64 = 3;
+
+/// Blocks that are kept: more than a slot and its lag on any chain, few enough to walk back over in a reorg.
+const KEPT: u64 = 256;
+/// Blocks that are read at the start.
+const GAP: u64 = ENOUGH;
+
+/// The fields of a block that pins need.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Head {
+    pub number: u64,
+    pub hash: B256,
+    /// Hash of the parent block.
+    pub parent: B256,
+    /// Unix time, in seconds.
+    pub timestamp: u64,
+    /// Wei per gas; zero where the chain has no base fee.
+    pub base_fee: u128,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct RawHead {
+    #[serde(with = "alloy::serde::quantity")]
+    number: u64,
+    hash: B256,
+    parent_hash: B256,
+    #[serde(with = "alloy::serde::quantity")]
+    timestamp: u64,
+    #[serde(default, with = "alloy::serde::quantity::opt")]
+    base_fee_per_gas: Option<u128>,
+}
+
+impl From<RawHead> for Head {
+    fn from(raw: RawHead) -> Self {
+        Self {
+            number: raw.number,
+            hash: raw.hash,
+            parent: raw.parent_hash,
+            timestamp: raw.timestamp,
+            base_fee: raw.base_fee_per_gas.unwrap_or_default(),
+        }
+    }
+}
+
+/// The recent heads of a chain. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Heads {
+    rpc: Arc<Rpc>,
+    seen: watch::Receiver<Arc<BTreeMap<u64, Head>>>,
+    /// When the last two changes arrived.
+    came: Arc<Mutex<[Option<Instant>; 2]>>,
+    /// The head's time at the last [`Self::next_second`].
+    second: u64,
+}
+
+impl Heads {
+    /// The largest argument of [`Self::followed_by`].
+    pub const DEEPEST: u64 = KEPT - 1;
+
+    /// Follows the chain's head until `stop`. An outage is reported once, and every poll tries again.
+    #[must_use]
+    pub fn follow(rpc: Arc<Rpc>, poll: Duration, stop: CancellationToken) -> Self {
+        let (publish, seen) = watch::channel(Arc::new(BTreeMap::new()));
+        let came = Arc::new(Mutex::new([None; 2]));
+        let following = Self { rpc: rpc.clone(), seen, came: came.clone(), second: 0 };
+        tokio::spawn(async move {
+            let mut blocks = BTreeMap::new();
+            let longer = ExponentialBuilder::new().with_min_delay(poll).with_max_delay(DOWN.max(poll)).with_jitter();
+            let mut rhythm = Rhythm::default();
+            // Present during an outage.
+            let mut pauses = None;
+            loop {
+                let mut pause = poll;
+                match advance(&rpc, &mut blocks).await {
+                    Ok(changed) => {
+                        if pauses.take().is_some() {
+                            tracing::info!(chain = rpc.chain(), "the node answers again");
+                        }
+                        if changed {
+                            rhythm.came(Instant::now());
+                            pause = poll.max(rhythm.pause());
+                            let mut came = came.lock().unwrap_or_else(PoisonError::into_inner);
+                            *came = [came[1], Some(Instant::now())];
+                            drop(came);
+                            if let Some((_, head)) = blocks.last_key_value() {
+                                rpc.follows(head.hash);
+                            }
+                            if publish.send(Arc::new(blocks.clone())).is_err() {
+                                return;
+                            }
+                        }
+                    }
+                    Err(error) => {
+                        if pauses.is_none() {
+                            tracing::warn!(chain = rpc.chain(), %error, "cannot follow the chain; trying on");
+                        }
+                        let pauses = pauses.get_or_insert_with(|| longer.without_max_times().build());
+                        pause = pauses.next().unwrap_or(DOWN);
+                    }
+                }
+                tokio::select! {
+                    () = stop.cancelled() => return,
+                    () = tokio::time::sleep(pause) => {}
+                }
+            }
+        });
+        following
+    }
+
+    #[must_use]
+    pub fn latest(&self) -> Option<Head> {
+        self.seen.borrow().last_key_value().map(|(_, head)| *head)
+    }
+
+    /// Explains why no block later than a past moment is known, given this machine's time `now_ms`: the nodes, the
+    /// configured rate, the clock or the chain is at fault.
+    #[must_use]
+    pub fn lacking(&self, now_ms: u64) -> String {
+        self.rpc.trouble().unwrap_or_else(|| match self.rpc.throttle() {
+            Some(throttle) => format!("{throttle}, so blocks are seen late. Or else {}", self.silence(now_ms)),
+            None => self.silence(now_ms),
+        })
+    }
+
+    /// Why no new block is known although an endpoint answers.
+    fn silence(&self, now_ms: u64) -> String {
+        let chain = self.rpc.chain();
+        let Some(Head { number, timestamp, .. }) = self.latest() else {
+            return format!("no endpoint of chain {chain} has returned a block yet");
+        };
+        let age = (now_ms / 1_000).saturating_sub(timestamp);
+        let came = *self.came.lock().unwrap_or_else(PoisonError::into_inner);
+        match came.map(|at| at.map(|at| at.elapsed())) {
+            // The first poll finds a block even on a chain that no longer makes any. A block that was fresh when it came shows that
+            // the clock is right.
+            [Some(_), Some(ago)] if ago < COMING && age.saturating_sub(ago.as_secs()) > FRESH_SECONDS => format!(
+                "this machine's clock is ahead of chain {chain}, or the node is behind it: block {number} came {} s ago, and is {age} s old by \
+                 this clock",
+                ago.as_secs()
+            ),
+            // Only a second block shows whether the clock is right.
+            [None, _] => format!(
+                "chain {chain} has had {}: it makes none, its node hears of none, or this machine's clock is ahead. The newest is {number}",
+                no_block_since(timestamp, age)
+            ),
+            _ => format!(
+                "chain {chain} has had {}: it makes none, or its node hears of none. The newest is {number}",
+                no_block_since(timestamp, age)
+            ),
+        }
+    }
+
+    /// Whether the chain or its node stands still, given this machine's time `now_ms`.
+    #[must_use]
+    pub fn still(&self, now_ms: u64) -> Option<Still> {
+        let [before, last] = *self.came.lock().unwrap_or_else(PoisonError::into_inner);
+        let age = |head: Head| Duration::from_secs((now_ms / 1_000).saturating_sub(head.timestamp));
+        // The first poll finds a block even on a chain that no longer makes any.
+        let silence = before.and(last).map(|last| last.elapsed()).or_else(|| self.latest().map(age))?;
+        Still::after(silence, &self.seen.borrow())
+    }
+
+    /// Why the head does not move, as in [`Self::lacking`]: no endpoint answers, or no block has come for much longer than usual on
+    /// this chain. `None` while it moves.
+    #[must_use]
+    pub fn stalled(&self, now_ms: u64) -> Option<String> {
+        let moves = self.latest().is_some() && self.still(now_ms).is_none() && self.rpc.trouble().is_none();
+        (!moves).then(|| self.lacking(now_ms))
+    }
+
+    /// The latest block with at least this many successors; `None` while too few blocks are known.
+    #[must_use]
+    pub fn followed_by(&self, blocks: u64) -> Option<Head> {
+        let seen = self.seen.borrow();
+        let (latest, _) = seen.last_key_value()?;
+        seen.get(&latest.checked_sub(blocks)?).copied()
+    }
+
+    /// Waits for the next change of the head; `false` when the task has ended.
+    pub async fn changed(&mut self) -> bool {
+        self.seen.changed().await.is_ok()
+    }
+
+    /// As [`Self::changed`], but only when the head has another time: some chains make several blocks a second. Who asks
+    /// questions about each head is content with that.
+    pub async fn next_second(&mut self) -> bool {
+        while self.changed().await {
+            if let Some(head) = self.latest().filter(|head| head.timestamp != self.second) {
+                self.second = head.timestamp;
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Whether the task has ended, so that no change will follow.
+    #[must_use]
+    pub fn ended(&self) -> bool {
+        self.seen.has_changed().is_err()
+    }
+
+    /// The last block at or before `seconds`, once a later one is known and most endpoints agree on it
+    /// ([`Rpc::agree`]). `None` when the task has ended, or when every kept block is later. Use a timeout: a chain
+    /// that stands still has no pin.
+    pub async fn pin(&self, seconds: u64) -> Option<Head> {
+        let mut seen = self.seen.clone();
+        loop {
+            let last = {
+                let blocks = seen.borrow_and_update();
+                let passed = blocks.last_key_value().is_some_and(|(_, head)| head.timestamp > seconds);
+                passed.then(|| blocks.values().rev().find(|head| head.timestamp <= seconds).copied())
+            };
+            match last {
+                None => seen.changed().await.ok()?,
+                Some(None) => return None,
+                Some(Some(head)) => {
+                    if self.rpc.agree(BlockNumHash { number: head.number, hash: head.hash }).await {
+                        self.rpc.prepare(head.hash);
+                        return Some(head);
+                    }
+                    // The endpoint that reported our block is set aside by now; the next poll brings the others'
+                    // block.
+                    if let Ok(Err(_ended)) = tokio::time::timeout(OUTVOTED, seen.changed()).await {
+                        return None;
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Whether the chain or its node stands still. If its newest block is old, this waits for the next one: with a wrong clock, every block
+/// looks old. `None` also if the node does not answer.
+pub async fn still(rpc: &Rpc) -> Option<Still> {
+    let mut blocks = BTreeMap::new();
+    advance(rpc, &mut blocks).await.ok()?;
+    let (_, newest) = blocks.last_key_value()?;
+    let age = SystemClock.now_ms().saturating_sub(newest.timestamp.saturating_mul(1_000));
+    let still = Still::after(Duration::from_millis(age), &blocks)?;
+    tokio::time::sleep(next_block(&blocks)).await;
+    let moves = advance(rpc, &mut blocks).await.unwrap_or_default();
+    (!moves).then_some(still)
+}
+
+/// Brings `blocks` up to the node's head; returns whether anything changed.
+async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Result<bool, RpcError> {
+    let latest: Head = rpc
+        .ask_for::<RawHead>(Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false])))
+        .await?
+        .into();
+    if blocks.last_key_value().is_some_and(|(_, head)| head.hash == latest.hash) {
+        return Ok(false);
+    }
+    // Keep new blocks only once they link to known ones: a node that fails half-way leaves no hole.
+    let mut fresh = vec![latest];
+    let mut child = latest;
+    let oldest = blocks.first_key_value().map(|(number, _)| *number);
+    let mut told = between(rpc, blocks, &latest).await;
+    let mut linked = false;
+    while (fresh.len() as u64) < KEPT {
+        let Some(number) = child.number.checked_sub(1) else { break };
+        linked = blocks.get(&number).is_some_and(|parent| parent.hash == child.parent);
+        if linked {
+            break;
+        }
+        // At the start, or after a long silence, a few blocks are enough to pin the next slot.
+        let apart = oldest.is_none_or(|oldest| number < oldest);
+        if apart && fresh.len() as u64 >= GAP {
+            break;
+        }
+        child = match told.remove(&child.parent) {
+            Some(parent) => parent,
+            None => {
+                let params = serde_json::json!([child.parent, false]);
+                rpc.ask_for::<RawHead>(Request::new("eth_getBlockByHash", &params)).await?.into()
+            }
+        };
+        fresh.push(child);
+    }
+    if linked {
+        // Blocks above the fork were reorganised away.
+        blocks.split_off(&child.number);
+    } else {
+        blocks.clear();
+    }
+    blocks.extend(fresh.into_iter().map(|head| (head.number, head)));
+    while blocks.len() as u64 > KEPT {
+        blocks.pop_first();
+    }
+    metrics::gauge!("ditto_chain_head_number", "chain" => rpc.chain().to_string()).set(latest.number as f64);
+    metrics::gauge!("ditto_chain_head_timestamp_seconds", "chain" => rpc.chain().to_string())
+        .set(latest.timestamp as f64);
+    Ok(true)
+}
+
+/// Reads the blocks between the known ones and the latest in one batch: one by one, a distant node would be slower
+/// than a fast chain. Keyed by hash, because only blocks that link to the latest count, whatever a node has at a
+/// number.
+async fn between(rpc: &Rpc, blocks: &BTreeMap<u64, Head>, latest: &Head) -> HashMap<B256, Head> {
+    let missing = match blocks.last_key_value() {
+        Some((newest, _)) => latest.number.saturating_sub(newest.saturating_add(1)).min(KEPT - 1),
+        None => GAP - 1,
+    };
+    // A single block is as fast to read by its hash.
+    if missing < 2 {
+        return HashMap::new();
+    }
+    let asked = (latest.number.saturating_sub(missing)..latest.number).map(Request::block).collect();
+    let told = rpc.ask_all(asked).await.into_iter();
+    let told = told.filter_map(|block| serde_json::from_str::<RawHead>(block.ok()?.get()).ok());
+    told.map(|block| (block.hash, Head::from(block))).collect()
+}

@@ -1,0 +1,59 @@
+//! Access to the chains: contract bindings, JSON-RPC, heads and pins, operator sets.
+//!
+//! Everything that operators must agree on is read at a *pin*: the last block at or before a slot's start minus a
+//! lag, which every node computes for itself ([`Heads::pin`]). Reads are sent to endpoints in JSON-RPC batches
+//! ([`Batcher`], [`Rpc`]). A call that reverts returns its revert data, never a client's error text. With several
+//! endpoints per chain, all answers of a slot are about the block that most endpoints have ([`Rpc::agree`]).
+
+mod batcher;
+mod behind;
+pub mod bindings;
+mod clients;
+mod config;
+mod endpoint;
+mod endpoint_watch;
+mod endpoints;
+mod evm;
+mod gathering;
+mod headers;
+mod heads;
+mod health;
+mod jsonrpc;
+mod logs;
+mod meters;
+mod metrics;
+mod pin_agreement;
+mod played;
+mod priority_queues;
+mod refused;
+mod request;
+mod rhythm;
+mod rpc;
+mod rules;
+mod searches;
+mod sets;
+mod slow;
+mod still;
+mod storage_price;
+mod unreachable;
+mod url;
+mod whereabouts;
+
+pub use batcher::{Batcher, CALL_GAS};
+pub use clients::Clients;
+pub use config::{ChainConfig, RpcConfigError, RpcLimits};
+pub use ditto_protocol::contracts::ContractsConfig;
+pub use ditto_protocol::operators::Settling;
+pub use evm::{CallsAt, EvmConfig, OwnCalls, Sender};
+pub use gathering::Gathering;
+pub use heads::{Head, Heads, still};
+pub use logs::{LogEntry, LogFilter};
+pub use metrics::describe;
+pub use played::Played;
+pub use request::{Anchor, Request, RpcError, at};
+pub use rpc::{Answer, Rpc};
+pub use rules::task_rule;
+pub use sets::{SetError, SetReader, TakesOver};
+pub use still::Still;
+pub use storage_price::StoragePrice;
+pub use url::{RpcUrl, list as urls};

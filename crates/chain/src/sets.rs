@@ -1,0 +1,318 @@
+//! Reads operator sets from OBLS.
+//!
+//! A set never changes once committed, so it is read once and kept; who is jailed is read with every look, because a
+//! jailed operator counts zero in every set. A set's election seed is the hash of a block a little after the one in
+//! which it froze: nobody who joined could know it. A new set takes over when it has settled, a number of blocks or seconds later that
+//! exceeds the chain's finality; until then the one before goes on. So which set it is follows from the pin alone.
+//! Who rests from performing is read from the power source, where stake gives power.
+//!
+//! Most looks find the same set as the last one, and so ask the same questions. These go out together, because a slot
+//! waits for the answers.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use alloy::primitives::{Address, B256, U64};
+use alloy::sol_types::SolCall;
+use chrono::DateTime;
+use serde::Deserialize;
+
+use super::bindings::obls::OBLS;
+use super::bindings::rests::PerformerRests::restingCall;
+use super::{Answer, Head, Request, Rpc, RpcError};
+use ditto_protocol::bls::{KeyError, PublicKey};
+use ditto_protocol::operators::{Member, OperatorSet, Settling};
+
+/// Blocks between the one in which a set froze and the one that seeds its elections.
+const SEED_DELAY: u64 = 2;
+
+/// Why there is no operator set.
+#[derive(Clone, Debug, thiserror::Error)]
+pub enum SetError {
+    /// No set was ever committed.
+    #[error("OBLS at {obls} has no operator set yet")]
+    None { obls: Address },
+    /// The first set has not settled yet.
+    #[error("operator set {id} has not settled yet: it takes over at {from}")]
+    Unsettled {
+        id: u32,
+        /// The block at which it will have settled.
+        from: TakesOver,
+    },
+    /// A registered key is invalid.
+    #[error("operator set {id} holds an invalid key for {controller}: {cause}")]
+    Key {
+        id: u32,
+        /// The controller of the key.
+        controller: Address,
+        /// What is wrong with it.
+        cause: KeyError,
+    },
+    /// The endpoint did not answer correctly.
+    #[error(transparent)]
+    Rpc(#[from] RpcError),
+}
+
+/// The moment at which a set takes over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TakesOver {
+    /// At this block.
+    Block(u64),
+    /// At the first block with this Unix time or a later one.
+    Time(u64),
+}
+
+impl TakesOver {
+    /// Whether the set is in force at a block.
+    #[must_use]
+    pub fn by(self, head: &Head) -> bool {
+        match self {
+            Self::Block(number) => number <= head.number,
+            Self::Time(seconds) => seconds <= head.timestamp,
+        }
+    }
+}
+
+impl std::fmt::Display for TakesOver {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Block(number) => write!(f, "block {number}"),
+            Self::Time(seconds) => {
+                let at = i64::try_from(*seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
+                match at {
+                    Some(at) => write!(f, "{}", at.format("%Y-%m-%d %H:%M:%S UTC")),
+                    None => write!(f, "{seconds}"),
+                }
+            }
+        }
+    }
+}
+
+/// Most consecutive sets that may have been withdrawn.
+const LOOKED_BACK: u32 = 4;
+
+#[derive(Debug)]
+pub struct SetReader {
+    rpc: Arc<Rpc>,
+    obls: Address,
+    settling: Settling,
+    known: Mutex<HashMap<u32, Arc<OperatorSet>>>,
+    /// The times of the blocks with the commits of settled sets.
+    committed: Mutex<HashMap<u32, u64>>,
+    /// The calls of the last look.
+    asked: Mutex<Vec<Asked>>,
+}
+
+/// A contract, and the data of a call to it.
+type Asked = (Address, Vec<u8>);
+
+/// Calls of OBLS and its power source at one block, with the answers so far.
+struct Look<'a> {
+    reader: &'a SetReader,
+    block: B256,
+    told: BTreeMap<Asked, Answer>,
+    /// The calls that were needed.
+    asked: Vec<Asked>,
+}
+
+impl Look<'_> {
+    async fn call<C: SolCall>(&mut self, call: &C) -> Result<C::Return, RpcError> {
+        self.call_to(self.reader.obls, call).await
+    }
+
+    async fn call_to<C: SolCall>(&mut self, to: Address, call: &C) -> Result<C::Return, RpcError> {
+        let (rpc, asked) = (&self.reader.rpc, (to, call.abi_encode()));
+        let answer = match self.told.get(&asked) {
+            Some(answer) => answer.clone(),
+            None => rpc.ask(Request::call(to, &asked.1, self.block)).await,
+        };
+        self.asked.push(asked);
+        rpc.returned::<C>(to, answer)
+    }
+
+    /// Who rests from performing, and until when. Nobody does where the power source is a key of governance, or a contract
+    /// of an earlier release.
+    async fn resting(&mut self) -> Result<BTreeMap<Address, u64>, RpcError> {
+        let source = self.call(&OBLS::powerSourceCall {}).await?;
+        match self.call_to(source, &restingCall {}).await {
+            Ok(resting) => Ok(resting.iter().map(|rest| (rest.operator, rest.until)).collect()),
+            Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => Ok(BTreeMap::new()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Ends the look, and remembers its calls for the next one.
+    fn end(self) {
+        *self.reader.asked.lock().unwrap_or_else(PoisonError::into_inner) = self.asked;
+    }
+}
+
+#[derive(Deserialize)]
+struct BlockId {
+    hash: B256,
+    timestamp: U64,
+}
+
+impl SetReader {
+    /// A reader of the OBLS at this address; sets take over when they have settled ([`ditto_protocol::network::NetworkConfig::settling`]).
+    #[must_use]
+    pub fn new(rpc: Arc<Rpc>, obls: Address, settling: impl Into<Settling>) -> Self {
+        let (known, committed, asked) = Default::default();
+        Self { rpc, obls, settling: settling.into(), known, committed, asked }
+    }
+
+    /// Begins a look at a block with the calls of the last look.
+    async fn look(&self, block: B256) -> Look<'_> {
+        let calls = self.asked.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let requests = calls.iter().map(|(to, data)| Request::call(*to, data, block)).collect();
+        let answers = if calls.is_empty() { Vec::new() } else { self.rpc.ask_all(requests).await };
+        Look { reader: self, block, told: calls.into_iter().zip(answers).collect(), asked: Vec::new() }
+    }
+
+    /// The set in force at a block, with its jailed operators at power zero, and who rests from performing.
+    ///
+    /// # Errors
+    /// When there is no usable set, or the endpoint did not answer.
+    pub async fn current(&self, head: &Head) -> Result<Arc<OperatorSet>, SetError> {
+        let mut look = self.look(head.hash).await;
+        let current = self.in_force(&mut look, head).await?;
+        let resting = look.resting().await?;
+        look.end();
+        Ok(rested(current, &resting))
+    }
+
+    async fn in_force(&self, look: &mut Look<'_>, head: &Head) -> Result<Arc<OperatorSet>, SetError> {
+        let mut id = look.call(&OBLS::currentSetIdCall {}).await?;
+        loop {
+            if id == 0 {
+                return Err(SetError::None { obls: self.obls });
+            }
+            let info = look.call(&OBLS::setOfCall { setId: id }).await?;
+            let from = self.takes_over(id, info.createdAtBlock, head).await?;
+            // The set's seed must exist under either rule.
+            if from.by(head) && info.createdAtBlock.saturating_add(SEED_DELAY) <= head.number {
+                let id = in_office(look, id).await?;
+                return self.set_in(look, id).await;
+            }
+            if id == 1 {
+                return Err(SetError::Unsettled { id, from });
+            }
+            id -= 1;
+        }
+    }
+
+    /// The moment at which the set that was committed in block `committed` takes over, read at a later block. The
+    /// result is the same at every block that has the commit.
+    ///
+    /// # Errors
+    /// When the node does not answer.
+    pub async fn takes_over(&self, id: u32, committed: u64, head: &Head) -> Result<TakesOver, RpcError> {
+        let by_blocks = TakesOver::Block(committed.saturating_add(self.settling.blocks));
+        let Some((seconds, since)) = self.settling.seconds else { return Ok(by_blocks) };
+        let known = self.committed.lock().unwrap_or_else(PoisonError::into_inner).get(&id).copied();
+        let at = match known {
+            Some(at) => at,
+            None => self.rpc.ask_for::<BlockId>(Request::block(committed)).await?.timestamp.to(),
+        };
+        if at < since {
+            return Ok(by_blocks);
+        }
+        let from = TakesOver::Time(at.saturating_add(seconds));
+        if from.by(head) {
+            // Until then, the block is not final and may be replaced.
+            self.committed.lock().unwrap_or_else(PoisonError::into_inner).insert(id, at);
+        }
+        Ok(from)
+    }
+
+    /// The sets that a certificate may name at a block: the one in force, and the previous one while the contract
+    /// still accepts it. Votes on proposals under the previous set may arrive after the next set came into force.
+    ///
+    /// # Errors
+    /// As [`Self::current`].
+    pub async fn accepted(&self, head: &Head) -> Result<(Arc<OperatorSet>, Option<Arc<OperatorSet>>), SetError> {
+        let mut look = self.look(head.hash).await;
+        let current = self.in_force(&mut look, head).await?;
+        let before = current.id.saturating_sub(1);
+        let accepted = before > 0 && look.call(&OBLS::isAcceptedCall { setId: before }).await?;
+        let before = if accepted { Some(self.set_in(&mut look, before).await?) } else { None };
+        let resting = look.resting().await?;
+        look.end();
+        Ok((rested(current, &resting), before.map(|set| rested(set, &resting))))
+    }
+
+    /// A set by its id.
+    ///
+    /// # Errors
+    /// As [`Self::current`].
+    pub async fn set(&self, id: u32, block: B256) -> Result<Arc<OperatorSet>, SetError> {
+        let mut look = Look { reader: self, block, told: BTreeMap::new(), asked: Vec::new() };
+        self.set_in(&mut look, id).await
+    }
+
+    async fn set_in(&self, look: &mut Look<'_>, id: u32) -> Result<Arc<OperatorSet>, SetError> {
+        if id == 0 {
+            return Err(SetError::None { obls: self.obls });
+        }
+        let known = self.known.lock().unwrap_or_else(PoisonError::into_inner).get(&id).cloned();
+        let set = match known {
+            Some(set) => set,
+            None => {
+                let set = Arc::new(self.read(id, look.block).await?);
+                self.known.lock().unwrap_or_else(PoisonError::into_inner).insert(id, set.clone());
+                tracing::info!(set = id, members = set.members.len(), power = set.total_power, "operator set read");
+                set
+            }
+        };
+        let jailed = look.call(&OBLS::jailedOfCall { setId: id }).await?;
+        // One bit per member, in words of 256 bits.
+        let is_jailed = |index: usize| jailed.get(index / 256).is_some_and(|word| word.bit(index % 256));
+        if !(0..set.members.len()).any(is_jailed) {
+            return Ok(set);
+        }
+        Ok(Arc::new(set.without(is_jailed)))
+    }
+
+    async fn read(&self, id: u32, block: B256) -> Result<OperatorSet, SetError> {
+        let info = self.rpc.call(self.obls, &OBLS::setOfCall { setId: id }, block).await?;
+        let seed_block = info.createdAtBlock.saturating_add(SEED_DELAY);
+        let seed: BlockId = self.rpc.ask_for(Request::block(seed_block)).await?;
+        let members = self.rpc.call(self.obls, &OBLS::membersOfCall { setId: id }, block).await?;
+        let members = members
+            .into_iter()
+            .map(|member| {
+                let key = PublicKey::from_eip2537(&member.key).map_err(|cause| SetError::Key {
+                    id,
+                    controller: member.controller,
+                    cause,
+                })?;
+                Ok(Member {
+                    controller: member.controller,
+                    signer: member.signer,
+                    power: member.power.to::<u128>(),
+                    key,
+                })
+            })
+            .collect::<Result<_, SetError>>()?;
+        Ok(OperatorSet::new(id, members, seed.hash).with_randomness(info.randomness))
+    }
+}
+
+fn rested(set: Arc<OperatorSet>, resting: &BTreeMap<Address, u64>) -> Arc<OperatorSet> {
+    if resting.is_empty() { set } else { Arc::new(set.with_resting(resting)) }
+}
+
+/// The newest set up to this one that the contract accepts. If governance withdrew some, or gave sets more time than
+/// our number of blocks, the previous one is still in force. If the contract accepts none, this set is returned,
+/// because no other would be better.
+async fn in_office(look: &mut Look<'_>, newest: u32) -> Result<u32, SetError> {
+    for id in (newest.saturating_sub(LOOKED_BACK).max(1)..=newest).rev() {
+        if look.call(&OBLS::isAcceptedCall { setId: id }).await? {
+            return Ok(id);
+        }
+    }
+    Ok(newest)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,122 @@
+//! Builds the swarm: transports, protocols and their limits.
+
+use std::io;
+use std::time::Duration;
+
+use libp2p::allow_block_list::{self, BlockedPeers};
+use libp2p::connection_limits::{self, ConnectionLimits};
+use libp2p::identity::Keypair;
+use libp2p::request_response::{self, ProtocolSupport};
+use libp2p::swarm::NetworkBehaviour;
+use libp2p::{StreamProtocol, Swarm, SwarmBuilder, identify, noise, quic, tcp, yamux};
+
+use super::auth::{MAX_CLAIM_BYTES, Realm};
+use super::codec::FrameCodec;
+use super::config::P2pConfig;
+use super::gossip::{self, Gossip};
+use super::peers::MAX_LIST_BYTES;
+use ditto_protocol::wire::MAX_VOTE_BYTES;
+
+pub(super) type Requests = request_response::Behaviour<FrameCodec>;
+
+/// Most vote streams per connection, both directions together.
+pub(super) const MAX_STREAMS: usize = 64;
+/// The same for claims, and for liveness requests: one of each is in flight, plus one whose answer was late.
+const FEW_STREAMS: usize = 8;
+/// Most streams of all protocols per TCP connection; yamux ends a connection that exceeds it. yamux accepts 256 KiB
+/// per stream before the first read, so this bounds the memory that a stranger can use. Honest peers need the vote
+/// streams and a dozen others.
+const MAX_CONNECTION_STREAMS: usize = MAX_STREAMS + 32;
+/// Most unread bytes per QUIC connection, and per stream. Longer messages are read as they arrive.
+const MAX_UNREAD_BYTES: u32 = 2 * 1024 * 1024;
+const MAX_UNREAD_STREAM_BYTES: u32 = 512 * 1024;
+/// Most connections per peer: both sides may dial at once, over two transports.
+const MAX_CONNECTIONS_PER_PEER: u32 = 3;
+
+/// All protocols of our connections.
+#[derive(NetworkBehaviour)]
+pub(super) struct Behaviour {
+    pub banned: allow_block_list::Behaviour<BlockedPeers>,
+    pub limits: connection_limits::Behaviour,
+    pub auth: Requests,
+    pub votes: Requests,
+    pub peers: Requests,
+    pub gossip: Gossip,
+    pub identify: identify::Behaviour,
+}
+
+/// Why the swarm cannot be built.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum BuildError {
+    #[error("transport: {0}")]
+    Transport(String),
+    #[error("gossip: {0}")]
+    Gossip(String),
+}
+
+/// Builds a node's swarm; it does not listen yet.
+pub(super) fn build(config: &P2pConfig, realm: &Realm, keypair: Keypair) -> Result<Swarm<Behaviour>, BuildError> {
+    let behaviour = behaviour(config, realm, &keypair)?;
+    let transport = |error: &dyn std::error::Error| BuildError::Transport(error.to_string());
+    let swarm = SwarmBuilder::with_existing_identity(keypair)
+        .with_tokio()
+        .with_tcp(tcp::Config::default().nodelay(true), noise::Config::new, multiplexer)
+        .map_err(|error| transport(&error))?
+        .with_quic_config(bounded)
+        .with_dns()
+        .map_err(|error: io::Error| transport(&error))?
+        .with_behaviour(|_| behaviour)
+        .map_err(|error| transport(&error))?
+        .with_swarm_config(|swarm| {
+            // Keep connections open while idle: admission and liveness close them.
+            swarm
+                .with_idle_connection_timeout(Duration::from_secs(365 * 24 * 3600))
+                .with_max_negotiating_inbound_streams(MAX_STREAMS)
+        })
+        .build();
+    Ok(swarm)
+}
+
+fn multiplexer() -> yamux::Config {
+    let mut config = yamux::Config::default();
+    config.set_max_num_streams(MAX_CONNECTION_STREAMS);
+    config
+}
+
+fn bounded(mut config: quic::Config) -> quic::Config {
+    config.max_concurrent_stream_limit = MAX_CONNECTION_STREAMS as u32;
+    config.max_stream_data = MAX_UNREAD_STREAM_BYTES;
+    config.max_connection_data = MAX_UNREAD_BYTES;
+    config
+}
+
+fn behaviour(config: &P2pConfig, realm: &Realm, keypair: &Keypair) -> Result<Behaviour, BuildError> {
+    let requests = |name, streams, max_request, max_response| {
+        let settings = request_response::Config::default()
+            .with_request_timeout(config.request_timeout())
+            .with_max_concurrent_streams(streams);
+        let protocols = [(StreamProtocol::new(name), ProtocolSupport::Full)];
+        Requests::with_codec(FrameCodec { max_request, max_response }, protocols, settings)
+    };
+    let places = u32::try_from(config.max_peers + config.max_unauthenticated).unwrap_or(u32::MAX);
+    let pending = u32::try_from(config.max_unauthenticated).unwrap_or(u32::MAX);
+    let limits = ConnectionLimits::default()
+        .with_max_pending_incoming(Some(pending))
+        .with_max_established(Some(places.saturating_mul(MAX_CONNECTIONS_PER_PEER)))
+        .with_max_established_per_peer(Some(MAX_CONNECTIONS_PER_PEER));
+    let identify = identify::Config::new("ditto/1".into(), keypair.public())
+        .with_agent_version(concat!("ditto/", env!("CARGO_PKG_VERSION")).into())
+        .with_push_listen_addr_updates(true)
+        .with_interval(Duration::from_secs(300))
+        .with_cache_size(0);
+    Ok(Behaviour {
+        banned: allow_block_list::Behaviour::default(),
+        limits: connection_limits::Behaviour::new(limits),
+        auth: requests("/ditto/auth/1", FEW_STREAMS, MAX_CLAIM_BYTES, 1),
+        // Read before the sender is checked, so the limit is as small as a vote.
+        votes: requests("/ditto/vote/1", MAX_STREAMS, MAX_VOTE_BYTES, 1),
+        peers: requests("/ditto/peers/1", FEW_STREAMS, 2, MAX_LIST_BYTES),
+        gossip: gossip::build(config, realm).map_err(BuildError::Gossip)?,
+        identify: identify::Behaviour::new(identify),
+    })
+}

@@ -1,0 +1,71 @@
+//! Transport of messages: libp2p over TCP (noise, yamux) and QUIC.
+//!
+//! **Structure.** One service task owns the libp2p swarm. Everybody else has a [`Network`], a cheap handle with
+//! bounded channels. Payloads are opaque bytes: `wire` defines their meaning and size, this module their topics and
+//! senders.
+//!
+//! **Connections.** At first, a connection carries no application messages. Each side proves its identity with a
+//! [`Claim`]: a signature of its consensus key (a submitter: of its ECDSA key) over both peer ids, the network and
+//! the chain ([`binding_digest`]). The node's [`Admission`] checks it, outside the service task. After that:
+//! - *proposals* (and votes that cannot be sent directly) are gossiped: anonymous, content-addressed, and forwarded only after the
+//!   application answered the [`MessageToken`] with [`Acceptance::Accept`];
+//! - *votes* are sent directly to the aggregator and answered at once: queued, duplicate, or refused;
+//! - peers tell each other which peers they know, so operators find each other through the bootstrap node (the aggregator).
+//!
+//! Received messages become [`Event`]s. The service redials a lost or absent peer with increasing pauses, and a
+//! bootstrap node forever.
+//!
+//! **Guarantees.**
+//! - A peer that is not admitted has no influence: its gossip is neither delivered nor forwarded, and does not mark a message as
+//!   seen (so it cannot censor by being first); its votes are refused with a reason.
+//! - Every length is checked before it is used, every queue is bounded, and every dropped message is counted with its reason. What
+//!   one peer can make a node store is limited, even before its admission: streams, unread data on them, and gossip that is being
+//!   judged.
+//! - A message is delivered at most once within [`P2pConfig::seen_seconds`].
+//! - Every token and every [`VoteReply`] is answered exactly once: dropping one is an answer (ignore, busy).
+//! - A ban applies to the peer id and, if known, to the operator behind it under any peer id.
+//!
+//! It guarantees neither delivery nor the author of a gossiped message: messages need their own signatures.
+
+mod address;
+mod address_book;
+pub mod admission;
+mod auth;
+mod behaviour;
+mod codec;
+mod config;
+mod describe;
+#[doc(hidden)]
+pub mod fuzz_api;
+mod gossip;
+mod handle;
+mod keyfile;
+mod limits;
+mod null_transport;
+mod over;
+mod peers;
+mod probe;
+mod service;
+#[cfg(test)]
+mod tests;
+mod vote;
+
+pub use auth::{Admission, Claim, ClaimKind, Ends, Identity, Refusal, Role, binding_digest};
+pub use config::{ConfigError, P2pConfig};
+pub use describe::describe;
+pub use gossip::{Acceptance, MessageToken, Topic};
+pub use handle::{Event, Network, OthersRules, PeerInfo, PublishError, SendError, Transport};
+pub use keyfile::{KeyFileError, known_peer_id, load_or_create};
+pub use null_transport::NullTransport;
+pub use probe::rules_of_bootstrap;
+pub use service::{P2pError, spawn};
+pub use vote::{VoteReceipt, VoteRefusal, VoteReply};
+
+pub use libp2p::identity::Keypair;
+pub use libp2p::{Multiaddr, PeerId};
+
+// Former names.
+#[doc(hidden)]
+pub use fuzz_api as hostile;
+#[doc(hidden)]
+pub use null_transport::NullTransport as Nowhere;

@@ -1,0 +1,61 @@
+//! Asks the bootstrap nodes whether they have this configuration's rules, without joining the network.
+//!
+//! Both sides of a new connection claim who they are, and a claim contains the beginning of the network's id. So a node answers the
+//! question by connecting; this side proves nothing, and is refused.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use libp2p::identity::Keypair;
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+
+use super::auth::{Admission, Claim, ClaimKind, Identity, Refusal, Role};
+use super::config::P2pConfig;
+use super::handle::OthersRules;
+use super::service::spawn;
+
+/// A node that is there answers within some round trips.
+const PATIENCE: Duration = Duration::from_secs(3);
+
+/// The rules of the first bootstrap node that answers, compared with this realm ([`ditto_protocol::network::NetworkConfig::realm`]).
+pub async fn rules_of_bootstrap(config: &P2pConfig, realm: &str, chain_id: u64) -> OthersRules {
+    if config.bootstrap.is_empty() {
+        return OthersRules::Unknown;
+    }
+    let config = P2pConfig { listen: Vec::new(), external: Vec::new(), ..config.clone() };
+    let stop = CancellationToken::new();
+    let _stops = stop.clone().drop_guard();
+    let (events, _unheard) = mpsc::channel(1);
+    let (identity, admission) = (Arc::new(Nobody), Arc::new(Nobody));
+    let started = spawn(config, realm, chain_id, Keypair::generate_ed25519(), identity, admission, events, stop);
+    // The service itself reports what is wrong with the configuration.
+    let Ok((network, _service)) = started else { return OthersRules::Unknown };
+    let mut rules = network.watch_others_rules();
+    let answered = rules.wait_for(|rules| *rules != OthersRules::Unknown);
+    match tokio::time::timeout(PATIENCE, answered).await {
+        Ok(Ok(rules)) => rules.clone(),
+        _ => OthersRules::Unknown,
+    }
+}
+
+/// Has no key, and admits nobody.
+struct Nobody;
+
+impl Identity for Nobody {
+    fn kind(&self) -> ClaimKind {
+        ClaimKind::Submitter
+    }
+    fn consensus_key(&self) -> Vec<u8> {
+        vec![0]
+    }
+    fn sign_binding(&self, _: [u8; 32]) -> Vec<u8> {
+        Vec::new()
+    }
+}
+
+impl Admission for Nobody {
+    fn admit(&self, _: &Claim) -> Result<Role, Refusal> {
+        Err(Refusal::UnknownKey)
+    }
+}

@@ -1,0 +1,176 @@
+//! How much memory one peer can make a node use.
+
+use std::pin::Pin;
+use std::task::Poll;
+
+use futures::{AsyncWrite, future::poll_fn};
+use libp2p::core::Endpoint;
+use libp2p::core::muxing::StreamMuxerExt;
+use libp2p::core::transport::{DialOpts, PortUse};
+use libp2p::core::upgrade::Version;
+use libp2p::request_response::{self, ProtocolSupport};
+use libp2p::{StreamProtocol, SwarmBuilder, Transport as _, noise, tcp, yamux};
+
+use super::*;
+use crate::behaviour::Requests;
+use crate::codec::FrameCodec;
+use ditto_protocol::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES};
+
+/// An admitted peer of this node that the test still drives by hand.
+async fn member(target: &Node) -> Swarm<Behaviour> {
+    let (mut swarm, id) = (stranger(target).await, target.network.local_peer_id());
+    let local = *swarm.local_peer_id();
+    assert_eq!(claim(&mut swarm, id, claimed(3, &local, &id)).await, Ok(()));
+    swarm
+}
+
+#[tokio::test]
+async fn nothing_longer_than_a_vote_is_read_from_a_stranger() {
+    let target = node(config(), 1, vec![]).await;
+    let id = target.network.local_peer_id();
+    // It speaks only the vote protocol, and ignores its size limit.
+    let requests = |_: &Keypair| {
+        let protocols = [(StreamProtocol::new("/ditto/vote/1"), ProtocolSupport::Full)];
+        let codec = FrameCodec { max_request: 1 << 20, max_response: 1 };
+        Requests::with_codec(codec, protocols, request_response::Config::default())
+    };
+    let mut swarm = SwarmBuilder::with_new_identity()
+        .with_tokio()
+        .with_tcp(tcp::Config::default(), noise::Config::new, yamux::Config::default)
+        .unwrap()
+        .with_behaviour(requests)
+        .unwrap()
+        .with_swarm_config(|swarm| swarm.with_idle_connection_timeout(PATIENCE))
+        .build();
+    swarm.dial(target.address.clone()).unwrap();
+    let connected =
+        async { while !matches!(swarm.select_next_some().await, SwarmEvent::ConnectionEstablished { .. }) {} };
+    tokio::time::timeout(PATIENCE, connected).await.expect("the peer connects");
+    for (length, read) in [(MAX_VOTE_BYTES, true), (MAX_VOTE_BYTES + 1, false), (1 << 18, false)] {
+        swarm.behaviour_mut().send_request(&id, vec![7; length]);
+        let answered = async {
+            loop {
+                match swarm.select_next_some().await {
+                    SwarmEvent::Behaviour(Exchange::Message {
+                        message: Message::Response { response, .. }, ..
+                    }) => {
+                        return Some(vote::decode(&response));
+                    }
+                    SwarmEvent::Behaviour(Exchange::OutboundFailure { .. }) => return None,
+                    _ => {}
+                }
+            }
+        };
+        let answer = tokio::time::timeout(PATIENCE, answered).await.expect("answered, or given up");
+        assert_eq!(answer, read.then_some(Err(VoteRefusal::NotAuthenticated)), "{length} bytes");
+    }
+}
+
+/// Bytes sent on a stream wait in the node's memory until they are read, and the layers below let a peer send
+/// before anybody reads.
+#[tokio::test]
+async fn a_connection_with_too_many_streams_is_ended() {
+    let target = node(config(), 1, vec![]).await;
+    let mut transport = tcp::tokio::Transport::new(tcp::Config::default())
+        .upgrade(Version::V1)
+        .authenticate(noise::Config::new(&Keypair::generate_ed25519()).unwrap())
+        .multiplex(yamux::Config::default())
+        .boxed();
+    let options = DialOpts { role: Endpoint::Dialer, port_use: PortUse::New };
+    let (_, mut connection) = transport.dial(target.address.clone(), options).unwrap().await.unwrap();
+    let mut streams = Vec::new();
+    let ended = poll_fn(|context| {
+        while streams.len() < 200
+            && let Poll::Ready(Ok(mut stream)) = connection.poll_outbound_unpin(context)
+        {
+            // The length of a line that never arrives: the protocol is not negotiated yet.
+            assert!(matches!(Pin::new(&mut stream).poll_write(context, &[19]), Poll::Ready(Ok(1))));
+            streams.push(stream);
+        }
+        connection.poll_unpin(context).map(|event| event.map(|_| ()))
+    });
+    let ended = tokio::time::timeout(PATIENCE, ended).await.expect("the node ends a connection with 200 streams");
+    assert!(ended.is_err());
+}
+
+#[tokio::test]
+async fn gossip_longer_than_its_topic_allows_does_not_reach_the_application() {
+    let mut target = node(config(), 1, vec![]).await;
+    let mut swarm = member(&target).await;
+    for (topic, most) in [(Topic::Votes, MAX_VOTE_BYTES), (Topic::Splits, MAX_SPLIT_BYTES)] {
+        let rejected = || measured("ditto_p2p_messages_total", &[("topic", topic.label()), ("verdict", "rejected")]);
+        let before = rejected();
+        shout(&mut swarm, topic, &vec![1; most + 1]).await;
+        shout(&mut swarm, topic, &vec![2; most]).await;
+        let heard = tokio::select! {
+            heard = next_gossip(&mut target) => heard,
+            () = swarm.by_ref().for_each(|_| std::future::ready(())) => panic!("a swarm has no end"),
+        };
+        assert_eq!((heard.len(), heard[0]), (most, 2));
+        assert!(rejected() > before);
+        let too_large = target.network.publish(topic, vec![1; most + 1]).await;
+        assert_eq!(too_large, Err(PublishError::TooLarge { size: most + 1, max: most }));
+    }
+}
+
+#[tokio::test]
+async fn one_peer_does_not_fill_the_memory_for_what_waits_to_be_judged() {
+    let dropped = || measured("ditto_p2p_dropped_total", &[("what", "gossip"), ("reason", "too_many_pending")]);
+    let before = dropped();
+    let small = P2pConfig { max_message_bytes: 1024, ..config() };
+    let mut target = node(small, 1, vec![]).await;
+    let mut swarm = member(&target).await;
+    // 64 of the largest messages may wait; nobody answers for any of them.
+    for round in 0..80u8 {
+        shout(&mut swarm, Topic::Proposals, &[round; 1024]).await;
+    }
+    let driven = tokio::spawn(async move {
+        loop {
+            swarm.select_next_some().await;
+        }
+    });
+    let mut waiting = Vec::new();
+    let all = async {
+        while waiting.len() < 64 || dropped() < before + 16.0 {
+            if let Ok(Some(event)) = tokio::time::timeout(Duration::from_millis(20), target.events.recv()).await {
+                waiting.push(event);
+            }
+        }
+    };
+    tokio::time::timeout(PATIENCE, all).await.expect("all events arrive, although they were sent at once");
+    let gossip = waiting.iter().filter(|event| matches!(event, Event::Gossip { .. })).count();
+    assert_eq!(gossip, 64);
+    driven.abort();
+}
+
+/// Peers count forwarded votes as this node's own, and ban it when there are too many. Nobody may cause that for
+/// others.
+#[tokio::test]
+async fn votes_are_not_passed_on_as_fast_as_one_peer_may_send_them() {
+    let held_back = || measured("ditto_p2p_dropped_total", &[("what", "vote_passed_on")]);
+    let before = held_back();
+    // The node accepts a burst of 40, and 20 per second.
+    let mut target = node(P2pConfig { gossip_rate_per_second: 20, ..config() }, 1, vec![]).await;
+    let mut swarm = member(&target).await;
+    let flood = async {
+        let mut sent = 0u32;
+        while held_back() <= before {
+            shout(&mut swarm, Topic::Votes, &sent.to_be_bytes()).await;
+            sent += 1;
+            let token = loop {
+                tokio::select! {
+                    event = target.events.recv() => {
+                        if let Some(Event::Gossip { token, .. }) = event {
+                            break token;
+                        }
+                    }
+                    _ = swarm.select_next_some() => {}
+                }
+            };
+            target.network.report(token, Acceptance::Accept);
+        }
+        sent
+    };
+    let sent = tokio::time::timeout(PATIENCE, flood).await.expect("the node holds back some votes");
+    assert!(sent > 20, "{sent}: an honest node sends its votes that fast");
+}
