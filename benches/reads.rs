@@ -14,9 +14,9 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::{Batcher, ChainConfig, Request, Rpc};
-use ditto_operator::reads::{ReadCache, ReadsConfig};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
+use ditto_workflow::reads::{ReadCache, ReadsConfig};
 use fixture::Fixture;
 use futures::future::join_all;
 use proxy::{Anvil, CHAIN, Proxy};

@@ -13,8 +13,8 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_settlement::tx::Account;
 use tokio::task::JoinHandle;
 
-use crate::transactions::sender::{Intent, Sender};
-use crate::transactions::sending::Place;
+use crate::transactions::Place;
+use ditto_tx::sender::{Intent, Sender};
 
 #[doc(hidden)]
 pub use crate::released::activation::*;

@@ -25,13 +25,11 @@ use serde::{Deserialize, Serialize};
 
 pub use self::stake::StakeConfig;
 use crate::history::HistoryConfig;
-use crate::reads::ReadsConfig;
 use crate::standby::StandbyConfig;
+use ditto_workflow::reads::ReadsConfig;
 
 /// Longest time for which missed events can still trigger a workflow, in slots: a day of twelve-second slots.
 const MAX_CATCH_UP: u64 = 7_200;
-/// Variables with the configuration's prefix that stand for flags.
-pub(crate) const VARIABLES: [&str; 3] = ["DITTO_CONFIG", "DITTO_NODE_URL", "DITTO_CONTRACT_ADDR"];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -182,7 +180,7 @@ impl OperatorConfig {
             layers.file(file)?;
         }
         layers.overrides(overrides)?;
-        layers.ignore(&VARIABLES).environment("DITTO_", std::env::vars_os())?;
+        layers.ignore(&ditto_core::config::OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
         if let Some(network) = network {
             network.lay(&mut layers)?;
         }

@@ -9,7 +9,6 @@ pub mod activation;
 pub mod agreement;
 pub mod attention;
 pub mod attest;
-pub mod authors;
 pub mod build;
 mod capacity;
 pub mod challenges;
@@ -17,8 +16,7 @@ pub mod checks;
 pub mod commands;
 pub mod config;
 pub mod costs;
-pub mod curated;
-pub mod dry_run;
+pub mod engines;
 pub mod gate;
 pub mod gossip;
 pub mod history;
@@ -32,28 +30,23 @@ pub mod node;
 pub mod offers;
 pub mod performances;
 pub mod pipeline;
-pub mod policy;
 pub mod propose;
 pub mod quota;
-pub mod reads;
-pub mod registry;
 mod released;
 pub mod simulate;
 pub mod slashing_protection;
-pub mod slot;
 pub mod slot_stats;
 pub mod stake;
 pub mod standby;
 pub mod status;
-pub mod terminal;
 pub mod transactions;
 pub mod turns;
 pub mod vaults;
 
 #[doc(hidden)]
 pub use released::{
-    apart, arguments, author_api, board, check, doctor, document, keys, neighbour, rules, run, signer, source, top,
-    twin, workflow,
+    apart, arguments, author_api, authors, board, check, curated, doctor, document, dry_run, keys, neighbour, policy,
+    reads, registry, rules, run, signer, slot, source, terminal, top, twin, workflow,
 };
 
 #[cfg(test)]

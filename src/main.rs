@@ -6,18 +6,18 @@ use std::process::ExitCode;
 use anyhow::Context;
 use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
+use ditto_author::workflow::{self, WorkflowCommand};
 use ditto_core::config::show;
 use ditto_core::console::{self, told};
 use ditto_core::hardening::forbid_dumps;
 use ditto_core::telemetry::catalog::{catalog, table};
-use ditto_operator::authors::workflow::{self, WorkflowCommand};
+use ditto_core::terminal::with_causes;
 use ditto_operator::commands::journal::{self, JournalCommand};
 use ditto_operator::commands::keys::{entry_point, epoch};
 use ditto_operator::commands::source::Source;
 use ditto_operator::commands::trace::{self, TraceOptions};
 use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, status, top};
 use ditto_operator::metrics;
-use ditto_operator::terminal::with_causes;
 
 /// Operator of the Ditto network
 #[derive(Parser)]

@@ -24,9 +24,9 @@ use tokio_util::sync::CancellationToken;
 
 use crate::gate::Gate;
 use crate::load_control::Place;
-use crate::reads::SlotReads;
-use crate::registry::Workflow;
-use crate::slot::seed;
+use ditto_workflow::reads::SlotReads;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::slot::seed;
 
 /// Number of standbys per slot that receive votes directly, and may request votes in parts.
 pub const FIRST_STANDBYS: usize = 3;

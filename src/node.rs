@@ -31,8 +31,6 @@ use tokio_util::sync::CancellationToken;
 use crate::activation::Presence;
 use crate::agreement;
 use crate::attention::{Attention, Witness};
-use crate::authors::author_api::page::Pages;
-use crate::authors::author_api::server::{self, Shown};
 use crate::challenges::Watcher;
 use crate::checks::neighbour::{self, Neighbour};
 use crate::checks::rules::Rules;
@@ -45,13 +43,15 @@ use crate::ingest::Checks;
 pub use crate::keyring::Keys;
 use crate::pipeline::{self, Deps};
 use crate::slashing_protection::{Journal, rollback_guard};
-use crate::slot::Chains;
 use crate::slot_stats::{self, SlotStats};
 use crate::stake;
 use crate::standby::{self, Standby};
 use crate::status::StatusSource;
 use crate::turns::Turns;
 use crate::vaults;
+use ditto_author::author_api::page::Pages;
+use ditto_author::author_api::server::{self, Shown};
+use ditto_workflow::slot::Chains;
 
 /// Most events from the network that wait to be read.
 const EVENTS: usize = 4_096;

@@ -60,20 +60,21 @@ use crate::attest::{Cast, Judge, Sign};
 use crate::build::Build;
 use crate::config::OperatorConfig;
 use crate::costs::Costs;
-use crate::dry_run::DryRuns;
+use crate::engines::Engines;
 use crate::ingest::due::Occurrences;
 use crate::ingest::{self, Ahead, Checks, Plan};
 use crate::load_control::LoadControl;
 use crate::offers::Offers;
 use crate::propose::Propose;
-use crate::reads::{ReadCache, prefetch};
-use crate::registry::Registry;
 use crate::simulate::{Runs, Simulate};
 use crate::slashing_protection::Journal;
-use crate::slot::{Chains, Engines};
 use crate::slot_stats::{self, SlotStats};
 use crate::turns::Turns;
 use crate::{gossip, stake, standby};
+use ditto_workflow::dry_run::DryRuns;
+use ditto_workflow::reads::{ReadCache, prefetch};
+use ditto_workflow::registry::Registry;
+use ditto_workflow::slot::Chains;
 
 #[doc(hidden)]
 pub use crate::released::pipeline::*;

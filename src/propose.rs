@@ -23,10 +23,10 @@ use ditto_protocol::wire;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use tracing::Instrument;
 
+use crate::engines::Engines;
 use crate::history::Event;
 use crate::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
 use crate::slashing_protection::Journal;
-use crate::slot::Engines;
 use crate::slot_stats::SlotStats;
 
 #[doc(hidden)]

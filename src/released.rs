@@ -3,9 +3,11 @@
 //! They keep working for programs that use this library, and the operator itself does not use them. `tests/all/rooms`
 //! names each of them, so that one that is gone does not compile.
 
-pub use crate::authors::workflow;
 pub use crate::checks::{doppelganger as twin, neighbour, no_peers as apart, rules, signer};
 pub use crate::commands::{arguments, check, run, source, top};
+pub use ditto_author as authors;
+pub use ditto_author::workflow;
+pub use ditto_workflow::{curated, dry_run, policy, reads, registry};
 pub mod activation {
     pub use crate::config::Activation;
 }
@@ -45,21 +47,21 @@ pub mod attest {
     }
 }
 pub mod author_api {
-    pub use crate::authors::author_api::{html, page, server};
     pub use crate::config;
     pub use crate::config::AuthorsConfig;
     pub use crate::history::{Recent, recent};
+    pub use ditto_author::author_api::{html, page, server};
 }
 pub mod board {
     pub use crate::slot_stats::{SlotCounts, SlotStats as Board, log_slots};
 }
 pub mod build {
-    pub use crate::dry_run::with_margin;
     pub use crate::messages::LocalResult as Finding;
-    pub use crate::policy;
-    pub use crate::policy::account;
+    pub use ditto_workflow::dry_run::with_margin;
+    pub use ditto_workflow::policy;
+    pub use ditto_workflow::policy::account;
     pub mod dry_run {
-        pub use crate::dry_run::{DryRuns, Trial, decode_revert as in_words};
+        pub use ditto_workflow::dry_run::{DryRuns, Trial, decode_revert as in_words};
     }
 }
 pub mod doctor {
@@ -67,17 +69,17 @@ pub mod doctor {
     pub use ditto_core::doctor::{Finding, Status};
 }
 pub mod document {
-    pub use crate::authors::document::{
+    pub use ditto_author::document::{
         Elsewhere, Import, ImportError, ImportedJob, MAX_DOCUMENT, Options, TriggerKind, chains, declared_steps,
         import, parse, signature, single_trigger, word,
     };
-    pub use crate::registry::{DeclaredError, declared_calls};
+    pub use ditto_workflow::registry::{DeclaredError, declared_calls};
 }
 pub mod history {
     pub use crate::commands::trace as command;
 }
 pub mod ingest {
-    pub use crate::registry::{
+    pub use ditto_workflow::registry::{
         CodeError, PublishedTrigger, Registry, Trigger, TriggerError, Workflow, options, triggers,
     };
 }
@@ -95,9 +97,12 @@ pub mod propose {
     pub use crate::messages::ProposeInput as Item;
 }
 pub mod simulate {
-    pub use crate::reads::{ReadCache, ReadsConfig, SlotReads, prefetch};
+    pub use ditto_workflow::reads::{ReadCache, ReadsConfig, SlotReads, prefetch};
 }
 pub mod slot {
+    pub use ditto_workflow::slot::{Chains, begins, seed};
+
+    pub use crate::engines::Engines;
     pub use crate::messages::{Due, Note, SlotContext};
 }
 pub mod standby {
@@ -108,5 +113,6 @@ pub mod status {
     pub use crate::status::StatusSource as Vitals;
 }
 pub mod terminal {
-    pub use crate::terminal::with_causes as in_full;
+    pub use ditto_core::terminal::with_causes as in_full;
+    pub use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging, with_causes, wrap};
 }

@@ -17,7 +17,7 @@ use crate::agreement::Agreement;
 use crate::history::{Event, History};
 use crate::load_control::PUT_OFF;
 use crate::performances::Performances;
-use crate::slot::begins;
+use ditto_workflow::slot::begins;
 
 /// Number of remembered slots: two minutes of two-second slots, enough to read after a problem.
 const KEPT: usize = 64;

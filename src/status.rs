@@ -23,9 +23,9 @@ use serde_json::json;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::OperatorConfig;
+use crate::engines::Engines;
 use crate::income::Income;
 use crate::keyring::Keys;
-use crate::slot::Engines;
 use crate::slot_stats::SlotStats;
 use crate::stake;
 

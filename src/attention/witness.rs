@@ -21,8 +21,8 @@ use ditto_stake::rewards::{Place, Submission};
 use tokio_util::sync::CancellationToken;
 
 use super::{Attention, Rule};
-use crate::transactions::sender::Intent;
-use crate::transactions::sending;
+use crate::transactions as sending;
+use ditto_tx::sender::Intent;
 
 /// Pause between two looks at the chain. Runs are remembered for longer.
 const LOOK: Duration = Duration::from_secs(20);

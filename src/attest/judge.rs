@@ -28,9 +28,9 @@ use tracing::Instrument;
 use super::cast::missed;
 use super::compare;
 use super::partial_votes::{AGGREGATOR, Voted};
+use crate::engines::Engines;
 use crate::load_control::{LoadControl, PUT_OFF};
 use crate::messages::{FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext};
-use crate::slot::Engines;
 use crate::slot_stats::SlotStats;
 use crate::turns::Turns;
 

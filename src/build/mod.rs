@@ -24,15 +24,15 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 
 use crate::attention::Attention;
-use crate::curated::{self, Follow};
-use crate::dry_run::{DryRuns, Metered, Trial};
+use crate::engines::Engines;
 use crate::history::Event;
 use crate::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, Simulated, SlotContext};
-use crate::policy::{Breach, Policy};
-use crate::registry::{Workflow, declared_calls};
-use crate::slot::Engines;
 use crate::slot_stats::SlotStats;
 use crate::turns::Turns;
+use ditto_workflow::curated::{self, Follow};
+use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
+use ditto_workflow::policy::{Breach, Policy};
+use ditto_workflow::registry::{Workflow, declared_calls};
 
 #[doc(hidden)]
 pub use crate::released::build::*;
@@ -213,7 +213,7 @@ impl Build {
         if policy.maxFeePerGas < context.terms.least_fee(context.head.base_fee) {
             return Ok(self.refuse(due, Reason::Policy, &"the policy's fee cap is below what the chain asks now"));
         }
-        let call_data = crate::policy::account::execute(calls);
+        let call_data = ditto_workflow::policy::account::execute(calls);
         if call_data.len() > MAX_CALL_DATA {
             return Ok(self.refuse(due, Reason::Policy, &"the calls are larger than an operation may be"));
         }
@@ -223,8 +223,10 @@ impl Build {
         // The calls must succeed with all the gas that the policy allows, and then with the limit computed from it.
         let metered = self.meter(workflow.account, &call_data, cap, block).await?;
         let call_gas = match metered.trial {
-            Trial::Works { gas } => crate::dry_run::with_margin(gas),
-            Trial::Fails(data) => return Ok(self.refuse(due, Reason::Reverts, &crate::dry_run::decode_revert(&data))),
+            Trial::Works { gas } => ditto_workflow::dry_run::with_margin(gas),
+            Trial::Fails(data) => {
+                return Ok(self.refuse(due, Reason::Reverts, &ditto_workflow::dry_run::decode_revert(&data)));
+            }
         };
         if call_gas > cap {
             let breach = Breach::Gas { gas: call_gas, cap: cap.into() };
@@ -251,7 +253,7 @@ impl Build {
         let (limited, whole) = tokio::try_join!(limited, self.dry_runs.dry_run(&self.domain, &task, block))?;
         for trial in limited.into_iter().chain([whole]) {
             if let Trial::Fails(data) = trial {
-                return Ok(self.refuse(due, Reason::Reverts, &crate::dry_run::decode_revert(&data)));
+                return Ok(self.refuse(due, Reason::Reverts, &ditto_workflow::dry_run::decode_revert(&data)));
             }
         }
         let hash = self.domain.user_op_hash(&task);
@@ -388,7 +390,7 @@ async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) 
     if let Some(follow) = Follow::read(&bytes) {
         return Ok(Signed::Follow(Arc::new(follow)));
     }
-    crate::policy::read(&bytes).map(|policy| Signed::Policy(Arc::new(policy))).map_err(NoPolicy::Breach)
+    ditto_workflow::policy::read(&bytes).map(|policy| Signed::Policy(Arc::new(policy))).map_err(NoPolicy::Breach)
 }
 
 #[cfg(test)]

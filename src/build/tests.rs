@@ -7,9 +7,9 @@ use ditto_runtime::stage::{Pipeline, StageConfig};
 use serde_json::json;
 
 use super::*;
-use crate::dry_run::with_margin;
 use crate::messages::Events;
-use crate::registry::Workflow;
+use ditto_workflow::dry_run::with_margin;
+use ditto_workflow::registry::Workflow;
 
 #[test]
 fn the_margin_is_a_quarter_and_a_floor_rounded_up() {
@@ -57,7 +57,7 @@ async fn a_node_that_never_answers_keeps_no_place_from_the_next_slot() {
         network: Arc::new(network),
         contracts,
         domain: SigningDomain { chain_id: 1, attestation_center: Address::ZERO, entry_point: Address::ZERO },
-        engines: crate::slot::Engines { one: B256::ZERO, two: B256::ZERO },
+        engines: crate::engines::Engines { one: B256::ZERO, two: B256::ZERO },
         dry_runs: DryRuns::start(&node, contracts, Address::ZERO),
         node,
         policies: Mutex::default(),

@@ -13,8 +13,8 @@ use ditto_settlement::tx::Account;
 use tokio_util::sync::CancellationToken;
 
 use super::{Answer, Challenger, files};
-use crate::transactions::sender::Intent;
-use crate::transactions::sending::Place;
+use crate::transactions::Place;
+use ditto_tx::sender::Intent;
 
 /// Longest pause between two looks at the directory.
 const LOOK: Duration = Duration::from_secs(20);

@@ -17,8 +17,8 @@ use serde_json::{Value, json};
 use crate::challenges::{Answer, Challenger, files};
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
-use crate::terminal::{BOLD, DIM};
-use crate::transactions::sending::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use ditto_core::terminal::{BOLD, DIM};
 
 /// Which fault, and whether to send.
 #[derive(Args)]

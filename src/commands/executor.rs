@@ -9,6 +9,7 @@ use alloy::signers::local::PrivateKeySigner;
 use anyhow::Context;
 use ditto_chain::{Batcher, ChainConfig, Head, Heads, Rpc, RpcError};
 use ditto_core::config::Layers;
+use ditto_core::config::OPERATOR_FLAG_VARIABLES;
 use ditto_core::keystore::KeyKind;
 use ditto_core::telemetry::status::{ChainStatus, Status};
 use ditto_core::telemetry::{Check, Metrics, Readiness, StatusFn, TelemetryConfig, disk, log, serve, supervisor};
@@ -23,7 +24,7 @@ use tokio::sync::watch;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use crate::checks::neighbour::{self, Neighbour};
-use crate::config::{KeysConfig, OperatorConfig, VARIABLES};
+use crate::config::{KeysConfig, OperatorConfig};
 
 /// Longest wait of a command for the chain's head.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -113,7 +114,7 @@ pub struct Settings {
 pub fn settings(overrides: &[(String, String)]) -> anyhow::Result<Settings> {
     let mut layers = Layers::new();
     layers.overrides(overrides)?;
-    layers.ignore(&VARIABLES).environment("DITTO_", std::env::vars_os())?;
+    layers.ignore(&OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
     Ok(layers.load_node::<Settings>()?.into_value())
 }
 

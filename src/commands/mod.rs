@@ -1,4 +1,4 @@
-//! The commands of `ditto-operator`. Those for authors of workflows are in [`crate::authors`].
+//! The commands of `ditto-operator`. Those for authors of workflows are in [`ditto_author`].
 
 pub mod arguments;
 pub mod challenge;

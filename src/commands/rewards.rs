@@ -19,8 +19,8 @@ use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
-use crate::terminal::{BOLD, DIM};
-use crate::transactions::sending::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use ditto_core::terminal::{BOLD, DIM};
 
 /// Whose earnings, and what to do with them.
 #[derive(Args)]

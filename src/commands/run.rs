@@ -12,7 +12,7 @@ use super::journal;
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
 use crate::node::Node;
-use crate::terminal::with_causes;
+use ditto_core::terminal::with_causes;
 
 /// Options of `run`.
 #[derive(Args)]

@@ -8,6 +8,7 @@ use std::sync::OnceLock;
 use alloy::primitives::Address;
 use clap::Args;
 use ditto_chain::{ChainConfig, RpcUrl};
+use ditto_core::config::OPERATOR_FLAG_VARIABLES;
 use ditto_core::config::{Layers, Loaded};
 use ditto_core::onchain_config::Announcement;
 use ditto_core::telemetry::TelemetryConfig;
@@ -16,7 +17,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::executor::{self, Place};
-use crate::config::{KeysConfig, OperatorConfig, VARIABLES};
+use crate::config::{KeysConfig, OperatorConfig};
 
 /// The default configuration file.
 const FILE: &str = "/etc/ditto/operator.toml";
@@ -129,7 +130,7 @@ impl Source {
             layers.file(file)?;
         }
         layers.overrides(&self.overrides)?;
-        layers.ignore(&VARIABLES).environment("DITTO_", std::env::vars_os())?;
+        layers.ignore(&OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
         Ok(layers.load::<Listens>()?.value.telemetry.listen)
     }
 

@@ -8,7 +8,7 @@ use clap::Args;
 use ditto_core::console::told;
 use ditto_core::top::{self, TopError, TopOptions};
 
-use crate::terminal::with_causes;
+use ditto_core::terminal::with_causes;
 
 /// The default address of an operator.
 const DEFAULT: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9_400);

@@ -8,7 +8,7 @@ use ditto_protocol::network::NetworkConfig;
 
 use crate::config::OperatorConfig;
 use crate::history::{Event, Line, chain, is_ended, trace};
-use crate::terminal::with_causes;
+use ditto_core::terminal::with_causes;
 
 #[derive(Args)]
 pub struct TraceOptions {

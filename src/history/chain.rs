@@ -13,7 +13,7 @@ use ditto_protocol::verdict::Verdict;
 use serde_json::json;
 
 use super::{Event, Line};
-use crate::dry_run::decode_revert;
+use ditto_workflow::dry_run::decode_revert;
 
 /// Blocks after the pin that `trace` searches: minutes on any chain, far more than an operation's validity.
 const BLOCKS: u64 = 256;

@@ -5,8 +5,6 @@
 
 pub mod chain;
 pub mod ends;
-mod event;
-pub mod recent;
 mod trace;
 
 use std::fs::{self, File, OpenOptions};
@@ -22,8 +20,8 @@ use ditto_protocol::task::Occurrence;
 use ditto_runtime::owner;
 use serde::{Deserialize, Serialize};
 
+pub use ditto_workflow::history::{Event, Line, recent};
 use ends::Open;
-pub use event::{Event, Line};
 pub use recent::Recent;
 pub use trace::{is_ended, trace};
 

@@ -5,10 +5,9 @@ use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 
 use ditto_protocol::clock::Slot;
-use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
 
-use super::{Event, Line, directory, files};
+use super::{Line, directory, files};
 
 /// Longest valid line.
 const MAX_LINE: u64 = 65_536;
@@ -56,40 +55,6 @@ fn read(file: File, mut take: impl FnMut(Line)) -> io::Result<()> {
         }
         if let Ok(line) = serde_json::from_slice(&bytes) {
             take(line);
-        }
-    }
-}
-
-impl std::fmt::Display for Event {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::Due { pin, code } => write!(f, "due         read at block {pin}, code {code}"),
-            Self::Simulated { outcome, detail, wall_ms, reads, memory_bytes } => {
-                let kib = memory_bytes / 1024;
-                write!(f, "simulated   {outcome} after {wall_ms} ms, {reads} reads, {kib} KiB")?;
-                if detail.is_empty() { Ok(()) } else { write!(f, ": {detail}") }
-            }
-            Self::Refused { why } => write!(f, "refused     {why}"),
-            Self::Found { finding, detail } if detail.is_empty() => write!(f, "built       {finding}"),
-            Self::Found { finding, detail } => write!(f, "built       {finding}: {detail}"),
-            Self::Judged { performer, proposal, verdict, .. } => {
-                write!(f, "judged      {verdict}; proposed by {performer} in {proposal}")
-            }
-            Self::Proposed { rank, operation } => write!(f, "proposed    by us, rank {rank}, operation {operation}"),
-            Self::Certified { proposal, index, signers, block, transaction } => {
-                let batch = BatchId { proposal: *proposal, index: *index };
-                write!(f, "certified   batch {batch}, by {signers} operators; block {block}, transaction {transaction}")
-            }
-            Self::Rejected { reason, block, transaction, .. } => {
-                write!(f, "rejected    {reason}; block {block}, transaction {transaction}")
-            }
-            Self::Executed { block, transaction, .. } => {
-                write!(f, "executed    its calls went through; block {block}, transaction {transaction}")
-            }
-            Self::Reverted { reason, block, transaction, .. } => {
-                write!(f, "executed    its calls reverted: {reason}; block {block}, transaction {transaction}")
-            }
-            Self::Expired => write!(f, "expired     the chain did not show it executed while it was valid"),
         }
     }
 }

@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 use super::Plan;
 use crate::gate::Gate;
 use crate::messages::SlotContext;
-use crate::slot::begins;
+use ditto_workflow::slot::begins;
 
 /// Work of an early plan may take its time until this part of the slot, in thousandths. Then it ends before the performer's cut-off.
 const EARLY_PERMILLE: u64 = 500;

@@ -16,7 +16,7 @@ use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_runtime::stage::{Deadline, Outbox, Refused};
 use tokio_util::sync::CancellationToken;
 
-use crate::slot::begins;
+use ditto_workflow::slot::begins;
 
 pub use ahead::{Ahead, plan_ahead};
 pub use plan::{Checks, Plan};

@@ -44,11 +44,11 @@ use crate::history::Event;
 use crate::load_control::LoadControl;
 use crate::messages::{Due, LocalResult, Note, SlotContext};
 use crate::offers::Offers;
-use crate::reads::ReadCache;
-use crate::registry::{Registry, Workflow};
 use crate::slashing_protection::Journal;
-use crate::slot::Chains;
 use crate::slot_stats::SlotStats;
+use ditto_workflow::reads::ReadCache;
+use ditto_workflow::registry::{Registry, Workflow};
+use ditto_workflow::slot::Chains;
 
 /// Pause before a slot is planned again after an endpoint failed.
 const AGAIN: Duration = Duration::from_millis(500);

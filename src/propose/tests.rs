@@ -14,7 +14,7 @@ use ditto_testing::ManualClock;
 use futures::future::BoxFuture;
 
 use super::*;
-use crate::reads::SlotReads;
+use ditto_workflow::reads::SlotReads;
 
 const SLOT: Slot = 10;
 /// A slot here has a thousand seconds, and a rank's delay is a hundred, so that the test ends in time on any
@@ -86,7 +86,7 @@ impl Bench {
                 attestation_center: Address::repeat_byte(1),
                 entry_point: Address::repeat_byte(2),
             },
-            engines: crate::slot::Engines { one: B256::repeat_byte(0xee), two: B256::repeat_byte(0xee) },
+            engines: crate::engines::Engines { one: B256::repeat_byte(0xee), two: B256::repeat_byte(0xee) },
             signer: PrivateKeySigner::from_bytes(&B256::repeat_byte(1)).unwrap(),
             max_message_bytes: 262_144,
             transport: heard.clone(),

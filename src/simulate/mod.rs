@@ -18,9 +18,9 @@ use crate::history::Event;
 use crate::load_control::{LoadControl, PUT_OFF};
 use crate::messages::Due;
 pub use crate::messages::Simulated;
-pub use crate::reads::Reader;
-use crate::registry::declared_calls;
 use crate::slot_stats::SlotStats;
+pub use ditto_workflow::reads::Reader;
+use ditto_workflow::registry::declared_calls;
 
 #[doc(hidden)]
 pub use crate::released::simulate::*;

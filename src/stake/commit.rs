@@ -11,8 +11,8 @@ use ditto_settlement::tx::Account;
 use ditto_stake::Certified;
 
 use super::Report;
-use crate::transactions::sender::Intent;
-use crate::transactions::sending::Place;
+use crate::transactions::Place;
+use ditto_tx::sender::Intent;
 
 /// Most messages that wait for their turn. Each is certified again in the next round, so the oldest can go.
 const WAITING: usize = 16;

@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 use super::report::Reading;
 use super::{Abstention, Convictions, Earnings, Input, OnL1, Planned, Report, Stakers, Verdicts};
 use crate::config::StakeConfig;
-use crate::slot;
+use ditto_workflow::slot;
 
 /// Messages are valid until the round's end, and this many seconds more: certificates need their time, too. Nobody
 /// should be able to keep one for long, because powers change.

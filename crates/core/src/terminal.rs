@@ -52,6 +52,20 @@ pub fn hanging(text: &str, indent: usize) -> String {
     wrap(text, 100_usize.saturating_sub(indent).max(20)).join(&format!("\n{:indent$}", ""))
 }
 
+/// An error with its causes. Many errors already contain their cause, so the chain alone would repeat it.
+#[must_use]
+pub fn with_causes(error: &anyhow::Error) -> String {
+    let mut told = String::new();
+    for cause in error.chain().map(ToString::to_string) {
+        if told.is_empty() {
+            told = cause;
+        } else if !told.contains(&cause) {
+            told = format!("{told}: {cause}");
+        }
+    }
+    told
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -65,5 +79,12 @@ mod tests {
         let styled = format!("{BAD}one{BAD:#} {DIM}two{DIM:#} three");
         assert_eq!(wrap(&styled, 7), [format!("{BAD}one{BAD:#} {DIM}two{DIM:#}"), "three".to_owned()]);
         assert_eq!(hanging(&"word ".repeat(30), 10).lines().count(), 2);
+    }
+
+    #[test]
+    fn a_cause_that_an_error_tells_itself_is_told_once() {
+        let error = anyhow::Error::new(std::io::Error::other("disk full")).context("no room: disk full");
+        assert_eq!(with_causes(&error.context("cannot write x")), "cannot write x: no room: disk full");
+        assert_eq!(with_causes(&anyhow::anyhow!("alone")), "alone");
     }
 }

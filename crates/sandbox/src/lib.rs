@@ -30,33 +30,31 @@
 //! It knows nothing about blocks, stages or consensus: the program that embeds it answers the reads ([`Reads`]).
 
 mod child;
+mod config;
 mod confine;
-mod edition;
 mod engine;
 mod engine_id;
-mod event;
 mod fd_passing;
 mod frame;
 mod host;
-mod job;
-mod limits;
 mod message;
 mod orders;
-mod outcome;
 mod protections;
-mod read;
 mod sandbox;
 mod supervision;
 mod template;
 mod zygote;
 
+use ditto_sandbox_api::{edition, event, job, limits, outcome, read};
+
+pub use config::{SandboxConfig, StricterLimits};
 pub use edition::Edition;
 pub use engine::{compile_module, compile_module_of};
 pub use engine_id::{engine_id, engine_id_of, engine_id_with};
 pub use event::{Event, MAX_EVENT_BYTES, MAX_EVENTS, first_events, next_run};
 pub use host::{Busy, describe_metrics};
 pub use job::{Input, Job, ReadAnswer, ReadReply, ReadRequest, Reads};
-pub use limits::{Limits, SandboxConfig, StricterLimits};
+pub use limits::Limits;
 pub use outcome::{Call, Outcome, Report};
 pub use protections::{Protection, Protections, protections};
 pub use read::{BLOCK_FIELDS, LOG_ALTERNATIVES, LOG_FIELDS, LOG_RANGE_BLOCKS, Read, ReadError, STATE_BLOCKS};

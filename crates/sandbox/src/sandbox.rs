@@ -12,10 +12,11 @@ use crossbeam_channel::bounded;
 use thiserror::Error;
 
 use crate::{
+    config::SandboxConfig,
     edition::Edition,
     host::{Busy, Pool, Queued},
     job::{Job, Reads},
-    limits::{Limits, SandboxConfig},
+    limits::Limits,
     outcome::{Outcome, Report},
 };
 

@@ -24,9 +24,9 @@ use ditto_testing::ManualClock;
 use super::*;
 use crate::attest::Sign;
 use crate::history::History;
-use crate::reads::SlotReads;
 use crate::slashing_protection::Journal;
 use crate::slot_stats::SlotStats;
+use ditto_workflow::reads::SlotReads;
 
 mod conflicts;
 mod gossip;
@@ -139,7 +139,7 @@ impl Bench {
             network,
             clock: slots,
             domain,
-            engines: crate::slot::Engines { one: ENGINE, two: ENGINE },
+            engines: crate::engines::Engines { one: ENGINE, two: ENGINE },
             transport: transport.clone(),
             turns: Arc::default(),
             load: crate::load_control::LoadControl::new(128, std::time::Duration::from_secs(2)),

@@ -6,7 +6,7 @@ use ditto_core::secret::{Kept, SecretSource};
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
 use crate::slashing_protection::Journal;
-use crate::terminal::with_causes;
+use ditto_core::terminal::with_causes;
 
 const SECTION: &str = "keys";
 

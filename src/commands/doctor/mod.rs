@@ -20,7 +20,7 @@ use ditto_settlement::fee_check;
 
 use super::executor::{Place, settings, signer};
 use crate::config::OperatorConfig;
-use crate::terminal::with_causes;
+use ditto_core::terminal::with_causes;
 
 #[derive(Args)]
 pub struct DoctorOptions {

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
-use crate::transactions::sending::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
 
 /// Activates or deactivates the operator for future operator sets.
 ///

@@ -13,7 +13,7 @@ use serde_json::json;
 
 use super::register::{ControllerOptions, SetSignerOptions, load};
 use crate::commands::executor::{Place as Found, keys, signer};
-use crate::transactions::sending::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
 
 const NAME: &str = "DittoEntryPoint";
 /// Seconds for which the signature of a registration is valid.

@@ -12,8 +12,8 @@ use serde_json::json;
 
 use super::entry_point::look;
 use crate::commands::executor::Place;
-use crate::terminal::{DIM, GOOD};
-use crate::transactions::sending::{Call, Caller, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, SendFlags, already, block_on, carry_out};
+use ditto_core::terminal::{DIM, GOOD};
 
 /// Blocks in which a mined call must show at the node.
 const SHOWS: u64 = 4;

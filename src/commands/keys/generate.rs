@@ -10,7 +10,7 @@ use ditto_core::keystore::command::{CostFlag, PasswordFlags};
 use ditto_core::keystore::{self, KeyKind, PasswordError, public_of, seal, write_new};
 use serde_json::json;
 
-use crate::terminal::{BOLD, DIM, GOOD, WARNING};
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
 
 /// What to make.
 #[derive(Args)]

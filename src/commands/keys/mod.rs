@@ -11,7 +11,7 @@ mod registration;
 use clap::Subcommand;
 use ditto_core::keystore::command::{self, KeystoreCommand};
 
-pub use crate::transactions::sending::SendFlags;
+pub use crate::transactions::SendFlags;
 pub use active::set_active;
 pub use generate::{GenerateOptions, generate};
 pub use register::{ControllerOptions, SetSignerOptions, deregister, register, set_signer};

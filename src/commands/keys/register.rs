@@ -20,7 +20,7 @@ use serde_json::json;
 use crate::commands::leaving::Former;
 use crate::config::{KeysConfig, OperatorConfig};
 use crate::keyring::Keys;
-use crate::transactions::sending::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
 
 /// The variable that the documented containers use.
 const VARIABLE: &str = "OPERATOR_PRIVATE_KEY";

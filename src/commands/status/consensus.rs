@@ -17,8 +17,8 @@ use crate::commands::leaving::Former;
 use crate::commands::rewards;
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
-use crate::terminal::{BOLD, DIM, WARNING};
-use crate::transactions::sending::Place;
+use crate::transactions::Place;
+use ditto_core::terminal::{BOLD, DIM, WARNING};
 
 /// What the chain says.
 pub struct Standing {

@@ -20,8 +20,8 @@ use serde_json::{Value, json};
 use super::doctor::membership::{NOT_RUNNING, START};
 use super::executor::{Place, settings, signer};
 use super::source::Source;
-use crate::terminal::{BOLD, DIM, GOOD, WARNING, hanging, with_causes};
-use crate::transactions::sending::block_on;
+use crate::transactions::block_on;
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging, with_causes};
 
 /// What helps when the chain cannot be asked.
 const OTHERS: &str = "`ditto-operator top` shows a running operator, `ditto-operator doctor` what is wrong";

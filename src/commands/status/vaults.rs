@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::{ether, row, yes};
 use crate::commands::executor::Place;
-use crate::terminal::{BOLD, DIM, WARNING, hanging};
+use ditto_core::terminal::{BOLD, DIM, WARNING, hanging};
 
 /// What the chain and the running executor say.
 pub struct Seen<'a> {

@@ -14,7 +14,7 @@ use ditto_sandbox::{Read, ReadAnswer};
 use serde::Deserialize;
 
 use super::Unknown;
-use crate::reads::ReadCache;
+use ditto_workflow::reads::ReadCache;
 
 /// Most remembered positions: more than a day's slots of a few chains.
 const PLACES: usize = 4_096;

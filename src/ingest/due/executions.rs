@@ -16,8 +16,8 @@ use ditto_runtime::stage::Deadline;
 
 use super::{Candidate, Unknown};
 use crate::messages::SlotContext;
-use crate::registry::Workflow;
-use crate::registry::triggers::Limit;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::Limit;
 
 /// Occurrences per call of `spent`: every provider's `eth_call` has enough gas for them.
 const SPENT: usize = 256;

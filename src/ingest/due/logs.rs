@@ -6,8 +6,8 @@ use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{LOG_RANGE_BLOCKS, ReadAnswer};
 
 use super::Unknown;
-use crate::reads::ReadCache;
-use crate::registry::triggers::EventFilter;
+use ditto_workflow::reads::ReadCache;
+use ditto_workflow::registry::triggers::EventFilter;
 
 /// A range of blocks.
 #[derive(Clone, Copy, Debug, Default)]

@@ -39,15 +39,15 @@ use ditto_sandbox::{Read, ReadAnswer};
 
 pub use crate::messages::Events;
 use crate::messages::SlotContext;
-use crate::reads::ReadCache;
-use crate::registry::Workflow;
-use crate::registry::triggers::{Condition, Limit, Span};
 pub use crate::turns::Turns;
 use blocks::Blocks;
+use ditto_workflow::reads::ReadCache;
+pub use ditto_workflow::registry::REVERTS;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::{Condition, Limit, Span};
 use executions::Executions;
 use moments::Moments;
 pub use order::Position;
-pub use past::REVERTS;
 use past::{Ended, Outcomes};
 use pending::Pending;
 

@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::WorkflowId;
 
-use crate::registry::Workflow;
+use ditto_workflow::registry::Workflow;
 
 /// Most workflows whose last moment is remembered, in some 20 MB. When it is exceeded, the memory is cleared.
 const REMEMBERED: usize = 262_144;
@@ -67,7 +67,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::registry::triggers::Trigger;
+    use ditto_workflow::registry::triggers::Trigger;
 
     const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 2 };
 

@@ -12,7 +12,7 @@ use ditto_protocol::network::Edition;
 use ditto_protocol::task::Occurrence;
 
 use crate::messages::SlotContext;
-use crate::registry::Workflow;
+use ditto_workflow::registry::Workflow;
 
 /// The order has this many parts. An operation shows at a pin up to this many slots after its own.
 const PARTS: u64 = 3;
@@ -60,7 +60,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::registry::triggers::Trigger;
+    use ditto_workflow::registry::triggers::Trigger;
 
     const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 2 };
 

@@ -16,15 +16,12 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
 use ditto_protocol::userop::lane_keys;
 use ditto_sandbox::{LOG_RANGE_BLOCKS, Read, ReadAnswer};
+use ditto_workflow::registry::REVERTS;
 
 use super::{Occurrences, Unknown, pin_of};
 use crate::messages::SlotContext;
-use crate::registry::Workflow;
+use ditto_workflow::registry::Workflow;
 
-/// Number of consecutive reverted operations after which a workflow is suspended until it is published again. Each
-/// costs its account gas. One is not enough, because for example a swap that came too late may succeed the next
-/// time.
-pub const REVERTS: usize = 5;
 /// Most results that are kept, in some 10 MB.
 const REMEMBERED: usize = 262_144;
 /// Slots after which a result is read once more, because a reorganisation may have changed it.

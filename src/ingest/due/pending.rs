@@ -14,8 +14,8 @@ use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, ReadAnswer, next_run};
 
 use super::Unknown;
 use super::logs::Window;
-use crate::reads::ReadCache;
-use crate::registry::triggers::EventFilter;
+use ditto_workflow::reads::ReadCache;
+use ditto_workflow::registry::triggers::EventFilter;
 
 /// Blocks behind the pin that a reorganisation may still replace; the registry uses the same number.
 const DEPTH: u64 = 64;

@@ -21,8 +21,10 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::reads::{ReadsConfig, SlotReads};
-use crate::registry::triggers::{Comparison, EventFilter, KIND_CONDITION, KIND_EVENT, KIND_INTERVAL, Reading, Trigger};
+use ditto_workflow::reads::{ReadsConfig, SlotReads};
+use ditto_workflow::registry::triggers::{
+    Comparison, EventFilter, KIND_CONDITION, KIND_EVENT, KIND_INTERVAL, Reading, Trigger,
+};
 
 mod executed;
 mod turn;

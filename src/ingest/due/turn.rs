@@ -16,12 +16,13 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::Observation;
 use ditto_protocol::task::Occurrence;
 
-use super::past::{Past, REVERTS, Why};
+use super::REVERTS;
+use super::past::{Past, Why};
 use super::{Candidate, Fired, Look, Looked, Occurrences, Unknown, all, moments, pin_of};
 use crate::messages::{Events, SlotContext};
-use crate::registry::Workflow;
-use crate::registry::due_slots::Pace;
-use crate::registry::triggers::Span;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::due_slots::Pace;
+use ditto_workflow::registry::triggers::Span;
 
 /// Result of checking a moment.
 enum Turn {

@@ -22,7 +22,7 @@ use super::logs::Window;
 use super::past::Past;
 use super::{Occurrences, Unknown, pin_of};
 use crate::messages::{Events, SlotContext};
-use crate::registry::Workflow;
+use ditto_workflow::registry::Workflow;
 
 const HOUR: u64 = 3_600;
 /// The most runs in a row that leave events to the next one: 32,000 events. This limits what operators read and store

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
 use crate::ingest::pins::leave_if_behind;
-use crate::registry::triggers::Trigger;
+use ditto_workflow::registry::triggers::Trigger;
 
 /// An endpoint that stops at this block. Its chain has a block every second.
 async fn standing_at(last: u64) -> String {

@@ -4,21 +4,21 @@
 //! its files are included by path, under the names that they use for each other. Nothing is copied.
 #![allow(dead_code, unused_imports)]
 
-#[path = "../../../crates/sandbox/src/edition.rs"]
+#[path = "../../../crates/sandbox-api/src/edition.rs"]
 pub mod edition;
-#[path = "../../../crates/sandbox/src/event.rs"]
+#[path = "../../../crates/sandbox-api/src/event.rs"]
 pub mod event;
 #[path = "../../../crates/sandbox/src/frame.rs"]
 pub mod frame;
-#[path = "../../../crates/sandbox/src/job.rs"]
+#[path = "../../../crates/sandbox-api/src/job.rs"]
 pub mod job;
-#[path = "../../../crates/sandbox/src/limits.rs"]
+#[path = "../../../crates/sandbox-api/src/limits.rs"]
 pub mod limits;
 #[path = "../../../crates/sandbox/src/message.rs"]
 pub mod message;
-#[path = "../../../crates/sandbox/src/outcome.rs"]
+#[path = "../../../crates/sandbox-api/src/outcome.rs"]
 pub mod outcome;
-#[path = "../../../crates/sandbox/src/read.rs"]
+#[path = "../../../crates/sandbox-api/src/read.rs"]
 pub mod read;
 
 pub mod host;
@@ -33,10 +33,10 @@ pub use read::{LOG_ALTERNATIVES, Read};
 
 pub mod registry;
 
-#[path = "../../../src/policy/mod.rs"]
+#[path = "../../../crates/workflow/src/policy/mod.rs"]
 pub mod policy;
 
-#[path = "../../../src/authors/document/mod.rs"]
+#[path = "../../../crates/author/src/document/mod.rs"]
 pub mod document;
 
 #[path = "../../../src/slashing_protection/mod.rs"]

@@ -1,5 +1,5 @@
 //! From the operator: how it converts an endpoint's result for a run.
-#[path = "../../../src/reads/answer.rs"]
+#[path = "../../../crates/workflow/src/reads/answer.rs"]
 mod answer;
 
 use ditto_protocol::proposal::Pin;

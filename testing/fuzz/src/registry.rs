@@ -1,5 +1,5 @@
 //! From the operator: published triggers, and declared calls.
-#[path = "../../../src/registry/declared.rs"]
+#[path = "../../../crates/workflow/src/registry/declared.rs"]
 pub mod declared;
-#[path = "../../../src/registry/triggers/mod.rs"]
+#[path = "../../../crates/workflow/src/registry/triggers/mod.rs"]
 pub mod triggers;

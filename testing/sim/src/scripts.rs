@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{B256, U256, keccak256};
-use ditto_operator::policy::account::execute;
 use ditto_operator::simulate::Runs;
 use ditto_sandbox::{Busy, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report};
+use ditto_workflow::policy::account::execute;
 use tokio::sync::oneshot;
 
 use crate::chain::Chain;

@@ -7,11 +7,11 @@
 use alloy::primitives::{Address, Bytes, FixedBytes, U256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::registry::WorkflowRegistry::{Trigger, Workflow};
-use ditto_operator::policy::{Policy, Rule};
-use ditto_operator::registry::triggers::{
+use ditto_sandbox::{Call, Outcome};
+use ditto_workflow::policy::{Policy, Rule};
+use ditto_workflow::registry::triggers::{
     Comparison, Condition, EventFilter, KIND_CONDITION, KIND_EVENT, KIND_INTERVAL, Reading,
 };
-use ditto_sandbox::{Call, Outcome};
 
 use crate::chain::{BELL, GAUGE, REVERTS, SOURCE, TARGET, rings};
 use crate::random::mix;

@@ -11,12 +11,8 @@ use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig, Head, Rpc};
 use ditto_operator::build::Build;
-use ditto_operator::dry_run::DryRuns;
 use ditto_operator::history::History;
 use ditto_operator::messages::{Due, Simulated, SlotContext};
-use ditto_operator::policy::{Policy, Rule};
-use ditto_operator::reads::SlotReads;
-use ditto_operator::registry::Workflow;
 use ditto_operator::slot_stats::SlotStats;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
@@ -25,6 +21,10 @@ use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::{Deadline, Handler, Inbox, Pipeline, StageConfig};
 use ditto_sandbox::{Call, Outcome};
+use ditto_workflow::dry_run::DryRuns;
+use ditto_workflow::policy::{Policy, Rule};
+use ditto_workflow::reads::SlotReads;
+use ditto_workflow::registry::Workflow;
 use serde_json::json;
 
 use crate::proxy::{Anvil, CHAIN, Proxy};
@@ -136,7 +136,7 @@ impl Fixture {
             network: self.network.clone(),
             contracts,
             domain: SigningDomain { chain_id: CHAIN, attestation_center: HOOK, entry_point: ENTRY_POINT },
-            engines: ditto_operator::slot::Engines { one: B256::ZERO, two: B256::ZERO },
+            engines: ditto_operator::engines::Engines { one: B256::ZERO, two: B256::ZERO },
             dry_runs: DryRuns::start(&node, contracts, HOOK),
             node,
             policies: Mutex::new(HashMap::new()),
@@ -163,7 +163,7 @@ impl Fixture {
             trigger_hash: B256::ZERO,
             script_args: OnceLock::new(),
             args: "{}".into(),
-            options: Ok(ditto_operator::registry::options::Options::default()),
+            options: Ok(ditto_workflow::registry::options::Options::default()),
             valid_after: 0,
             valid_until: 0,
             published_at: 0,

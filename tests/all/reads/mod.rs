@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::{Batcher, CallsAt, ChainConfig, Heads, Rpc, RpcLimits};
-use ditto_operator::reads::{ReadCache, Reader, ReadsConfig, prefetch};
 use ditto_protocol::clock::{Clock, SlotClock, SlotSchedule};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{BLOCK_FIELDS, Input, Job, Limits, Outcome, Read, ReadAnswer, Report, Sandbox, SandboxConfig};
+use ditto_workflow::reads::{ReadCache, Reader, ReadsConfig, prefetch};
 use futures::future::join_all;
 use tokio_util::sync::CancellationToken;
 

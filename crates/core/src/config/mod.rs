@@ -37,6 +37,9 @@ use serde::de::DeserializeOwned;
 
 pub use announced::{Difference, rules};
 pub use changes::changes;
+
+/// Environment variables that have the configuration's prefix, but stand for flags of `ditto-operator`.
+pub const OPERATOR_FLAG_VARIABLES: [&str; 3] = ["DITTO_CONFIG", "DITTO_NODE_URL", "DITTO_CONTRACT_ADDR"];
 pub(crate) use distance::nearest;
 pub use doubts::Doubt;
 pub use error::{ConfigError, Origin};

@@ -13,6 +13,7 @@ use oxc::{
 };
 
 use super::compile::CompileError;
+use super::sdk::Sdk;
 use crate::edition::Edition;
 
 /// Least similarity between a missing name and a suggested one: 1 is equal, 0 has nothing in common.
@@ -48,7 +49,7 @@ const INSTEAD: [(&[&str], &str); 12] = [
 
 /// The names that a package exports, read from its source: the SDK writes each on its own line.
 pub(super) fn exports(edition: Edition, package: &str) -> impl Iterator<Item = &'static str> {
-    let source = edition.sdk().package(package).unwrap_or_default();
+    let source = Sdk::of(edition).package(package).unwrap_or_default();
     source.lines().filter_map(|line| {
         let listed = line.strip_prefix("  ").and_then(|line| line.strip_suffix(','));
         let declared = || {
@@ -112,7 +113,7 @@ pub(super) fn check_named(edition: Edition, program: &Program<'_>) -> Result<(),
             _ => continue,
         };
         let package = specifier.value.as_str();
-        if edition.sdk().package(package).is_none() {
+        if Sdk::of(edition).package(package).is_none() {
             return Err(CompileError::ForbiddenImport { specifier: package.chars().take(200).collect() });
         }
         for (name, start) in names {
@@ -145,7 +146,7 @@ pub(super) fn check_namespaces(
     for statement in &program.body {
         let Statement::ImportDeclaration(import) = statement else { continue };
         let package = import.source.value.as_str();
-        if edition.sdk().package(package).is_none() {
+        if Sdk::of(edition).package(package).is_none() {
             continue; // refused by `check_named`, if it is more than types
         }
         for entry in import.specifiers.iter().flatten() {

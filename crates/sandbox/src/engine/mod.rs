@@ -19,7 +19,7 @@ mod nesting;
 mod ops;
 mod program_text;
 mod runtime;
-mod sdk;
+pub(crate) mod sdk;
 mod stack;
 mod state;
 

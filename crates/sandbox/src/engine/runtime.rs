@@ -4,6 +4,7 @@
 use deno_core::{JsRuntime, RuntimeOptions, v8};
 use thiserror::Error;
 
+use super::sdk::Sdk;
 use super::{
     WORKFLOW_FILE, abi, compile, floats, holes,
     large_pages::LargePages,
@@ -103,7 +104,7 @@ impl Engine {
         ops::rehearse();
         abi::rehearse();
         lines::rehearse();
-        let sdk = edition.sdk();
+        let sdk = Sdk::of(edition);
         for (name, source) in sdk.modules {
             deno_core::scope!(scope, runtime);
             load(scope, name, source)?;

@@ -16,16 +16,14 @@ pub(crate) struct Sdk {
     pub(crate) lockdown: Module,
 }
 
-impl Edition {
-    pub(crate) fn sdk(self) -> &'static Sdk {
-        match self {
+impl Sdk {
+    pub(crate) fn of(edition: Edition) -> &'static Self {
+        match edition {
             Edition::One => &ONE,
             Edition::Two => &TWO,
         }
     }
-}
 
-impl Sdk {
     /// The source of a package that workflows may import.
     pub(crate) fn package(&self, name: &str) -> Option<&'static str> {
         let own = name.starts_with("ditto:");

@@ -18,8 +18,8 @@ const SOURCES: [&str; 12] = [
     include_str!("../engine/ens/tables.rs"),
     include_str!("../engine/imports.rs"),
     include_str!("../engine/nesting.rs"),
-    include_str!("../event.rs"),
-    include_str!("../read.rs"),
+    include_str!("../../../sandbox-api/src/event.rs"),
+    include_str!("../../../sandbox-api/src/read.rs"),
 ];
 
 #[test]
@@ -57,7 +57,7 @@ fn the_second_edition_names_what_decides_and_no_release() {
 
 #[test]
 fn a_change_that_could_change_results_is_noticed() {
-    let sdk = Edition::Two.sdk();
+    let sdk = crate::engine::sdk::Sdk::of(Edition::Two);
     let modules = sdk.modules.iter().chain([&sdk.driver, &sdk.lockdown]).map(|(_, source)| *source);
     // Comments and tests cannot change results.
     let code = |source: &str| {

@@ -15,9 +15,9 @@ use rustix::{
 };
 
 use crate::{
+    config::SandboxConfig,
     edition::Edition,
     fd_passing,
-    limits::SandboxConfig,
     orders::{NEWS_BYTES, News, Order},
     zygote::{CEILING, EDITION, MARKER},
 };

@@ -3,7 +3,7 @@
 use metrics::{Counter, Gauge, Unit, counter, describe_counter, describe_gauge, gauge};
 
 use super::{run::Origin, templates::Templates};
-use crate::limits::SandboxConfig;
+use crate::config::SandboxConfig;
 
 const ZYGOTES: &str = "ditto_sandbox_zygotes";
 const LOST: &str = "ditto_sandbox_zygotes_lost_total";

@@ -13,7 +13,7 @@ use crossbeam_channel::{Receiver, Sender, TrySendError, bounded};
 use thiserror::Error;
 
 use super::{run::Queued, wake::Bell, worker::Booted, worker::Worker};
-use crate::{edition::Edition, limits::SandboxConfig};
+use crate::{config::SandboxConfig, edition::Edition};
 
 /// Workers without a job for this long end if another edition has jobs: a network changes its edition only once.
 const IDLE: Duration = Duration::from_secs(600);

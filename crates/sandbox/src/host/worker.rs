@@ -23,8 +23,8 @@ use super::{
     wake::Bell,
 };
 use crate::{
+    config::SandboxConfig,
     edition::Edition,
-    limits::SandboxConfig,
     orders::{Fork, Order},
     outcome::{Outcome, Report},
 };

@@ -5,9 +5,9 @@ use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
 use super::*;
-use crate::registry::due_slots::{Done, Pace};
-use crate::registry::options::{Options, Successes};
-use crate::registry::triggers::{KIND_CRON, KIND_LIMIT};
+use ditto_workflow::registry::due_slots::{Done, Pace};
+use ditto_workflow::registry::options::{Options, Successes};
+use ditto_workflow::registry::triggers::{KIND_CRON, KIND_LIMIT};
 
 const FIRST: Slot = 300;
 /// Some operations are lost until this slot.

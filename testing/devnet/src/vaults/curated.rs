@@ -4,7 +4,7 @@ use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::curators::{self, Curators};
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_operator::policy::{Policy, Rule};
+use ditto_workflow::policy::{Policy, Rule};
 
 use super::PAYMENT;
 use crate::bindings::counter::OccurrenceCounter::recordCall;

@@ -154,7 +154,7 @@ pub fn a_workflow_runs_is_published_once_and_replaced(town: &Town) {
     assert!(next.iter().all(|command| told.contains(command)), "{told}");
     // The new version continues counting where the old one stopped.
     let args = chain.workflow(second).args;
-    let options = ditto_operator::registry::options::Options::read(std::str::from_utf8(&args).unwrap()).unwrap();
+    let options = ditto_workflow::registry::options::Options::read(std::str::from_utf8(&args).unwrap()).unwrap();
     assert_eq!(options.replaces, [first]);
 
     is_seen_and_stopped(&chain, second, &other.to_string());

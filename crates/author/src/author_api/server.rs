@@ -1,0 +1,57 @@
+//! The routes: `/workflows/ID/runs` for programs, and the optional web page.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use axum::Router;
+use axum::extract::{Path, State};
+use axum::http::header;
+use axum::response::{IntoResponse, Json};
+use axum::routing::get;
+use ditto_protocol::task::WorkflowId;
+use serde_json::json;
+use tokio::net::TcpListener;
+use tokio_util::sync::CancellationToken;
+
+use super::page::{self, Pages};
+use ditto_workflow::history::recent::Recent;
+
+/// The served data.
+#[derive(Clone)]
+pub struct Shown {
+    /// The last runs.
+    pub recent: Arc<Recent>,
+    /// The web page, if it is on.
+    pub pages: Option<Arc<Pages>>,
+}
+
+/// Serves until `stop`. Returns the address on which it listens.
+///
+/// # Errors
+/// When it cannot listen on the address.
+pub async fn serve(listen: SocketAddr, shown: Shown, stop: CancellationToken) -> std::io::Result<SocketAddr> {
+    let listener = TcpListener::bind(listen).await?;
+    let address = listener.local_addr()?;
+    let mut router = Router::new().route("/workflows/{id}/runs", get(runs));
+    if shown.pages.is_some() {
+        router = router
+            .route("/", get(page::home))
+            .route("/workflow/{id}", get(page::workflow))
+            .route("/account/{address}", get(page::account))
+            .route("/style.css", get(page::style));
+    }
+    let router = router.with_state(shown);
+    tracing::info!(%address, "serving reports for authors");
+    tokio::spawn(async move {
+        if let Err(error) = axum::serve(listener, router).with_graceful_shutdown(stop.cancelled_owned()).await {
+            tracing::error!(%error, "the reports for authors have stopped");
+        }
+    });
+    Ok(address)
+}
+
+async fn runs(State(shown): State<Shown>, Path(id): Path<WorkflowId>) -> impl IntoResponse {
+    let told = json!({ "workflow": id, "runs": shown.recent.of(id) });
+    // Any web page may request this data, because all of it is public.
+    ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*"), (header::CACHE_CONTROL, "no-store")], Json(told))
+}

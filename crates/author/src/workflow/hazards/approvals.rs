@@ -1,0 +1,213 @@
+//! Finds approvals that outlive a run. Whoever is approved can take the tokens later, even after the owner has revoked
+//! every session.
+//!
+//! What counts is what remains after the calls: a swap that approves the amount it spends leaves nothing.
+
+use alloy::primitives::{Address, B256, U256};
+use alloy::sol;
+use alloy::sol_types::SolCall;
+use ditto_chain::Rpc;
+use ditto_sandbox::Call;
+
+use crate::workflow::rehearsal::{self, Made, Simulated};
+
+sol! {
+    interface Token {
+        function approve(address spender, uint256 amount) external returns (bool);
+        function increaseAllowance(address spender, uint256 added) external returns (bool);
+        function increaseApproval(address spender, uint256 added) external returns (bool);
+        /// Aave: the spender may borrow in the account's name.
+        function approveDelegation(address spender, uint256 amount) external;
+        function allowance(address owner, address spender) external view returns (uint256 amount);
+        /// ERC-721 and ERC-1155.
+        function setApprovalForAll(address operator, bool approved) external;
+        /// ERC-6909.
+        function setOperator(address operator, bool approved) external returns (bool);
+        /// ERC-777.
+        function authorizeOperator(address operator) external;
+    }
+    interface Permit2 {
+        function approve(address token, address spender, uint160 amount, uint48 expiration) external;
+        function allowance(address owner, address token, address spender)
+            external
+            view
+            returns (uint160 amount, uint48 expiration, uint48 nonce);
+    }
+}
+
+/// From this amount on, an approval is meant to be without a limit: some tokens have 96 bits for it.
+const UNLIMITED_BITS: usize = 95;
+
+/// An approval in a run's calls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Approval {
+    /// The call's index.
+    index: usize,
+    token: Address,
+    spender: Address,
+    /// In the token's smallest unit; `None` for everything that the account has there.
+    amount: Option<U256>,
+    /// The contract that tells how much is left, if one does.
+    kept_by: Option<Keeper>,
+}
+
+/// The contract that keeps an allowance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Keeper {
+    Token,
+    Permit2(Address),
+}
+
+/// Reads a call; `None` if it approves nothing.
+fn read(index: usize, call: &Call) -> Option<Approval> {
+    let (to, data) = (Address::from(call.to), call.data.as_slice());
+    let of = |token, spender, amount: Option<U256>, kept_by| {
+        let takes_back = amount.is_some_and(|amount| amount.is_zero());
+        (!takes_back).then_some(Approval { index, token, spender, amount, kept_by })
+    };
+    let some = |spender, amount: U256| of(to, spender, Some(amount), Some(Keeper::Token));
+    if let Ok(call) = Token::approveCall::abi_decode(data) {
+        return some(call.spender, call.amount);
+    }
+    if let Ok(call) = Token::increaseAllowanceCall::abi_decode(data) {
+        return some(call.spender, call.added);
+    }
+    if let Ok(call) = Token::increaseApprovalCall::abi_decode(data) {
+        return some(call.spender, call.added);
+    }
+    if let Ok(call) = Permit2::approveCall::abi_decode(data) {
+        let amount = U256::from(call.amount);
+        return of(call.token, call.spender, Some(amount), Some(Keeper::Permit2(to)));
+    }
+    if let Ok(call) = Token::approveDelegationCall::abi_decode(data) {
+        return of(to, call.spender, Some(call.amount), None);
+    }
+    let operator = Token::setApprovalForAllCall::abi_decode(data)
+        .map(|call| (call.operator, call.approved))
+        .or_else(|_| Token::setOperatorCall::abi_decode(data).map(|call| (call.operator, call.approved)))
+        .or_else(|_| Token::authorizeOperatorCall::abi_decode(data).map(|call| (call.operator, true)));
+    let (operator, approved) = operator.ok()?;
+    if approved { of(to, operator, None, None) } else { None }
+}
+
+impl Approval {
+    /// The call that tells what is left of it.
+    fn question(&self, account: Address) -> Option<Made> {
+        let (to, data) = match self.kept_by? {
+            Keeper::Token => (self.token, Token::allowanceCall { owner: account, spender: self.spender }.abi_encode()),
+            Keeper::Permit2(permit2) => {
+                let (token, spender) = (self.token, self.spender);
+                (permit2, Permit2::allowanceCall { owner: account, token, spender }.abi_encode())
+            }
+        };
+        Some(Made { from: account, call: Call { to: to.into(), value: [0; 32], data } })
+    }
+
+    /// Reads the answer to the question.
+    fn left(&self, answer: &Simulated) -> Option<U256> {
+        if !answer.works() {
+            return None;
+        }
+        match self.kept_by? {
+            Keeper::Token => Token::allowanceCall::abi_decode_returns(&answer.return_data).ok(),
+            Keeper::Permit2(_) => {
+                let left = Permit2::allowanceCall::abi_decode_returns(&answer.return_data).ok()?;
+                Some(U256::from(left.amount))
+            }
+        }
+    }
+
+    /// Without a trial, only approvals without a limit are certain to outlive the run.
+    fn is_unlimited(&self) -> bool {
+        self.amount.is_none_or(|amount| amount.bit_len() > UNLIMITED_BITS)
+    }
+
+    fn in_words(&self, left: Option<U256>) -> String {
+        let Self { index, token, spender, .. } = self;
+        let amount = match left {
+            None => "everything that the account has".to_owned(),
+            Some(left) if left.bit_len() > UNLIMITED_BITS => "an unlimited amount".to_owned(),
+            Some(left) => format!("{left} (in the smallest unit)"),
+        };
+        format!(
+            "call {index}: afterwards, {spender} may take {amount} of {token} at any time. This outlives the workflow: neither \
+             `cancel` nor `revoke` ends it, only another approval does. Approve what the run spends, and no more"
+        )
+    }
+}
+
+/// Finds unlimited approvals without a chain.
+#[must_use]
+pub fn unlimited(calls: &[Call]) -> Vec<String> {
+    let approvals = calls.iter().enumerate().filter_map(|(index, call)| read(index, call));
+    approvals.filter(Approval::is_unlimited).map(|approval| approval.in_words(approval.amount)).collect()
+}
+
+/// Finds the approvals that remain after these calls of the account at a block.
+pub async fn remaining(rpc: &Rpc, (block, seconds): (B256, u64), account: Address, calls: &[Call]) -> Vec<String> {
+    let approvals: Vec<Approval> = calls.iter().enumerate().filter_map(|(index, call)| read(index, call)).collect();
+    if approvals.is_empty() {
+        return Vec::new();
+    }
+    let made = calls.iter().map(|call| Made { from: account, call: call.clone() });
+    let questions = approvals.iter().filter_map(|approval| approval.question(account));
+    let all: Vec<Made> = made.chain(questions).collect();
+    let results = rehearsal::simulate(rpc, block, seconds, &all).await.unwrap_or_default();
+    // What reverts approves nothing in the trial, and may succeed later.
+    let works = results.len() == all.len() && results.iter().take(calls.len()).all(Simulated::works);
+    let mut answers = results.iter().skip(calls.len()).filter(|_| works);
+    let mut told = Vec::new();
+    for approval in &approvals {
+        let left = approval.kept_by.and_then(|_| approval.left(answers.next()?));
+        match left {
+            Some(left) if left.is_zero() => {}
+            Some(left) => told.push(approval.in_words(Some(left))),
+            None if approval.is_unlimited() => told.push(approval.in_words(approval.amount)),
+            None => {}
+        }
+    }
+    told
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy::primitives::aliases::{U48, U160};
+
+    use super::*;
+
+    const TOKEN: Address = Address::repeat_byte(1);
+    const SPENDER: Address = Address::repeat_byte(2);
+
+    fn call(data: Vec<u8>) -> Call {
+        Call { to: TOKEN.into(), value: [0; 32], data }
+    }
+
+    #[test]
+    fn approvals_without_a_limit_are_told_with_who_gets_them() {
+        let token = Address::repeat_byte(3);
+        let all = [
+            Token::approveCall { spender: SPENDER, amount: U256::MAX }.abi_encode(),
+            Token::approveCall { spender: SPENDER, amount: (U256::ONE << 96) - U256::ONE }.abi_encode(),
+            Token::increaseAllowanceCall { spender: SPENDER, added: U256::MAX }.abi_encode(),
+            Token::setApprovalForAllCall { operator: SPENDER, approved: true }.abi_encode(),
+            Token::authorizeOperatorCall { operator: SPENDER }.abi_encode(),
+            Permit2::approveCall { token, spender: SPENDER, amount: U160::MAX, expiration: U48::MAX }.abi_encode(),
+        ];
+        let told = unlimited(&all.map(call));
+        assert_eq!(told.len(), 6, "{told:#?}");
+        assert!(told.iter().all(|told| told.contains(&SPENDER.to_string()) && told.contains("`revoke`")), "{told:#?}");
+        assert!(told[5].contains(&token.to_string()), "permit2 is no token: {told:#?}");
+    }
+
+    #[test]
+    fn what_is_taken_back_or_is_no_approval_is_not_told() {
+        let none = [
+            Token::approveCall { spender: SPENDER, amount: U256::ZERO }.abi_encode(),
+            Token::approveCall { spender: SPENDER, amount: U256::from(5) }.abi_encode(),
+            Token::setApprovalForAllCall { operator: SPENDER, approved: false }.abi_encode(),
+            vec![1, 2, 3, 4],
+            Vec::new(),
+        ];
+        assert_eq!(unlimited(&none.map(call)), Vec::<String>::new());
+    }
+}

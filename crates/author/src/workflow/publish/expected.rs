@@ -1,0 +1,75 @@
+//! Makes a trial run before publishing. It shows what only a run shows: the calls' probable mistakes, and their cost.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, U256};
+
+use crate::workflow::nodes::Block;
+use crate::workflow::notes::Notes;
+use crate::workflow::project::Project;
+use crate::workflow::rehearsal::{Change, Unit};
+use crate::workflow::run::{self, RunOptions};
+use crate::workflow::sponsor::Sponsor;
+use crate::workflow::{cost, hazards};
+use ditto_core::terminal::with_causes;
+use ditto_workflow::policy::account;
+
+/// What a run is expected to do.
+pub struct Expected {
+    /// What it usually costs the account, in wei.
+    pub run_wei: U256,
+    /// The most that it can cost under the policy, in wei.
+    pub most_wei: U256,
+    /// The paymaster that pays for it instead of the account, if its deposit could be read.
+    pub sponsor: Option<Sponsor>,
+    /// What the account would gain and lose by a run now.
+    pub changes: Vec<Change>,
+    /// The units of tokens whose spending is limited, if somebody asked for them.
+    pub units: BTreeMap<Address, Unit>,
+    /// Its probable mistakes.
+    pub warnings: Vec<String>,
+}
+
+/// Runs the workflow as of now.
+pub async fn of(project: &Project, block: &Block) -> Expected {
+    let options = RunOptions { id: 1, ..RunOptions::default() };
+    let units = BTreeMap::new();
+    let (cost, changes, warnings) = match run::simulate(project, &options, &Notes::default()).await {
+        Ok(report) => {
+            let mut warnings = report.warnings;
+            let breach = report.policy.and_then(|verdict| verdict.breach);
+            let fails = report.trial.filter(|trial| trial.works == Some(false)).map(|trial| trial.explanation);
+            let problem = report.problem.map(|problem| problem.message).or(breach).or(fails);
+            warnings.extend(problem.map(|problem| {
+                format!("operators would execute nothing now: {problem}\n`ditto-operator workflow run` shows more")
+            }));
+            (report.cost, report.changes, warnings)
+        }
+        Err(error) => {
+            let mut warnings = vec![format!(
+                "nobody knows what a run would do now, because none was possible: {}",
+                with_causes(&error)
+            )];
+            let declared = project.declared.as_ref().map(|declared| hazards::approvals::unlimited(&declared.calls));
+            warnings.extend(declared.unwrap_or_default());
+            (None, Vec::new(), warnings)
+        }
+    };
+    if let Some(cost) = cost {
+        let (run_wei, most_wei, sponsor) = (cost.run_wei, cost.most_wei, cost.paymaster);
+        return Expected { run_wei, most_wei, sponsor, changes, units, warnings };
+    }
+    // The cost of a small call.
+    let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
+    let data = data.as_ref().map(|data| &data[..]);
+    let (policy, paymaster) = (&project.manifest.policy, project.manifest.paymaster.as_ref());
+    let limits = (policy.max_call_gas, policy.max_fee_per_gas.0.saturating_to());
+    Expected {
+        run_wei: cost::of_run(block, cost::LEAST_CALL_GAS, data.unwrap_or_default(), paymaster),
+        most_wei: cost::most_of_run(block, limits, data, paymaster),
+        sponsor: None,
+        changes,
+        units,
+        warnings,
+    }
+}

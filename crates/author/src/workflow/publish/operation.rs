@@ -1,0 +1,202 @@
+//! Operations of the account itself: ERC-4337 operations that the owner signs and the publisher submits to the
+//! EntryPoint.
+//!
+//! The owner signs the plain userOpHash with ECDSA, in the nonce lane without a validator module: DittoAccount and
+//! OpenZeppelin's accounts with an ECDSA signer accept this.
+
+use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::rpc::types::TransactionReceipt;
+use alloy::signers::SignerSync;
+use alloy::signers::local::PrivateKeySigner;
+use alloy::sol;
+use alloy::sol_types::{SolCall, SolError, SolEvent};
+use anyhow::{Context, bail};
+use ditto_chain::bindings::EntryPoint as EntryPointReads;
+use ditto_chain::{ContractsConfig, Request, Rpc, RpcError};
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::userop::{UserOperation, handleOpsCall};
+use ditto_sandbox::Call;
+use serde_json::json;
+
+use crate::workflow::known::Known;
+use ditto_tx::sender::{Fees, Intent};
+use ditto_workflow::policy::account;
+
+/// Gas for checking the owner's signature; an ECDSA signer takes about 40,000.
+const VERIFICATION_GAS: u64 = 150_000;
+/// Gas of the bundle that the EntryPoint cannot measure, without the call data.
+const PRE_VERIFICATION_GAS: u64 = 60_000;
+/// Gas that the EntryPoint itself uses for each operation.
+const HANDLING_GAS: u64 = 100_000;
+
+sol! {
+    function depositTo(address account) external payable;
+}
+
+/// A signed operation.
+pub struct Signed {
+    /// The transaction that submits it.
+    pub intent: Intent,
+    /// Gas limit of that transaction.
+    pub gas: u64,
+    hash: B256,
+    entry_point: Address,
+}
+
+/// Bytes of the transaction that submits an operation, besides its call data.
+const SUBMISSION_BYTES: u64 = 1_000;
+
+/// Wei that the account needs for an operation with this much gas.
+#[must_use]
+pub fn prefund(call_gas: u64, call_data: &[u8], fees: Fees) -> U256 {
+    let gas = call_gas + VERIFICATION_GAS + PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(call_data);
+    U256::from(gas) * U256::from(fees.max)
+}
+
+/// Gas limit of the transaction that submits an operation with this much gas for its calls.
+#[must_use]
+pub fn submission_gas(call_gas: u64, call_data: &[u8]) -> u64 {
+    with_handling(call_gas, NetworkConfig::calldata_gas(call_data) + 16 * SUBMISSION_BYTES)
+}
+
+/// A call passes on 63 of 64 parts of its gas (EIP-150), so the transaction needs slightly more than the sum.
+fn with_handling(call_gas: u64, data_gas: u64) -> u64 {
+    let inner = call_gas + VERIFICATION_GAS + HANDLING_GAS;
+    inner + inner / 32 + 21_000 + data_gas
+}
+
+/// Call data for the account itself.
+#[must_use]
+pub fn call_data(calls: &[Call]) -> Bytes {
+    account::execute(calls)
+}
+
+/// Estimates the gas that the account's calls take, and adds a quarter.
+///
+/// # Errors
+/// When the calls would fail.
+pub async fn estimate(rpc: &Rpc, contracts: &ContractsConfig, account: Address, data: &Bytes) -> Result<u64, RpcError> {
+    let asked = json!([{ "from": contracts.entry_point, "to": account, "data": data }]);
+    let gas = rpc.ask_for::<U64>(Request::new("eth_estimateGas", &asked)).await?.to::<u64>();
+    Ok(gas.saturating_add(gas / 4))
+}
+
+/// Signs an operation of these calls.
+///
+/// # Errors
+/// When the endpoint does not answer.
+#[allow(clippy::too_many_arguments, reason = "each is another part of an operation")]
+pub async fn sign(
+    rpc: &Rpc,
+    contracts: &ContractsConfig,
+    account: Address,
+    owner: &PrivateKeySigner,
+    what: String,
+    data: Bytes,
+    call_gas: u64,
+    fees: Fees,
+) -> anyhow::Result<Signed> {
+    let entry_point = contracts.entry_point;
+    // Lane 0 without a module belongs to the owner.
+    let lane = EntryPointReads::getNonceCall { sender: account, key: alloy::primitives::Uint::ZERO };
+    let asked = json!([{ "to": entry_point, "data": Bytes::from(lane.abi_encode()) }, "latest"]);
+    let nonce: U256 = rpc.ask_for(Request::new("eth_call", &asked)).await.context("the EntryPoint gives no nonce")?;
+    let pre_verification_gas = PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(&data);
+    let operation = UserOperation {
+        sender: account,
+        nonce,
+        call_data: data,
+        verification_gas: VERIFICATION_GAS,
+        call_gas,
+        pre_verification_gas,
+        max_fee: fees.max,
+        max_priority_fee: fees.priority,
+        paymaster: None,
+    };
+    let hash = operation.hash(entry_point, rpc.chain());
+    let signature = owner.sign_hash_sync(&hash).context("the owner's key does not sign")?;
+    let packed = operation.signed(signature.as_bytes().to_vec().into());
+    let call = handleOpsCall { ops: vec![packed], beneficiary: owner.address() };
+    let intent = Intent { what, to: entry_point, value: U256::ZERO, data: call.abi_encode().into() };
+    let gas = with_handling(call_gas, NetworkConfig::calldata_gas(&intent.data));
+    Ok(Signed { intent, gas, hash, entry_point })
+}
+
+impl Signed {
+    /// Tries the submission with `eth_call`, which changes nothing.
+    ///
+    /// # Errors
+    /// Why the EntryPoint would refuse the operation, and what to do.
+    pub async fn rehearse(&self, rpc: &Rpc, from: Address) -> anyhow::Result<()> {
+        let asked = json!([{ "from": from, "to": self.intent.to, "data": self.intent.data }, "latest"]);
+        match rpc.ask(Request::new("eth_call", &asked)).await {
+            Ok(_) => Ok(()),
+            Err(RpcError::Reverted(data)) => bail!("{}: {}", self.intent.what, refusal(&data)),
+            Err(error) => Err(error).with_context(|| self.intent.what.clone()),
+        }
+    }
+
+    /// Checks that the account's calls succeeded: a transaction succeeds even when the operation in it reverts.
+    ///
+    /// # Errors
+    /// What the account's calls reverted with.
+    pub fn succeeded(&self, receipt: &TransactionReceipt, known: &Known) -> anyhow::Result<()> {
+        let logs = || receipt.logs().iter().filter(|log| log.address() == self.entry_point);
+        let event = logs()
+            .filter_map(|log| EntryPointReads::UserOperationEvent::decode_log(&log.inner).ok())
+            .find(|event| event.userOpHash == self.hash)
+            .context("the receipt holds no result of the operation from the EntryPoint")?;
+        if event.success {
+            return Ok(());
+        }
+        let reason = logs()
+            .filter_map(|log| EntryPointReads::UserOperationRevertReason::decode_log(&log.inner).ok())
+            .find(|event| event.userOpHash == self.hash);
+        let why = reason.map_or_else(|| "it ran out of gas".to_owned(), |event| known.revert(&event.revertReason));
+        bail!("{}: the account's calls reverted: {why}", self.intent.what)
+    }
+}
+
+/// Explains the EntryPoint's error codes.
+fn refusal(data: &[u8]) -> String {
+    let (reason, inner) =
+        match (EntryPointReads::FailedOp::abi_decode(data), EntryPointReads::FailedOpWithRevert::abi_decode(data)) {
+            (Ok(failed), _) => (failed.reason, Bytes::new()),
+            (_, Ok(failed)) => (failed.reason, failed.inner),
+            _ => return format!("the EntryPoint refuses the operation: {}", Known::default().revert(data)),
+        };
+    let meaning = match reason.get(..4) {
+        Some("AA20") => "there is no account at that address; is it deployed on this chain?",
+        Some("AA21") => "the account cannot pay for its gas; give it a deposit with `--deposit AMOUNT`",
+        Some("AA23") => {
+            "the account does not accept a signature of this kind; is it a DittoAccount, or one whose ECDSA owner signs? Others make \
+             the calls with their own wallet: `--dry-run --json` prints them"
+        }
+        Some("AA24") => "this is not the key of the account's owner",
+        Some("AA25") => "another operation of the account used the nonce; try again",
+        _ => "see EIP-4337 for what the code means",
+    };
+    let inner = if inner.is_empty() { String::new() } else { format!(" ({})", Known::default().revert(&inner)) };
+    format!("the EntryPoint says {reason:?}{inner}: {meaning}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_entry_point_s_codes_are_told_in_words() {
+        let failed =
+            |reason: &str| EntryPointReads::FailedOp { opIndex: U256::ZERO, reason: reason.into() }.abi_encode();
+        assert!(refusal(&failed("AA24 signature error")).contains("owner"));
+        assert!(refusal(&failed("AA21 didn't pay prefund")).contains("--deposit"));
+        let inner = EntryPointReads::FailedOpWithRevert {
+            opIndex: U256::ZERO,
+            reason: "AA23 reverted".into(),
+            inner: vec![1, 2].into(),
+        };
+        assert!(refusal(&inner.abi_encode()).contains("0x0102"));
+        assert!(refusal(&[]).contains("refuses"));
+        assert!(refusal(&failed("ä")).contains("EIP-4337"), "the message has no code");
+    }
+}

@@ -1,0 +1,209 @@
+//! Opens the account's session, or changes its policy, limits or end.
+
+use alloy::primitives::Uint;
+use alloy::sol_types::SolCall;
+use anyhow::{Context, bail};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
+    Session, enableSessionCall, enableSessionWithLimitsCall,
+};
+
+use super::onchain::OnChain;
+use super::plan::Target;
+use crate::workflow::limits;
+use crate::workflow::manifest::Manifest;
+use crate::workflow::watch::session::{NEVER, Opening};
+
+/// Seconds for which a session outlasts its workflow: an operation of the last slot may still be under way then. This is
+/// several times what it takes on any network.
+const OUTLASTS: u64 = 3_600;
+
+/// The end of a session for workflows that are valid until these times; zero if one of them has no end.
+pub fn end(mut valid_until: impl Iterator<Item = u64>) -> u64 {
+    let last = valid_until.try_fold(0, |last: u64, until| (until != 0).then_some(last.max(until)));
+    last.filter(|last| *last != 0).map_or(0, |last| last + OUTLASTS)
+}
+
+/// The beginning of a session that keeps its pause, if it has one, and ends at `until`.
+fn begin(session: &Session, now: u64, until: u64) -> u64 {
+    let latest = if until == 0 { NEVER } else { until };
+    match Opening::of(session, now) {
+        Opening::Paused(None) => latest,
+        Opening::Paused(Some(begin)) => begin.min(latest),
+        Opening::Open(_) | Opening::Ended(_) => 0,
+    }
+}
+
+/// The account's call to its module, and its purpose; `None` if the session is already as wanted, with its end at `until`.
+///
+/// # Errors
+/// When the module cannot enforce the limits in the manifest.
+pub fn opening(
+    manifest: &Manifest,
+    found: &OnChain,
+    wanted: &Target,
+    until: u64,
+) -> anyhow::Result<Option<(Vec<u8>, &'static str)>> {
+    let limits = match (limits::of(manifest)?, &found.limits) {
+        (Some(_), None) => bail!(
+            "`where` and `budget` in [[policy.allow]] need a validator module that holds sessions to limits, and this network's is of the \
+             first deployment, which cannot. Leave them out here: operators go by the rest of the policy"
+        ),
+        (Some(limits), Some(_)) => Some(limits.encoded),
+        // A session that is enabled again keeps its limits, so they are replaced by limits that allow what the
+        // policy allows.
+        (None, Some(there)) if !there.rules.is_empty() => {
+            let all =
+                limits::of_all(manifest).context("the session has limits on the chain, which have to be replaced")?;
+            Some(all.encoded)
+        }
+        (None, _) => None,
+    };
+    // An ended session is opened again. A paused one stays paused.
+    let open = found.session.as_ref().filter(|session| Opening::of(session, found.now).goes_on());
+    let has_end = open.is_some_and(|session| session.validUntil.to::<u64>() == until);
+    let has_policy = found.session.as_ref().is_some_and(|session| session.policyHash == wanted.policy_hash);
+    let has_limits = limits.is_none() || limits == found.limits;
+    if has_policy && has_limits && has_end {
+        return Ok(None);
+    }
+    let what = match (&found.session, has_policy, has_limits) {
+        (Some(_), true, true) if open.is_some() => "give the session its new end",
+        (Some(_), true, true) => "open the session again",
+        (None, ..) if limits.is_some() => "open the session, with its limits",
+        (None, ..) => "open the session",
+        (Some(_), true, _) => "give the session its new limits",
+        (Some(_), false, true) => "give the session its new policy",
+        (Some(_), false, false) => "give the session its new policy and limits",
+    };
+    let session = Session {
+        sessionKey: wanted.session_key,
+        validAfter: open.map_or(Uint::ZERO, |session| Uint::from(begin(session, found.now, until))),
+        validUntil: Uint::from(until),
+        policyHash: wanted.policy_hash,
+    };
+    let data = match limits {
+        Some(limits) => enableSessionWithLimitsCall { session, limits }.abi_encode(),
+        None => enableSessionCall { session }.abi_encode(),
+    };
+    Ok(Some((data, what)))
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use alloy::primitives::{Address, B256, U256};
+    use ditto_chain::bindings::registry::WorkflowRegistry;
+    use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+
+    use super::*;
+    use crate::workflow::manifest::tests::{GOOD, load};
+
+    const POLICY: B256 = B256::repeat_byte(1);
+
+    fn target() -> Target {
+        let workflow = WorkflowRegistry::Workflow {
+            account: Address::ZERO,
+            codeHash: B256::ZERO,
+            sessionKey: Address::ZERO,
+            triggers: Vec::new(),
+            args: Vec::new().into(),
+            validAfter: Uint::ZERO,
+            validUntil: Uint::ZERO,
+        };
+        Target::of_session(Address::repeat_byte(7), POLICY, workflow)
+    }
+
+    fn chain(policy: Option<B256>, limits: Option<Limits>) -> OnChain {
+        let session = policy.map(|policy| Session {
+            sessionKey: Address::repeat_byte(7),
+            validAfter: Uint::ZERO,
+            validUntil: Uint::ZERO,
+            policyHash: policy,
+        });
+        let (deposit, balance, now) = (U256::ZERO, U256::ZERO, 1_000);
+        let (earlier, others, cancelled) = (Vec::new(), Vec::new(), None);
+        OnChain {
+            now,
+            code: true,
+            policy: true,
+            session,
+            limits,
+            deposit,
+            balance,
+            earlier,
+            others,
+            cancelled,
+            before: Default::default(),
+            resting: Vec::new(),
+        }
+    }
+
+    fn none() -> Limits {
+        Limits { rules: Vec::new(), budgets: Vec::new() }
+    }
+
+    #[test]
+    fn without_limits_nothing_is_new() {
+        let manifest = load(GOOD).unwrap();
+        for module in [None, Some(none())] {
+            let (data, what) = opening(&manifest, &chain(None, module.clone()), &target(), 0).unwrap().unwrap();
+            assert_eq!((data.get(..4).unwrap(), what), (&enableSessionCall::SELECTOR[..], "open the session"));
+            assert_eq!(opening(&manifest, &chain(Some(POLICY), module.clone()), &target(), 0).unwrap(), None);
+            let (_, what) = opening(&manifest, &chain(Some(B256::ZERO), module), &target(), 0).unwrap().unwrap();
+            assert_eq!(what, "give the session its new policy");
+        }
+    }
+
+    #[test]
+    fn a_pause_outlasts_an_edit_and_an_ended_session_does_not() {
+        let manifest = load(GOOD).unwrap();
+        let with = |policy, (after, until): (u64, u64), wanted| {
+            let mut found = chain(Some(policy), None);
+            let session = found.session.as_mut().unwrap();
+            (session.validAfter, session.validUntil) = (Uint::from(after), Uint::from(until));
+            opening(&manifest, &found, &target(), wanted).unwrap().map(|(data, what)| {
+                let sent = enableSessionCall::abi_decode(&data).unwrap().session;
+                (sent.validAfter.to::<u64>(), sent.validUntil.to::<u64>(), what)
+            })
+        };
+        assert_eq!(with(POLICY, (5_000, 0), 0), None, "paused");
+        assert_eq!(with(B256::ZERO, (5_000, 9_000), 9_000), Some((5_000, 9_000, "give the session its new policy")));
+        assert_eq!(with(POLICY, (0, 1_000), 0), Some((0, 0, "open the session again")));
+        let new_end = "give the session its new end";
+        assert_eq!(with(POLICY, (0, 0), 9_000), Some((0, 9_000, new_end)), "the first release gave sessions no end");
+        assert_eq!(with(POLICY, (NEVER, 0), 9_000), Some((9_000, 9_000, new_end)), "paused until somebody resumes it");
+        assert_eq!(with(POLICY, (9_000, 9_000), 0), Some((NEVER, 0, new_end)), "paused until somebody resumes it");
+        assert_eq!(with(POLICY, (5_000, 0), 4_000), Some((4_000, 4_000, new_end)), "a session begins before it ends");
+    }
+
+    #[test]
+    fn a_session_ends_after_the_last_of_its_workflows() {
+        let end = |until: &[u64]| end(until.iter().copied());
+        assert_eq!([end(&[]), end(&[0]), end(&[500, 0])], [0; 3]);
+        assert_eq!(end(&[900, 500]), 900 + OUTLASTS);
+    }
+
+    #[test]
+    fn limits_are_given_once_and_only_where_there_can_be_some() {
+        let text = GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]");
+        let (manifest, plain) = (load(&text).unwrap(), load(GOOD).unwrap());
+        let refused = opening(&manifest, &chain(Some(POLICY), None), &target(), 0).unwrap_err().to_string();
+        assert!(refused.contains("first deployment"), "{refused}");
+
+        let (data, what) = opening(&manifest, &chain(None, Some(none())), &target(), 0).unwrap().unwrap();
+        assert_eq!(what, "open the session, with its limits");
+        let sent = enableSessionWithLimitsCall::abi_decode(&data).unwrap();
+        assert_eq!((sent.session.policyHash, sent.limits.rules.len()), (POLICY, 2));
+        let there = chain(Some(POLICY), Some(sent.limits.clone()));
+        assert_eq!(opening(&manifest, &there, &target(), 0).unwrap(), None, "equal limits need no change");
+        let (_, what) = opening(&manifest, &chain(Some(POLICY), Some(none())), &target(), 0).unwrap().unwrap();
+        assert_eq!(what, "give the session its new limits");
+
+        // Limits that were removed from the manifest are also removed from the chain.
+        let (data, what) = opening(&plain, &there, &target(), 0).unwrap().unwrap();
+        assert_eq!(what, "give the session its new limits");
+        let released = enableSessionWithLimitsCall::abi_decode(&data).unwrap().limits;
+        assert!(released.rules.iter().all(|rule| rule.arguments.is_empty() && rule.budget == 0));
+        assert_eq!(opening(&plain, &chain(Some(POLICY), Some(released)), &target(), 0).unwrap(), None);
+    }
+}

@@ -1,0 +1,72 @@
+//! Finds other workflows of the account that may be an earlier version of the published one: a script that was changed
+//! and given a new name. Without a hint, its author would pay twice.
+//!
+//! [`super::twins`] finds those that certainly do the same; a script has to confirm them. This is only a hint.
+
+use super::plan::Target;
+use super::purpose::Purpose;
+use crate::workflow::known::Known;
+use crate::workflow::watch::list::Publication;
+use crate::workflow::watch::nearby::Nearby;
+use crate::workflow::watch::network::Network;
+use crate::workflow::watch::{attempt, look, standing};
+use ditto_workflow::policy;
+
+/// The most candidates that are read, the newest first.
+const LOOKED_AT: usize = 20;
+
+/// Describes the workflows that resemble the wanted one and go on, without those that are `told` already.
+pub async fn told(
+    network: &Network,
+    wanted: &Target,
+    others: &[Publication],
+    nearby: &Nearby,
+    already: &[u64],
+) -> Vec<String> {
+    let own = policy::read(&wanted.policy).ok();
+    let purpose = Purpose::of(&wanted.workflow, &wanted.code, own.as_ref());
+    // The same code for somebody else was published on purpose.
+    let candidates =
+        others.iter().rev().filter(|other| other.workflow.codeHash != wanted.code_hash && !already.contains(&other.id));
+    let mut told = Vec::new();
+    for other in candidates.take(LOOKED_AT) {
+        let found = standing::surrounded(network, other.id, other.workflow.clone(), false, None).await;
+        // `list` reports workflows that cannot be read.
+        let Ok(found) = found else { continue };
+        let Ok(code) = attempt::code(network, &found).await else { continue };
+        let Some(shared) = purpose.shared(&Purpose::of(&found.workflow, &code, found.policy.as_ref())) else {
+            continue;
+        };
+        let name = nearby.name(&found);
+        let goes_on = look::at(network, found, 0, &Known::standard()).await.is_ok_and(|found| !found.state.is_over());
+        if goes_on {
+            told.push(words(other.id, name.as_deref(), &shared, &network.flags));
+        }
+    }
+    told
+}
+
+fn words(id: u64, name: Option<&str>, shared: &[&str], flags: &str) -> String {
+    let (last, others) = shared.split_last().map_or(("", &[][..]), |(last, others)| (*last, others));
+    let shared = if others.is_empty() { last.to_owned() } else { format!("{} and {last}", others.join(", ")) };
+    let (named, place) = match name {
+        Some(name) => (format!(" ({name})"), format!("under the name `{name}`")),
+        None => (String::new(), "under its name".to_owned()),
+    };
+    format!(
+        "workflow {id}{named} of this account still runs, and may do the same: it {shared}. If this is its next version, both \
+         will pay: publish this one {place}, or run `ditto-operator workflow cancel {id}{flags}`"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_hint_says_what_is_alike_and_how_to_replace_it() {
+        let told = words(5, Some("salary"), &["allows the same calls", "names the same addresses"], "");
+        assert!(told.contains("workflow 5 (salary)") && told.contains("under the name `salary`"), "{told}");
+        assert!(told.contains("it allows the same calls and names the same addresses"), "{told}");
+    }
+}

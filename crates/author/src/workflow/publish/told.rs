@@ -1,0 +1,141 @@
+//! What `publish` tells before it asks: the plan and its cost, in words and as JSON.
+
+use alloy::primitives::{B256, U256};
+use anstream::println;
+use serde_json::{Value, json};
+
+use super::permits::Permits;
+use super::plan::{Plan, Step};
+use crate::workflow::amount::Amount;
+use crate::workflow::project::Project;
+use crate::workflow::units::grouped;
+use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_tx::sender::Payer;
+
+/// Columns before the text of an entry.
+const INDENT: usize = 11;
+
+/// Shows the plan. `balance` is the sender's, if its address is known.
+pub fn show(project: &Project, plan: &Plan, permits: Option<&Permits>, payer: &Payer, balance: Option<U256>) {
+    println!("{BOLD}{}{BOLD:#} for account {}", project.manifest.name, plan.wanted.account);
+    entry("kind", &plan.wanted.wallet.in_words());
+    entry("code", &plan.wanted.code_hash.to_string());
+    entry("policy", &plan.wanted.policy_hash.to_string());
+    entry("session", &plan.wanted.session_key.to_string());
+    if let Some(follows) = &plan.wanted.follows {
+        entry("follows", &follows.in_words());
+    }
+    if let Some(permits) = permits {
+        println!("\n{BOLD}By signing, you permit the network's operators this, for the account:{BOLD:#}");
+        let mut last = "";
+        for (name, text) in permits.lines() {
+            entry(if name == last { "" } else { name }, &text);
+            last = if name.is_empty() { last } else { name };
+        }
+    }
+    println!();
+    for done in &plan.already {
+        println!("  {GOOD}have{GOOD:#}  {done}");
+    }
+    for step in &plan.steps {
+        let gas = format!("{DIM}about {} gas{DIM:#}", grouped(step.gas()));
+        println!("  {WARNING}send{WARNING:#}  {}  {gas}", step.what());
+    }
+    if plan.steps.is_empty() {
+        if let Some(id) = plan.published {
+            println!("\n{GOOD}nothing to do: it is published as workflow {id}{GOOD:#}");
+        }
+        return;
+    }
+    println!();
+    for line in payments(plan, payer, balance) {
+        println!("  {DIM}{}{DIM:#}", hanging(&line, 2));
+    }
+    if let Some(balance) = balance.filter(|balance| plan.affordable(*balance).is_err()) {
+        println!("  {BAD}{} has only {}{BAD:#}", payer.address(), Amount(balance).rounded());
+    }
+}
+
+fn entry(name: &str, text: &str) {
+    println!("  {DIM}{name:<8}{DIM:#} {}", hanging(text, INDENT));
+}
+
+/// Who pays how much to publish: the owner for code, policy and deposit, the account for its own operation.
+fn payments(plan: &Plan, payer: &Payer, balance: Option<U256>) -> Vec<String> {
+    let owner = match balance {
+        Some(_) => format!("the owner ({})", payer.address()),
+        None => "the account's owner".to_owned(),
+    };
+    let (own, accounts) = (Amount(plan.owner_pays()).rounded(), Amount(plan.account_pays()).rounded());
+    let mut lines = Vec::new();
+    if !own.0.is_zero() {
+        lines.push(format!("to publish, {owner} pays at most {own}"));
+    }
+    if !accounts.0.is_zero() {
+        lines.push(format!(
+            "to publish, the account pays at most {accounts} for its own operation, from its deposit: it refunds that transaction to the owner"
+        ));
+    }
+    if let Some(balance) = balance {
+        let (needs, has) = (Amount(plan.cost()).rounded(), Amount(balance).rounded());
+        lines.push(format!("sending takes at most {needs} until it is refunded; the owner has {has}"));
+    }
+    lines
+}
+
+/// Prints the calls that the account's own wallet has to make.
+pub fn calls_for_the_wallet(plan: &Plan) {
+    let calls: Vec<Value> = plan.steps.iter().flat_map(Step::account_calls).collect();
+    if calls.is_empty() {
+        return;
+    }
+    println!("\n{WARNING}now have the account make these calls{WARNING:#}, all in one transaction of its own wallet:");
+    for call in &calls {
+        println!("  to {} value {} data {}", text(&call["to"]), text(&call["value"]), text(&call["data"]));
+    }
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+/// The plan and its result as JSON.
+#[must_use]
+pub fn report(
+    plan: &Plan,
+    permits: Option<&Permits>,
+    warnings: &[String],
+    transactions: &[(String, B256)],
+    id: Option<u64>,
+) -> Value {
+    let steps: Vec<_> = plan.steps.iter().map(|step| json!({ "what": step.what(), "gas": step.gas() })).collect();
+    let account_calls: Vec<_> = plan.steps.iter().flat_map(Step::account_calls).collect();
+    let transactions: Vec<_> =
+        transactions.iter().map(|(what, hash)| json!({ "what": what, "transaction": hash })).collect();
+    let mut told = json!({
+        "account": plan.wanted.account,
+        "account_kind": plan.wanted.wallet.in_words(),
+        "code_hash": plan.wanted.code_hash,
+        "policy_hash": plan.wanted.policy_hash,
+        "session_key": plan.wanted.session_key,
+        "already": plan.already,
+        "steps": steps,
+        "account_calls": account_calls,
+        "cost_wei": plan.cost().to_string(),
+        "owner_pays_wei": plan.owner_pays().to_string(),
+        "account_pays_wei": plan.account_pays().to_string(),
+        "transactions": transactions,
+        "workflow": id,
+        "warnings": warnings,
+    });
+    if let Some(follows) = &plan.wanted.follows {
+        told["follows"] = json!(follows);
+    }
+    if !plan.wanted.limits.is_empty() {
+        told["session_limits"] = json!(plan.wanted.limits);
+    }
+    if let Some(permits) = permits {
+        permits.tell(&mut told);
+    }
+    told
+}

@@ -1,0 +1,495 @@
+//! `workflow run`: makes one run in the real sandbox, with its real limits and real chains. Sends nothing.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256};
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_chain::{Batcher, Rpc};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::userop::UserOperation;
+use ditto_sandbox::{
+    Call, Event, Input, Job, Outcome, Report, Sandbox, SandboxConfig, compile_module_of, engine_id_of,
+};
+use tokio::runtime::Handle;
+use tracing::Span;
+use tracing_subscriber::layer::SubscriberExt;
+use tracing_subscriber::util::SubscriberInitExt;
+
+use super::build::EDITION;
+use super::curators::following;
+use super::explain::{Facts, explain};
+use super::hazards::Severity;
+use super::known::Known;
+use super::manifest::Manifest;
+use super::nodes::{self, At, Block, BlockFlag, RpcFlag};
+use super::notes::Notes;
+use super::project::Project;
+use super::recorder::Recorder;
+use super::report::{self, ChainBlock, Cost, Problem, RunReport, Trial, Used};
+use super::sponsor::{self, Sponsor};
+use super::tokens::Units;
+use super::{cost, hazards, holding, limits, publication, show, trial, verdict};
+use ditto_workflow::dry_run::with_margin;
+use ditto_workflow::policy::Policy;
+use ditto_workflow::reads::{Reader, SlotReads};
+use ditto_workflow::registry::triggers::Trigger;
+use ditto_workflow::slot;
+
+#[derive(Args, Default)]
+pub struct RunOptions {
+    /// The workflow's directory, or its manifest
+    #[arg(default_value = ".")]
+    pub path: PathBuf,
+    /// Endpoint: URL for the target chain, CHAIN=URL for another one. Overrides the manifest
+    #[arg(long, value_name = "[CHAIN=]URL")]
+    pub rpc: Vec<RpcFlag>,
+    /// Block to read at: `latest`, a number or a hash; CHAIN=… for another chain than the target
+    #[arg(long, value_name = "[CHAIN=]BLOCK", conflicts_with = "slot")]
+    pub block: Vec<BlockFlag>,
+    /// Run as in this slot, past or future, at the blocks that operators use for it. Needs `[network]`
+    #[arg(long)]
+    pub slot: Option<u64>,
+    /// Run for this account instead of the manifest's
+    #[arg(long)]
+    pub account: Option<Address>,
+    /// Use this JSON object for `ctx.args` instead of the manifest's
+    #[arg(long, value_name = "JSON")]
+    pub args: Option<String>,
+    /// The workflow's id in the registry, for `ctx.workflow`, `ctx.occurrence` and the seed of `Math.random`
+    #[arg(long, default_value_t = 1)]
+    pub id: WorkflowId,
+    /// Print everything as JSON
+    #[arg(long)]
+    pub json: bool,
+    /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = super::pair)]
+    pub overrides: Vec<(String, String)>,
+}
+
+/// Runs the workflow, prints the report, and returns whether operators would continue with the result.
+///
+/// # Errors
+/// When nothing ran: the manifest is wrong, or no endpoint answers.
+pub async fn run(options: RunOptions) -> anyhow::Result<bool> {
+    let notes = Notes::default();
+    // Tests may call this several times in one process. Then only the first call's notes are kept.
+    tracing_subscriber::registry().with(notes.clone()).try_init().ok();
+    let mut project = Project::open(&options.path, &options.overrides)?;
+    nodes::apply(&mut project.manifest, &options.rpc)?;
+    following::fetch(&mut project).await?;
+    if let Some(args) = &options.args {
+        if project.declared.is_some() {
+            bail!("--args: the calls are declared in workflow.toml, nothing reads arguments");
+        }
+        project.manifest.args = serde_json::from_str(args).context("--args: not a JSON object")?;
+    }
+    if let Some(account) = options.account {
+        project.manifest.account = Some(account);
+    }
+    let report = simulate(&project, &options, &notes).await?;
+    if options.json {
+        println!("{}", serde_json::to_string_pretty(&report)?);
+    } else {
+        show::run(&project, &report);
+    }
+    Ok(report.good())
+}
+
+/// Runs the workflow, and tries its calls.
+///
+/// # Errors
+/// When there was no run.
+pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &Notes) -> anyhow::Result<RunReport> {
+    let manifest = &project.manifest;
+    let mut known = Known::gather(manifest, &project.code);
+    let policy = publication::policy_so_far(manifest)?;
+    let config = SandboxConfig { workers: 1, ..SandboxConfig::default() };
+    let limits = config.limits.clone();
+
+    // Code that does not compile is reported without an endpoint.
+    if project.declared.is_none()
+        && project.code.len() <= limits.code_bytes as usize
+        && let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting)
+    {
+        return Ok(described(project, &Made::without_run(outcome), &Pinned::default(), &known, notes, &limits));
+    }
+    let chains = nodes::connect(manifest).await?;
+    let target = target(manifest.network, manifest, options.slot)?;
+    let mut blocks = nodes::blocks(&chains, manifest.target_chain, target, &options.block).await?;
+    if let Some(block) = blocks.get_mut(&manifest.target_chain) {
+        let (rpc, chain) = (&chains[&manifest.target_chain], &manifest.chains[&manifest.target_chain]);
+        block.rules = cost::Rules::of(rpc, chain, &serde_json::json!(manifest.network), block).await;
+    }
+    let pins: Vec<Pin> =
+        blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
+    let pinned = Pinned::new(manifest, &blocks, options.slot);
+
+    let batchers =
+        chains.iter().map(|(id, rpc)| (*id, Batcher::start(rpc.clone(), manifest.chains[id].batch))).collect();
+    let reads = Arc::new(SlotReads::new(Arc::new(batchers), &pins));
+    let made = match &project.declared {
+        Some(declared) => Made::without_run(Outcome::Calls(declared.calls.clone())),
+        None => {
+            let events = holding::events(manifest, &chains, &blocks).await;
+            sandboxed(project, options, (&pinned, &pins), events, reads.clone(), config.clone()).await?
+        }
+    };
+    if !options.json {
+        known.units = Units::on(manifest.target_chain);
+        learn_units(manifest, &mut known.units, &made, &chains, &blocks).await;
+    }
+    let mut described = described(project, &made, &pinned, &known, notes, &limits);
+    described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
+    let (rpc, block) = (&chains[&manifest.target_chain], &blocks[&manifest.target_chain]);
+    // Without a trigger that can be read, the report has no line about any.
+    described.warnings.extend(publication::triggers(manifest).err().map(|error| error.to_string()));
+    for hazard in hazards::of(project) {
+        let words = hazard.in_words(project);
+        if hazard.severity == Severity::Wrong {
+            described.mistakes.push(words.clone());
+        }
+        described.warnings.push(words);
+    }
+    described.warnings.extend(hazards::chain::of_network(project, rpc, block).await);
+    if let Some(account) = manifest.account {
+        described.warnings.extend(hazards::chain::of_account(rpc, block, account).await);
+    }
+    if let Outcome::Calls(calls) = &made.report.outcome {
+        judge(project, &mut described, calls, &policy, &mut known, &Place { rpc, block, pinned: &pinned }).await;
+        let own = hazards::echo::own(manifest, &described.events);
+        let goes_on = match &project.declared {
+            _ if own.is_empty() => false,
+            Some(_) => true,
+            // The code may leave its own events out.
+            None => {
+                let events =
+                    own.iter().zip(0..).map(|(event, index)| event.as_event(manifest.target_chain, block, index));
+                let events = ditto_sandbox::first_events(events);
+                let next = sandboxed(project, options, (&pinned, &pins), events, reads, config).await?;
+                matches!(next.report.outcome, Outcome::Calls(_))
+            }
+        };
+        described.warnings.extend(hazards::echo::in_words(manifest, &own, &known).filter(|_| goes_on));
+        if project.declared.is_none() {
+            described.warnings.extend(hazards::swaps::of_calls(calls, &made.reads, &known));
+        }
+        if let Some(account) = manifest.account {
+            let at = (block.hash, block.timestamp + 1);
+            described.warnings.extend(hazards::approvals::remaining(rpc, at, account, calls).await);
+        }
+        let called = calls.iter().filter(|call| !call.data.is_empty()).map(|call| call.to.into());
+        described.warnings.extend(hazards::chain::of_targets(rpc, block, called).await);
+    }
+    Ok(described)
+}
+
+/// Asks the tokens that are called, read, compared or limited for their units.
+async fn learn_units(
+    manifest: &Manifest,
+    units: &mut Units,
+    made: &Made,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &BTreeMap<u64, Block>,
+) {
+    let limited = limits::of(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+    let called: Vec<Address> = match &made.report.outcome {
+        Outcome::Calls(calls) => calls.iter().map(|call| call.to.into()).collect(),
+        _ => Vec::new(),
+    };
+    let triggers = publication::triggers(manifest).unwrap_or_default();
+    let compared: Vec<(u64, Address)> = triggers
+        .iter()
+        .filter_map(|one| match Trigger::parse(one.kind, &one.data) {
+            Ok(Trigger::Condition(condition)) => Some((condition.chain_id, condition.target)),
+            _ => None,
+        })
+        .collect();
+    for (chain, rpc) in chains {
+        let compared = compared.iter().filter(|(of, _)| of == chain).map(|(_, target)| *target);
+        let read = made.reads.iter().filter(|noted| noted.request.chain_id == *chain).filter_map(report::target);
+        let here = limited.iter().chain(&called).copied().filter(|_| *chain == manifest.target_chain);
+        units.learn(rpc, blocks[chain].hash, read.chain(here).chain(compared)).await;
+    }
+}
+
+/// Where and when the calls are made.
+struct Place<'a> {
+    rpc: &'a Arc<Rpc>,
+    block: &'a Block,
+    pinned: &'a Pinned,
+}
+
+/// Checks the calls against the policy and on the chain, and computes the cost of a run.
+async fn judge(
+    project: &Project,
+    report: &mut RunReport,
+    calls: &[Call],
+    policy: &Policy,
+    known: &mut Known,
+    place: &Place<'_>,
+) {
+    let (manifest, block) = (&project.manifest, place.block);
+    let mut verdict = verdict::policy(manifest, policy, calls, known);
+    let mut needed = None;
+    if let Some(account) = manifest.account {
+        let at = trial::Place {
+            rpc: place.rpc,
+            block: block.hash,
+            time: block.timestamp,
+            latest: place.pinned.latest(manifest),
+            contracts: manifest.contracts(),
+            account,
+        };
+        let mut tried = trial::trial(&at, calls, known).await;
+        needed = tried.trial.gas.map(with_margin);
+        let paid = tried.trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
+        if tried.trial.works != Some(false)
+            && let Some(explanation) = unpaid(manifest, place, account, paid, calls, known).await
+        {
+            (tried.trial.works, tried.trial.explanation) = (Some(false), explanation);
+        }
+        report.trial = Some(tried.trial);
+        known.units.learn(place.rpc, block.hash, tried.logs.iter().map(|log| log.address)).await;
+        report.events = report::events(&tried.logs, known);
+        report.changes = tried.changes;
+        report.cost = costs(manifest, place, account, paid, calls).await;
+    } else {
+        let explanation = "`account` is not set in workflow.toml".to_owned();
+        report.trial = Some(Trial { works: None, gas: None, explanation, failure: Vec::new() });
+    }
+    verdict::caps(&mut verdict, policy, needed, cost::least_fee(block));
+    report.policy = Some(verdict);
+}
+
+/// The cost of a run, and how many runs the account or its paymaster can pay for.
+async fn costs(manifest: &Manifest, place: &Place<'_>, account: Address, gas: u64, calls: &[Call]) -> Option<Cost> {
+    let named = manifest.paymaster.as_ref();
+    let data = ditto_workflow::policy::account::execute(calls);
+    let for_limits = limits::of(manifest).ok().flatten().map_or(0, |limits| limits.gas());
+    let run_wei = cost::of_run(place.block, gas.saturating_add(for_limits), &data, named);
+    let policy = &manifest.policy;
+    let fee = policy.max_fee_per_gas.0.saturating_to();
+    let most_wei = cost::most_of_run(place.block, (policy.max_call_gas, fee), Some(&data), named);
+    let (entry_point, block) = (entry_point(manifest), place.block.hash);
+    // Without an EntryPoint at its usual address, the cost is unknown.
+    let (deposit_wei, balance_wei) = cost::funds(place.rpc, entry_point, block, account).await.ok()?;
+    let paymaster = match named {
+        Some(named) => Some(Sponsor::read(place.rpc, entry_point, block, named.address).await.ok()?),
+        None => None,
+    };
+    let funds = paymaster.map_or(deposit_wei.saturating_add(balance_wei), |paymaster| paymaster.deposit_wei);
+    let runs = cost::runs(funds, run_wei, cost::prefund(place.block, gas, &data, named));
+    Some(Cost { run_wei, most_wei, deposit_wei, balance_wei, paymaster, runs })
+}
+
+/// Why the paymaster would not pay for the run's operation; `None` if it would, or if the account pays.
+async fn unpaid(
+    manifest: &Manifest,
+    place: &Place<'_>,
+    account: Address,
+    gas: u64,
+    calls: &[Call],
+    known: &Known,
+) -> Option<String> {
+    let paymaster = manifest.paymaster.as_ref()?;
+    let data = ditto_workflow::policy::account::execute(calls);
+    let built = cost::operation(place.block, with_margin(gas), &data, Some(paymaster));
+    let operation = UserOperation { sender: account, ..built };
+    let (entry_point, block) = (entry_point(manifest), place.block.hash);
+    let refusal = sponsor::refusal(place.rpc, entry_point, block, &operation, known).await?;
+    Some(format!("paymaster {} would not pay: {refusal}", paymaster.address))
+}
+
+fn entry_point(manifest: &Manifest) -> Address {
+    manifest.contracts().map_or(cost::ENTRY_POINT, |contracts| contracts.entry_point)
+}
+
+/// Runs the script once.
+async fn sandboxed(
+    project: &Project,
+    options: &RunOptions,
+    (pinned, pins): (&Pinned, &[Pin]),
+    events: (Vec<Event>, bool),
+    reads: Arc<SlotReads>,
+    config: SandboxConfig,
+) -> anyhow::Result<Made> {
+    let manifest = &project.manifest;
+    let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
+    let job = Job {
+        code: project.code.as_bytes().into(),
+        input: Input {
+            workflow: options.id.to_string(),
+            occurrence: Occurrence { workflow: options.id, slot: pinned.slot }.number().to_string(),
+            account: manifest.account.unwrap_or_default().to_string(),
+            slot: pinned.slot,
+            timestamp_ms: pinned.seconds.saturating_mul(1_000),
+            seed: slot::seed(pinned.slot, options.id, hash_pins(pins)).0,
+            args_json: publication::args(manifest)?,
+            chains: reads.chain_ids(),
+            edition: EDITION,
+            events: events.0,
+            more_events: events.1,
+            priority_fee_wei: target.map_or_else(cost::Rules::default, |of| of.block.rules).terms.priority_fee_wei,
+        },
+        limits: config.limits.clone(),
+        until: None,
+    };
+    let recorder = Arc::new(Recorder::new(Arc::new(Reader { reads, runtime: Handle::current(), span: Span::none() })));
+    let answers = recorder.clone();
+    let report = tokio::task::spawn_blocking(move || -> anyhow::Result<Report> {
+        let sandbox =
+            Sandbox::start_with(EDITION, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
+        let report = sandbox.run_blocking(job, answers);
+        sandbox.shutdown();
+        Ok(report)
+    })
+    .await
+    .context("the sandbox was interrupted")??;
+
+    Ok(Made { report, reads: recorder.noted() })
+}
+
+/// The target chain's block if no flag names one.
+fn target(schedule: Option<SlotSchedule>, manifest: &Manifest, slot: Option<u64>) -> anyhow::Result<At> {
+    let Some(slot) = slot else { return Ok(At::Latest) };
+    let Some(schedule) = schedule else {
+        bail!("--slot: workflow.toml has no [network] with genesis_seconds and slot_seconds, so no slot has a time");
+    };
+    let lag = manifest.chains.get(&manifest.target_chain).map_or(0, |chain| chain.pin_lag_seconds);
+    Ok(At::Time(schedule.start_seconds(slot).saturating_sub(lag)))
+}
+
+/// Slot and time as a run sees them.
+#[derive(Debug, Default)]
+struct Pinned {
+    slot: u64,
+    seconds: u64,
+    blocks: Vec<ChainBlock>,
+}
+
+impl Pinned {
+    fn new(manifest: &Manifest, blocks: &BTreeMap<u64, Block>, slot: Option<u64>) -> Self {
+        let shown = blocks.iter().map(|(chain, block)| ChainBlock { chain: *chain, block: *block }).collect();
+        let target = blocks.get(&manifest.target_chain);
+        let at = target.map_or(0, |block| block.timestamp);
+        let lag = manifest.chains.get(&manifest.target_chain).map_or(0, |chain| chain.pin_lag_seconds);
+        let (slot, seconds) = match manifest.network {
+            Some(schedule) => {
+                let slot = slot.unwrap_or_else(|| first_slot_at(schedule, at.saturating_add(lag)));
+                (slot, schedule.start_seconds(slot))
+            }
+            None => (0, at.saturating_add(lag)),
+        };
+        Self { slot, seconds, blocks: shown }
+    }
+}
+
+impl Pinned {
+    /// The last second at which an operation of this run may execute.
+    fn latest(&self, manifest: &Manifest) -> u64 {
+        /// Slots for which operations are valid, unless the network announces another number.
+        const VALIDITY: u64 = 3;
+        // Without the network's slots: at least one block later, on any chain.
+        let seconds = manifest.network.map_or(12, |schedule| VALIDITY.saturating_mul(schedule.slot_seconds));
+        self.seconds.saturating_add(seconds)
+    }
+}
+
+/// The first slot that starts at or after this second. The block is the pin of such a slot.
+fn first_slot_at(schedule: SlotSchedule, seconds: u64) -> u64 {
+    seconds.saturating_sub(schedule.genesis_seconds).div_ceil(schedule.slot_seconds.max(1))
+}
+
+/// A run and its reads.
+struct Made {
+    report: Report,
+    reads: Vec<super::recorder::Noted>,
+}
+
+impl Made {
+    fn without_run(outcome: Outcome) -> Self {
+        let (wall, cpu) = (std::time::Duration::ZERO, std::time::Duration::ZERO);
+        let report = Report { outcome, reads: Vec::new(), logs: Vec::new(), wall, cpu, peak_memory_bytes: 0 };
+        Self { report, reads: Vec::new() }
+    }
+}
+
+fn described(
+    project: &Project,
+    made: &Made,
+    pinned: &Pinned,
+    known: &Known,
+    notes: &Notes,
+    limits: &ditto_sandbox::Limits,
+) -> RunReport {
+    let Made { report, reads } = made;
+    let notes = notes.take();
+    let facts =
+        Facts { code: &project.code, args: &project.manifest.args, limits, wall: report.wall, reads, notes: &notes };
+    let calls = report::calls(&report.outcome, known);
+    let problem = explain(&report.outcome, &facts).map(|told| Problem {
+        message: told.headline,
+        line: told.line,
+        columns: told.columns,
+        advice: told.advice,
+    });
+    RunReport {
+        workflow: project.manifest.name.clone(),
+        code_hash: project.code_hash(),
+        declared: project.declared.is_some(),
+        engine_id: B256::from(engine_id_of(EDITION, limits)),
+        blocks: pinned.blocks.iter().map(|of| ChainBlock { chain: of.chain, block: of.block }).collect(),
+        slot: pinned.slot,
+        timestamp_ms: pinned.seconds.saturating_mul(1_000),
+        outcome: report.outcome.kind(),
+        problem,
+        used: Used {
+            wall_ms: report.wall.as_secs_f64() * 1_000.0,
+            cpu_ms: report.cpu.as_secs_f64() * 1_000.0,
+            peak_memory_bytes: report.peak_memory_bytes,
+            reads: reads.len(),
+            output_bytes: calls.iter().map(|call| 52 + call.data.len()).sum(),
+            code_bytes: project.code_bytes().len(),
+            log_lines: report.logs.len(),
+        },
+        reads: reads.iter().map(|noted| report::read(noted, known)).collect(),
+        logs: report.logs.clone(),
+        calls,
+        limits: limits.clone(),
+        session_limits: session_limits(&project.manifest, known),
+        policy: None,
+        trial: None,
+        events: Vec::new(),
+        changes: Vec::new(),
+        cost: None,
+        triggers: Vec::new(),
+        warnings: Vec::new(),
+        mistakes: Vec::new(),
+    }
+}
+
+/// The limits that the chain enforces, in words.
+fn session_limits(manifest: &Manifest, known: &Known) -> Vec<String> {
+    let held = limits::of(manifest).ok().flatten();
+    held.map(|held| held.in_units(&known.units.all_here()).in_words()).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_block_is_the_pin_of_the_first_slot_after_it() {
+        let schedule = SlotSchedule { genesis_seconds: 100, slot_seconds: 12 };
+        assert_eq!(first_slot_at(schedule, 100), 0);
+        assert_eq!(first_slot_at(schedule, 101), 1);
+        assert_eq!(first_slot_at(schedule, 112), 1);
+        assert_eq!(first_slot_at(schedule, 113), 2);
+        assert_eq!(first_slot_at(schedule, 5), 0, "the block is older than the genesis");
+    }
+}

@@ -1,0 +1,190 @@
+//! Tries a run's calls on the chain: together, as the account will execute them, and at the latest time at which it
+//! may.
+
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use ditto_chain::{Anchor, Batcher, ContractsConfig, Request, Rpc, RpcError, at};
+use ditto_sandbox::Call;
+use serde_json::{Value, json};
+
+use super::amount::Amount;
+use super::failure::{Failed, cause, way};
+use super::known::Known;
+use super::rehearsal::{self, Change, Log, Made};
+use super::report::Trial;
+use super::units::grouped;
+use ditto_workflow::dry_run::{DryRuns, Trial as Metered};
+use ditto_workflow::policy::account;
+
+/// Most gas that calls are tried with: a transaction has little more (EIP-7825).
+const GAS: u64 = 16_000_000;
+
+/// Where and when calls are tried.
+pub struct Place<'a> {
+    pub rpc: &'a Arc<Rpc>,
+    /// The block whose state is used.
+    pub block: B256,
+    /// Time of that block, in Unix seconds.
+    pub time: u64,
+    /// The last second at which the operation may execute.
+    pub latest: u64,
+    /// Ditto's contracts, if they are known.
+    pub contracts: Option<ContractsConfig>,
+    /// The account that executes the calls.
+    pub account: Address,
+}
+
+/// Result of the trial.
+pub struct Tried {
+    /// Whether the calls succeed.
+    pub trial: Trial,
+    /// Logs that the calls emitted.
+    pub logs: Vec<Log>,
+    /// What the account gains and loses.
+    pub changes: Vec<Change>,
+}
+
+impl Tried {
+    fn told(works: Option<bool>, gas: Option<u64>, explanation: impl Into<String>) -> Self {
+        let trial = Trial { works, gas, explanation: explanation.into(), failure: Vec::new() };
+        Self { trial, logs: Vec::new(), changes: Vec::new() }
+    }
+}
+
+pub async fn trial(place: &Place<'_>, calls: &[Call], known: &Known) -> Tried {
+    let Place { rpc, block, account, .. } = place;
+    let sum = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
+    let has: Result<U256, RpcError> = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(*block)]))).await;
+    if let Ok(has) = has
+        && has < sum
+    {
+        let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
+        return Tried::told(Some(false), None, explanation);
+    }
+    let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
+    let is_account = code.as_ref().is_ok_and(|code| !code.is_empty());
+    let metered = match place.contracts.filter(|_| is_account) {
+        Some(contracts) => Some(meter(place, contracts, calls, known).await),
+        None => None,
+    };
+    if let (Some(refused), Some(contracts)) = (&metered, place.contracts)
+        && refused.works == Some(false)
+    {
+        let mut tried = Tried::told(refused.works, refused.gas, refused.explanation.clone());
+        let data = account::execute(calls);
+        let call = json!({ "from": contracts.entry_point, "to": account, "data": data, "gas": U64::from(GAS) });
+        tried.trial.failure = failure(place, &call, known).await;
+        if let Some(cause) = cause(&tried.trial.failure) {
+            tried.trial.explanation = reverts(cause);
+        }
+        return tried;
+    }
+    together(place, calls, known, metered).await
+}
+
+fn reverts(reason: &str) -> String {
+    format!("the account's calls revert: {reason}")
+}
+
+/// The way to the contract that makes this call fail.
+async fn failure(place: &Place<'_>, call: &Value, known: &Known) -> Vec<Failed> {
+    let traced = Request::new("eth_call", &json!([call, at(place.block)])).anchored(Anchor::Hash(place.block));
+    let steps = place.rpc.trace(&traced).await.unwrap_or_default();
+    let mut way = way(&steps, known);
+    if way.len() > 1 {
+        // The account's own function, which makes the calls.
+        way.remove(0);
+    }
+    way
+}
+
+/// Tries the calls as operators do: the account executes them, and their gas is measured.
+async fn meter(place: &Place<'_>, contracts: ContractsConfig, calls: &[Call], known: &Known) -> Trial {
+    let node = Batcher::start(place.rpc.clone(), 1);
+    let dry_runs = DryRuns::start(&node, contracts, Address::ZERO);
+    match dry_runs.meter(place.account, &account::execute(calls), GAS, place.block).await {
+        Ok(Metered::Works { gas }) => {
+            let explanation = format!("the account makes the calls, with {} gas", grouped(gas));
+            Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
+        }
+        Ok(Metered::Fails(data)) => {
+            let explanation = reverts(&known.revert(&data));
+            Trial { works: Some(false), gas: None, explanation, failure: Vec::new() }
+        }
+        Err(error) => {
+            let explanation = format!("the endpoint does not support calls with state overrides: {error}");
+            Trial { works: None, gas: None, explanation, failure: Vec::new() }
+        }
+    }
+}
+
+/// Tries the calls in order, each on the state that the previous one left.
+async fn together(place: &Place<'_>, calls: &[Call], known: &Known, metered: Option<Trial>) -> Tried {
+    let made: Vec<Made> = calls.iter().map(|call| Made { from: place.account, call: call.clone() }).collect();
+    let latest = place.latest.max(place.time + 1);
+    let late = match rehearsal::simulate(place.rpc, place.block, latest, &made).await {
+        Ok(results) => results,
+        Err(error) => return without_simulation(place, calls, known, metered, &error).await,
+    };
+    if let Some((index, failed)) = late.iter().enumerate().find(|(_, result)| !result.works()) {
+        let reason = known.revert(&failed.reason());
+        let early = rehearsal::simulate(place.rpc, place.block, place.time + 1, &made).await;
+        let works_early = early.is_ok_and(|results| results.iter().all(rehearsal::Simulated::works));
+        let explanation = if works_early {
+            format!(
+                "call {index} reverts when its block comes {} s after the one that the run saw, as it may: {reason}. Does it have \
+                 a deadline? Leave it some minutes",
+                latest - place.time
+            )
+        } else {
+            format!("call {index} reverts from {}: {reason}", place.account)
+        };
+        return Tried::told(Some(false), None, explanation);
+    }
+    let logs: Vec<Log> = late.iter().flat_map(|result| result.logs.clone()).collect();
+    let at = (place.block, latest);
+    let changes = rehearsal::changes(place.rpc, at, place.account, &made, &logs).await.unwrap_or_default();
+    let trial = metered.filter(|trial| trial.works.is_some()).unwrap_or_else(|| {
+        let gas = late.iter().map(rehearsal::Simulated::gas).sum();
+        let explanation =
+            format!("the calls work one after the other, sent from the account, with {} gas", grouped(gas));
+        Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
+    });
+    Tried { trial, logs, changes }
+}
+
+/// For endpoints that cannot simulate several calls: a later call is tried without the effects of the earlier ones.
+async fn without_simulation(
+    place: &Place<'_>,
+    calls: &[Call],
+    known: &Known,
+    metered: Option<Trial>,
+    why: &RpcError,
+) -> Tried {
+    if let Some(trial) = metered.filter(|trial| trial.works.is_some()) {
+        return Tried { trial, logs: Vec::new(), changes: Vec::new() };
+    }
+    for (index, call) in calls.iter().enumerate() {
+        let (to, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
+        let asked =
+            json!({ "from": place.account, "to": to, "value": value, "data": alloy::hex::encode_prefixed(&call.data) });
+        match place.rpc.ask_for::<Bytes>(Request::new("eth_call", &json!([asked, at(place.block)]))).await {
+            Ok(_) => {}
+            Err(RpcError::Reverted(data)) if index == 0 => {
+                let explanation = format!("call 0 reverts from {}: {}", place.account, known.revert(&data));
+                return Tried::told(Some(false), None, explanation);
+            }
+            Err(RpcError::Reverted(data)) => {
+                let explanation = format!(
+                    "call {index} reverts by itself ({}), and may need the effects of the calls before it: this endpoint does not try them \
+                     together ({why}). Try another endpoint, or set [chains.….contracts]",
+                    known.revert(&data)
+                );
+                return Tried::told(None, None, explanation);
+            }
+            Err(error) => return Tried::told(None, None, format!("call {index} from {}: {error}", place.account)),
+        }
+    }
+    Tried::told(Some(true), None, "each call works by itself, sent from the account")
+}

@@ -1,0 +1,244 @@
+//! Runs a published workflow as if it were due now: its code, arguments and session policy from the chain, in the
+//! sandbox, and its calls tried as operators try them.
+//!
+//! A workflow can look healthy although each of its runs is refused. This detects it before the next run.
+
+use std::path::PathBuf;
+
+use alloy::primitives::{Bytes, U256};
+use anyhow::bail;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_protocol::clock::Slot;
+use serde::Serialize;
+use serde_json::json;
+
+use super::network::Network;
+use super::standing::Found;
+use crate::workflow::amount::Amount;
+use crate::workflow::curators::following::{self, Following};
+use crate::workflow::limits::onchain;
+use crate::workflow::manifest::{AllowTable, Manifest, PolicyTable, TriggerTable};
+use crate::workflow::nodes::{self, RpcFlag};
+use crate::workflow::notes::Notes;
+use crate::workflow::project::{Declared, Project};
+use crate::workflow::report::RunReport;
+use crate::workflow::run::{self, RunOptions};
+use crate::workflow::show;
+use crate::workflow::units::counted;
+use ditto_workflow::curated::Follow;
+use ditto_workflow::policy::Policy;
+use ditto_workflow::registry::declared_calls;
+use ditto_workflow::registry::options::for_script;
+use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
+
+/// Seconds of a day.
+const DAY: u64 = 86_400;
+
+/// The result of a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Attempt {
+    /// The block of the target chain at which it read.
+    pub block: u64,
+    /// How the run ended, such as `calls` or `nothing_to_do`.
+    pub outcome: &'static str,
+    /// The calls that it returned, in words.
+    pub calls: Vec<String>,
+    /// Whether operators would accept it.
+    pub works: bool,
+    /// The reason, if they would not.
+    pub problems: Vec<String>,
+    /// Whether the next due run would have the same result. It would not if an event or condition makes the workflow
+    /// due and is absent now.
+    pub tells: bool,
+    /// Probable mistakes, as `workflow run` reports them.
+    pub warnings: Vec<String>,
+}
+
+impl Attempt {
+    /// A one-line summary without the problems.
+    #[must_use]
+    pub fn in_words(&self) -> String {
+        let came_to = match self.outcome {
+            "calls" if self.works => format!("makes {}, which works", counted(self.calls.len(), "call")),
+            "calls" => format!("returns {}, which operators would refuse", counted(self.calls.len(), "call")),
+            "nothing_to_do" => "has nothing to do".to_owned(),
+            _ => "fails".to_owned(),
+        };
+        let when = if self.tells { "" } else { ", though it is not due" };
+        format!("at block {}{when}, it {came_to}", self.block)
+    }
+}
+
+/// Reads the published code, or the curator's that is in force.
+///
+/// # Errors
+/// When the node does not give it.
+pub async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
+    let Network { rpc, contracts, block, .. } = network;
+    let published = following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
+    let Some(follow) = Follow::read(&published) else { return Ok(published) };
+    match Following::read(rpc, contracts.registry, &follow, block).await?.0 {
+        Some(version) => following::content(rpc, contracts.registry, block, version.code).await,
+        None => bail!("its curator has announced no version"),
+    }
+}
+
+/// Published code as a script, or as the calls that it declares.
+///
+/// # Errors
+/// When these cannot be read.
+pub fn text_or_calls(code: &[u8]) -> anyhow::Result<(String, Option<Declared>)> {
+    match declared_calls(code) {
+        Some(Ok(calls)) => Ok((String::new(), Some(Declared { calls, code: code.to_vec() }))),
+        Some(Err(error)) => bail!("the published calls cannot be read: {error}"),
+        None => Ok((String::from_utf8_lossy(code).into_owned(), None)),
+    }
+}
+
+/// Runs the workflow as of now, or as of a slot of the last minutes.
+///
+/// # Errors
+/// When no run was possible: no endpoint of a chain answers, or the published policy is invalid.
+pub async fn attempt(
+    network: &Network,
+    found: &Found,
+    code: &[u8],
+    nodes: &[RpcFlag],
+    slot: Option<Slot>,
+) -> anyhow::Result<Attempt> {
+    let mut project = project(network, found, code)?;
+    nodes::apply(&mut project.manifest, nodes)?;
+    let all = project.manifest.chains.len();
+    project.manifest.chains.retain(|_, chain| !chain.rpc.is_empty());
+    // Programs read the calls of `status --json`.
+    let options = RunOptions { id: found.id, slot, json: true, ..RunOptions::default() };
+    let report = run::simulate(&project, &options, &Notes::default()).await?;
+    if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
+        bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
+    }
+    let triggers = found.triggers().unwrap_or_default();
+    let tells = triggers.iter().zip(&report.triggers).all(|(trigger, held)| match trigger {
+        Trigger::Event(_) => false,
+        Trigger::Condition(_) => held.holds == Some(true),
+        _ => true,
+    });
+    let refused = of_session(network, found, &report).await;
+    let mut attempt = told(report, tells, network.rpc.chain());
+    attempt.works &= refused.is_none();
+    attempt.problems.extend(refused);
+    Ok(attempt)
+}
+
+/// Checks the calls against the session's limits. The module of the first deployment has none.
+async fn of_session(network: &Network, found: &Found, report: &RunReport) -> Option<String> {
+    let (account, session_key) = (found.workflow.account, found.workflow.sessionKey);
+    let asked = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
+    let Network { rpc, contracts, block, .. } = network;
+    let limits = rpc.call(contracts.validator_module, &asked, block.hash).await.ok()?;
+    let mut today = Vec::with_capacity(limits.budgets.len());
+    // Budgets are numbered from 1.
+    for (budget, limit) in (1_u8..).zip(&limits.budgets) {
+        let asked = DittoValidatorModule::spentOfCall { account, sessionKey: session_key, budget };
+        let spent = match limit.maxPerDay.is_zero() {
+            true => None,
+            false => rpc.call(contracts.validator_module, &asked, block.hash).await.ok(),
+        };
+        let of_today = spent.filter(|spent| spent.day == U256::from(block.timestamp / DAY));
+        today.push(of_today.map_or(U256::ZERO, |spent| spent.amount));
+    }
+    onchain::refused(&limits, &today, report.calls.iter().map(|call| (call.to, call.value, &call.data[..])))
+}
+
+fn told(report: RunReport, tells: bool, chain: u64) -> Attempt {
+    let works = report.good();
+    let failed = report.problem.map(|problem| match problem.line {
+        Some(line) => format!("a run fails in line {line}: {}", problem.message),
+        None => format!("a run fails: {}", problem.message),
+    });
+    let breach = report.policy.and_then(|verdict| verdict.breach);
+    let refused = breach.map(|breach| {
+        format!("the policy refuses a run's calls: {breach}\nCorrect [policy] in workflow.toml, and publish")
+    });
+    let reverts = report.trial.filter(|trial| trial.works == Some(false)).map(|trial| trial.explanation);
+    Attempt {
+        block: report.blocks.iter().find(|of| of.chain == chain).map_or(0, |of| of.block.number),
+        outcome: report.outcome,
+        calls: report.calls.iter().map(show::in_words).collect(),
+        works,
+        problems: failed.into_iter().chain(refused).chain(reverts).map(|problem| plain(&problem)).collect(),
+        tells,
+        warnings: report.warnings,
+    }
+}
+
+/// A text without control characters except line breaks: the workflow may be anybody's, and its errors must not control the terminal.
+fn plain(text: &str) -> String {
+    text.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect()
+}
+
+/// The manifest that the author's directory would contain.
+fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Project> {
+    let workflow = &found.workflow;
+    let args = for_script(std::str::from_utf8(&workflow.args).unwrap_or_default());
+    let args: serde_json::Value = serde_json::from_str(&args).unwrap_or_else(|_| json!({}));
+    let target = network.rpc.chain();
+    // The endpoints' URLs are not converted to text, which would remove their passwords.
+    let mut manifest: Manifest = serde_json::from_value(json!({
+        "name": format!("workflow {}", found.id), "account": workflow.account, "target_chain": target, "args": args,
+    }))?;
+    manifest.chains.clone_from(&network.chains);
+    manifest.network = network.schedule;
+    let options = found.options();
+    (manifest.any_event, manifest.overlap) = (options.any_event, options.overlap);
+    let triggers = workflow.triggers.iter().filter(|trigger| trigger.kind != KIND_LIMIT);
+    let published = |trigger: &WorkflowRegistry::Trigger| {
+        let published = PublishedTrigger { kind: trigger.kind, data: trigger.data.to_vec() };
+        TriggerTable { published: Some(published), ..TriggerTable::default() }
+    };
+    manifest.triggers = triggers.map(published).collect();
+    manifest.policy = found.policy.as_ref().map(policy).unwrap_or_default();
+    manifest.paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
+    let (text, declared) = text_or_calls(code)?;
+    Ok(Project {
+        dir: PathBuf::new(),
+        manifest_path: PathBuf::new(),
+        manifest,
+        code_path: PathBuf::from("published.ts"),
+        code: text,
+        as_written: None,
+        pieces: Vec::new(),
+        unjoined: None,
+        declared,
+    })
+}
+
+/// A published policy as a manifest's table.
+#[must_use]
+pub fn policy(policy: &Policy) -> PolicyTable {
+    let allow = policy.rules.iter().map(|rule| AllowTable {
+        target: rule.target,
+        call: (!rule.selector.is_zero()).then(|| rule.selector.to_string()),
+        // The limit of the operation also limits each call.
+        max_value: Amount(rule.maxValue.min(policy.maxValuePerOp)),
+        bounds: serde_json::Map::new(),
+        budget: None,
+    });
+    PolicyTable {
+        max_value: Amount(policy.maxValuePerOp),
+        max_call_gas: u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX),
+        max_fee_per_gas: Amount(U256::from(policy.maxFeePerGas)),
+        max_fees_per_day: None,
+        allow: allow.collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_s_text_does_not_control_the_terminal() {
+        assert_eq!(plain("no \u{1b}[2Jprice\nso"), "no \u{fffd}[2Jprice\nso");
+    }
+}

@@ -1,0 +1,263 @@
+//! Finds out when a workflow executed, and the result of each execution.
+//!
+//! The validator module has a bit for every executed occurrence. The EntryPoint's events contain the results, but
+//! name an operation and not its occurrence. The occurrence is in the operation's signature, in the transaction's
+//! input.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::rpc::types::Log;
+use alloy::sol_types::{SolCall, SolError, SolEvent};
+use anyhow::Context;
+use ditto_chain::bindings::EntryPoint::{
+    PostOpRevertReason, PostOpReverted, UserOperationEvent, UserOperationRevertReason,
+};
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{Request, RpcError};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::task::{ConsentTerms, Occurrence, Region, Share, WorkflowId};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::logs::logs;
+use super::network::Network;
+use crate::workflow::known::Known;
+use crate::workflow::nodes::{self, At, BlockFlag};
+use crate::workflow::units::maybe_digits;
+
+/// Words per call: at 2,100 gas for each (EIP-2929), a sixth of the gas that a call may use.
+const WORDS: u64 = 2_048;
+/// Most parts in which events are requested, if an endpoint does not return them at once.
+const QUESTIONS: usize = 64;
+/// Most transactions that are examined.
+const TRANSACTIONS: usize = 200;
+
+/// Result of an execution.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Ended {
+    /// Its calls succeeded.
+    Succeeded,
+    /// Its calls reverted, and the account paid for the gas.
+    Reverted,
+    /// The endpoint does not have such old events.
+    Unknown,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct Execution {
+    /// The version of the workflow: an edit continues the previous one.
+    pub workflow: WorkflowId,
+    /// The slot in which it was due.
+    pub slot: Slot,
+    /// Start of that slot, in Unix seconds.
+    pub due: u64,
+    pub ended: Ended,
+    /// Why it reverted.
+    pub reason: Option<String>,
+    /// The transaction that contained it.
+    pub transaction: Option<B256>,
+    /// Time of its block, in Unix seconds.
+    pub at: Option<u64>,
+    /// What the account paid for gas, in wei.
+    #[serde(serialize_with = "maybe_digits")]
+    pub cost_wei: Option<U256>,
+}
+
+/// The executed occurrences, oldest first.
+///
+/// # Errors
+/// When the endpoint does not answer.
+pub async fn occurrences(
+    network: &Network,
+    account: Address,
+    workflow: WorkflowId,
+    (first, last): (Slot, Slot),
+) -> Result<Vec<Occurrence>, RpcError> {
+    let starts = [Region::Whole, Region::Parts].into_iter().flat_map(|region| {
+        let starts = (first / region.slots()..=last / region.slots()).step_by(WORDS as usize);
+        starts.map(move |start| (region, start))
+    });
+    let starts: Vec<(Region, u64)> = starts.collect();
+    let request = |(region, start): &(Region, u64)| {
+        let count = U256::from(WORDS.min(last / region.slots() - start + 1));
+        let call = DittoValidatorModule::spentWordsCall { account, first: region.word(workflow, *start), count };
+        Request::call(network.contracts.validator_module, &call.abi_encode(), network.block.hash)
+    };
+    let answers = network.rpc.ask_all(starts.iter().map(request).collect()).await;
+    let shape = |cause: String| RpcError::Shape { chain: network.rpc.chain(), cause };
+    let mut found = Vec::new();
+    for ((region, start), answer) in starts.into_iter().zip(answers) {
+        let returned: Bytes = serde_json::from_str(answer?.get()).map_err(|error| shape(error.to_string()))?;
+        let words = DittoValidatorModule::spentWordsCall::abi_decode_returns(&returned);
+        for (word, bits) in (start..).zip(words.map_err(|error| shape(error.to_string()))?) {
+            // An operation without calls only records events without anything to do.
+            let acted = region.executed(word, bits).filter(|(_, share)| *share != Share::Idle);
+            found.extend(acted.map(|(slot, _)| Occurrence { workflow, slot }));
+        }
+    }
+    found.sort_unstable();
+    Ok(found)
+}
+
+/// Reads the EntryPoint's events of an account's operations.
+pub struct Operations {
+    account: Address,
+    events: Vec<Log>,
+    inputs: BTreeMap<B256, Bytes>,
+}
+
+impl Operations {
+    /// Reads the events since a time in Unix seconds.
+    ///
+    /// # Errors
+    /// When the node does not answer.
+    pub async fn since(network: &Network, account: Address, second: u64) -> anyhow::Result<Self> {
+        let chain = network.rpc.chain();
+        let at: [BlockFlag; 0] = [];
+        let since = nodes::blocks(&[(chain, network.rpc.clone())].into(), chain, At::Time(second), &at).await?;
+        let topics = [
+            UserOperationEvent::SIGNATURE_HASH,
+            UserOperationRevertReason::SIGNATURE_HASH,
+            PostOpRevertReason::SIGNATURE_HASH,
+        ];
+        let filter = json!({ "address": network.contracts.entry_point, "topics": [topics, null, account.into_word()] });
+        let events = match logs(&network.rpc, &filter, (since[&chain].number, network.block.number), QUESTIONS).await {
+            Ok(found) => found.logs,
+            Err(error) => return Err(error).context("the node does not give the EntryPoint's events"),
+        };
+        let inputs = inputs(network, &events).await;
+        Ok(Self { account, events, inputs })
+    }
+
+    /// The result of an occurrence's execution under this session.
+    #[must_use]
+    pub fn ending(
+        &self,
+        schedule: SlotSchedule,
+        occurrence: Occurrence,
+        session_key: Address,
+        known: &Known,
+    ) -> Execution {
+        let marks = [Share::Whole, Share::Part].map(|share| {
+            let terms = ConsentTerms { session_key, valid_after: 0, valid_until: 0, share };
+            terms.encode(occurrence)[..52].to_vec()
+        });
+        let found = self.inputs.iter().find_map(|(hash, input)| {
+            let of = || self.events.iter().filter(|log| log.transaction_hash == Some(*hash));
+            marks.iter().find_map(|mark| operation(input, mark, self.account, of()))
+        });
+        let mut execution = Execution {
+            workflow: occurrence.workflow,
+            slot: occurrence.slot,
+            due: schedule.start_seconds(occurrence.slot),
+            ended: Ended::Unknown,
+            reason: None,
+            transaction: None,
+            at: None,
+            cost_wei: None,
+        };
+        if let Some((log, event)) = found {
+            execution.ended = if event.success { Ended::Succeeded } else { Ended::Reverted };
+            (execution.transaction, execution.at) = (log.transaction_hash, log.block_timestamp);
+            execution.cost_wei = Some(event.actualGasCost);
+            execution.reason = (!event.success).then(|| self.reason(event.userOpHash, known));
+        }
+        execution
+    }
+
+    /// Why an operation reverted.
+    fn reason(&self, operation: B256, known: &Known) -> String {
+        let mut of_calls = self.events.iter().filter_map(|log| UserOperationRevertReason::decode_log(&log.inner).ok());
+        if let Some(reason) = of_calls.find(|reason| reason.userOpHash == operation) {
+            return known.revert(&reason.revertReason);
+        }
+        let mut of_paymaster = self.events.iter().filter_map(|log| PostOpRevertReason::decode_log(&log.inner).ok());
+        match of_paymaster.find(|reason| reason.userOpHash == operation) {
+            Some(reason) => {
+                let inner = PostOpReverted::abi_decode(&reason.revertReason).map(|error| error.returnData);
+                let told = known.revert(&inner.unwrap_or(reason.data.revertReason));
+                format!("the paymaster failed after the calls, and that undid them: {told}")
+            }
+            None => "it ran out of gas".into(),
+        }
+    }
+}
+
+/// The inputs of the events' transactions, as far as the endpoint has them.
+async fn inputs(network: &Network, events: &[Log]) -> BTreeMap<B256, Bytes> {
+    #[derive(Deserialize)]
+    struct Transaction {
+        input: Bytes,
+    }
+    let mut hashes: Vec<B256> = events.iter().rev().filter_map(|log| log.transaction_hash).collect();
+    hashes.dedup();
+    hashes.truncate(TRANSACTIONS);
+    let asked = hashes.iter().map(|hash| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
+    let answers = network.rpc.ask_all(asked).await;
+    let read = hashes.into_iter().zip(answers).filter_map(|(hash, answer)| {
+        let transaction: Option<Transaction> = serde_json::from_str(answer.ok()?.get()).ok()?;
+        Some((hash, transaction?.input))
+    });
+    read.collect()
+}
+
+/// The event of the operation whose signature begins with this mark: the last one before it in the input.
+fn operation<'a>(
+    input: &[u8],
+    mark: &[u8],
+    account: Address,
+    events: impl Iterator<Item = &'a Log>,
+) -> Option<(&'a Log, UserOperationEvent)> {
+    let signed = find(input, mark)?;
+    let before = events.filter_map(|log| {
+        let event = UserOperationEvent::decode_log(&log.inner).ok()?.data;
+        let head = [account.into_word().as_slice(), &event.nonce.to_be_bytes::<32>()].concat();
+        let at = find(input, &head).filter(|at| *at < signed)?;
+        Some((at, log, event))
+    });
+    before.max_by_key(|(at, ..)| *at).map(|(_, log, event)| (log, event))
+}
+
+fn find(bytes: &[u8], part: &[u8]) -> Option<usize> {
+    bytes.windows(part.len()).position(|window| window == part)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+    use alloy::primitives::Log as Inner;
+
+    const ACCOUNT: Address = Address::repeat_byte(0xaa);
+    const KEY: Address = Address::repeat_byte(0xbb);
+
+    fn event(nonce: u64, success: bool) -> Log {
+        let event = UserOperationEvent {
+            userOpHash: B256::with_last_byte(nonce as u8),
+            sender: ACCOUNT,
+            paymaster: Address::ZERO,
+            nonce: U256::from(nonce),
+            success,
+            actualGasCost: U256::from(7),
+            actualGasUsed: U256::from(1),
+        };
+        let inner = Inner { address: Address::ZERO, data: event.encode_log_data() };
+        Log { inner, ..Log::default() }
+    }
+
+    #[test]
+    fn an_operation_is_told_by_the_occurrence_in_its_signature() {
+        let mark =
+            |slot: u64| [KEY.as_slice(), &Occurrence { workflow: 5, slot }.number().to_be_bytes::<32>()].concat();
+        let one = |nonce: u64, slot: u64| {
+            [ACCOUNT.into_word().as_slice(), &U256::from(nonce).to_be_bytes::<32>(), &[9; 70], &mark(slot)].concat()
+        };
+        // Two operations of one account in one transaction.
+        let input = [one(1, 70), one(2, 60)].concat();
+        let events = [event(2, false), event(1, true)];
+        let ended = |slot| operation(&input, &mark(slot), ACCOUNT, events.iter()).map(|(_, event)| event.success);
+        assert_eq!([ended(70), ended(60), ended(61)], [Some(true), Some(false), None]);
+    }
+}

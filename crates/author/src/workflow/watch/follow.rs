@@ -1,0 +1,396 @@
+//! `workflow watch`: checks repeatedly, and notifies a webhook when something is wrong and when it is well again.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, VecDeque};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use alloy::primitives::{Address, U256};
+use alloy::transports::http::reqwest::{self, redirect};
+use anstream::{eprintln, println};
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_chain::RpcUrl;
+use ditto_protocol::task::WorkflowId;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use tracing_subscriber::layer::SubscriberExt;
+use tracing_subscriber::util::SubscriberInitExt;
+
+use super::chosen::Chosen;
+use super::executions::Ended;
+use super::list::{Publication, published};
+use super::look::{self, Standing};
+use super::nearby::Nearby;
+use super::network::{Network, NetworkFlags};
+use super::overdue::{Look, Memory, patience, time_of};
+use super::owner::Places;
+use super::state::State;
+use super::trouble::{Kind, Message, Open};
+use super::vaults::troubles;
+use super::withdraw::address;
+use crate::workflow::curators::following::Following;
+use crate::workflow::known::Known;
+use crate::workflow::nodes::RpcFlag;
+use crate::workflow::notes::Notes;
+use crate::workflow::units::{counted, date};
+use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, with_causes};
+
+/// The longest time for a webhook to answer.
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// The most messages that wait for an unavailable webhook. The oldest are dropped first.
+const WAITING: usize = 200;
+/// The number of failed checks in a row after which the watcher reports that it cannot see anything. Otherwise this
+/// would look like good news.
+const BLIND: u32 = 3;
+/// Seconds after which a due run of a vault counts as missed: several turns of executors on every chain.
+const PATIENCE_FOR_VAULTS: u64 = 600;
+
+/// Messages about the watcher itself.
+const WATCHER: (&str, &str) = ("the watcher", "can read the chain again");
+
+/// Options of `workflow watch`.
+#[derive(Args)]
+pub struct WatchOptions {
+    /// The workflows' numbers or names. Default: all of the account, including later ones
+    pub ids: Vec<Chosen>,
+    /// Smart account. Default: that of the workflow in the current directory
+    #[arg(long)]
+    pub account: Option<Address>,
+    /// Watch everything that belongs to this address: the workflows of its accounts, and its vaults. Those that it gets later are
+    /// found after a restart
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["account", "ids"], value_parser = address)]
+    pub owner: Option<Address>,
+    /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file. Or
+    /// name it as `--contract-addr`, to watch vaults only
+    #[arg(long, value_name = "ADDRESS")]
+    pub entry_point: Option<Address>,
+    /// Send messages to this http(s) URL as JSON, with the text in `text` and `content`. Default: print them only
+    #[arg(long, env = "DITTO_WEBHOOK_URL", hide_env_values = true, value_name = "URL")]
+    pub webhook: Option<String>,
+    /// Seconds between two checks
+    #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    pub every: u64,
+    /// Warn when the account, or the vault besides its other payments, can pay for fewer runs than this
+    #[arg(long, default_value_t = 20, value_name = "RUNS")]
+    pub low: u64,
+    /// Seconds after which a due run that is in no block counts as missed. Default: a minute and ten slots
+    #[arg(long, value_name = "SECONDS")]
+    pub patience: Option<u64>,
+    /// Remember in this file what was reported, so that a restart does not report it again
+    #[arg(long, value_name = "FILE")]
+    pub state: Option<PathBuf>,
+    /// Check once and exit, for timers; use it with `--state`. The exit code is 1 when something is wrong. A curator's update
+    /// that waits is only printed
+    #[arg(long)]
+    pub once: bool,
+    /// Node of another chain that the workflows read
+    #[arg(long, value_name = "CHAIN=URL")]
+    pub rpc: Vec<RpcFlag>,
+    #[command(flatten)]
+    pub network: NetworkFlags,
+}
+
+/// The state that survives a restart.
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Kept {
+    open: Open,
+    /// Messages that are not delivered yet.
+    waiting: VecDeque<Message>,
+}
+
+/// Watches until it is stopped. With `--once`, returns whether all is well.
+///
+/// # Errors
+/// When the first check fails, which means that the command's options are wrong.
+pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
+    tracing_subscriber::registry().with(Notes::default()).try_init().ok();
+    let webhook = options.webhook.as_deref().map(Webhook::new).transpose()?;
+    let mut kept = options.state.as_deref().map(read).transpose()?.unwrap_or_default();
+    let mut watcher = Watcher::new(&options);
+    let mut failed = 0_u32;
+    loop {
+        match watcher.look(&mut kept.open).await {
+            Ok(messages) => {
+                failed = 0;
+                kept.waiting.extend(messages);
+                kept.waiting.extend(kept.open.update(None, WATCHER, Vec::new()));
+            }
+            // After a successful check, errors of the endpoint or the network are temporary.
+            Err(error) if watcher.looked && !options.once => {
+                failed = failed.saturating_add(1);
+                eprintln!("{DIM}the check failed: {}{DIM:#}", with_causes(&error));
+                if failed >= BLIND {
+                    let told = format!("cannot read the chain, so it would miss problems: {}", with_causes(&error));
+                    kept.waiting.extend(kept.open.update(None, WATCHER, vec![(Kind::Blind, told)]));
+                }
+            }
+            Err(error) => return Err(error),
+        }
+        deliver(webhook.as_ref(), &mut kept.waiting).await;
+        if let Some(path) = &options.state {
+            write(path, &kept)?;
+        }
+        if options.once {
+            // With `--state`, nothing else shows an update that was reported before.
+            watcher.updates.iter().for_each(|update| println!("{WARNING}an update waits{WARNING:#}: {update}"));
+            return Ok(watcher.well);
+        }
+        tokio::select! {
+            () = tokio::time::sleep(Duration::from_secs(options.every)) => {}
+            _ = tokio::signal::ctrl_c() => return Ok(true),
+        }
+    }
+}
+
+struct Watcher<'a> {
+    options: &'a WatchOptions,
+    nearby: Nearby,
+    memory: Memory,
+    /// The times of publication, by workflow id.
+    published: BTreeMap<WorkflowId, u64>,
+    looked: bool,
+    well: bool,
+    /// The curators' updates that do not apply yet.
+    updates: Vec<String>,
+    /// The accounts and vaults, once they are found.
+    whose: Option<(Vec<Address>, Vec<Address>)>,
+}
+
+impl<'a> Watcher<'a> {
+    fn new(options: &'a WatchOptions) -> Self {
+        let nearby = Nearby::of(&options.network);
+        let (memory, published, updates) = (Memory::default(), BTreeMap::new(), Vec::new());
+        Self { options, nearby, memory, published, looked: false, well: true, updates, whose: None }
+    }
+
+    async fn look(&mut self, open: &mut Open) -> anyhow::Result<Vec<Message>> {
+        let mut places = Places::find(&self.options.network, self.options.entry_point).await?;
+        let whose = match self.whose.take() {
+            Some(whose) => whose,
+            None => self.find(&places).await?,
+        };
+        let (accounts, vaults) = self.whose.insert(whose).clone();
+        if let (Some(account), true) = (self.options.account, self.options.ids.is_empty()) {
+            places.has_vault(account).await;
+        }
+        self.well = true;
+        self.updates.clear();
+        let (mut messages, mut watched) = (Vec::new(), Vec::new());
+        if let Some(network) = &places.network {
+            for account in accounts {
+                messages.extend(self.look_at(network, account, open, &mut watched).await?);
+            }
+            open.keep(&watched);
+        }
+        messages.extend(self.look_at_vaults(&places, &vaults, open).await?);
+        self.looked = true;
+        Ok(messages)
+    }
+
+    /// The accounts and the vaults to watch.
+    async fn find(&self, places: &Places) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
+        if let Some(owner) = self.options.owner {
+            let (accounts, vaults) = places.of(owner).await?;
+            if accounts.is_empty() && vaults.is_empty() {
+                // Silence would look like good news.
+                bail!("--owner: {}", places.nothing_of(owner));
+            }
+            return Ok((accounts, vaults));
+        }
+        let of_file = places.network.as_ref().and_then(|network| network.account);
+        let account = match (self.options.account.or(of_file), self.options.ids.first(), &places.network) {
+            (Some(account), ..) => account,
+            (None, Some(chosen), Some(network)) => {
+                let id = chosen.id(network).await?;
+                super::standing::find(network, id).await?.workflow.account
+            }
+            _ => bail!(
+                "which account? Name it with `--account ADDRESS` or its owner with `--owner`, or name a workflow's id"
+            ),
+        };
+        Ok((vec![account], vec![account]))
+    }
+
+    async fn look_at_vaults(
+        &mut self,
+        places: &Places,
+        vaults: &[Address],
+        open: &mut Open,
+    ) -> anyhow::Result<Vec<Message>> {
+        let Some(place) = places.entry_point.as_ref().filter(|_| self.options.ids.is_empty()) else {
+            return Ok(Vec::new());
+        };
+        let mut known = Known::standard();
+        let found = place.look(vaults, &mut known).await?;
+        let all = || found.iter().flat_map(|vault| vault.workflows.iter().map(|workflow| (vault.vault, workflow)));
+        if !self.looked && all().next().is_some() {
+            println!("watching {} of vaults", counted(all().count(), "workflow"));
+        }
+        // A vault's turn to be run comes with the next executor on duty, at the latest with the one after it.
+        let (patience, now) = (self.options.patience.unwrap_or(PATIENCE_FOR_VAULTS), place.block.timestamp);
+        let mut messages = Vec::new();
+        for (vault, workflow) in all() {
+            let troubles = troubles(workflow, now, self.options.low, patience);
+            self.well &= troubles.is_empty();
+            messages.extend(open.update_vault(vault, workflow.workflow, troubles));
+        }
+        Ok(messages)
+    }
+
+    async fn look_at(
+        &mut self,
+        network: &Network,
+        account: Address,
+        open: &mut Open,
+        watched: &mut Vec<WorkflowId>,
+    ) -> anyhow::Result<Vec<Message>> {
+        let Network { rpc, contracts, block, first_block, .. } = network;
+        let mut found = published(rpc, contracts.registry, block, *first_block, account).await?;
+        let wanted = &self.options.ids;
+        let is = |chosen: &Chosen, publication: &Publication| chosen.is(publication.id, &publication.workflow);
+        if let Some(chosen) = wanted.iter().find(|chosen| !found.iter().any(|publication| is(chosen, publication))) {
+            bail!("account {account} has published no workflow {chosen}");
+        }
+        found.retain(|publication| wanted.is_empty() || wanted.iter().any(|chosen| is(chosen, publication)));
+        for publication in &found {
+            if let Entry::Vacant(vacant) = self.published.entry(publication.id) {
+                let at = time_of(rpc, publication.block).await;
+                vacant.insert(at.context("the endpoint does not return a block's time")?);
+            }
+        }
+        let standing = look::all(network, account, found, 1, &self.nearby.known).await?;
+        let is_over = |standing: &Standing| matches!(standing.state, State::Cancelled | State::Done);
+        if !self.looked {
+            let going = standing.iter().filter(|standing| !is_over(standing)).count();
+            println!("watching {} of account {account}", counted(going, "workflow"));
+        }
+        watched.extend(standing.iter().map(|standing| standing.found.id));
+        let mut messages = Vec::new();
+        for standing in &standing {
+            let now = if is_over(standing) { Vec::new() } else { self.troubles(network, standing).await };
+            self.well &= now.is_empty();
+            let id = standing.found.id;
+            let name = self.nearby.name(&standing.found).map_or_else(String::new, |name| format!(" ({name})"));
+            let well = match standing.state {
+                State::Cancelled => "is cancelled",
+                State::Done => "is complete: it has executed `count` times",
+                _ => "is well again",
+            };
+            messages.extend(open.update(Some(id), (&format!("workflow {id}{name}"), well), now));
+            let follows = if is_over(standing) { None } else { Following::of_workflow(network, &standing.found).await };
+            let Some(follows) = follows else { continue };
+            let leave = format!("`ditto-operator workflow cancel {id}{}`", network.flags);
+            for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
+                let what = format!("version {}", next.version);
+                messages.extend(open.curated(id, &what, format!("workflow {id}{name} changes: {change}")));
+                self.updates.push(format!("workflow {id}{name}: {what} applies from {}", date(next.from)));
+            }
+            if let Some(withdrawal) = follows.withdrawal() {
+                let what = format!("withdrawal {}", follows.version);
+                messages.extend(open.curated(id, &what, format!("workflow {id}{name}: {withdrawal}")));
+            }
+        }
+        Ok(messages)
+    }
+
+    async fn troubles(&mut self, network: &Network, standing: &Standing) -> Vec<(Kind, String)> {
+        let mut found = Vec::new();
+        if let Some(last) = standing.executions.first().filter(|last| last.ended == Ended::Reverted) {
+            let reason = last.reason.as_deref().unwrap_or("without saying why");
+            let place = last.transaction.map_or_else(String::new, |hash| format!(" ({hash})"));
+            found.push((
+                Kind::Failed,
+                format!("failed: the run that was due at {} reverted: {reason}{place}", date(last.due)),
+            ));
+        }
+        // A paused or ended workflow is not expected to run.
+        if matches!(standing.state, State::Active | State::Resting) {
+            let look = Look {
+                network,
+                nodes: &self.options.rpc,
+                patience: self.options.patience.unwrap_or_else(|| patience(network)),
+                published: self.published.get(&standing.found.id).copied().unwrap_or_default(),
+            };
+            found.extend(self.memory.missed(&look, standing).await.map(|told| (Kind::Missed, told)));
+        }
+        let left = standing.runs_left().filter(|left| *left < U256::from(self.options.low));
+        if let Some(left) = left.filter(|_| !standing.state.is_over()) {
+            let payer = match standing.found.paymaster {
+                Some(paymaster) => format!("paymaster {}", paymaster.address),
+                None => "its account".to_owned(),
+            };
+            found.push((Kind::Low, format!("runs out of gas money: {payer} can pay for about {left} more runs")));
+        }
+        found
+    }
+}
+
+/// Prints new messages and sends them to the webhook. If the webhook fails, the next check tries again.
+async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<Message>) {
+    while waiting.len() > WAITING {
+        waiting.pop_front();
+    }
+    while let Some(message) = waiting.front() {
+        if let Some(webhook) = webhook
+            && let Err(error) = webhook.tell(message).await
+        {
+            eprintln!(
+                "{BAD}the webhook refused the message{BAD:#}; the next check tries again: {error}: {}",
+                message.text
+            );
+            return;
+        }
+        let style = if message.trouble.is_some() { BAD } else { GOOD };
+        println!("{style}{}{style:#}", message.text);
+        waiting.pop_front();
+    }
+}
+
+/// The webhook's host.
+struct Webhook {
+    url: reqwest::Url,
+    client: reqwest::Client,
+}
+
+impl Webhook {
+    fn new(url: &str) -> anyhow::Result<Self> {
+        // Most services have a password in the path, so the path is never shown.
+        let parsed: reqwest::Url = url.parse().ok().context("--webhook: not a URL")?;
+        if !matches!(parsed.scheme(), "http" | "https") {
+            bail!("--webhook: write an http(s) URL");
+        }
+        let client = reqwest::Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).build()?;
+        Ok(Self { url: parsed, client })
+    }
+
+    async fn tell(&self, message: &Message) -> Result<(), String> {
+        let body = json!({
+            "text": message.text, "content": message.text, "workflow": message.workflow, "trouble": message.trouble,
+            "vault": message.vault,
+        });
+        let sent = self.client.post(self.url.clone()).header("content-type", "application/json").body(body.to_string());
+        let shown = RpcUrl::from(self.url.as_str()).redacted();
+        match sent.send().await {
+            Ok(answer) if answer.status().is_success() => Ok(()),
+            Ok(answer) => Err(format!("{shown} answers {}", answer.status())),
+            Err(error) => Err(format!("{shown}: {}", error.without_url())),
+        }
+    }
+}
+
+fn read(path: &Path) -> anyhow::Result<Kept> {
+    match std::fs::read(path) {
+        Ok(bytes) => serde_json::from_slice(&bytes)
+            .with_context(|| format!("--state: {} is not a file of this command", path.display())),
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Kept::default()),
+        Err(error) => Err(error).with_context(|| format!("--state: cannot read {}", path.display())),
+    }
+}
+
+/// Replaces the file atomically, so that a crash leaves no partial file.
+fn write(path: &Path, kept: &Kept) -> anyhow::Result<()> {
+    let beside = path.with_extension("new");
+    let written = std::fs::write(&beside, serde_json::to_vec(kept)?).and_then(|()| std::fs::rename(&beside, path));
+    written.with_context(|| format!("--state: cannot write {}", path.display()))
+}

@@ -1,0 +1,402 @@
+//! `workflow list`: lists what an account has published, and with `--owner`, everything that an owner pays for ([`owner`]).
+
+use std::collections::BTreeSet;
+
+use alloy::primitives::{Address, B256, Bytes};
+use alloy::sol_types::{SolCall, SolEvent};
+use anstream::println;
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{Request, Rpc};
+use ditto_protocol::task::WorkflowId;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::logs::logs;
+use super::look::{self, Standing};
+use super::nearby::Nearby;
+use super::network::{Network, NetworkFlags};
+use super::owner::{self, Places};
+use super::session::ENDS_SOON;
+use super::standing::{Found, times};
+use super::state::State;
+use super::withdraw::address;
+use crate::workflow::describe;
+use crate::workflow::nodes::Block;
+use crate::workflow::units::{counted, date};
+use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+
+/// Most parts in which the registry's events are requested: enough for a year of Ethereum's blocks.
+const QUESTIONS: usize = 1_000;
+/// For how many seconds a workflow that ended by itself stays in the list: a day.
+const SHOWN_AFTER_END: u64 = 86_400;
+
+#[derive(Args)]
+pub struct ListOptions {
+    /// The smart account. Default: the one of the workflow in the current directory
+    #[arg(long)]
+    pub account: Option<Address>,
+    /// List everything that belongs to this address: the workflows of its accounts, and its vaults with their money
+    #[arg(long, value_name = "ADDRESS", conflicts_with = "account", value_parser = address)]
+    pub owner: Option<Address>,
+    /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file. Or
+    /// name it as `--contract-addr`, to see vaults only
+    #[arg(long, value_name = "ADDRESS")]
+    pub entry_point: Option<Address>,
+    /// Include workflows that have ended: cancelled, revoked, expired, or executed `count` times. Without it, the last
+    /// two are shown for a day
+    #[arg(long)]
+    pub all: bool,
+    #[command(flatten)]
+    pub network: NetworkFlags,
+    /// Print the list as JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// A publication of an account.
+#[derive(Clone, Debug)]
+pub struct Publication {
+    pub id: WorkflowId,
+    pub workflow: WorkflowRegistry::Workflow,
+    /// The block that contains it.
+    pub block: u64,
+    /// Whether it has been cancelled.
+    pub cancelled: bool,
+}
+
+/// A publication in the report.
+#[derive(Debug, Serialize)]
+pub struct Line {
+    /// Its number.
+    pub workflow: WorkflowId,
+    /// Its author's name for it, if known.
+    pub name: Option<String>,
+    /// Its state.
+    pub state: State,
+    /// keccak256 of its code.
+    pub code_hash: B256,
+    /// Its triggers and limits in words.
+    pub triggers: Vec<String>,
+    /// The next due time in Unix seconds; `None` if a chain decides or the workflow has ended.
+    pub next: Option<i64>,
+    /// The last second of its validity.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub valid_until: Option<u64>,
+    /// The number of its executions.
+    pub executed: u64,
+    /// The number of executions by versions that it continues.
+    pub executed_earlier: u64,
+    /// When it ended by itself, in Unix seconds, if known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ended: Option<u64>,
+    /// What prevents it from running, according to the chain.
+    pub hindrances: Vec<String>,
+    /// Whether its session is still open, although it has ended and no other workflow uses the session.
+    pub session_left_open: bool,
+}
+
+/// Prints the list.
+///
+/// # Errors
+/// When the account is unknown, or the endpoint does not answer.
+pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
+    let mut places = Places::find(&options.network, options.entry_point).await?;
+    if let Some(owner) = options.owner {
+        return owner::list(&places, owner, options).await;
+    }
+    let of_file = places.network.as_ref().and_then(|network| network.account);
+    let account = options.account.or(of_file).context(
+        "whose? Name the smart account with `--account ADDRESS`, or with `--owner ADDRESS` the owner of accounts and vaults",
+    )?;
+    let listed = match &places.network {
+        Some(network) => Some(Listed::read(network, account, &Nearby::of(&options.network), options.all).await?),
+        None => None,
+    };
+    let is_vault = places.has_vault(account).await;
+    let vaults = places.vaults(&[account], options.json).await?;
+    // An account is a vault only if it has workflows there.
+    let vaults = vaults.filter(|vaults| is_vault || vaults.vaults.iter().any(|vault| !vault.workflows.is_empty()));
+    if options.json {
+        let mut told = listed.map_or_else(|| json!({ "account": account }), |listed| listed.as_json());
+        if let Some(vaults) = vaults {
+            told["vaults"] = json!(vaults.vaults);
+        }
+        println!("{}", serde_json::to_string_pretty(&told)?);
+        return Ok(());
+    }
+    let has_published = listed.as_ref().is_some_and(|listed| !listed.is_empty());
+    // "0 workflows" would be wrong for a vault.
+    if let Some(listed) = listed.as_ref().filter(|_| has_published || vaults.is_none()) {
+        listed.show();
+    }
+    match vaults {
+        Some(vaults) => super::vaults::show(&vaults, options.all),
+        None if listed.is_none() => println!("{BOLD}{account}{BOLD:#} has no workflows at this DittoEntryPoint"),
+        None if !has_published && places.entry_point.is_none() => println!(
+            "{DIM}What it has scheduled at a DittoEntryPoint is not in this list: name that with `--entry-point ADDRESS`{DIM:#}"
+        ),
+        None => {}
+    }
+    Ok(())
+}
+
+/// An account's workflows, as the list shows them.
+pub struct Listed {
+    account: Address,
+    lines: Vec<Line>,
+    /// How many have ended, and are not shown.
+    hidden: usize,
+    left_open: Vec<WorkflowId>,
+    /// The flags for the network, for further commands.
+    flags: String,
+}
+
+impl Listed {
+    /// Reads them. `all`: also those that have ended.
+    ///
+    /// # Errors
+    /// When the node does not answer.
+    pub async fn read(network: &Network, account: Address, nearby: &Nearby, all: bool) -> anyhow::Result<Self> {
+        let found = lines(network, account, nearby).await?;
+        let now = network.block.timestamp;
+        let left_open = found.iter().filter(|line| line.session_left_open).map(|line| line.workflow).collect();
+        let (lines, hidden): (Vec<Line>, Vec<Line>) =
+            found.into_iter().partition(|line| all || line.is_of_interest(now));
+        Ok(Self { account, lines, hidden: hidden.len(), left_open, flags: network.flags.clone() })
+    }
+
+    /// Whether the account has published nothing.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.lines.is_empty() && self.hidden == 0
+    }
+
+    #[must_use]
+    pub fn as_json(&self) -> Value {
+        json!({
+            "account": self.account, "workflows": self.lines, "hidden": self.hidden, "sessions_left_open": self.left_open,
+        })
+    }
+
+    pub fn show(&self) {
+        let Self { account, lines, hidden, left_open, flags } = self;
+        println!("{BOLD}{account}{BOLD:#} has {}", counted(lines.len(), "workflow"));
+        if *hidden > 0 {
+            println!("{DIM}and {hidden} that have ended: `--all` shows them{DIM:#}");
+        }
+        lines.iter().for_each(show);
+        if !left_open.is_empty() {
+            println!("\n{WARNING}sessions of workflows that have ended are still open{WARNING:#}. To close them:");
+            for id in left_open {
+                println!("  ditto-operator workflow cancel {id}{flags} --key FILE");
+            }
+        }
+        if let Some(line) = lines.last() {
+            println!("\n{DIM}more:{DIM:#} ditto-operator workflow status {}{flags}", line.workflow);
+        }
+    }
+}
+
+impl Line {
+    /// Whether it goes on, or ended by itself a short while ago, which its author may not know yet.
+    fn is_of_interest(&self, now: u64) -> bool {
+        !self.state.is_over() || self.ended.is_some_and(|ended| now < ended.saturating_add(SHOWN_AFTER_END))
+    }
+}
+
+/// `5      top-up active`. Not every workflow has a name.
+fn heading(line: &Line) -> String {
+    let style = if line.state.goes_on() { GOOD } else { WARNING };
+    let name = line.name.as_deref().filter(|name| !name.is_empty()).map_or_else(String::new, |name| format!(" {name}"));
+    format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, line.state.word())
+}
+
+fn show(line: &Line) {
+    println!("\n  {}", heading(line));
+    println!("         {}", hanging(&line.triggers.join(", and "), 9));
+    if let Some(next) = line.next {
+        println!("         next {}", date(next.unsigned_abs()));
+    }
+    if let Some(until) = line.valid_until.filter(|_| !line.state.is_over()) {
+        println!("         until {}", date(until));
+    }
+    if let Some(ended) = line.ended {
+        println!(
+            "         ended {}, after it executed {}",
+            date(ended),
+            executed(line.executed, line.executed_earlier)
+        );
+    }
+    // For an ended workflow, the state is the reason.
+    for hindrance in line.hindrances.iter().filter(|_| !line.state.is_over()) {
+        println!("         {}", hanging(&format!("{BAD}{hindrance}{BAD:#}"), 9));
+    }
+}
+
+/// `2 times, and once as earlier versions`.
+#[must_use]
+pub fn executed(own: u64, earlier: u64) -> String {
+    let own = if own == 0 { "never yet".to_owned() } else { times(own) };
+    if earlier == 0 { own } else { format!("{own}, and {} as earlier versions", times(earlier)) }
+}
+
+/// Reads an account's publications and their states.
+///
+/// # Errors
+/// When the node does not answer.
+pub async fn lines(network: &Network, account: Address, nearby: &Nearby) -> anyhow::Result<Vec<Line>> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let published = published(rpc, contracts.registry, block, *first_block, account).await?;
+    // Five, because a workflow rests after this many reverts in a row.
+    let standing = look::all(network, account, published, 5, &nearby.known).await?;
+    let left_open = left_open(standing.iter().map(|one| (&one.found, one.state)), block.timestamp);
+    let line = |standing: Standing| {
+        let open = left_open.contains(&standing.found.id);
+        Line { session_left_open: open, ..line(network, standing, nearby) }
+    };
+    Ok(standing.into_iter().map(line).collect())
+}
+
+/// The ended workflows whose sessions stay open although nothing needs them: for each session the latest.
+fn left_open<'a>(all: impl DoubleEndedIterator<Item = (&'a Found, State)> + Clone, now: u64) -> BTreeSet<WorkflowId> {
+    let key = |found: &Found| found.workflow.sessionKey;
+    let mut known: BTreeSet<Address> =
+        all.clone().filter(|(_, state)| !state.is_over()).map(|(found, _)| key(found)).collect();
+    let open = |found: &Found| found.opening(now).is_some_and(|opening| opening.outlasts(now + ENDS_SOON));
+    let of_ended = all.rev().filter(|(found, _)| open(found) && known.insert(key(found)));
+    of_ended.map(|(found, _)| found.id).collect()
+}
+
+fn line(network: &Network, standing: Standing, nearby: &Nearby) -> Line {
+    let next = standing.next(network, 1);
+    let ended = match standing.state {
+        State::Done => standing.latest().map(|last| last.at.unwrap_or(last.due)),
+        State::Expired => Some(standing.found.window().1),
+        _ => None,
+    };
+    let Standing { found, state, executed, executed_earlier, hindrances, .. } = standing;
+    let triggers = found.workflow.triggers.iter();
+    Line {
+        workflow: found.id,
+        name: nearby.name(&found),
+        state,
+        code_hash: found.workflow.codeHash,
+        triggers: triggers.map(|one| describe::published(one.kind, &one.data, &nearby.known)).collect(),
+        next: next.first().map(|next| next.at),
+        valid_until: Some(found.window().1).filter(|until| *until != 0),
+        executed,
+        executed_earlier,
+        ended,
+        hindrances,
+        session_left_open: false,
+    }
+}
+
+/// The account's publications, the oldest first.
+///
+/// # Errors
+/// When the endpoint does not return the registry's events.
+pub async fn published(
+    rpc: &Rpc,
+    registry: Address,
+    block: &Block,
+    first_block: u64,
+    account: Address,
+) -> anyhow::Result<Vec<Publication>> {
+    let topics: Value = json!([WorkflowRegistry::WorkflowPublished::SIGNATURE_HASH, null, account.into_word()]);
+    let filter = json!({ "address": registry, "topics": topics });
+    let found = logs(rpc, &filter, (first_block, block.number), QUESTIONS).await;
+    let found = found.context("the endpoint does not return the registry's events")?;
+    if found.from > first_block {
+        bail!(
+            "what the account has published cannot be seen: the endpoint does not return the registry's events at once, and in parts \
+             they were read back to block {} only. Set `registry_first_block` to the block in which the registry was created, \
+             or ask another node",
+            found.from
+        );
+    }
+    let events: Vec<_> = found
+        .logs
+        .iter()
+        .filter_map(|log| {
+            Some((log.block_number?, WorkflowRegistry::WorkflowPublished::decode_log(&log.inner).ok()?.data))
+        })
+        .collect();
+    let cancelled = |(_, event): &(u64, WorkflowRegistry::WorkflowPublished)| {
+        let asked = WorkflowRegistry::isCancelledCall { id: event.id }.abi_encode();
+        Request::call(registry, &asked, block.hash)
+    };
+    let answers = rpc.ask_all(events.iter().map(cancelled).collect()).await;
+    let mut publications = Vec::with_capacity(events.len());
+    for ((block, event), answer) in events.into_iter().zip(answers) {
+        let returned: Bytes = serde_json::from_str(answer?.get())?;
+        let cancelled = WorkflowRegistry::isCancelledCall::abi_decode_returns(&returned)?;
+        publications.push(Publication { id: event.id, workflow: event.workflow, block, cancelled });
+    }
+    Ok(publications)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::standing::tests::twice;
+    use super::*;
+
+    fn line(state: State, ended: Option<u64>) -> Line {
+        Line {
+            workflow: 1,
+            name: None,
+            state,
+            code_hash: B256::ZERO,
+            triggers: Vec::new(),
+            next: None,
+            valid_until: None,
+            executed: 1,
+            executed_earlier: 0,
+            ended,
+            hindrances: Vec::new(),
+            session_left_open: false,
+        }
+    }
+
+    #[test]
+    fn a_workflow_without_a_name_has_no_gap_for_it() {
+        let plain = |name: Option<&str>| {
+            let line = Line { name: name.map(str::to_owned), ..line(State::Active, None) };
+            anstream::adapter::strip_str(&heading(&line)).to_string()
+        };
+        assert_eq!(plain(Some("top-up")), "1      top-up active");
+        assert_eq!([None, Some("")].map(plain), ["1      active", "1      active"]);
+    }
+
+    #[test]
+    fn what_ended_by_itself_is_shown_for_a_day() {
+        let now = 1_000_000;
+        assert!(line(State::Done, Some(now - 60)).is_of_interest(now));
+        assert!(!line(State::Done, Some(now - SHOWN_AFTER_END)).is_of_interest(now));
+        assert!(!line(State::Cancelled, None).is_of_interest(now), "its author did that");
+        assert!(line(State::Paused, None).is_of_interest(now));
+    }
+
+    #[test]
+    fn a_session_that_nothing_uses_any_more_is_named_once() {
+        let of = |id, key: u8| {
+            let mut found = twice();
+            (found.id, found.workflow.sessionKey) = (id, Address::repeat_byte(key));
+            found
+        };
+        let all =
+            [(of(1, 1), State::Cancelled), (of(2, 1), State::Done), (of(3, 2), State::Done), (of(4, 2), State::Active)];
+        let told = |all: &[(Found, State)]| left_open(all.iter().map(|(found, state)| (found, *state)), 1_000);
+        assert_eq!(told(&all), BTreeSet::from([2]), "workflow 4 still uses the other session");
+        let closed = (Found { session: None, ..of(5, 3) }, State::Cancelled);
+        assert_eq!(told(&[closed]), BTreeSet::new());
+    }
+
+    #[test]
+    fn executions_of_earlier_versions_are_told_apart() {
+        assert_eq!(executed(0, 1), "never yet, and once as earlier versions");
+        assert_eq!(executed(2, 0), "2 times");
+    }
+}

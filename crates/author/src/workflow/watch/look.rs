@@ -1,0 +1,264 @@
+//! The state of published workflows, with their surroundings and executions. `list`, `status`, `watch`, `publish` and
+//! the web page for authors all use it, so that they agree.
+
+use alloy::primitives::{Address, U256};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use futures::{StreamExt, TryStreamExt, stream};
+use serde::Serialize;
+
+use super::executions::{Ended, Execution, Operations, occurrences};
+use super::list::Publication;
+use super::network::Network;
+use super::recent;
+use super::standing::{self, Found, Past};
+use super::state::State;
+use crate::workflow::known::Known;
+use crate::workflow::units::date;
+use crate::workflow::{cost, due};
+use ditto_workflow::registry::due_slots::Done;
+
+/// The number of reverted operations in a row after which a workflow rests in the protocol's second edition.
+const PATIENCE: usize = ditto_workflow::registry::REVERTS;
+/// The number of latest operations that are checked for a workflow with a `count`, because reverted ones do not
+/// count.
+const COUNTED: usize = 100;
+/// The number of an account's workflows that are read at the same time.
+const TOGETHER: usize = 8;
+
+/// A time at which a workflow is due.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Next {
+    /// `None` if the network's slots are unknown.
+    pub slot: Option<Slot>,
+    /// Unix seconds.
+    pub at: i64,
+}
+
+impl Next {
+    /// The time, and the slot if it is known.
+    #[must_use]
+    pub fn in_words(&self) -> String {
+        let time = date(self.at.unsigned_abs());
+        self.slot.map_or_else(|| time.clone(), |slot| format!("{time} (slot {slot})"))
+    }
+}
+
+/// The state of a workflow.
+pub struct Standing {
+    /// The workflow with its surroundings.
+    pub found: Found,
+    /// Its state.
+    pub state: State,
+    /// The number of its executions.
+    pub executed: u64,
+    /// The latest of them, newest first.
+    pub executions: Vec<Execution>,
+    /// The number of executions by the versions that it continues, and in earlier deployments.
+    pub executed_earlier: u64,
+    /// The latest of them, newest first.
+    pub earlier: Vec<Execution>,
+    /// The problems that prevent it from running.
+    pub hindrances: Vec<String>,
+    /// The successes, also of earlier versions.
+    done: Done,
+    /// The cost of a run, estimated from the latest ones.
+    pub run_wei: U256,
+    /// The funds that a run needs at its start.
+    prefund: U256,
+}
+
+impl Standing {
+    /// The next times at which the clock alone makes it due, at most `count`. Ask when they are shown: until then some
+    /// may pass.
+    #[must_use]
+    pub fn next(&self, network: &Network, count: usize) -> Vec<Next> {
+        if !self.state.goes_on() {
+            return Vec::new();
+        }
+        let operators = network.pace().map(|pace| (pace, network.block.rules.edition));
+        let next = due::next_of(&self.found.for_operators(), operators, self.done, due::now(), count);
+        let next = next.unwrap_or_default().into_iter();
+        next.map(|(slot, at)| Next { slot: network.schedule.map(|_| slot), at: at.timestamp() }).collect()
+    }
+
+    /// The successes that count for `count`, also those of earlier versions.
+    #[must_use]
+    pub fn counted(&self) -> u64 {
+        self.done.successes
+    }
+
+    /// The latest execution of any version.
+    #[must_use]
+    pub fn latest(&self) -> Option<&Execution> {
+        self.executions.first().into_iter().chain(self.earlier.first()).max_by_key(|execution| execution.slot)
+    }
+
+    /// The number of runs that the account, or its paymaster, can still pay for.
+    #[must_use]
+    pub fn runs_left(&self) -> Option<U256> {
+        (!self.run_wei.is_zero()).then(|| cost::runs(self.found.funds(), self.run_wei, self.prefund))
+    }
+}
+
+/// Reads a workflow, with this many of its latest executions.
+///
+/// # Errors
+/// When no workflow has this id, or the endpoint does not answer.
+pub async fn one(network: &Network, id: WorkflowId, last: usize, known: &Known) -> anyhow::Result<Standing> {
+    let found = standing::find(network, id).await?;
+    at(network, found, last, known).await
+}
+
+/// Reads the rest of a workflow that is already known.
+///
+/// # Errors
+/// When the node does not answer.
+pub async fn at(network: &Network, found: Found, last: usize, known: &Known) -> anyhow::Result<Standing> {
+    let account = found.workflow.account;
+    let acted = Acted::of(network, &found).await?;
+    let operations = operations(network, account, std::iter::once((&found, &acted)), last).await?;
+    Ok(judged(network, found, acted, operations.as_ref(), last, known))
+}
+
+/// Reads an account's publications, in order.
+///
+/// # Errors
+/// When the node does not answer.
+pub async fn all(
+    network: &Network,
+    account: Address,
+    published: Vec<Publication>,
+    last: usize,
+    known: &Known,
+) -> anyhow::Result<Vec<Standing>> {
+    let look = |publication: Publication| async move {
+        let Publication { id, workflow, block, cancelled } = publication;
+        let published_at = recent::block(network, block).await;
+        let found = standing::surrounded(network, id, workflow, cancelled, published_at).await?;
+        let acted = Acted::of(network, &found).await?;
+        anyhow::Ok((found, acted))
+    };
+    let looked: Vec<(Found, Acted)> = stream::iter(published).map(look).buffered(TOGETHER).try_collect().await?;
+    let both = looked.iter().map(|(found, acted)| (found, acted));
+    let operations = operations(network, account, both, last).await?;
+    let standing =
+        looked.into_iter().map(|(found, acted)| judged(network, found, acted, operations.as_ref(), last, known));
+    Ok(standing.collect())
+}
+
+/// The executions of a workflow, including replaced versions.
+#[derive(Debug, Default)]
+struct Acted {
+    /// Oldest first.
+    occurrences: Vec<Occurrence>,
+    /// The executions in an earlier deployment of the contracts.
+    elsewhere: u64,
+}
+
+impl Acted {
+    async fn of(network: &Network, found: &Found) -> anyhow::Result<Self> {
+        let Some(schedule) = network.schedule else { return Ok(Self::default()) };
+        let slot_at = |seconds: u64| schedule.slot_at_ms(seconds.saturating_mul(1_000)).unwrap_or_default();
+        let (account, now) = (found.workflow.account, slot_at(network.block.timestamp));
+        let options = found.options();
+        // In the first edition, versions do not continue each other.
+        let replaces = if network.is_in_second_edition() { options.replaces } else { Vec::new() };
+        let mut acted = Vec::new();
+        for earlier in replaces {
+            acted.extend(occurrences(network, account, earlier, (0, now)).await?);
+        }
+        acted.extend(occurrences(network, account, found.id, (slot_at(found.window().0), now)).await?);
+        acted.sort_unstable_by_key(|occurrence| occurrence.slot);
+        let elsewhere = if network.is_in_second_edition() { options.earlier.count } else { 0 };
+        Ok(Self { occurrences: acted, elsewhere })
+    }
+
+    /// The latest executions, whose results are read.
+    fn last(&self, network: &Network, found: &Found, shown: usize) -> &[Occurrence] {
+        let counts = network.is_in_second_edition() && found.limit().count > 0;
+        let looked_into = shown.max(if counts { COUNTED } else { PATIENCE });
+        &self.occurrences[self.occurrences.len().saturating_sub(looked_into)..]
+    }
+}
+
+/// The operations with the latest executions of these workflows; empty if there are none.
+async fn operations<'a>(
+    network: &Network,
+    account: Address,
+    of: impl Iterator<Item = (&'a Found, &'a Acted)>,
+    shown: usize,
+) -> anyhow::Result<Option<Operations>> {
+    let first = of.filter_map(|(found, acted)| acted.last(network, found, shown).first().map(|first| first.slot)).min();
+    let Some((schedule, first)) = network.schedule.zip(first) else { return Ok(None) };
+    Operations::since(network, account, schedule.start_seconds(first)).await.map(Some)
+}
+
+fn judged(
+    network: &Network,
+    found: Found,
+    acted: Acted,
+    operations: Option<&Operations>,
+    shown: usize,
+    known: &Known,
+) -> Standing {
+    let ending = |occurrence: &Occurrence| {
+        Some(operations?.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
+    };
+    let looked_into: Vec<Execution> = acted.last(network, &found, shown).iter().rev().filter_map(ending).collect();
+    let paid = looked_into.iter().filter_map(|execution| execution.cost_wei).max();
+    let paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
+    let run_wei = paid.unwrap_or_else(|| cost::of_run(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref()));
+    let own = |execution: &Execution| execution.workflow == found.id;
+    let executed = acted.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
+    let executed_earlier = acted.occurrences.len() as u64 - executed + acted.elsewhere;
+    let past = past(found.id, (executed, executed_earlier), &looked_into, network.is_in_second_edition());
+    let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = looked_into.into_iter().partition(own);
+    executions.truncate(shown);
+    earlier.truncate(shown);
+    let state = found.state(past, network.block.timestamp);
+    let hindrances = found.hindrances(network, past);
+    let done = Done { successes: past.counted, last: past.last };
+    let prefund = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref());
+    Standing { found, state, executed, executions, executed_earlier, earlier, hindrances, done, run_wei, prefund }
+}
+
+/// The executions that decide whether a workflow continues. In the second edition, only successful ones count, and an
+/// edit that follows reverted ones is tried again.
+fn past(id: WorkflowId, (own, earlier): (u64, u64), executions: &[Execution], second_edition: bool) -> Past {
+    let reverted = |execution: &&Execution| second_edition && execution.ended == Ended::Reverted;
+    let is_own = |execution: &&Execution| execution.workflow == id;
+    let failed = |of: bool| executions.iter().filter(|one| is_own(one) == of).filter(reverted).count() as u64;
+    let earlier = earlier.saturating_sub(failed(false));
+    let last_own: Vec<&Execution> = executions.iter().filter(is_own).take(PATIENCE).collect();
+    Past {
+        counted: own.saturating_sub(failed(true)).saturating_add(earlier),
+        earlier,
+        last: executions.iter().find(|execution| !reverted(execution)).map(|execution| execution.slot),
+        rests: last_own.len() >= PATIENCE && last_own.iter().all(reverted),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn execution(workflow: WorkflowId, slot: Slot, ended: Ended) -> Execution {
+        let (reason, transaction, at, cost_wei) = (None, None, None, None);
+        Execution { workflow, slot, due: 0, ended, reason, transaction, at, cost_wei }
+    }
+
+    #[test]
+    fn what_reverted_does_not_count_and_is_not_tried_for_ever() {
+        let mixed =
+            [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
+        let told = past(4, (10, 2), &mixed, true);
+        assert_eq!((told.counted, told.earlier, told.last, told.rests), (11, 2, Some(7), false));
+        let first = past(4, (12, 0), &mixed, false);
+        assert_eq!((first.counted, first.last), (12, Some(9)), "the first edition counts all");
+        let failing: Vec<_> = (0..5).map(|slot| execution(4, slot, Ended::Reverted)).collect();
+        assert!(past(4, (5, 0), &failing, true).rests && !past(4, (5, 0), &failing[1..], true).rests);
+        assert!(!past(4, (5, 0), &failing, false).rests);
+        assert!(!past(6, (0, 5), &failing, true).rests, "an edit is tried again");
+    }
+}

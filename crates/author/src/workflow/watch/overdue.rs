@@ -1,0 +1,169 @@
+//! Finds runs that a workflow has missed.
+//!
+//! A due workflow need not have missed anything: most runs have nothing to do, and leave no trace on the chain. So
+//! this module runs the workflow as of the slot in which it was due. Only a run that returns calls was missed.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use ditto_chain::{Request, Rpc};
+use ditto_protocol::task::WorkflowId;
+use serde_json::json;
+
+use super::attempt::{self, Attempt};
+use super::look::Standing;
+use super::network::Network;
+use crate::workflow::nodes::{Block, RpcFlag};
+use crate::workflow::units::date;
+use crate::workflow::{due, holding};
+use ditto_workflow::registry::triggers::{EventFilter, Trigger};
+
+/// The default time from due to executed: this many slots, plus this many seconds.
+const PATIENCE: (u64, u64) = (10, 60);
+
+/// Seconds after which a due run counts as missed, unless the author sets others.
+#[must_use]
+pub fn patience(network: &Network) -> u64 {
+    let slots = network.schedule.map_or(12, |schedule| schedule.slot_seconds);
+    PATIENCE.0 * slots + PATIENCE.1
+}
+
+/// The results of earlier checks, by workflow.
+#[derive(Debug, Default)]
+pub struct Memory(BTreeMap<WorkflowId, Seen>);
+
+#[derive(Clone, Debug, Default)]
+struct Seen {
+    /// The due time that was checked last, and the result.
+    tried: Option<(u64, Option<String>)>,
+    /// The time since which a chain has made it due.
+    since: Option<u64>,
+}
+
+/// The data for checking an overdue workflow.
+pub struct Look<'a> {
+    /// The network.
+    pub network: &'a Network,
+    /// Endpoints of other chains.
+    pub nodes: &'a [RpcFlag],
+    /// The longest time until a run is in a block, in seconds.
+    pub patience: u64,
+    /// The time of publication, in Unix seconds.
+    pub published: u64,
+}
+
+impl Memory {
+    /// The missed run, if there is one.
+    pub async fn missed(&mut self, look: &Look<'_>, standing: &Standing) -> Option<String> {
+        let seen = self.0.entry(standing.found.id).or_default();
+        let date = Self::due_at(look, standing, seen).await?;
+        if let Some((_, told)) = seen.tried.as_ref().filter(|(tried, _)| *tried == date) {
+            return told.clone();
+        }
+        let told = would_act(look, standing, date).await;
+        seen.tried = Some((date, told.clone()));
+        told
+    }
+
+    /// The last time at which it was due, long enough ago, without an execution since.
+    async fn due_at(look: &Look<'_>, standing: &Standing, seen: &mut Seen) -> Option<u64> {
+        let (network, found) = (look.network, &standing.found);
+        let (schedule, now) = (network.schedule?, network.block.timestamp);
+        let triggers = found.triggers().ok()?;
+        // One execution covers all earlier due times.
+        let acted = standing.latest().map_or(0, |last| last.due.max(last.at.unwrap_or_default()));
+        let rested = if acted == 0 { 0 } else { acted.saturating_add(found.limit().interval_seconds) };
+        let since = look.published.max(found.window().0).max(rested);
+        let latest = now.checked_sub(look.patience)?;
+        let mut dates = Vec::new();
+        if triggers.iter().any(|trigger| matches!(trigger, Trigger::Cron(_) | Trigger::Interval { .. })) {
+            dates.push(due::last_of(&triggers, schedule, (since, latest))?.1.timestamp().unsigned_abs());
+        }
+        let mut holds = true;
+        for trigger in &triggers {
+            match trigger {
+                Trigger::Event(event) => dates.push(emitted(look, event).await.filter(|at| *at > since)?),
+                // Only the target chain's endpoint is always known. Events of other chains are found by the
+                // workflow's own runs.
+                Trigger::Condition(condition) if condition.chain_id == network.rpc.chain() => {
+                    holds &= holding::compared(&network.rpc, &network.block, condition, None).await.0 == Some(true);
+                }
+                Trigger::Condition(_) => holds = false,
+                _ => {}
+            }
+        }
+        if triggers.iter().any(|trigger| matches!(trigger, Trigger::Condition(_))) {
+            seen.since = if holds { seen.since.filter(|from| *from > since).or(Some(now)) } else { None };
+            dates.push(seen.since?);
+        }
+        dates.into_iter().max().filter(|date| *date <= latest)
+    }
+}
+
+/// The time of the last matching event, in Unix seconds.
+async fn emitted(look: &Look<'_>, event: &EventFilter) -> Option<u64> {
+    let network = look.network;
+    let rpc: &Arc<Rpc> = Some(&network.rpc).filter(|rpc| rpc.chain() == event.chain_id)?;
+    let logs = holding::last(rpc, &network.block, event).await.ok()?;
+    let last = logs.last()?;
+    if let Some(time) = last.block_timestamp {
+        return Some(time);
+    }
+    time_of(rpc, last.block_number?).await
+}
+
+/// The time of a block, in Unix seconds.
+pub async fn time_of(rpc: &Rpc, block: u64) -> Option<u64> {
+    let asked = Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
+    rpc.ask_for::<Option<Block>>(asked).await.ok().flatten().map(|block| block.timestamp)
+}
+
+/// The calls of a run at that time, if it returns any.
+async fn would_act(look: &Look<'_>, standing: &Standing, second: u64) -> Option<String> {
+    let Look { network, nodes, .. } = look;
+    let found = &standing.found;
+    let code = attempt::code(network, found).await.ok()?;
+    let slot = network.schedule?.slot_at_ms(second.saturating_mul(1_000));
+    let then = attempt::attempt(network, found, &code, nodes, slot).await;
+    // The endpoint may no longer have that block's state.
+    let tried = match then.ok().filter(|attempt| attempt.outcome != "read_failed") {
+        Some(attempt) => attempt,
+        None => attempt::attempt(network, found, &code, nodes, None).await.ok()?,
+    };
+    told(&tried, &standing.hindrances, second)
+}
+
+fn told(tried: &Attempt, hindrances: &[String], second: u64) -> Option<String> {
+    if tried.outcome == "nothing_to_do" {
+        return None;
+    }
+    let mut why: Vec<&str> = hindrances.iter().chain(&tried.problems).map(String::as_str).collect();
+    if why.is_empty() {
+        why.push("the chain shows no reason; operators may tell it (`workflow status --operator URL`)");
+    }
+    let why = why.join("; ").replace('\n', "; ");
+    Some(format!("was due at {} but did not run: {why}. A later attempt may still make the run", date(second)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_had_nothing_to_do_was_not_missed() {
+        let tried = |outcome, problems: &[&str]| Attempt {
+            block: 1,
+            outcome,
+            calls: Vec::new(),
+            works: problems.is_empty(),
+            problems: problems.iter().map(|&problem| problem.to_owned()).collect(),
+            tells: true,
+            warnings: Vec::new(),
+        };
+        assert_eq!(told(&tried("nothing_to_do", &[]), &["it has no money".into()], 0), None);
+        let refused =
+            told(&tried("calls", &["the policy refuses it"]), &["its fee cap is low".into()], 0).unwrap_or_default();
+        assert!(refused.contains("its fee cap is low; the policy refuses it"), "{refused}");
+        assert!(told(&tried("calls", &[]), &[], 0).is_some_and(|told| told.contains("operators may tell")));
+    }
+}

@@ -1,0 +1,181 @@
+//! `workflow list --owner`: everything that an owner pays for, with one command. These are the workflows that the owner's accounts
+//! have published, and the vaults.
+
+use alloy::primitives::Address;
+use anstream::println;
+use ditto_chain::{ChainConfig, RpcUrl};
+use ditto_executor::service::entry_point_at;
+use serde_json::{Value, json};
+
+use super::list::{ListOptions, Listed};
+use super::nearby::Nearby;
+use super::network::{Network, NetworkFlags};
+use super::scheduled::entry_point_of;
+use super::vaults::{self, Place, Vaults, owned};
+use crate::workflow::known::Known;
+use crate::workflow::tokens::Units;
+use crate::workflow::units::counted;
+use ditto_core::terminal::{BOLD, DIM};
+
+/// Where workflows are: in a network's registry, at a `DittoEntryPoint`, or both.
+pub struct Places {
+    pub network: Option<Network>,
+    pub entry_point: Option<Place>,
+}
+
+impl Places {
+    /// Finds what the flags name. The address of a `DittoEntryPoint` may stand in the place of the network's contract.
+    ///
+    /// # Errors
+    /// What is missing, and how to provide it.
+    pub async fn find(flags: &NetworkFlags, entry_point: Option<Address>) -> anyhow::Result<Self> {
+        if let Some(entry_point) = alone(flags).await? {
+            return Ok(Self { network: None, entry_point: Some(entry_point) });
+        }
+        let network = flags.open().await?;
+        let entry_point = match entry_point.or_else(|| flags.entry_point()) {
+            Some(address) => Some(Place::open(&network.chains[&network.rpc.chain()], address).await?),
+            None => None,
+        };
+        Ok(Self { network: Some(network), entry_point })
+    }
+
+    /// Whether this address is a vault of these places. If the flags name no `DittoEntryPoint`, the vault's own is taken.
+    pub async fn has_vault(&mut self, address: Address) -> bool {
+        let (rpc, block) = match (&self.entry_point, &self.network) {
+            (Some(place), _) => (&place.rpc, place.block.hash),
+            (None, Some(network)) => (&network.rpc, network.block.hash),
+            (None, None) => return false,
+        };
+        let Some(named) = entry_point_of(rpc, address, block).await else { return false };
+        if self.entry_point.is_none()
+            && let Some(network) = &self.network
+            && let Some(endpoints) = network.chains.get(&network.rpc.chain())
+        {
+            // Any contract may answer something. Only a real entry point opens.
+            self.entry_point = Place::open(endpoints, named).await.ok();
+        }
+        self.entry_point.as_ref().is_some_and(|place| place.entry_point == named)
+    }
+
+    /// The accounts with published workflows that belong to this address, and the vaults.
+    ///
+    /// # Errors
+    /// When an endpoint does not answer.
+    pub async fn of(&self, owner: Address) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
+        let accounts = match &self.network {
+            Some(network) => owned::accounts(network, owner).await?,
+            None => Vec::new(),
+        };
+        let vaults = match &self.entry_point {
+            Some(place) => owned::vaults(place, owner).await?,
+            None => Vec::new(),
+        };
+        Ok((accounts, vaults))
+    }
+
+    /// Says that this address owns nothing here, and where was looked.
+    #[must_use]
+    pub fn nothing_of(&self, owner: Address) -> String {
+        nothing(owner, self.network.is_some(), self.entry_point.as_ref().map(|place| place.entry_point))
+    }
+
+    /// Reads vaults; `None` without a `DittoEntryPoint`. Programs read amounts in the smallest unit.
+    ///
+    /// # Errors
+    /// When the endpoint does not answer.
+    pub async fn vaults(&self, vaults: &[Address], for_programs: bool) -> anyhow::Result<Option<Vaults>> {
+        let Some(place) = &self.entry_point else { return Ok(None) };
+        let mut known = Known::standard();
+        if !for_programs {
+            known.units = Units::on(place.rpc.chain());
+        }
+        place.read(vaults, &mut known).await.map(Some)
+    }
+}
+
+/// The `DittoEntryPoint` whose address stands in the place of the network's contract, if it does.
+///
+/// # Errors
+/// When the endpoint stops answering.
+pub async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<Place>> {
+    let (Some(node), Some(contract)) = (&flags.node_url, flags.contract_addr) else { return Ok(None) };
+    let node = RpcUrl::from(node.as_str());
+    // If the node does not answer, opening the network says so.
+    let Ok(Some(_chain)) = entry_point_at(&node, contract).await else { return Ok(None) };
+    Place::open(&ChainConfig::new(vec![node]), contract).await.map(Some)
+}
+
+/// Prints everything that belongs to `owner`.
+///
+/// # Errors
+/// When an endpoint does not answer.
+pub async fn list(places: &Places, owner: Address, options: &ListOptions) -> anyhow::Result<()> {
+    let (of_registry, of_vaults) = places.of(owner).await?;
+    let mut accounts = Vec::new();
+    if let Some(network) = &places.network {
+        let nearby = Nearby::of(&options.network);
+        for account in of_registry {
+            accounts.push(Listed::read(network, account, &nearby, options.all).await?);
+        }
+    }
+    let vaults = places.vaults(&of_vaults, options.json).await?;
+    if options.json {
+        // `null` is not known, and an empty list is none.
+        let accounts = places.network.as_ref().map(|_| accounts.iter().map(Listed::as_json).collect::<Vec<Value>>());
+        let mut told = json!({ "owner": owner, "accounts": accounts, "vaults": null });
+        if let Some(vaults) = vaults {
+            (told["vaults"], told["runs_since_block"]) = (json!(vaults.vaults), json!(vaults.runs_since_block));
+        }
+        println!("{}", serde_json::to_string_pretty(&told)?);
+        return Ok(());
+    }
+    let of_registry = places.network.as_ref().map(|_| counted(accounts.len(), "account") + " with published workflows");
+    let of_vaults = vaults.as_ref().map(|found| counted(found.vaults.len(), "vault"));
+    let all: Vec<String> = of_registry.into_iter().chain(of_vaults).collect();
+    println!("{BOLD}{owner}{BOLD:#} owns {}", all.join(" and "));
+    for account in &accounts {
+        println!();
+        account.show();
+    }
+    match &vaults {
+        Some(vaults) => vaults::show(vaults, options.all),
+        None => println!(
+            "\n{DIM}Vaults are not in this list: name the DittoEntryPoint where they have their workflows with `--entry-point ADDRESS`{DIM:#}"
+        ),
+    }
+    Ok(())
+}
+
+/// Says that an address owns nothing in the places where was looked: the registry, and a `DittoEntryPoint`.
+fn nothing(owner: Address, registry: bool, entry_point: Option<Address>) -> String {
+    let workflows = "accounts with published workflows in this network";
+    match (registry, entry_point) {
+        (true, Some(entry_point)) => {
+            format!(
+                "{owner} has no {workflows}, and no vaults at the DittoEntryPoint {entry_point}. Is it the right address?"
+            )
+        }
+        (false, Some(entry_point)) => {
+            format!("{owner} has no vaults or workflows at the DittoEntryPoint {entry_point}. Is it the right address?")
+        }
+        (_, None) => format!(
+            "{owner} has no {workflows}. Is it the right address? To find its vaults, name their DittoEntryPoint with \
+             `--entry-point ADDRESS`"
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_owner_of_nothing_learns_where_was_looked() {
+        let (owner, entry_point) = (Address::repeat_byte(1), Address::repeat_byte(2));
+        let told = nothing(owner, false, Some(entry_point));
+        assert!(told.contains(&owner.to_string()) && told.contains(&entry_point.to_string()), "{told}");
+        assert!(nothing(owner, true, Some(entry_point)).contains("no vaults at"));
+        assert!(nothing(owner, true, None).contains("--entry-point"));
+    }
+}

@@ -1,0 +1,63 @@
+//! What a revocation does not end: the workflows that a vault or an account has at a `DittoEntryPoint`. They have no session.
+
+use alloy::primitives::{Address, B256, U256};
+use alloy::sol;
+use ditto_chain::Rpc;
+
+use super::network::{Network, NetworkFlags};
+use super::vaults::{Place, VaultWorkflow};
+use crate::workflow::known::Known;
+
+sol! {
+    /// Vaults name their `DittoEntryPoint`.
+    function dittoEntryPoint() external view returns (address);
+}
+
+/// The `DittoEntryPoint` that a vault names as its own; `None` if it is no vault. Accounts name none, although they may have
+/// workflows at one.
+pub async fn entry_point_of(rpc: &Rpc, vault: Address, block: B256) -> Option<Address> {
+    let told = rpc.call(vault, &dittoEntryPointCall {}, block).await.ok();
+    // Some accounts answer zero to every question.
+    told.filter(|address| !address.is_zero())
+}
+
+/// The active ones. `None` if neither the vault nor the network's file names the `DittoEntryPoint`, or it cannot be read.
+pub async fn active(network: &Network, flags: &NetworkFlags, account: Address) -> Option<Vec<VaultWorkflow>> {
+    let told = entry_point_of(&network.rpc, account, network.block.hash).await;
+    let entry_point = told.or_else(|| flags.entry_point())?;
+    let place = Place::open(network.chains.get(&network.rpc.chain())?, entry_point).await.ok()?;
+    let vaults = place.look(&[account], &mut Known::standard()).await.ok()?;
+    Some(vaults.into_iter().flat_map(|vault| vault.workflows).collect())
+}
+
+/// Says that they go on, and how they end; nothing if there are none. `ids`: the active ones, if they are known.
+#[must_use]
+pub fn warning(ids: Option<&[U256]>) -> Option<String> {
+    let Some(ids) = ids else {
+        return Some(
+            "If it is a vault, or has scheduled workflows at a DittoEntryPoint, these still run and pay: its owner ends each \
+             with `cancel(id)` (docs/entry-point.md), and `ditto-operator workflow list --owner ADDRESS` shows them."
+                .to_owned(),
+        );
+    };
+    let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
+    (!ids.is_empty()).then(|| {
+        format!(
+            "Its workflows at a DittoEntryPoint still run, and it pays for them: {}. Its owner ends each with `cancel(id)` \
+             (docs/entry-point.md).",
+            ids.join(", ")
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_goes_on_is_named() {
+        assert!(warning(Some(&[U256::ONE, U256::from(7)])).unwrap().contains("pays for them: 1, 7. "));
+        assert_eq!(warning(Some(&[])), None);
+        assert!(warning(None).unwrap().starts_with("If it is a vault"));
+    }
+}

@@ -1,0 +1,435 @@
+//! `workflow status`: shows when a workflow is due, how its last executions ended, and what prevents it from
+//! running.
+
+use alloy::primitives::{Address, B256, U256};
+use anstream::println;
+use clap::Args;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
+use ditto_protocol::task::WorkflowId;
+use serde::Serialize;
+use tracing_subscriber::layer::SubscriberExt;
+use tracing_subscriber::util::SubscriberInitExt;
+
+use super::attempt::{self, Attempt};
+use super::chosen::Chosen;
+use super::executions::{Ended, Execution};
+use super::look::{self, Next, Standing};
+use super::nearby::Nearby;
+use super::network::{Network, NetworkFlags};
+use super::overdue::{Look, Memory, patience};
+use super::session::{self, Opening};
+use super::standing::{self, Found, times};
+use super::state::State;
+use super::{operator, recent};
+use crate::workflow::amount::Amount;
+use crate::workflow::curators::following::Following;
+use crate::workflow::describe;
+use crate::workflow::known::Known;
+use crate::workflow::nodes::{Block, RpcFlag};
+use crate::workflow::notes::Notes;
+use crate::workflow::sponsor::Sponsor;
+use crate::workflow::units::{date, digits, maybe_digits};
+use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_workflow::history::recent::Run;
+use ditto_workflow::registry::triggers::Trigger;
+
+/// Columns before the text of an entry.
+const INDENT: usize = 12;
+/// Most announced versions that are tried, the next one first: each takes a second or two.
+const TRIED: usize = 3;
+
+#[derive(Args)]
+pub struct StatusOptions {
+    /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
+    pub id: Chosen,
+    #[command(flatten)]
+    pub network: NetworkFlags,
+    /// Node of another chain that the workflow reads
+    #[arg(long, value_name = "CHAIN=URL")]
+    pub rpc: Vec<RpcFlag>,
+    /// Ask this operator why recent runs were not executed
+    #[arg(long, env = "DITTO_OPERATOR_URL", value_name = "URL")]
+    pub operator: Option<String>,
+    /// Show this many of the last executions
+    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u16).range(0..=100))]
+    pub last: u16,
+    /// Do not try a run; report only what is on the chain
+    #[arg(long)]
+    pub no_run: bool,
+    /// Print everything as JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// A workflow's state in the report.
+#[derive(Debug, Serialize)]
+pub struct Status {
+    /// Its number.
+    pub workflow: WorkflowId,
+    /// Its author's name for it, if known.
+    pub name: Option<String>,
+    /// Its state.
+    pub state: State,
+    /// The account for which it acts.
+    pub account: Address,
+    /// keccak256 of its code.
+    pub code_hash: B256,
+    /// The key of its session.
+    pub session_key: Address,
+    /// Whether the session is there, also if it is paused.
+    pub session_open: bool,
+    /// When it ends by itself, in Unix seconds, if it does.
+    pub session_until: Option<u64>,
+    /// Its triggers and limits, in words.
+    pub triggers: Vec<String>,
+    /// The first and last second of its validity.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub valid_after: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub valid_until: Option<u64>,
+    /// The next dates, if the clock alone decides.
+    pub next: Vec<Next>,
+    /// Whether the clock alone decides.
+    #[serde(skip)]
+    pub by_clock: bool,
+    /// The number of its executions.
+    pub executed: u64,
+    /// The last of them, the newest first.
+    pub executions: Vec<Execution>,
+    /// The number of executions by the versions that it continues. They count for `count` and `interval`.
+    pub executed_earlier: u64,
+    /// The last of them, the newest first.
+    pub earlier_executions: Vec<Execution>,
+    /// The run that it missed since its last execution, and why; not looked for without a trial run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub missed: Option<String>,
+    /// What prevents it from running.
+    pub hindrances: Vec<String>,
+    /// The result of a trial run now; `None` without a trial run.
+    #[serde(rename = "run")]
+    pub attempt: Option<Attempt>,
+    /// The reason why the trial run was not possible.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_tried: Option<String>,
+    /// An operator's report on its latest runs, newest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub runs: Vec<Run>,
+    /// The account's deposit at the EntryPoint, in wei.
+    #[serde(serialize_with = "digits")]
+    pub deposit_wei: U256,
+    /// The account's own balance, in wei.
+    #[serde(serialize_with = "digits")]
+    pub balance_wei: U256,
+    /// The paymaster that pays instead of the account.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub paymaster: Option<Sponsor>,
+    /// The curator whose code and policy it follows.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub follows: Option<Following>,
+    /// Number of further runs that they pay for, at the cost of the last ones.
+    #[serde(serialize_with = "maybe_digits")]
+    pub runs_left: Option<U256>,
+}
+
+/// Reads and prints the state, and returns whether nothing prevents the workflow from running.
+///
+/// # Errors
+/// When there is no such workflow, or the endpoint does not answer.
+pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
+    // The run's own report contains its details.
+    tracing_subscriber::registry().with(Notes::default()).try_init().ok();
+    let network = options.network.open().await?;
+    let id = options.id.id(&network).await?;
+    let nearby = Nearby::of(&options.network);
+    let nodes = (!options.no_run).then_some(&options.rpc);
+    let runs = async {
+        match &options.operator {
+            Some(url) => operator::runs(url, id).await.map(Some),
+            None => Ok(None),
+        }
+    };
+    let (status, runs) = tokio::join!(look_and_learn(&network, id, options.last.into(), &nearby, nodes), runs);
+    let (mut status, known) = status?;
+    if let Some(runs) = runs? {
+        status.runs = runs;
+        for reason in status.runs.iter_mut().filter_map(|run| run.reason.as_mut()) {
+            *reason = known.with_names(reason);
+        }
+    }
+    // A workflow that has finished is in a good state.
+    let good = status.hindrances.is_empty() || status.state == State::Done;
+    if options.json {
+        println!("{}", serde_json::to_string_pretty(&status)?);
+    } else {
+        show(&network, &status);
+    }
+    Ok(good)
+}
+
+/// Reads a workflow. If endpoints besides the network's own are given, it also makes a trial run.
+///
+/// # Errors
+/// When the workflow does not exist, or the endpoint does not answer.
+pub async fn look(
+    network: &Network,
+    id: WorkflowId,
+    last: usize,
+    nearby: &Nearby,
+    nodes: Option<&Vec<RpcFlag>>,
+) -> anyhow::Result<Status> {
+    Ok(look_and_learn(network, id, last, nearby, nodes).await?.0)
+}
+
+/// Like [`look`], with the names that the workflow's code contains.
+async fn look_and_learn(
+    network: &Network,
+    id: WorkflowId,
+    last: usize,
+    nearby: &Nearby,
+    nodes: Option<&Vec<RpcFlag>>,
+) -> anyhow::Result<(Status, Known)> {
+    let found = standing::find(network, id).await?;
+    let code = attempt::code(network, &found).await;
+    let mut known = nearby.known.clone();
+    if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
+        known.learn_code(text);
+    }
+    let mut follows = Following::of_workflow(network, &found).await;
+    let standing = look::at(network, found, last, &known).await?;
+    let nodes = nodes.filter(|_| !standing.state.is_over());
+    for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
+        let Some(nodes) = nodes else { break };
+        match later(network, &standing.found, next.from, nodes).await {
+            Ok(attempt) => next.attempt = Some(attempt),
+            Err(error) => next.not_tried = Some(format!("{error:#}")),
+        }
+    }
+    let attempt = match (nodes, &code) {
+        (Some(nodes), Ok(code)) => Some(attempt::attempt(network, &standing.found, code, nodes, None).await),
+        (Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
+        (None, _) => None,
+    };
+    let missed = match nodes {
+        Some(nodes) => missed(network, &standing, nodes).await,
+        None => None,
+    };
+    Ok((Status { follows, missed, ..told(network, standing, &known, nearby, attempt) }, known))
+}
+
+/// The last run that was due and would have acted, if nothing has executed since.
+async fn missed(network: &Network, standing: &Standing, nodes: &[RpcFlag]) -> Option<String> {
+    // A paused or ended workflow is not expected to run.
+    if !matches!(standing.state, State::Active | State::Resting) {
+        return None;
+    }
+    let published = recent::published(network, &standing.found).await?;
+    let look = Look { network, nodes, patience: patience(network), published };
+    Memory::default().missed(&look, standing).await
+}
+
+/// Tries the version of its curator's that is in force at a later time, so that its owner does not have to wait for that.
+async fn later(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -> anyhow::Result<Attempt> {
+    let network = &Network { block: Block { timestamp: time, ..network.block }, ..network.clone() };
+    let policy = match &found.session {
+        Some(session) => standing::policy_of(network, session.policyHash).await?,
+        None => None,
+    };
+    let found = Found { policy, ..found.clone() };
+    let code = attempt::code(network, &found).await?;
+    attempt::attempt(network, &found, &code, nodes, None).await
+}
+
+fn told(
+    network: &Network,
+    standing: Standing,
+    known: &Known,
+    nearby: &Nearby,
+    attempt: Option<anyhow::Result<Attempt>>,
+) -> Status {
+    let (runs_left, next) = (standing.runs_left(), standing.next(network, 3));
+    let Standing { found, state, executed, executions, executed_earlier, earlier, mut hindrances, .. } = standing;
+    let (attempt, not_tried) = match attempt {
+        Some(Ok(attempt)) => (Some(attempt), None),
+        Some(Err(error)) => (None, Some(format!("{error:#}"))),
+        None => (None, None),
+    };
+    if let Some(attempt) = attempt.as_ref().filter(|attempt| attempt.tells) {
+        hindrances.extend(attempt.problems.iter().cloned());
+    }
+    let (after, until) = found.window();
+    let open = |session: &&Session| Opening::of(session, network.block.timestamp).goes_on();
+    let session = found.session.as_ref().filter(open);
+    let triggers = found.workflow.triggers.iter();
+    Status {
+        workflow: found.id,
+        name: nearby.name(&found),
+        state,
+        account: found.workflow.account,
+        code_hash: found.workflow.codeHash,
+        session_key: found.workflow.sessionKey,
+        session_open: session.is_some(),
+        session_until: session.map(|session| session.validUntil.to::<u64>()).filter(|end| *end != 0),
+        triggers: triggers.map(|trigger| describe::published(trigger.kind, &trigger.data, known)).collect(),
+        valid_after: (after != 0).then_some(after),
+        valid_until: (until != 0).then_some(until),
+        next,
+        by_clock: found.triggers().is_ok_and(|triggers| !triggers.iter().any(Trigger::reads_a_chain)),
+        executed,
+        executions,
+        executed_earlier,
+        earlier_executions: earlier,
+        missed: None,
+        hindrances,
+        attempt,
+        not_tried,
+        runs: Vec::new(),
+        deposit_wei: found.deposit,
+        balance_wei: found.balance,
+        paymaster: found.paymaster,
+        follows: None,
+        runs_left,
+    }
+}
+
+fn show(network: &Network, status: &Status) {
+    let style = if status.state == State::Active { GOOD } else { WARNING };
+    let name = status.name.as_ref().map_or_else(String::new, |name| format!(" {name}"));
+    println!("{BOLD}workflow {}{name}{BOLD:#} is {style}{}{style:#}", status.workflow, status.state.word());
+    entry("account", &status.account.to_string());
+    entry("code", &status.code_hash.to_string());
+    for (index, trigger) in status.triggers.iter().enumerate() {
+        entry(if index == 0 { "due" } else { "and" }, trigger);
+    }
+    let window = (status.valid_after.unwrap_or_default(), status.valid_until.unwrap_or_default());
+    describe::window(window).into_iter().for_each(|words| entry("valid", &words));
+    let dates: Vec<String> = status.next.iter().map(|next| date(next.at.unsigned_abs())).collect();
+    match status.state {
+        State::Active | State::Waiting if dates.is_empty() && status.by_clock => {
+            entry("next", &format!("{WARNING}not once within a year{WARNING:#}"));
+        }
+        State::Active | State::Waiting if dates.is_empty() => {
+            entry("next", "when a chain says so: no date follows from the clock alone");
+        }
+        State::Active | State::Waiting => entry("next", &dates.join(", ")),
+        _ => {}
+    }
+    match network.schedule {
+        Some(_) if status.executed == 0 => entry("executed", "never yet"),
+        Some(_) => entry("executed", &times(status.executed)),
+        None => entry("executed", "not known: without the network's slots ([network]) nobody can tell"),
+    }
+    for execution in &status.executions {
+        println!("{:INDENT$} {}", "", hanging(&ending(execution), INDENT + 1));
+    }
+    if status.executed_earlier > 0 {
+        entry("before", &format!("{} by the versions that it continues", times(status.executed_earlier)));
+    }
+    for execution in &status.earlier_executions {
+        let told = format!("{} {DIM}(workflow {}){DIM:#}", ending(execution), execution.workflow);
+        println!("{:INDENT$} {}", "", hanging(&told, INDENT + 1));
+    }
+    if let Some(missed) = &status.missed {
+        entry("missed", &format!("{BAD}{missed}{BAD:#}"));
+    }
+    let left = status.runs_left.map_or_else(String::new, |left| match left {
+        left if left > U256::from(1_000_000) => ": enough for more than a million runs".to_owned(),
+        left => format!(": enough for about {left} runs at the present fee"),
+    });
+    let (deposit, balance) = (Amount(status.deposit_wei).rounded(), Amount(status.balance_wei).rounded());
+    let has = match status.paymaster {
+        Some(Sponsor { address, deposit_wei }) => {
+            format!("paymaster {address} pays, from a deposit of {} at the EntryPoint", Amount(deposit_wei).rounded())
+        }
+        None => format!("a deposit of {deposit} at the EntryPoint, and {balance} of its own"),
+    };
+    entry("gas", &format!("{has}{left}"));
+    let (end, now) = (status.session_until, network.block.timestamp);
+    let session = match status.session_open {
+        true => session::in_words(status.state, end, now, (status.workflow, &network.flags)),
+        false => "closed: operators cannot act under it".into(),
+    };
+    entry("session", &session);
+    if let Some(follows) = &status.follows {
+        entry("follows", &follows.in_words());
+        if let Some(withdrawal) = follows.withdrawal() {
+            entry("mind", &format!("{WARNING}{withdrawal}{WARNING:#}"));
+        }
+        let leave = format!("`ditto-operator workflow cancel {}{}`", status.workflow, network.flags);
+        for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
+            entry("changes", &format!("{WARNING}{change}{WARNING:#}"));
+            let tried = next.attempt.as_ref().map(Attempt::in_words);
+            let not = next.not_tried.as_ref().map(|why| format!("a trial run was not possible: {why}"));
+            if let Some(told) = tried.or(not) {
+                entry("", &format!("version {} tried: {told}", next.version));
+            }
+            for problem in next.attempt.iter().flat_map(|attempt| &attempt.problems) {
+                entry("", &format!("{BAD}{problem}{BAD:#}"));
+            }
+        }
+    }
+    match (&status.attempt, &status.not_tried) {
+        (Some(attempt), _) => entry("tried", &attempt.in_words()),
+        (None, Some(why)) => entry("tried", &format!("{WARNING}a trial run was not possible{WARNING:#}: {why}")),
+        (None, None) => {}
+    }
+    for (index, run) in status.runs.iter().enumerate() {
+        let reason = run.reason.as_deref().map_or_else(String::new, |reason| format!(": {reason}"));
+        let told = format!("{} {}{reason}", date(run.at), run.state.replace('_', " "));
+        // Text from the network must not control the terminal.
+        let told: String = told.chars().filter(|c| !c.is_control()).collect();
+        entry(if index == 0 { "operator" } else { "" }, &told);
+    }
+    let tried = status.attempt.as_ref();
+    for problem in tried.filter(|attempt| !attempt.tells).into_iter().flat_map(|attempt| &attempt.problems) {
+        entry("", problem);
+    }
+    for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings) {
+        entry("mind", &format!("{WARNING}{warning}{WARNING:#}"));
+    }
+    // An operator may know more than the chain and a trial run show.
+    let refused = status.runs.first().is_some_and(|run| matches!(run.state.as_str(), "refused" | "reverted"));
+    if status.hindrances.is_empty() && refused {
+        let now =
+            if tried.is_some() { "neither the chain nor a trial run shows it now" } else { "no trial run was made" };
+        let said = format!("its last run came to nothing, for the operator's reason above; {now}");
+        entry("stands", &format!("{WARNING}{said}{WARNING:#}"));
+    } else if status.hindrances.is_empty() {
+        let said = match (tried, &status.missed) {
+            (Some(_), None) => "nothing prevents it from running",
+            (Some(_), Some(_)) => "nothing prevents it from running now",
+            (None, _) => "according to the chain, nothing prevents it from running",
+        };
+        entry("stands", &format!("{GOOD}{said}{GOOD:#}"));
+    }
+    for hindrance in &status.hindrances {
+        let style = if status.state == State::Done { DIM } else { BAD };
+        entry("stands", &format!("{style}{hindrance}{style:#}"));
+    }
+    let (id, flags) = (status.workflow, &network.flags);
+    match status.state {
+        State::Paused => println!("\n{DIM}resume:{DIM:#}   ditto-operator workflow resume {id}{flags} --key FILE"),
+        state if !state.is_over() => {
+            println!("\n{DIM}pause it:{DIM:#} ditto-operator workflow pause {id}{flags} --key FILE");
+            println!("{DIM}stop it:{DIM:#}  ditto-operator workflow cancel {id}{flags} --key FILE");
+        }
+        _ => {}
+    }
+}
+
+fn entry(name: &str, text: &str) {
+    println!("  {DIM}{name:<9}{DIM:#} {}", hanging(text, INDENT));
+}
+
+fn ending(execution: &Execution) -> String {
+    let due = date(execution.due);
+    let paid = execution.cost_wei.map_or_else(String::new, |wei| format!(", for {} of gas", Amount(wei).rounded()));
+    let place = execution.transaction.map_or_else(String::new, |hash| format!(" {DIM}{hash}{DIM:#}"));
+    match execution.ended {
+        Ended::Succeeded => format!("{due} {GOOD}succeeded{GOOD:#}{paid}{place}"),
+        Ended::Reverted => {
+            let reason = execution.reason.as_deref().unwrap_or("without saying why");
+            format!("{due} {BAD}reverted{BAD:#}: {reason}{paid}{place}")
+        }
+        Ended::Unknown => format!("{due} executed; how it ended the node does not tell any more"),
+    }
+}

@@ -1,0 +1,285 @@
+//! `workflow cancel` and `workflow revoke`: let the account's owner end one workflow, or everything at once.
+//!
+//! Ending a workflow also closes its session ([`closing`](super::closing)).
+//!
+//! Both are operations of the account, like publishing. They offer no payment for their gas, because the owner's
+//! own account pays. So an account without a deposit can be stopped too.
+
+use std::path::PathBuf;
+
+use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolCall;
+use anstream::println;
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_sandbox::Call;
+use serde_json::{Value, json};
+
+use super::chosen::Chosen;
+use super::closing::Closing;
+use super::network::{Network, NetworkFlags};
+use super::{scheduled, standing, withdraw};
+use crate::workflow::amount::Amount;
+use crate::workflow::known::Known;
+use crate::workflow::publish::{confirmed, operation, owner, plan};
+use crate::workflow::units::{counted, grouped};
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_tx::sender::{Fees, Sender};
+
+#[derive(Args)]
+pub struct OwnerFlags {
+    /// File with the key of the account's owner: 64 hexadecimal digits, mode 600. Default: the variable
+    /// OWNER_PRIVATE_KEY
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
+    #[command(flatten)]
+    pub network: NetworkFlags,
+    /// Print the transaction without sending it. Without a key, print the account's calls
+    #[arg(long)]
+    pub dry_run: bool,
+    /// Send without asking
+    #[arg(long, short)]
+    pub yes: bool,
+    /// Print the result as JSON; implies --yes
+    #[arg(long)]
+    pub json: bool,
+}
+
+#[derive(Args)]
+pub struct CancelOptions {
+    /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
+    pub id: Chosen,
+    #[command(flatten)]
+    pub flags: OwnerFlags,
+}
+
+#[derive(Args)]
+pub struct RevokeOptions {
+    /// The smart account. Default: the one of the workflow in the current directory
+    #[arg(long)]
+    pub account: Option<Address>,
+    #[command(flatten)]
+    pub flags: OwnerFlags,
+}
+
+/// Cancels a workflow.
+///
+/// # Errors
+/// When there is no such workflow, or the transaction cannot be sent.
+pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
+    let flags = &options.flags;
+    let network = flags.network.open().await?;
+    let id = options.id.id(&network).await?;
+    let found = standing::find(&network, id).await?;
+    let account = found.workflow.account;
+    let closing = Closing::of(&network, &found).await;
+    let session = closing.in_words(&network.flags);
+    let closes = match closing {
+        Closing::Ends(call, _) => Some(call),
+        _ => None,
+    };
+    let cancels = (!found.cancelled).then(|| Call {
+        to: network.contracts.registry.into(),
+        value: [0; 32],
+        data: WorkflowRegistry::cancelCall { id }.abi_encode(),
+    });
+    let (what, next) = match (&cancels, &closes) {
+        (None, None) => {
+            nothing(flags, &format!("workflow {id} is cancelled already"), account)?;
+            if !flags.json {
+                println!("{session}");
+            }
+            return Ok(());
+        }
+        (None, Some(_)) => (format!("close the session of workflow {id}, which is cancelled"), session),
+        (Some(_), _) => {
+            let with = if closes.is_some() { ", and close its session" } else { "" };
+            let next = format!(
+                "It is not due any more. An operation that is under way may still execute, for a few slots. {session}"
+            );
+            (format!("cancel workflow {id}{with}"), next)
+        }
+    };
+    send(&network, flags, account, &what, cancels.into_iter().chain(closes).collect(), &next).await
+}
+
+/// Ends all sessions of an account, and with them everything that Ditto may do for it.
+///
+/// # Errors
+/// When the account is unknown, or the transaction cannot be sent.
+pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
+    let flags = &options.flags;
+    let network = flags.network.open().await?;
+    let account =
+        options.account.or(network.account).context("whose? Name the smart account with `--account ADDRESS`")?;
+    let module = network.contracts.validator_module;
+    let asked = DittoValidatorModule::sessionKeysOfCall { account };
+    let keys = network.rpc.call(module, &asked, network.block.hash).await;
+    let keys = keys.context("the validator module does not say which sessions the account has")?;
+    let deposit = withdraw::deposit(&network, account).await.unwrap_or_default();
+    let remains = if deposit.is_zero() {
+        String::new()
+    } else {
+        let whose = options.account.map_or_else(String::new, |account| format!(" --account {account}"));
+        format!(
+            " The account still has {} at the EntryPoint: `ditto-operator workflow withdraw{}{whose}` takes it out.",
+            Amount(deposit),
+            network.flags
+        )
+    };
+    let active = scheduled::active(&network, &flags.network, account).await;
+    if keys.is_empty() {
+        let ids: Option<Vec<U256>> = active.as_ref().map(|all| all.iter().map(|one| one.workflow).collect());
+        let warning = scheduled::warning(ids.as_deref());
+        if flags.json {
+            let told = json!({
+                "account": account, "transaction": Value::Null, "still_active": active, "warning": warning,
+            });
+            println!("{}", serde_json::to_string_pretty(&told)?);
+            return Ok(());
+        }
+        nothing(flags, "no published workflow has a session of this account", account)?;
+        let mind = format!("{}{remains}", warning.unwrap_or_default());
+        if !mind.is_empty() {
+            println!("{WARNING}mind{WARNING:#}  {}", hanging(mind.trim_start(), 6));
+        }
+        return Ok(());
+    }
+    let what = format!("revoke {}", counted(keys.len(), "session"));
+    let revoked = |key: Address| {
+        let data = DittoValidatorModule::revokeSessionCall { sessionKey: key }.abi_encode();
+        Call { to: module.into(), value: [0; 32], data }
+    };
+    let calls = keys.into_iter().map(revoked).collect();
+    let next = format!(
+        "From this block on operators execute no published workflow for the account. `workflow publish` opens a workflow's session \
+         again.{remains} What the account scheduled at a DittoEntryPoint goes on, until it calls `cancel` there. \
+         Allowances that its workflows approved stay: only `approve` with 0 ends them."
+    );
+    send_and_tell(&network, flags, account, &what, calls, &next, &[("still_active", json!(active))]).await
+}
+
+/// Reports that there is nothing to do.
+pub(super) fn nothing(flags: &OwnerFlags, told: &str, account: Address) -> anyhow::Result<()> {
+    if flags.json {
+        println!("{}", serde_json::to_string_pretty(&json!({ "account": account, "transaction": Value::Null }))?);
+    } else {
+        println!("{GOOD}{told}{GOOD:#}: nothing to do");
+    }
+    Ok(())
+}
+
+/// Prints the operation, and sends it unless only printing was requested.
+pub(super) async fn send(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    what: &str,
+    calls: Vec<Call>,
+    next: &str,
+) -> anyhow::Result<()> {
+    send_and_tell(network, flags, account, what, calls, next, &[]).await
+}
+
+/// As [`send`], with further fields for the JSON.
+async fn send_and_tell(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    what: &str,
+    calls: Vec<Call>,
+    next: &str,
+    further: &[(&str, Value)],
+) -> anyhow::Result<()> {
+    let Network { rpc, contracts, block, .. } = network;
+    let owner = owner::load_unless(flags.dry_run, flags.key.as_ref())?;
+    let (known, data) = (Known::standard(), operation::call_data(&calls));
+    let gas = operation::estimate(rpc, contracts, account, &data).await;
+    let gas = gas.map_err(|error| plan::would_fail(what, error, &known))?;
+    let account_calls: Vec<Value> = calls
+        .iter()
+        .map(|call| json!({ "to": Address::from(call.to), "data": alloy::hex::encode_prefixed(&call.data) }))
+        .collect();
+    let Some(owner) = owner else {
+        return unsigned(flags, account, what, &account_calls, gas, further);
+    };
+    let sender = Sender::new(rpc.clone(), owner.clone(), block.base_fee_per_gas.unwrap_or_default()).await?;
+    let free = Fees { max: 0, priority: 0 };
+    let signed = operation::sign(rpc, contracts, account, &owner, what.to_owned(), data, gas, free).await?;
+    signed.rehearse(rpc, sender.address()).await?;
+    let cost = U256::from(signed.gas).saturating_mul(U256::from(sender.fees().max));
+    let balance = sender.balance().await?;
+    if !flags.json {
+        println!("{BOLD}{what}{BOLD:#} of account {account}\n");
+        println!("  {DIM}chain{DIM:#}  {}", rpc.chain());
+        println!("  {DIM}from{DIM:#}   {}, the account's owner", sender.address());
+        println!("  {DIM}to{DIM:#}     {}, the EntryPoint", signed.intent.to);
+        println!("  {DIM}calls{DIM:#}  {} of the account", calls.len());
+        println!("  {DIM}gas{DIM:#}    {} at most", grouped(signed.gas));
+        println!(
+            "  {DIM}cost{DIM:#}   {} at most; the owner has {}",
+            Amount(cost).rounded(),
+            Amount(balance).rounded()
+        );
+    }
+    let mut told = json!({
+        "what": what, "account": account, "from": sender.address(), "to": signed.intent.to, "data": signed.intent.data,
+        "account_calls": account_calls, "gas": signed.gas, "cost_wei": cost.to_string(), "transaction": Value::Null,
+        "next": next,
+    });
+    further.iter().for_each(|(field, value)| told[*field] = value.clone());
+    if flags.dry_run {
+        match flags.json {
+            true => println!("{}", serde_json::to_string_pretty(&told)?),
+            false => println!("\n{DIM}nothing was sent (--dry-run){DIM:#}"),
+        }
+        return Ok(());
+    }
+    if balance < cost {
+        bail!("the owner {} has {}, and this costs at most {}", sender.address(), Amount(balance), Amount(cost));
+    }
+    if !flags.yes && !flags.json && !confirmed()? {
+        bail!("nothing was sent");
+    }
+    let receipt = sender.send(&signed.intent, signed.gas).await?;
+    signed.succeeded(&receipt, &known)?;
+    if flags.json {
+        told["transaction"] = json!(receipt.transaction_hash);
+        println!("{}", serde_json::to_string_pretty(&told)?);
+    } else {
+        println!("\n{GOOD}done{GOOD:#}  {}\n{next}", receipt.transaction_hash);
+    }
+    Ok(())
+}
+
+/// Prints what the account would do. Only the owner's key makes a transaction of it.
+fn unsigned(
+    flags: &OwnerFlags,
+    account: Address,
+    what: &str,
+    calls: &[Value],
+    gas: u64,
+    further: &[(&str, Value)],
+) -> anyhow::Result<()> {
+    if flags.json {
+        let mut told = json!({
+            "what": what, "account": account, "account_calls": calls, "gas": gas, "transaction": Value::Null,
+        });
+        further.iter().for_each(|(field, value)| told[*field] = value.clone());
+        println!("{}", serde_json::to_string_pretty(&told)?);
+        return Ok(());
+    }
+    println!("{BOLD}{what}{BOLD:#} of account {account}\n");
+    for call in calls {
+        println!(
+            "  {DIM}call{DIM:#}   {}: {}",
+            call["to"].as_str().unwrap_or_default(),
+            call["data"].as_str().unwrap_or_default()
+        );
+    }
+    println!("  {DIM}gas{DIM:#}    about {} for the calls", grouped(gas));
+    println!("\n{DIM}nothing was sent (--dry-run); `--key FILE` shows the transaction and its cost{DIM:#}");
+    Ok(())
+}

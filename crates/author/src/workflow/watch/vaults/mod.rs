@@ -1,0 +1,273 @@
+//! Vaults, which have workflows at a `DittoEntryPoint`: what each one has, what it does next, what its runs cost, and what stops
+//! them.
+//!
+//! [`owned`] finds an owner's, [`next`] reads the next call of a workflow, [`forecast`] tries it as executors do, [`payments`]
+//! foresees how long the vault's ether and tokens suffice for all of them, [`runs`] adds up what earlier runs cost, and [`troubles`] says what
+//! `workflow watch` reports. Everything is read from the chain, at one block.
+
+mod forecast;
+mod next;
+pub mod owned;
+mod payments;
+mod runs;
+mod show;
+mod troubles;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use alloy::primitives::{Address, Bytes, U64, U256};
+use anyhow::Context;
+use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, at};
+use ditto_evm::Step;
+use ditto_executor::contracts::DittoEntryPoint::{creditOfCall, protocolFeesCall};
+use futures::{StreamExt, TryStreamExt, stream};
+use serde::Serialize;
+use serde_json::json;
+
+use crate::workflow::known::Known;
+use crate::workflow::nodes::{self, At, Block};
+use crate::workflow::units::{digits, maybe_digits};
+use forecast::Executors;
+use next::Next;
+use next::Token::balanceOfCall;
+use payments::{Foreseen, Funds, Tokens};
+use runs::{History, Paid, Runs};
+
+pub use show::show;
+pub use troubles::troubles;
+
+/// Workflows that are looked at together.
+const TOGETHER: usize = 8;
+
+/// A `DittoEntryPoint` at a block.
+pub struct Place {
+    pub rpc: Arc<Rpc>,
+    pub entry_point: Address,
+    pub block: Block,
+    /// Runs calls in this process, to see which contract answers.
+    tracer: Rpc,
+}
+
+/// A vault and its workflows.
+#[derive(Clone, Debug, Serialize)]
+pub struct Vault {
+    pub vault: Address,
+    /// Its ether, in wei.
+    #[serde(serialize_with = "digits")]
+    pub balance_wei: U256,
+    /// Ether that it did not accept from the entry point, and can withdraw there.
+    #[serde(serialize_with = "digits")]
+    pub credit_wei: U256,
+    /// Its balances of the tokens that its workflows pay.
+    pub tokens: Vec<Tokens>,
+    #[serde(flatten)]
+    pub foreseen: Foreseen,
+    /// What all its runs cost it.
+    #[serde(flatten)]
+    pub paid: Paid,
+    pub workflows: Vec<VaultWorkflow>,
+}
+
+/// A vault's workflow.
+#[derive(Clone, Debug, Serialize)]
+pub struct VaultWorkflow {
+    /// The vault's number for it.
+    #[serde(serialize_with = "digits")]
+    pub workflow: U256,
+    pub state: State,
+    /// Its next call, if the vault makes recurring ones.
+    #[serde(flatten)]
+    pub next: Option<Next>,
+    /// For one that has ended, its call as it was scheduled, if the chain still tells it.
+    pub scheduled: Option<Next>,
+    /// What its owner probably did not mean.
+    pub warnings: Vec<String>,
+    #[serde(flatten)]
+    pub runs: Runs,
+    #[serde(flatten)]
+    pub paid: Paid,
+    /// What the next run will cost at the present price, in wei.
+    #[serde(serialize_with = "maybe_digits")]
+    pub run_wei: Option<U256>,
+    /// How many such runs the vault could pay for, with the ether that they send, if it made no other payments.
+    #[serde(serialize_with = "maybe_digits")]
+    pub runs_left: Option<U256>,
+    /// How many of its next runs the vault can pay for, besides all its other payments. `None` if it does not tell when it pays.
+    pub payments_left: Option<u64>,
+    /// When the first run is due that the vault cannot pay for then, in Unix seconds.
+    pub unpaid_from: Option<u64>,
+    /// The token that is missing then. `None` if it is ether.
+    pub unpaid_token: Option<Address>,
+    /// What the vault must have when its next run begins, with the ether that it sends, in wei.
+    #[serde(skip)]
+    pub needs_wei: U256,
+    /// What prevents its next run.
+    pub hindrance: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum State {
+    /// It runs when it is due.
+    Active,
+    /// It failed, and may run again from a later block on.
+    Resting,
+    /// The vault cancelled it, or it has made its last run.
+    Ended,
+}
+
+/// Vaults, and from which block on their runs are counted.
+#[derive(Clone, Debug, Serialize)]
+pub struct Vaults {
+    pub vaults: Vec<Vault>,
+    /// 0, unless the endpoint does not return older events.
+    pub runs_since_block: u64,
+}
+
+impl VaultWorkflow {
+    /// Says which tokens the next run lacks. Its trial only says what the token's contract answered.
+    fn name_missing_tokens(&mut self, tokens: &[Tokens]) {
+        let Some(pays) = self.next.as_ref().and_then(|next| next.pays.as_ref()) else { return };
+        let has = tokens.iter().find(|has| has.token == pays.token && has.amount < pays.amount);
+        if let Some((has, why)) = has.zip(self.hindrance.as_mut()) {
+            let (has, pays) = (&has.in_words, &pays.in_words);
+            *why = format!("{why}. The vault has {has}, and a payment takes {pays}: send it tokens");
+        }
+    }
+}
+
+impl Place {
+    /// The contract at the latest block.
+    ///
+    /// # Errors
+    /// When the endpoint does not answer, or there is no `DittoEntryPoint` at this address.
+    pub async fn open(endpoints: &ChainConfig, entry_point: Address) -> anyhow::Result<Self> {
+        let asked = Request::new("eth_chainId", &json!([]));
+        let chain: u64 =
+            Rpc::new(0, endpoints)?.ask_for::<U64>(asked).await.context("the endpoint does not answer")?.to();
+        let rpc = Arc::new(Rpc::new(chain, endpoints)?);
+        let block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
+        let mut tracing = endpoints.clone();
+        tracing.evm.calls = CallsAt::Auto;
+        let tracer = Rpc::new(chain, &tracing)?;
+        rpc.call(entry_point, &protocolFeesCall {}, block.hash)
+            .await
+            .with_context(|| format!("{entry_point} on chain {chain} is not a DittoEntryPoint"))?;
+        Ok(Self { rpc, entry_point, block, tracer })
+    }
+
+    /// Reads these vaults, with all their runs.
+    ///
+    /// # Errors
+    /// When the endpoint does not answer.
+    pub async fn read(&self, vaults: &[Address], known: &mut Known) -> anyhow::Result<Vaults> {
+        let history = runs::read(self, vaults).await?;
+        self.with_runs(vaults, history, known).await
+    }
+
+    /// Reads what these vaults' active workflows do next, and not what they did.
+    ///
+    /// # Errors
+    /// When the endpoint does not answer.
+    pub async fn look(&self, vaults: &[Address], known: &mut Known) -> anyhow::Result<Vec<Vault>> {
+        Ok(self.with_runs(vaults, History::default(), known).await?.vaults)
+    }
+
+    async fn with_runs(&self, vaults: &[Address], history: History, known: &mut Known) -> anyhow::Result<Vaults> {
+        let active = owned::active(self).await?;
+        let executors = Executors::at(self).await?;
+        let mut found = Vec::with_capacity(vaults.len());
+        let words = &*known;
+        for vault in vaults {
+            let mut ids: BTreeMap<U256, bool> = history.ids(*vault).map(|id| (id, false)).collect();
+            ids.extend(active.iter().filter(|(of, _)| of == vault).map(|(_, id)| (*id, true)));
+            let (balance_wei, credit_wei) = self.money(*vault).await?;
+            let look = |(id, is_active): (U256, bool)| {
+                let (executors, history) = (&executors, &history);
+                async move {
+                    let (runs, paid) = history.of(*vault, id);
+                    let mut workflow = VaultWorkflow {
+                        workflow: id,
+                        state: if is_active { State::Active } else { State::Ended },
+                        next: None,
+                        scheduled: None,
+                        warnings: Vec::new(),
+                        runs,
+                        paid,
+                        run_wei: None,
+                        runs_left: None,
+                        payments_left: None,
+                        unpaid_from: None,
+                        unpaid_token: None,
+                        needs_wei: U256::ZERO,
+                        hindrance: None,
+                    };
+                    if is_active {
+                        workflow.next = next::read(self, *vault, id).await;
+                        workflow.warnings = workflow.next.as_ref().map(Next::doubts).unwrap_or_default();
+                        executors.judge(self, (*vault, balance_wei), &mut workflow, words).await?;
+                    } else if let Some(registration) = history.registration(*vault, id) {
+                        workflow.scheduled = next::scheduled(self, registration).await;
+                    }
+                    anyhow::Ok(workflow)
+                }
+            };
+            let mut workflows: Vec<VaultWorkflow> =
+                stream::iter(ids).map(look).buffered(TOGETHER).try_collect().await?;
+            let funds = Funds { ether: balance_wei, tokens: self.tokens(*vault, &workflows).await };
+            let tokens = funds.tokens.iter().map(|(token, amount)| Tokens::new(*token, *amount)).collect();
+            payments::count_tokens(&mut workflows, &funds.tokens);
+            let foreseen = payments::foresee(funds, &mut workflows, self.block.timestamp);
+            let paid = workflows.iter().map(|workflow| workflow.paid).sum();
+            found.push(Vault { vault: *vault, balance_wei, credit_wei, tokens, foreseen, paid, workflows });
+        }
+        self.put_into_words(&mut found, known).await;
+        Ok(Vaults { vaults: found, runs_since_block: history.since })
+    }
+
+    async fn money(&self, vault: Address) -> anyhow::Result<(U256, U256)> {
+        let balance = Request::new("eth_getBalance", &json!([vault, at(self.block.hash)]));
+        let credit = creditOfCall { account: vault };
+        let credit = self.rpc.call(self.entry_point, &credit, self.block.hash);
+        Ok(futures::try_join!(self.rpc.ask_for::<U256>(balance), credit)?)
+    }
+
+    /// The vault's balances of the tokens that these workflows pay, as far as the tokens tell them.
+    async fn tokens(&self, vault: Address, workflows: &[VaultWorkflow]) -> BTreeMap<Address, U256> {
+        let pays = workflows.iter().filter_map(|workflow| workflow.next.as_ref()?.pays.as_ref());
+        let tokens: BTreeSet<Address> = pays.map(|pays| pays.token).collect();
+        let balance = |token: Address| async move {
+            let asked = balanceOfCall { account: vault };
+            Some((token, self.rpc.call(token, &asked, self.block.hash).await.ok()?))
+        };
+        futures::future::join_all(tokens.into_iter().map(balance)).await.into_iter().flatten().collect()
+    }
+
+    /// Describes the calls, with tokens' amounts in their units if `known` shall have them.
+    async fn put_into_words(&self, vaults: &mut [Vault], known: &mut Known) {
+        let all = vaults.iter().flat_map(|vault| &vault.workflows);
+        let calls = all.flat_map(|workflow| workflow.next.iter().chain(&workflow.scheduled));
+        known.units.learn(&self.rpc, self.block.hash, calls.map(|next| next.target)).await;
+        for vault in vaults {
+            vault.tokens.iter_mut().for_each(|tokens| tokens.put_into_words(known));
+            let unpaid = vault.foreseen.first_unpaid.iter_mut();
+            let unpaid = unpaid.flat_map(|unpaid| unpaid.needs_tokens.iter_mut().chain(&mut unpaid.has_tokens));
+            unpaid.for_each(|tokens| tokens.put_into_words(known));
+            for workflow in &mut vault.workflows {
+                for next in workflow.next.iter_mut().chain(&mut workflow.scheduled) {
+                    next.call = next.in_words(known);
+                    next.pays.iter_mut().for_each(|pays| pays.put_into_words(known));
+                }
+                workflow.name_missing_tokens(&vault.tokens);
+            }
+        }
+    }
+
+    /// Calls a contract in a process of ours, and returns the calls that it makes. Empty where that is impossible.
+    async fn traced(&self, from: Address, to: Address, data: Vec<u8>) -> Vec<Step> {
+        let call = json!([{ "from": from, "to": to, "data": Bytes::from(data) }, at(self.block.hash)]);
+        let request = Request::new("eth_call", &call).anchored(Anchor::Hash(self.block.hash));
+        self.tracer.trace(&request).await.unwrap_or_default()
+    }
+}

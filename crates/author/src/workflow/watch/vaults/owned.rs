@@ -1,0 +1,115 @@
+//! Finds an owner's accounts and vaults. No contract lists them, so those that have workflows are asked whom they belong to.
+
+use std::collections::BTreeSet;
+
+use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol;
+use alloy::sol_types::{SolCall, SolEvent};
+use anyhow::Context;
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
+use ditto_chain::{Request, Rpc, RpcError};
+use ditto_executor::contracts::DittoEntryPoint::{
+    DittoEntryPointRegisterWorkflow as Registered, getActiveWorkflowsCall, getAmountActiveWorkflowsCall,
+};
+use serde_json::json;
+
+use super::Place;
+use super::runs::QUESTIONS;
+use crate::workflow::nodes::Block;
+use crate::workflow::watch::logs::logs;
+use crate::workflow::watch::network::Network;
+
+/// Workflows per page: 32 KB of an answer.
+const PAGE: u64 = 500;
+
+sol! {
+    /// Vaults, and most other contracts with one owner (ERC-173).
+    function owner() external view returns (address);
+    /// Accounts whose owner is a key.
+    function signer() external view returns (address);
+    /// A Safe, which has several owners.
+    function isOwner(address owner) external view returns (bool);
+}
+
+/// The active workflows of all vaults.
+///
+/// # Errors
+/// When the endpoint does not answer.
+pub async fn active(place: &Place) -> anyhow::Result<BTreeSet<(Address, U256)>> {
+    let Place { rpc, entry_point, block, .. } = place;
+    let count: u64 = rpc.call(*entry_point, &getAmountActiveWorkflowsCall {}, block.hash).await?.saturating_to();
+    let step = usize::try_from(PAGE)?;
+    let pages = (0..count).step_by(step).map(|from| {
+        let page = getActiveWorkflowsCall { from: U256::from(from), to: U256::from(from + PAGE) };
+        Request::call(*entry_point, &page.abi_encode(), block.hash)
+    });
+    let mut found = BTreeSet::new();
+    for answer in rpc.ask_all(pages.collect()).await {
+        let page: Bytes = serde_json::from_str(answer?.get())?;
+        let page = getActiveWorkflowsCall::abi_decode_returns(&page)?;
+        found.extend(page.into_iter().map(|workflow| (workflow.vaultAddress, workflow.workflowId)));
+    }
+    Ok(found)
+}
+
+/// The vaults that belong to this address, and itself, if it has workflows at the entry point.
+///
+/// # Errors
+/// When the endpoint does not answer.
+pub async fn vaults(place: &Place, owner: Address) -> anyhow::Result<Vec<Address>> {
+    let mut all: BTreeSet<Address> = active(place).await?.into_iter().map(|(vault, _)| vault).collect();
+    // Vaults whose workflows have ended may still have money.
+    let filter = json!({ "address": place.entry_point, "topics": [Registered::SIGNATURE_HASH] });
+    let registered = logs(&place.rpc, &filter, (0, place.block.number), QUESTIONS).await;
+    let registered = registered.context("the endpoint does not return the DittoEntryPoint's events")?;
+    all.extend(registered.logs.iter().filter_map(|log| Some(Registered::decode_log(&log.inner).ok()?.vault)));
+    Ok(belonging(&place.rpc, &place.block, owner, all).await?)
+}
+
+/// The accounts with workflows in the registry that belong to this address, and itself, if it has some.
+///
+/// # Errors
+/// When the endpoint does not answer.
+pub async fn accounts(network: &Network, owner: Address) -> anyhow::Result<Vec<Address>> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let filter = json!({ "address": contracts.registry, "topics": [WorkflowPublished::SIGNATURE_HASH] });
+    let published = logs(rpc, &filter, (*first_block, block.number), QUESTIONS).await;
+    let published = published.context("the endpoint does not return the registry's events")?;
+    let account = |log: &alloy::rpc::types::Log| log.topics().get(2).map(|topic| Address::from_word(*topic));
+    let all: BTreeSet<Address> = published.logs.iter().filter_map(account).collect();
+    Ok(belonging(rpc, block, owner, all).await?)
+}
+
+/// Those of these contracts that name this address as their owner, and itself.
+async fn belonging(
+    rpc: &Rpc,
+    block: &Block,
+    owner: Address,
+    contracts: BTreeSet<Address>,
+) -> Result<Vec<Address>, RpcError> {
+    let questions = [ownerCall {}.abi_encode(), signerCall {}.abi_encode(), isOwnerCall { owner }.abi_encode()];
+    let yes = [owner.into_word(), owner.into_word(), U256::ONE.into()];
+    let asked = contracts
+        .iter()
+        .flat_map(|contract| questions.iter().map(|question| Request::call(*contract, question, block.hash)));
+    let mut answers = rpc.ask_all(asked.collect()).await.into_iter();
+    let mut found = Vec::new();
+    for contract in contracts {
+        let mut is_owner = contract == owner;
+        for (answer, yes) in answers.by_ref().take(questions.len()).zip(&yes) {
+            match answer {
+                Ok(answer) => {
+                    let returned: Option<Bytes> = serde_json::from_str(answer.get()).ok();
+                    is_owner |= returned.is_some_and(|returned| returned.as_ref() == yes.as_slice());
+                }
+                // It has no such function.
+                Err(RpcError::Reverted(_) | RpcError::Node { .. }) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        if is_owner {
+            found.push(contract);
+        }
+    }
+    Ok(found)
+}

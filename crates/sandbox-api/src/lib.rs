@@ -1,0 +1,15 @@
+//! The sandbox's interface, without a JavaScript engine: jobs, their limits, the chain reads that a run may make, and
+//! outcomes. Code that only describes runs depends on this crate; `ditto-sandbox` executes them.
+
+pub mod edition;
+pub mod event;
+pub mod job;
+pub mod limits;
+pub mod outcome;
+pub mod read;
+
+pub use edition::Edition;
+pub use event::Event;
+pub use job::{ReadAnswer, ReadReply, ReadRequest, Reads};
+pub use outcome::Call;
+pub use read::{BLOCK_FIELDS, LOG_ALTERNATIVES, LOG_RANGE_BLOCKS, Read, STATE_BLOCKS};

@@ -1,0 +1,3 @@
+//! Sends transactions.
+
+pub mod sender;

@@ -1,0 +1,17 @@
+//! The workflow model that operators and the authors' tools share.
+//!
+//! - [`registry`], [`curated`]: published workflows with their triggers and options, and the versions that curators announce;
+//! - [`policy`]: the calls that a session allows;
+//! - [`slot`], [`reads`]: the inputs of a run, and its cached chain reads;
+//! - [`dry_run`]: executing an operation at the pin without sending it;
+//! - [`history`]: the recorded results of runs.
+//!
+//! It links no JavaScript engine.
+
+pub mod curated;
+pub mod dry_run;
+pub mod history;
+pub mod policy;
+pub mod reads;
+pub mod registry;
+pub mod slot;

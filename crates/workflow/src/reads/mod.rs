@@ -1,0 +1,339 @@
+//! Answers the reads of runs at the slot's pins, each distinct read once.
+//!
+//! A read means the same as a single request by block hash, with a fixed sender and gas. Identical reads of a block
+//! are sent once, whichever run, workflow or slot comes first, and concurrent callers share the request. A failure
+//! reaches all callers that wait, and is not cached: the next caller tries again.
+
+mod answer;
+mod config;
+pub mod prefetch;
+
+use std::collections::{BTreeMap, HashSet};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use alloy::primitives::B256;
+use ditto_chain::RpcError;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::proposal::Pin;
+use ditto_sandbox_api::{Read, ReadAnswer, ReadReply, ReadRequest, Reads};
+use futures::FutureExt;
+use metrics::Counter;
+use moka::future::Cache;
+use moka::policy::EvictionPolicy;
+use tokio::runtime::Handle;
+use tracing::{Instrument, Span};
+
+use crate::slot::Chains;
+pub use config::ReadsConfig;
+
+/// Estimated size of an entry besides its answer: its key, and the cache's overhead.
+const ENTRY_BYTES: u64 = 512;
+/// Time after which an unused answer is removed: its slot is over.
+const IDLE: Duration = Duration::from_secs(120);
+/// Longest call data that is remembered for prefetching, in bytes.
+const LONGEST_AHEAD: usize = 4_096;
+/// Slots whose reads are remembered: the last one, and those in progress.
+const SLOTS: usize = 4;
+
+/// The cache of reads, shared by all chains and slots.
+#[derive(Debug)]
+pub struct ReadCache {
+    chains: Arc<Chains>,
+    answers: Cache<Key, Arc<Kept>>,
+    prefetch: usize,
+    /// The reads of the last slots' runs.
+    used: Mutex<BTreeMap<Slot, Arc<Used>>>,
+    meters: Meters,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Key {
+    chain_id: u64,
+    block: B256,
+    read: Read,
+}
+
+#[derive(Debug)]
+struct Kept {
+    answer: ReadAnswer,
+    /// Prefetched, and not used by a run yet.
+    ahead: AtomicBool,
+}
+
+/// The reads of a slot's runs, by chain.
+type Used = Mutex<BTreeMap<u64, HashSet<Read>>>;
+
+struct Meters {
+    hits: Counter,
+    joined: Counter,
+    misses: Counter,
+    prefetched: Counter,
+    prefetch_used: Counter,
+    failed: Counter,
+    refused: Counter,
+}
+
+impl std::fmt::Debug for Meters {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Meters")
+    }
+}
+
+impl Meters {
+    fn new() -> Self {
+        let zeroed = |counter: Counter| {
+            counter.increment(0);
+            counter
+        };
+        Self {
+            hits: zeroed(metrics::counter!("ditto_reads_total", "cache" => "hit")),
+            joined: zeroed(metrics::counter!("ditto_reads_total", "cache" => "joined")),
+            misses: zeroed(metrics::counter!("ditto_reads_total", "cache" => "miss")),
+            prefetched: zeroed(metrics::counter!("ditto_reads_prefetched_total")),
+            prefetch_used: zeroed(metrics::counter!("ditto_reads_prefetch_used_total")),
+            failed: zeroed(metrics::counter!("ditto_reads_failed_total", "reason" => "node")),
+            refused: zeroed(metrics::counter!("ditto_reads_failed_total", "reason" => "refused")),
+        }
+    }
+}
+
+impl ReadCache {
+    /// Creates a cache for these chains.
+    #[must_use]
+    pub fn new(chains: Arc<Chains>, config: &ReadsConfig) -> Arc<Self> {
+        // The minimum weight of an entry, so that no more than `cache_entries` fit.
+        let least = config.cache_bytes.div_ceil(config.cache_entries.max(1)).max(ENTRY_BYTES);
+        let weigh = move |key: &Key, kept: &Arc<Kept>| {
+            let bytes = (size(key) + weight(&kept.answer)) as u64 + ENTRY_BYTES;
+            u32::try_from(bytes.max(least)).unwrap_or(u32::MAX)
+        };
+        let answers = Cache::builder()
+            .max_capacity(config.cache_bytes)
+            .weigher(weigh)
+            // A new slot's reads are worth more than an old slot's popular ones.
+            .eviction_policy(EvictionPolicy::lru())
+            .time_to_idle(IDLE)
+            .build();
+        let (prefetch, used) = (config.prefetch, Mutex::default());
+        Arc::new(Self { chains, answers, prefetch, used, meters: Meters::new() })
+    }
+
+    /// The reads of a slot at its pins.
+    #[must_use]
+    pub fn slot(self: &Arc<Self>, slot: Slot, pins: &[Pin]) -> SlotReads {
+        let used = {
+            let mut slots = self.used.lock().unwrap_or_else(PoisonError::into_inner);
+            let used = slots.entry(slot).or_default().clone();
+            while slots.len() > SLOTS {
+                slots.pop_first();
+            }
+            used
+        };
+        metrics::gauge!("ditto_reads_cache_entries").set(self.answers.entry_count() as f64);
+        metrics::gauge!("ditto_reads_cache_bytes").set(self.answers.weighted_size() as f64);
+        let pins = pins.iter().map(|pin| (pin.chain_id, *pin)).collect();
+        SlotReads { cache: self.clone(), pins, used, warned: AtomicBool::new(false) }
+    }
+
+    /// Repeats the previous slot's reads of a chain at this slot's pin, and returns their number. If the slot before that had reads,
+    /// only those of both are repeated: an overloaded operator runs other workflows in every slot. Dropping the future cancels
+    /// requests that no run waits for.
+    pub async fn prefetch(self: &Arc<Self>, slot: Slot, pin: Pin) -> usize {
+        let [last, before] = [1, 2].map(|back| self.used_in(slot.checked_sub(back), pin.chain_id));
+        let recurs = |read: &Read| before.is_empty() || before.contains(read);
+        let reads: Vec<Read> = last.into_iter().filter(recurs).take(self.prefetch).collect();
+        let count = reads.len();
+        let ahead = reads.into_iter().map(|read| {
+            let cache = self.clone();
+            // An error is reported when a run asks.
+            async move { drop(cache.fetch(read, pin, true).await) }
+        });
+        futures::future::join_all(ahead).await;
+        count
+    }
+
+    /// What a slot's runs have read of a chain.
+    fn used_in(&self, slot: Option<Slot>, chain_id: u64) -> HashSet<Read> {
+        let used = slot.and_then(|slot| self.used.lock().unwrap_or_else(PoisonError::into_inner).get(&slot).cloned());
+        used.and_then(|used| used.lock().unwrap_or_else(PoisonError::into_inner).get(&chain_id).cloned())
+            .unwrap_or_default()
+    }
+
+    /// Reads at any block. `Failed` means that this operator cannot read it.
+    pub async fn at(&self, pin: Pin, read: Read) -> ReadAnswer {
+        if let Some(answer) = answer::known(&read, &pin) {
+            return answer;
+        }
+        self.fetch(read, pin, false).await.unwrap_or_else(|error| {
+            self.meters.failed.increment(1);
+            tracing::warn!(chain = pin.chain_id, block = pin.number, %error, "a read failed");
+            ReadAnswer::Failed
+        })
+    }
+
+    /// The answer from the cache, a pending request, or a new one.
+    async fn fetch(&self, read: Read, pin: Pin, ahead: bool) -> Result<ReadAnswer, Arc<RpcError>> {
+        let Some(node) = self.chains.get(&pin.chain_id) else {
+            return Err(Arc::new(RpcError::shape(pin.chain_id, "the chain is not configured")));
+        };
+        let key = Key { chain_id: pin.chain_id, block: pin.hash, read };
+        let mut asked = false;
+        let known = self.answers.get(&key).await;
+        let hit = known.is_some();
+        let kept = match known {
+            Some(kept) => Ok(kept),
+            None => {
+                let ask = async {
+                    asked = true;
+                    let answer = answer::ask(node, &key.read, &pin).await?;
+                    Ok(Arc::new(Kept { answer, ahead: AtomicBool::new(ahead) }))
+                };
+                self.answers.try_get_with_by_ref(&key, ask).await
+            }
+        };
+        let meters = &self.meters;
+        if ahead {
+            meters.prefetched.increment(u64::from(asked));
+        } else {
+            let counter = match (hit, asked) {
+                (true, _) => &meters.hits,
+                (false, true) => &meters.misses,
+                (false, false) => &meters.joined,
+            };
+            counter.increment(1);
+            if let Ok(kept) = &kept
+                && kept.ahead.swap(false, Ordering::Relaxed)
+            {
+                meters.prefetch_used.increment(1);
+            }
+        }
+        kept.map(|kept| kept.answer.clone())
+    }
+}
+
+/// Estimated heap size of a key.
+fn size(key: &Key) -> usize {
+    held(&key.read)
+}
+
+fn held(read: &Read) -> usize {
+    match read {
+        Read::Call { data, .. } | Read::CallFrom { data, .. } => data.len(),
+        Read::Past { read, .. } => size_of::<Read>() + held(read),
+        Read::Logs { address, topics, .. } => {
+            20 * address.len() + topics.iter().map(|topic| 24 + 32 * topic.len()).sum::<usize>()
+        }
+        _ => 0,
+    }
+}
+
+fn weight(answer: &ReadAnswer) -> usize {
+    match answer {
+        ReadAnswer::Ok(json) => json.len(),
+        ReadAnswer::Reverted(data) => data.len(),
+        ReadAnswer::Failed => 0,
+    }
+}
+
+/// Whether the next slot will probably repeat the read, and it is small enough to remember. Reads that name block
+/// numbers change with every slot, and a stranger's long call data should not use memory for four slots.
+fn recurs(read: &Read) -> bool {
+    match read {
+        Read::Call { data, .. } | Read::CallFrom { data, .. } => data.len() <= LONGEST_AHEAD,
+        Read::Balance { .. } | Read::Code { .. } | Read::StorageAt { .. } => true,
+        Read::Past { .. } | Read::BlockNumber | Read::Block { .. } | Read::Logs { .. } => false,
+    }
+}
+
+/// The reads of one slot.
+#[derive(Debug)]
+pub struct SlotReads {
+    cache: Arc<ReadCache>,
+    pins: BTreeMap<u64, Pin>,
+    used: Arc<Used>,
+    /// Only the first failure of a slot is logged as a warning; the others are counted.
+    warned: AtomicBool,
+}
+
+impl SlotReads {
+    /// Reads at these pins with a separate cache: for a single run, and for tests.
+    #[must_use]
+    pub fn new(chains: Arc<Chains>, pins: &[Pin]) -> Self {
+        ReadCache::new(chains, &ReadsConfig::default()).slot(0, pins)
+    }
+
+    /// The readable chains.
+    #[must_use]
+    pub fn chain_ids(&self) -> Vec<u64> {
+        self.pins.keys().copied().collect()
+    }
+
+    /// Reads at the slot's pin of that chain. `Failed` means that this operator cannot read it.
+    pub async fn read(&self, chain_id: u64, read: Read) -> ReadAnswer {
+        let Some(pin) = self.pins.get(&chain_id) else {
+            self.cache.meters.refused.increment(1);
+            return ReadAnswer::Failed;
+        };
+        if let Some(answer) = answer::known(&read, pin) {
+            return answer;
+        }
+        if recurs(&read) {
+            let mut used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
+            let used = used.entry(chain_id).or_default();
+            if used.len() < self.cache.prefetch {
+                used.insert(read.clone());
+            }
+        }
+        match self.cache.fetch(read, *pin, false).await {
+            Ok(answer) => answer,
+            Err(error) => {
+                self.cache.meters.failed.increment(1);
+                if self.warned.swap(true, Ordering::Relaxed) {
+                    tracing::debug!(chain = chain_id, %error, "a read failed");
+                } else {
+                    tracing::warn!(chain = chain_id, %error, "a read failed; further failures in this slot are only counted");
+                }
+                ReadAnswer::Failed
+            }
+        }
+    }
+
+    async fn answer(&self, request: ReadRequest) -> ReadAnswer {
+        match request.read() {
+            Ok(read) => self.read(request.chain_id, read).await,
+            // The SDK sends only valid requests, so the child process was compromised.
+            Err(error) => {
+                self.cache.meters.refused.increment(1);
+                tracing::warn!(chain = request.chain_id, %error, "a run sent an invalid read request");
+                ReadAnswer::Failed
+            }
+        }
+    }
+}
+
+/// Connects [`SlotReads`] to the sandbox, whose interface is synchronous.
+pub struct Reader {
+    pub reads: Arc<SlotReads>,
+    /// The runtime on which the reads wait.
+    pub runtime: Handle,
+    /// The context of the run's log lines.
+    pub span: Span,
+}
+
+impl Reads for Reader {
+    fn read(&self, request: ReadRequest, reply: ReadReply) {
+        let reads = self.reads.clone();
+        let answering = async move { reply.answer(reads.answer(request).await) };
+        let mut answering = Box::pin(answering.instrument(self.span.clone()));
+        // Most answers are in the cache. Then no other thread has to wake, and the run goes on at once.
+        let _runtime = self.runtime.enter();
+        if answering.as_mut().now_or_never().is_none() {
+            self.runtime.spawn(answering);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

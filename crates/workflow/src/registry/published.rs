@@ -1,0 +1,310 @@
+//! The workflows published up to a block, as derived from the registry's events, with a way back.
+//!
+//! Pure state. It remembers the block of each publication and cancellation, and a few checkpoints (number and hash
+//! of a block up to which all events are applied). After a reorganisation, the state returns to the oldest
+//! checkpoint, at least [`DEPTH`] blocks earlier, and continues from there; only a deeper reorganisation starts
+//! from an empty state.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+
+use alloy::primitives::{Address, B256, keccak256};
+use alloy::rpc::types::Log;
+use alloy::sol_types::{SolEvent, SolValue};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::Edition;
+use ditto_protocol::paymaster::{Payer, Paymaster};
+use ditto_protocol::task::{Occurrence, WorkflowId};
+
+use super::options::{Options, OptionsError, for_script};
+use super::triggers::{Condition, EventFilter, Limit, Span, Trigger, TriggerError};
+
+/// Depth of a reorganisation that needs no complete reread.
+const DEPTH: u64 = 64;
+
+#[derive(Clone, Debug)]
+pub struct Workflow {
+    pub id: WorkflowId,
+    /// The smart account for which it acts.
+    pub account: Address,
+    /// keccak256 of its code.
+    pub code_hash: B256,
+    /// The session with which it acts.
+    pub session_key: Address,
+    /// Its triggers, or why it can never be due.
+    pub triggers: Result<Vec<Trigger>, TriggerError>,
+    /// keccak256 of the published triggers.
+    pub trigger_hash: B256,
+    /// Its arguments, as UTF-8 JSON.
+    pub args: String,
+    /// What its script sees of them, once it has run.
+    pub script_args: OnceLock<String>,
+    /// Its options of the second edition, or why they are invalid.
+    pub options: Result<Options, OptionsError>,
+    /// First second of its validity.
+    pub valid_after: u64,
+    /// Last second of its validity; 0 for no limit.
+    pub valid_until: u64,
+    /// Unix time of the publication's block.
+    pub published_at: u64,
+}
+
+impl Workflow {
+    /// A workflow without triggers or owner, as a starting point for tests.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn bare(id: WorkflowId) -> Self {
+        Self {
+            id,
+            account: Address::ZERO,
+            code_hash: B256::ZERO,
+            session_key: Address::ZERO,
+            triggers: Ok(Vec::new()),
+            trigger_hash: B256::ZERO,
+            args: String::new(),
+            script_args: OnceLock::new(),
+            options: Ok(Options::default()),
+            valid_after: 0,
+            valid_until: 0,
+            published_at: 0,
+        }
+    }
+
+    /// The same workflow with the code that runs for it.
+    #[must_use]
+    pub fn running(self: &Arc<Self>, code_hash: B256) -> Arc<Self> {
+        if code_hash == self.code_hash { self.clone() } else { Arc::new(Self { code_hash, ..Self::clone(self) }) }
+    }
+
+    /// Its arguments for the script, in the second edition.
+    #[must_use]
+    pub fn script_args(&self) -> &str {
+        self.script_args.get_or_init(|| for_script(&self.args))
+    }
+
+    /// Whether it may be due in these slots, judging by slots and publication time, with `lag` as the pin lag of
+    /// the target chain. It must be published by the last slot's pin and valid then, and no trigger may exclude the
+    /// slots. Events before its publication do not count, so with event triggers it must have been published before
+    /// the first slot's window.
+    #[must_use]
+    pub fn may_be_due(&self, span: Span, schedule: &SlotSchedule, lag: u64) -> bool {
+        let Ok(triggers) = &self.triggers else { return false };
+        let before = schedule.start_seconds(span.first.saturating_sub(1)).saturating_sub(lag);
+        let in_time = self.events().next().is_none() || self.published_at <= before;
+        let fire = triggers.iter().all(|trigger| trigger.may_fire(span, schedule));
+        in_time && fire && !triggers.is_empty() && self.is_open(span.last, schedule, lag)
+    }
+
+    /// Whether it is published by a slot's pin, and valid in the slot.
+    #[must_use]
+    pub fn is_open(&self, slot: Slot, schedule: &SlotSchedule, lag: u64) -> bool {
+        let start = schedule.start_seconds(slot);
+        let published = self.published_at <= start.saturating_sub(lag);
+        published && self.valid_after <= start && (self.valid_until == 0 || start <= self.valid_until)
+    }
+
+    /// Whether it has one operation in flight at a time: in the second edition all workflows do, except those that
+    /// request several.
+    #[must_use]
+    pub fn takes_turns(&self, edition: Edition) -> bool {
+        edition == Edition::Two && !self.options.as_ref().is_ok_and(|options| options.overlap)
+    }
+
+    /// The nonce lane of this occurrence's operation. A workflow with one operation in flight has one nonce: of the
+    /// operations decided on the same state, the EntryPoint accepts one.
+    #[must_use]
+    pub fn lane(&self, occurrence: Occurrence, edition: Edition) -> u32 {
+        if self.takes_turns(edition) { occurrence.workflow_lane() } else { occurrence.lane() }
+    }
+
+    /// Whether it has an interval or a schedule, so that slots alone determine when it may be due.
+    #[must_use]
+    pub fn is_scheduled(&self) -> bool {
+        self.triggers().iter().any(|trigger| matches!(trigger, Trigger::Interval { .. } | Trigger::Cron(_)))
+    }
+
+    /// Whether all of its schedules match a slot.
+    #[must_use]
+    pub fn schedule_names(&self, slot: Slot, schedule: &SlotSchedule) -> bool {
+        self.triggers().iter().all(|trigger| trigger.fires(slot, schedule))
+    }
+
+    /// The contract that pays for its operations instead of the account. The first edition has none.
+    #[must_use]
+    pub fn paymaster(&self, edition: Edition) -> Option<&Paymaster> {
+        self.options.as_ref().ok().filter(|_| edition == Edition::Two)?.paymaster.as_ref()
+    }
+
+    /// Who pays for its operations.
+    #[must_use]
+    pub fn payer(&self, edition: Edition) -> Payer {
+        match self.paymaster(edition) {
+            Some(paymaster) => Payer::Paymaster(paymaster.address),
+            None => Payer::Account(self.account),
+        }
+    }
+
+    /// Its execution limit.
+    #[must_use]
+    pub fn limit(&self) -> Option<Limit> {
+        self.triggers().iter().find_map(|trigger| match trigger {
+            Trigger::Limit(limit) => Some(*limit),
+            _ => None,
+        })
+    }
+
+    /// Its event triggers, with their indices.
+    pub fn events(&self) -> impl Iterator<Item = (u8, &EventFilter)> {
+        self.numbered().filter_map(|(at, trigger)| match trigger {
+            Trigger::Event(event) => Some((at, &**event)),
+            _ => None,
+        })
+    }
+
+    /// Its condition triggers, with their indices.
+    pub fn conditions(&self) -> impl Iterator<Item = (u8, &Condition)> {
+        self.numbered().filter_map(|(at, trigger)| match trigger {
+            Trigger::Condition(condition) => Some((at, &**condition)),
+            _ => None,
+        })
+    }
+
+    /// The chains that its triggers read.
+    pub fn chains(&self) -> impl Iterator<Item = u64> {
+        let events = self.events().map(|(_, event)| event.chain_id);
+        events.chain(self.conditions().map(|(_, condition)| condition.chain_id))
+    }
+
+    /// Whether it has a readable trigger.
+    #[must_use]
+    pub fn has_triggers(&self) -> bool {
+        !self.triggers().is_empty()
+    }
+
+    pub(super) fn triggers(&self) -> &[Trigger] {
+        self.triggers.as_deref().unwrap_or_default()
+    }
+
+    fn numbered(&self) -> impl Iterator<Item = (u8, &Trigger)> {
+        // The registry accepts at most eight triggers.
+        (0u8..).zip(self.triggers())
+    }
+
+    /// A workflow as the registry has it, with the Unix time of its publication's block.
+    #[must_use]
+    pub fn new(id: WorkflowId, published: WorkflowRegistry::Workflow, published_at: u64) -> Self {
+        let args = String::from_utf8_lossy(&published.args).into_owned();
+        let trigger_hash = keccak256(published.triggers.abi_encode());
+        let triggers =
+            Trigger::parse_all(published.triggers.iter().map(|trigger| (trigger.kind, trigger.data.as_ref())));
+        Self {
+            id,
+            account: published.account,
+            code_hash: published.codeHash,
+            session_key: published.sessionKey,
+            triggers,
+            trigger_hash,
+            options: Options::read(&args),
+            args,
+            script_args: OnceLock::new(),
+            valid_after: published.validAfter.to(),
+            valid_until: published.validUntil.to(),
+            published_at,
+        }
+    }
+}
+
+/// A change in an event of the registry.
+#[derive(Clone, Debug)]
+pub enum Change {
+    /// A workflow was published.
+    Published(Arc<Workflow>),
+    /// A workflow was cancelled.
+    Cancelled(WorkflowId),
+}
+
+impl Change {
+    /// The change in a log, given its block's time; `None` for irrelevant events.
+    #[must_use]
+    pub fn read(log: &Log, block_time: u64) -> Option<Self> {
+        if let Ok(cancelled) = WorkflowRegistry::WorkflowCancelled::decode_log(&log.inner) {
+            return Some(Self::Cancelled(cancelled.id));
+        }
+        let event = WorkflowRegistry::WorkflowPublished::decode_log(&log.inner).ok()?;
+        Some(Self::Published(Arc::new(Workflow::new(event.data.id, event.data.workflow, block_time))))
+    }
+}
+
+#[derive(Debug)]
+struct Entry {
+    workflow: Arc<Workflow>,
+    published_in: u64,
+    cancelled_in: Option<u64>,
+}
+
+#[derive(Debug, Default)]
+pub struct Published {
+    /// Cancelled workflows stay until no rewind can reach a time before their cancellation.
+    entries: BTreeMap<WorkflowId, Entry>,
+    /// The checkpoints: the last one at least [`DEPTH`] below the newest, and all above it.
+    checkpoints: BTreeMap<u64, B256>,
+}
+
+impl Published {
+    /// Number and hash of the last block whose events are applied.
+    #[must_use]
+    pub fn synced(&self) -> Option<(u64, B256)> {
+        self.checkpoints.last_key_value().map(|(number, hash)| (*number, *hash))
+    }
+
+    /// The workflows that are published and not cancelled.
+    pub fn workflows(&self) -> impl Iterator<Item = &Arc<Workflow>> {
+        self.entries.values().filter(|entry| entry.cancelled_in.is_none()).map(|entry| &entry.workflow)
+    }
+
+    /// Applies an event. Repeating an event changes nothing.
+    pub fn apply(&mut self, block: u64, change: Change) {
+        match change {
+            Change::Published(workflow) => {
+                let cancelled_in = self.entries.get(&workflow.id).and_then(|entry| entry.cancelled_in);
+                self.entries.insert(workflow.id, Entry { workflow, published_in: block, cancelled_in });
+            }
+            Change::Cancelled(id) => {
+                if let Some(entry) = self.entries.get_mut(&id) {
+                    entry.cancelled_in.get_or_insert(block);
+                }
+            }
+        }
+    }
+
+    /// Records that all events up to this block are applied.
+    pub fn reached(&mut self, number: u64, hash: B256) {
+        self.checkpoints.insert(number, hash);
+        let deep = self.checkpoints.range(..=number.saturating_sub(DEPTH)).next_back().map(|(number, _)| *number);
+        if let Some(oldest) = deep {
+            self.checkpoints = self.checkpoints.split_off(&oldest);
+            self.entries.retain(|_, entry| entry.cancelled_in.is_none_or(|block| block > oldest));
+        }
+    }
+
+    /// Returns to the oldest checkpoint, and returns its block number. `None` when there is none below the newest,
+    /// or it is above `highest`: then the state becomes empty.
+    pub fn rewind(&mut self, highest: u64) -> Option<u64> {
+        let synced = self.synced()?.0;
+        let oldest = self.checkpoints.keys().next().copied().filter(|oldest| *oldest < synced && *oldest <= highest);
+        let Some(oldest) = oldest else {
+            *self = Self::default();
+            return None;
+        };
+        self.checkpoints.retain(|number, _| *number <= oldest);
+        self.entries.retain(|_, entry| entry.published_in <= oldest);
+        for entry in self.entries.values_mut() {
+            entry.cancelled_in = entry.cancelled_in.filter(|block| *block <= oldest);
+        }
+        Some(oldest)
+    }
+}
+
+#[cfg(test)]
+mod tests;

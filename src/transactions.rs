@@ -1,0 +1,256 @@
+//! Shows a transaction to OBLS, or to a DittoEntryPoint, and sends it on request.
+//!
+//! Nothing is sent without `--send`. With it, the user must confirm in the terminal or pass `--yes`.
+
+use std::io::{IsTerminal, Write};
+use std::sync::Arc;
+
+use alloy::primitives::utils::{format_ether, format_units};
+use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::signers::local::PrivateKeySigner;
+use alloy::sol_types::{SolCall, SolInterface};
+use anstream::println;
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_executor::contracts::DittoEntryPoint::DittoEntryPointErrors;
+use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors;
+use ditto_stake::bindings::treasury::Rewards::RewardsErrors;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::config::OperatorConfig;
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
+use ditto_tx::sender::{Intent, Sender};
+
+/// Whether to send, and the output format.
+#[derive(Args)]
+pub struct SendFlags {
+    /// Send the transaction. Without this flag, it is only shown.
+    #[arg(long)]
+    pub send: bool,
+    /// Send without asking.
+    #[arg(long, short, requires = "send")]
+    pub yes: bool,
+    /// Print JSON. With `--send`, requires `--yes`.
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// The sender, with or without its key.
+pub(crate) struct Caller {
+    pub address: Address,
+    pub key: Option<PrivateKeySigner>,
+    /// Its role for the operator.
+    pub role: &'static str,
+}
+
+/// The call, and the texts about it.
+pub(crate) struct Call<'a> {
+    pub what: &'a str,
+    pub name: &'a str,
+    pub data: Vec<u8>,
+    /// The next steps.
+    pub next: &'a str,
+}
+
+/// The chain's state before anything is sent.
+pub(crate) struct Place {
+    rpc: Arc<Rpc>,
+    /// The contract that is called.
+    pub obls: Address,
+    /// Its name.
+    name: &'static str,
+    block: Block,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Block {
+    hash: B256,
+    #[serde(default)]
+    timestamp: U64,
+    #[serde(default)]
+    base_fee_per_gas: U256,
+}
+
+impl Place {
+    pub async fn look(config: &OperatorConfig) -> anyhow::Result<Self> {
+        let target = config.network.target_chain;
+        let obls = config.contracts().context("the target chain names no contracts")?.obls;
+        let chain = config.chains.get(&target).context("the target chain has no table")?;
+        let rpc = Arc::new(Rpc::new(target, chain)?);
+        // On the wrong chain, the transaction would be useless but still cost money.
+        rpc.check_chain_ids().await?;
+        let place = Self::now(rpc, obls).await?;
+        let code: Bytes = place.rpc.ask_for(Request::new("eth_getCode", &json!([obls, at(place.block.hash)]))).await?;
+        if code.is_empty() {
+            bail!("there is no contract at {obls} on chain {target}: correct `chains.{target}.contracts.obls`");
+        }
+        Ok(place)
+    }
+
+    /// Reads OBLS at the chain's latest block.
+    pub async fn now(rpc: Arc<Rpc>, obls: Address) -> anyhow::Result<Self> {
+        let block: Block = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["latest", false]))).await?;
+        Ok(Self { rpc, obls, name: "OBLS", block })
+    }
+
+    /// Another contract, at the chain's latest block.
+    pub async fn of(rpc: Arc<Rpc>, contract: Address, name: &'static str) -> anyhow::Result<Self> {
+        Ok(Self { name, ..Self::now(rpc, contract).await? })
+    }
+
+    /// Hash of that block.
+    pub fn block(&self) -> B256 {
+        self.block.hash
+    }
+
+    /// Unix time of that block.
+    pub fn time(&self) -> u64 {
+        self.block.timestamp.to()
+    }
+
+    /// Calls the contract.
+    pub async fn ask<C: SolCall>(&self, call: &C) -> anyhow::Result<C::Return> {
+        let answer = self.rpc.call(self.obls, call, self.block.hash).await;
+        answer.with_context(|| format!("{} does not answer", self.name))
+    }
+
+    /// A sender with this key, at the current gas price.
+    pub async fn sender(&self, key: PrivateKeySigner) -> anyhow::Result<Sender> {
+        Sender::new(self.rpc.clone(), key, self.block.base_fee_per_gas.saturating_to()).await
+    }
+
+    /// A controller's registration at OBLS; `None` when it is not registered.
+    pub async fn operator(&self, controller: Address) -> anyhow::Result<Option<OBLS::operatorOfReturn>> {
+        let found = self.rpc.call(self.obls, &OBLS::operatorOfCall { controller }, self.block.hash).await;
+        let found = found.context("OBLS does not say who is registered")?;
+        Ok((!found.member.key.is_empty()).then_some(found))
+    }
+
+    /// The controller of this delegated signer; zero if there is none.
+    pub async fn controller_of(&self, signer: Address) -> anyhow::Result<Address> {
+        let found = self.rpc.call(self.obls, &OBLS::controllerOfCall { signer }, self.block.hash).await;
+        found.context("OBLS does not say whose signer this is")
+    }
+}
+
+/// Reports that nothing has to be sent.
+pub(crate) fn already(flags: &SendFlags, told: &str, as_json: &Value) -> anyhow::Result<()> {
+    if flags.json {
+        println!("{}", serde_json::to_string_pretty(as_json)?);
+    } else {
+        println!("{GOOD}{told}{GOOD:#}: nothing to do");
+    }
+    Ok(())
+}
+
+/// Shows the transaction, and sends it if requested.
+pub(crate) async fn carry_out(flags: &SendFlags, place: &Place, caller: &Caller, call: Call<'_>) -> anyhow::Result<()> {
+    let Place { rpc, obls, name: contract, block } = place;
+    let Call { what, name, data, next } = call;
+    let intent = Intent { what: what.to_owned(), to: *obls, value: U256::ZERO, data: data.into() };
+    let asked = json!([{ "from": caller.address, "to": intent.to, "data": intent.data }]);
+    let estimate =
+        rpc.ask_for::<U256>(Request::new("eth_estimateGas", &asked)).await.map_err(|error| refused(error, contract))?;
+    // Unused gas is not paid, and the execution may need more by the time it is mined.
+    let gas = estimate.saturating_to::<u64>().saturating_add(estimate.saturating_to::<u64>() / 5);
+    let base_fee = block.base_fee_per_gas.saturating_to::<u128>();
+    // Without a key, the sender is only used for its fee estimate; a Safe chooses its own fees.
+    let sender = match &caller.key {
+        Some(key) => Some(place.sender(key.clone()).await?),
+        None => None,
+    };
+    let price = sender.as_ref().map_or(base_fee.saturating_mul(2), |sender| sender.fees().max);
+    let cost = U256::from(gas).saturating_mul(U256::from(price));
+    let balance: U256 = rpc.ask_for(Request::new("eth_getBalance", &json!([caller.address, "latest"]))).await?;
+    let mut told = json!({
+        "chain": rpc.chain(), "call": name, "from": caller.address, "to": intent.to, "value": "0", "data": intent.data,
+        "gas": gas, "max_fee_per_gas_wei": price.to_string(), "max_cost_wei": cost.to_string(),
+        "balance_wei": balance.to_string(),
+    });
+    if !flags.json {
+        println!("{BOLD}{what}{BOLD:#}\n");
+        println!("  chain  {}", rpc.chain());
+        println!("  call   {name}");
+        println!("  from   {}   {DIM}the {}{DIM:#}", caller.address, caller.role);
+        println!("  to     {}   {DIM}{contract}{DIM:#}", intent.to);
+        println!("  value  0\n  data   {}", intent.data);
+        println!("  gas    {gas} at most, at {} gwei at most", format_units(price, "gwei")?);
+        println!("  cost   {} ether at most; the {} has {}\n", format_ether(cost), caller.role, format_ether(balance));
+    }
+    let (true, Some(sender)) = (flags.send, sender) else {
+        if flags.json {
+            println!("{}", serde_json::to_string_pretty(&told)?);
+        } else if caller.key.is_some() {
+            println!("{WARNING}nothing was sent{WARNING:#}: `--send` sends it");
+        } else {
+            println!("Anybody may see this; only the {} can send it.", caller.role);
+        }
+        return Ok(());
+    };
+    if balance < cost {
+        let (role, address, missing) = (caller.role, caller.address, format_ether(cost - balance));
+        bail!("the {role} {address} has too little: send it {missing} ether more");
+    }
+    if !flags.yes && !confirmed(flags.json)? {
+        bail!("nothing was sent");
+    }
+    let receipt = sender.send(&intent, gas).await?;
+    let (hash, used) = (receipt.transaction_hash, receipt.gas_used);
+    if flags.json {
+        told["transaction"] = json!(hash);
+        told["block"] = json!(receipt.block_number);
+        told["gas_used"] = json!(used);
+        println!("{}", serde_json::to_string_pretty(&told)?);
+    } else {
+        let block = receipt.block_number.unwrap_or_default();
+        println!("{GOOD}done{GOOD:#}  transaction {hash} in block {block}, {used} gas\n{next}");
+    }
+    Ok(())
+}
+
+/// Why the chain would refuse it, with the contract's own reason if it has one.
+fn refused(error: RpcError, contract: &str) -> anyhow::Error {
+    let RpcError::Reverted(data) = &error else {
+        return anyhow::Error::new(error).context("the node tells no gas for it");
+    };
+    if let Ok(why) = DittoEntryPointErrors::abi_decode(data) {
+        return anyhow::anyhow!("{contract} would refuse it: {why:?}");
+    }
+    if let Ok(why) = RewardsErrors::abi_decode(data) {
+        return anyhow::anyhow!("{contract} would refuse it: {why:?}");
+    }
+    if let Ok(why) = ChallengeManagerErrors::abi_decode(data) {
+        return anyhow::anyhow!("{contract} would refuse it: {why:?}");
+    }
+    match OBLS::OBLSErrors::abi_decode(data) {
+        Ok(OBLS::OBLSErrors::KeyInUse(_)) => {
+            anyhow::anyhow!(
+                "OBLS would refuse it: that consensus key is another controller's. Each operator has one of its own"
+            )
+        }
+        Ok(OBLS::OBLSErrors::SignerInUse(_)) => {
+            anyhow::anyhow!("OBLS would refuse it: that signer is another operator's. Each operator has one of its own")
+        }
+        Ok(why) => anyhow::anyhow!("OBLS would refuse it: {why:?}"),
+        Err(_) => anyhow::Error::new(error).context(format!("{contract} would refuse it")),
+    }
+}
+
+fn confirmed(json: bool) -> anyhow::Result<bool> {
+    if json || !std::io::stdin().is_terminal() {
+        bail!("say `--yes` to send: nobody can be asked here");
+    }
+    std::print!("Send? [y/N] ");
+    std::io::stdout().flush()?;
+    let mut answer = String::new();
+    std::io::stdin().read_line(&mut answer)?;
+    Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
+}
+
+pub(crate) fn block_on(work: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<()> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(work)
+}
