@@ -11,7 +11,7 @@ from panels import (A, BOTH, NEVER, O, SELDOM, SHARE, dashboard, each, graph, la
 
 HERE = pathlib.Path(__file__).parent / "dashboards"
 
-# In the order of the pipeline: src/pipeline.rs, crates/settlement/src/pipeline.rs.
+# In the order of the pipeline: src/pipeline/mod.rs, crates/settlement/src/pipeline.rs.
 OPERATOR = ["plan", "simulate", "build", "propose", "judge", "sign", "cast"]
 AGGREGATOR = ["collect", "verify", "ask", "aggregate", "submit", "confirm"]
 

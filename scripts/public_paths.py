@@ -3,7 +3,7 @@
 
 Run it on the commit of a release, and add the output to `testing/released` as a test:
 
-    scripts/public_paths.py > testing/released/tests/RELEASE.rs
+    scripts/public_paths.py > testing/released/tests/paths/all_RELEASE.rs
     scripts/public_paths.py DIRECTORY         reads rustdoc's JSON files from there, and does not run rustdoc
 
 The list has modules, items and enum variants under every path that reaches them, and inherent methods and constants

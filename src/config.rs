@@ -24,8 +24,8 @@ use ditto_sandbox::SandboxConfig;
 use serde::{Deserialize, Serialize};
 
 pub use self::stake::StakeConfig;
-use crate::history::HistoryConfig;
-use crate::standby::StandbyConfig;
+use crate::duties::standby::StandbyConfig;
+use crate::observe::history::HistoryConfig;
 use ditto_workflow::reads::ReadsConfig;
 
 /// Longest time for which missed events can still trigger a workflow, in slots: a day of twelve-second slots.

@@ -17,7 +17,7 @@ use ditto_operator::commands::keys::{entry_point, epoch};
 use ditto_operator::commands::source::Source;
 use ditto_operator::commands::trace::{self, TraceOptions};
 use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, status, top};
-use ditto_operator::metrics;
+use ditto_operator::observe::metrics;
 
 /// Operator of the Ditto network
 #[derive(Parser)]

@@ -1,19 +1,39 @@
-//! The paths under which releases had items that now have another place or name.
+//! Released paths of items that have moved or have another name (docs/promises.md).
 //!
-//! They keep working for programs that use this library, and the operator itself does not use them. `tests/all/rooms`
-//! names each of them, so that one that is gone does not compile.
+//! They exist for programs that use this library; the operator itself does not use them. `testing/released` names each
+//! of them.
 
-pub use crate::checks::{doppelganger as twin, neighbour, no_peers as apart, rules, signer};
 pub use crate::commands::{arguments, check, run, source, top};
+pub use crate::duties::attention;
+pub use crate::duties::challenges;
+pub use crate::duties::stake;
+pub use crate::duties::vaults;
+pub use crate::load::control as load_control;
+pub use crate::load::costs;
+pub use crate::load::offers;
+pub use crate::load::quota;
+pub use crate::observe::agreement;
+pub use crate::observe::checks;
+pub use crate::observe::checks::{doppelganger as twin, neighbour, no_peers as apart, rules, signer};
+pub use crate::observe::income;
+pub use crate::observe::metrics;
+pub use crate::observe::performances;
+pub use crate::observe::slot_stats;
+pub use crate::pipeline::gate;
+pub use crate::pipeline::gossip;
+pub use crate::pipeline::in_flight as turns;
+pub use crate::pipeline::messages;
 pub use ditto_author as authors;
 pub use ditto_author::workflow;
 pub use ditto_workflow::{curated, dry_run, policy, reads, registry};
 pub mod activation {
     pub use crate::config::Activation;
+    pub use crate::duties::activation::*;
 }
 pub mod attest {
-    pub use crate::attest::{late_gossip as reveal, resend as sent};
-    pub use crate::messages::{Ballot, JudgeInput as Item, Judged};
+    pub use crate::pipeline::attest::*;
+    pub use crate::pipeline::attest::{late_gossip as reveal, resend as sent};
+    pub use crate::pipeline::messages::{Ballot, JudgeInput as Item, Judged};
     pub use crate::slashing_protection::{Entry, Journal, JournalError, rollback_guard as since};
     pub mod interchange {
         use std::path::Path;
@@ -49,14 +69,15 @@ pub mod attest {
 pub mod author_api {
     pub use crate::config;
     pub use crate::config::AuthorsConfig;
-    pub use crate::history::{Recent, recent};
+    pub use crate::observe::history::{Recent, recent};
     pub use ditto_author::author_api::{html, page, server};
 }
 pub mod board {
-    pub use crate::slot_stats::{SlotCounts, SlotStats as Board, log_slots};
+    pub use crate::observe::slot_stats::{SlotCounts, SlotStats as Board, log_slots};
 }
 pub mod build {
-    pub use crate::messages::LocalResult as Finding;
+    pub use crate::pipeline::build::*;
+    pub use crate::pipeline::messages::LocalResult as Finding;
     pub use ditto_workflow::dry_run::with_margin;
     pub use ditto_workflow::policy;
     pub use ditto_workflow::policy::account;
@@ -77,8 +98,10 @@ pub mod document {
 }
 pub mod history {
     pub use crate::commands::trace as command;
+    pub use crate::observe::history::*;
 }
 pub mod ingest {
+    pub use crate::pipeline::plan::*;
     pub use ditto_workflow::registry::{
         CodeError, PublishedTrigger, Registry, Trigger, TriggerError, Workflow, options, triggers,
     };
@@ -90,27 +113,28 @@ pub mod keys {
     };
     pub use crate::transactions::SendFlags;
 }
-pub mod pipeline {
-    pub use crate::pipeline::Deps as Parts;
-}
 pub mod propose {
-    pub use crate::messages::ProposeInput as Item;
+    pub use crate::pipeline::messages::ProposeInput as Item;
+    pub use crate::pipeline::propose::*;
 }
 pub mod simulate {
+    pub use crate::pipeline::simulate::*;
     pub use ditto_workflow::reads::{ReadCache, ReadsConfig, SlotReads, prefetch};
 }
 pub mod slot {
     pub use ditto_workflow::slot::{Chains, begins, seed};
 
-    pub use crate::engines::Engines;
-    pub use crate::messages::{Due, Note, SlotContext};
+    pub use crate::pipeline::engines::Engines;
+    pub use crate::pipeline::messages::{Due, Note, SlotContext};
 }
 pub mod standby {
-    pub use crate::messages::FIRST_STANDBYS as FIRST;
-    pub use crate::standby::Deps as Means;
+    pub use crate::duties::standby::Deps as Means;
+    pub use crate::duties::standby::*;
+    pub use crate::pipeline::messages::FIRST_STANDBYS as FIRST;
 }
 pub mod status {
-    pub use crate::status::StatusSource as Vitals;
+    pub use crate::observe::status::StatusSource as Vitals;
+    pub use crate::observe::status::*;
 }
 pub mod terminal {
     pub use ditto_core::terminal::with_causes as in_full;

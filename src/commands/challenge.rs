@@ -14,8 +14,8 @@ use ditto_settlement::evidence::{self, Evidence, Listed};
 use ditto_stake::bindings::challenges::ChallengeManager::{bountyCall, convictionOfCall, freeCall, payBountyCall};
 use serde_json::{Value, json};
 
-use crate::challenges::{Answer, Challenger, files};
 use crate::config::OperatorConfig;
+use crate::duties::challenges::{Answer, Challenger, files};
 use crate::keyring::Keys;
 use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{BOLD, DIM};

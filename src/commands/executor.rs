@@ -23,8 +23,8 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
-use crate::checks::neighbour::{self, Neighbour};
 use crate::config::{KeysConfig, OperatorConfig};
+use crate::observe::checks::neighbour::{self, Neighbour};
 
 /// Longest wait of a command for the chain's head.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -146,7 +146,7 @@ pub fn run(place: &Place, overrides: &[(String, String)], auto_deactivate: bool)
     let signer = signer(&settings.keys)?;
     tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(async {
         let metrics = Metrics::install("ditto-operator", env!("CARGO_PKG_VERSION"))?;
-        crate::metrics::describe_all();
+        crate::observe::metrics::describe_all();
         let address = signer.address();
         let (readiness, stop, began) = (Readiness::new(), CancellationToken::new(), Instant::now());
         let known = Status {

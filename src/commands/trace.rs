@@ -7,7 +7,7 @@ use ditto_protocol::clock::{Clock, Slot, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 
 use crate::config::OperatorConfig;
-use crate::history::{Event, Line, chain, is_ended, trace};
+use crate::observe::history::{Event, Line, chain, is_ended, trace};
 use ditto_core::terminal::with_causes;
 
 #[derive(Args)]

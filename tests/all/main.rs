@@ -3,8 +3,8 @@
 
 mod build;
 mod command_line;
+mod imports;
 #[path = "../../crates/chain/tests/all/proxy.rs"]
 mod proxy;
 mod reads;
-mod rooms;
 mod vaults_guide;

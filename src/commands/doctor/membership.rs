@@ -16,8 +16,8 @@ use serde_json::json;
 use super::coming;
 use crate::commands::leaving::Place;
 use crate::config::OperatorConfig;
+use crate::duties::stake::own_key;
 use crate::keyring::Keys;
-use crate::stake::own_key;
 
 const SECTION: &str = "operator";
 /// Least recommended balance of a signer: enough for a few transactions, 0.01 ether.

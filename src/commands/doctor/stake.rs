@@ -12,8 +12,8 @@ use serde_json::json;
 
 use crate::commands::leaving::clock;
 use crate::config::{OperatorConfig, StakeConfig};
+use crate::duties::stake::own_key;
 use crate::keyring::Keys;
-use crate::stake::own_key;
 
 const SECTION: &str = "stake";
 

@@ -1,6 +1,6 @@
 //! Who rests from performing: a stand-in for the rounds in which operators certify that, and for the contract.
 //!
-//! The opinions are the product's ([`ditto_operator::performances`]). Here they are counted every second, instead of signed
+//! The opinions are the product's ([`ditto_operator::observe::performances`]). Here they are counted every second, instead of signed
 //! and sent. Liars always want everybody to rest.
 
 use alloy::primitives::Address;

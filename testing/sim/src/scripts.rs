@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{B256, U256, keccak256};
-use ditto_operator::simulate::Runs;
+use ditto_operator::pipeline::simulate::Runs;
 use ditto_sandbox::{Busy, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report};
 use ditto_workflow::policy::account::execute;
 use tokio::sync::oneshot;

@@ -10,10 +10,10 @@ use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, Uint, keccak256}
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig, Head, Rpc};
-use ditto_operator::build::Build;
-use ditto_operator::history::History;
-use ditto_operator::messages::{Due, Simulated, SlotContext};
-use ditto_operator::slot_stats::SlotStats;
+use ditto_operator::observe::history::History;
+use ditto_operator::observe::slot_stats::SlotStats;
+use ditto_operator::pipeline::build::Build;
+use ditto_operator::pipeline::messages::{Due, Simulated, SlotContext};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
@@ -136,7 +136,7 @@ impl Fixture {
             network: self.network.clone(),
             contracts,
             domain: SigningDomain { chain_id: CHAIN, attestation_center: HOOK, entry_point: ENTRY_POINT },
-            engines: ditto_operator::engines::Engines { one: B256::ZERO, two: B256::ZERO },
+            engines: ditto_operator::pipeline::engines::Engines { one: B256::ZERO, two: B256::ZERO },
             dry_runs: DryRuns::start(&node, contracts, HOOK),
             node,
             policies: Mutex::new(HashMap::new()),
@@ -175,7 +175,7 @@ impl Fixture {
             code: Arc::from(&b""[..]),
             moment: self.context.slot,
             evidence: Arc::from(&[][..]),
-            events: ditto_operator::messages::Events::default(),
+            events: ditto_operator::pipeline::messages::Events::default(),
         };
         let call = Call { to: TARGET.into(), value: [0; 32], data: Vec::new() };
         Simulated { due, outcome: Ok(Outcome::Calls(vec![call])), reads: B256::ZERO, place: None }
@@ -185,7 +185,10 @@ impl Fixture {
 /// The stage. Its results stay in queues that nobody reads.
 pub struct Stage {
     build: Build,
-    _held: (Inbox<ditto_operator::messages::ProposeInput>, Inbox<ditto_operator::messages::JudgeInput>),
+    _held: (
+        Inbox<ditto_operator::pipeline::messages::ProposeInput>,
+        Inbox<ditto_operator::pipeline::messages::JudgeInput>,
+    ),
 }
 
 impl Stage {

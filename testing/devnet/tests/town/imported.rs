@@ -6,7 +6,7 @@ use std::process::Command;
 
 use alloy::primitives::Address;
 use ditto_devnet::{anvil, nodes};
-use ditto_operator::history::{Event, trace};
+use ditto_operator::observe::history::{Event, trace};
 use serde_json::{Value, json};
 
 use super::town::{Town, bin_dir, published};

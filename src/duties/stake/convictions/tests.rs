@@ -1,0 +1,142 @@
+//! Two chains that answer by a script: three convictions, of which L1 has slashed for the first one.
+#![allow(clippy::unwrap_used)]
+use alloy::primitives::aliases::U96;
+use alloy::primitives::{Bytes, U256};
+use alloy::sol_types::{SolCall, SolValue};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_core::telemetry::measured;
+use ditto_protocol::bls::SecretKey;
+use ditto_stake::bindings::challenges::ChallengeManager::{convictionCountCall, convictionOfCall};
+use ditto_stake::bindings::governance::AvsGovernance::{slashCall, slasherCall};
+use ditto_stake::bindings::handler::InternalTaskHandler::challengesCall;
+use ditto_stake::bindings::messages::MessageHandler::{isDeliveredCall, oblsCall};
+use ditto_stake::bindings::powers::StakePowers::isStaleCall;
+use ditto_stake::{L1Block, Message};
+use serde_json::{Value, json};
+
+use super::*;
+use crate::duties::stake::OnL1;
+use crate::duties::stake::scripted::{Script, node};
+
+const TARGET: u64 = 31_337;
+const MANAGER: Address = Address::repeat_byte(0xc4);
+const GUILTY: Address = Address::repeat_byte(0x66);
+/// The second conviction is final from here on.
+const FINAL: u64 = 1_000;
+
+/// Both chains: each is asked for its own contracts only.
+#[derive(Default)]
+struct Chain {
+    /// Convictions that were asked for.
+    read: Vec<u64>,
+    /// For how long L1's sets settle.
+    settles: u64,
+}
+
+fn conviction(number: u64) -> Conviction {
+    Conviction {
+        operator: Address::ZERO,
+        keyHash: B256::with_last_byte(u8::try_from(number).unwrap()),
+        fault: 1,
+        slot: 1,
+        wad: 7,
+        convictedAt: 0,
+        finalFrom: if number == 3 { FINAL + 1 } else { FINAL },
+        refused: false,
+        challenger: Address::ZERO,
+        bounty: U96::ZERO,
+    }
+}
+
+impl Script for Chain {
+    fn answer(&mut self, method: &str, params: &Value) -> Result<Value, &'static str> {
+        if method != "eth_call" {
+            return Ok(json!({ "number": "0x1", "hash": B256::ZERO, "timestamp": "0x1" }));
+        }
+        let data: Bytes = serde_json::from_value(params[0]["data"].clone()).unwrap();
+        let word = data.get(4..36).map(U256::from_be_slice).unwrap_or_default();
+        let said = match *data.first_chunk::<4>().unwrap() {
+            challengesCall::SELECTOR => MANAGER.abi_encode(),
+            convictionCountCall::SELECTOR => 3u64.abi_encode(),
+            convictionOfCall::SELECTOR => {
+                self.read.push(word.to());
+                convictionOfCall::abi_encode_returns(&conviction(word.to()))
+            }
+            slasherCall::SELECTOR | oblsCall::SELECTOR | OBLS::powerSourceCall::SELECTOR => MANAGER.abi_encode(),
+            isDeliveredCall::SELECTOR => (B256::from(word) == message_id(TARGET, MANAGER, 1)).abi_encode(),
+            OBLS::controllerOfKeyCall::SELECTOR => GUILTY.abi_encode(),
+            OBLS::currentSetIdCall::SELECTOR => 4u32.abi_encode(),
+            OBLS::countsFromCall::SELECTOR => 0u64.abi_encode(),
+            isStaleCall::SELECTOR => true.abi_encode(),
+            OBLS::settleSecondsCall::SELECTOR => self.settles.abi_encode(),
+            // The newest set has not settled.
+            OBLS::isAcceptedCall::SELECTOR => (word.to::<u32>() == 3).abi_encode(),
+            OBLS::setOfCall::SELECTOR => OBLS::setOfCall::abi_encode_returns(&OBLS::Set {
+                createdAtBlock: 1,
+                supersededAt: 0,
+                size: 1,
+                totalPower: U96::from(5),
+                keys: Vec::new(),
+                randomness: B256::ZERO,
+            }),
+            OBLS::jailedOfCall::SELECTOR => OBLS::jailedOfCall::abi_encode_returns(&vec![U256::ZERO]),
+            OBLS::membersOfCall::SELECTOR => OBLS::membersOfCall::abi_encode_returns(&vec![OBLS::Member {
+                controller: GUILTY,
+                signer: GUILTY,
+                power: U96::from(5),
+                key: SecretKey::derive(&[1; 32]).unwrap().public().to_eip2537().to_vec().into(),
+            }]),
+            other => panic!("{other:?}"),
+        };
+        Ok(json!(Bytes::from(said)))
+    }
+}
+
+#[tokio::test]
+async fn l1_is_asked_to_slash_for_what_is_final_and_not_done() {
+    let told = |state| measured("ditto_operator_convictions", &[("state", state)]);
+    assert!(told("final") >= 0.0, "the recorder begins here");
+    let (l1, _) = node(1, Chain::default()).await;
+    let (target, on_target) = node(TARGET, Chain::default()).await;
+    let governance = Address::repeat_byte(6);
+    let report = Report::new();
+    // This operator is the third one, whose conviction can still be refused.
+    let convictions = Convictions::new(l1.clone(), target, governance, B256::with_last_byte(3), report.clone());
+    let block = L1Block { number: 1, hash: B256::repeat_byte(1), timestamp: FINAL };
+    let state = L1State { block, members: 4, stakes: vec![], barred: vec![] };
+
+    let calls = convictions.look(Address::repeat_byte(7), B256::ZERO, &state, FINAL).await.unwrap();
+    let found = OnL1::of(calls, &l1, governance, block).await.unwrap();
+    let on_l1 = found.messages.unwrap();
+    assert_eq!((on_l1.set.id, on_l1.domain.chain_id), (3, 1));
+    let [Message::OnL1 { call, set: 3 }] = &on_l1.messages[..] else { panic!("{:?}", on_l1.messages) };
+    assert_eq!((call.id, call.to), (message_id(TARGET, MANAGER, 2), governance));
+    let slash = slashCall::abi_decode(&call.data).unwrap();
+    assert_eq!((slash.operator, slash.wad, slash.evidence), (GUILTY, U256::from(7), call.id.to_string()));
+    assert_eq!(found.ready.unwrap().message, Message::Sync, "the powers on L1 are old");
+
+    let shown = report.show(0);
+    assert_eq!((shown.refusable_convictions, shown.unslashed_convictions, shown.convicted), (1, 1, true));
+    assert!(told("final") >= 1.0);
+    assert!(measured("ditto_operator_convicted", &[]) >= 1.0);
+
+    // What is done is not read again.
+    on_target.lock().unwrap().read.clear();
+    convictions.look(Address::repeat_byte(7), B256::ZERO, &state, FINAL - 1).await.unwrap();
+    let mut read = std::mem::take(&mut on_target.lock().unwrap().read);
+    read.sort_unstable();
+    assert_eq!(read, [2, 3]);
+    assert_eq!(report.show(0).refusable_convictions, 2, "nothing is final yet");
+}
+
+/// A set that would count weeks after a conviction helps nobody.
+#[tokio::test]
+async fn powers_on_l1_follow_in_good_time() {
+    for (settles, ready) in [(3_600, None), (18 * 86_400, Some(Message::Sync))] {
+        let (l1, _) = node(1, Chain { settles, ..Chain::default() }).await;
+        let block = L1Block { number: 1, hash: B256::repeat_byte(1), timestamp: FINAL };
+        let found = OnL1::of(Vec::new(), &l1, Address::repeat_byte(6), block).await.unwrap();
+        assert_eq!(found.ready.map(|certified| certified.message), ready);
+        assert!(found.messages.is_none());
+    }
+}

@@ -1,0 +1,114 @@
+//! Which performers are to rest, in this operator's opinion, as messages of a round.
+
+use std::sync::Arc;
+
+use alloy::primitives::B256;
+use ditto_chain::{Rpc, RpcError};
+use ditto_protocol::operators::{Member, OperatorSet};
+use ditto_stake::bindings::handler::InternalTaskHandler::PerformerRest;
+use ditto_stake::{Domain, Message};
+
+use crate::observe::performances::Performances;
+
+/// Turns that a performer loses on average, whatever the network's size: several times as many as it takes to notice.
+const TURNS: u64 = 16;
+/// The longest rest after its message has expired, in seconds: a day less than the contract allows from its begin.
+const LONGEST: u64 = 6 * 24 * 3_600;
+/// Most rests that are certified in a round. Each is a transaction.
+const MOST: usize = 4;
+
+/// Judges the performers by what this operator thought of their proposals.
+#[derive(Clone, Debug)]
+pub struct Rests {
+    pub performances: Arc<Performances>,
+    /// Length of a slot.
+    pub slot_seconds: u64,
+}
+
+impl Rests {
+    /// The rests that the contract does not have at `block`, for members of the set in force there. So whoever wants one
+    /// in the same round comes to the same bytes.
+    ///
+    /// # Errors
+    /// When there is no answer, or the contract is of an earlier release.
+    pub async fn messages(
+        &self,
+        chain: &Rpc,
+        domain: &Domain,
+        block: B256,
+        set: &OperatorSet,
+        valid_until: u64,
+    ) -> Result<Vec<Message>, RpcError> {
+        let mut messages = Vec::new();
+        for operator in self.performances.bad() {
+            let found = set.members.iter().find(|member| member.controller == operator && member.power > 0);
+            let Some(member) = found.filter(|_| messages.len() < MOST) else { continue };
+            let until = valid_until.saturating_add(self.length(set, member));
+            let message = Message::Rest(PerformerRest { operator, until, validUntil: valid_until });
+            if !message.is_done(chain, domain, block).await? {
+                tracing::info!(%operator, until, "most of what this performer proposed is wrong: it should rest");
+                messages.push(message);
+            }
+        }
+        Ok(messages)
+    }
+
+    /// A member is the first performer in as many slots as its share of the power says.
+    fn length(&self, set: &OperatorSet, member: &Member) -> u64 {
+        let slots = u128::from(TURNS).saturating_mul(set.total_power) / member.power.max(1);
+        u64::try_from(slots).unwrap_or(u64::MAX).saturating_mul(self.slot_seconds).min(LONGEST)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use alloy::primitives::{Address, Bytes};
+    use alloy::sol_types::SolValue;
+    use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
+    use ditto_testing::{controller, operator_set};
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::duties::stake::scripted::{Script, node};
+
+    /// An `InternalTaskHandler` with these operators at rest; without a list, one of an earlier release.
+    struct Handler(Option<Vec<(Address, u64)>>);
+
+    impl Script for Handler {
+        fn answer(&mut self, _: &str, _: &Value) -> Result<Value, &'static str> {
+            let resting = self.0.as_ref().ok_or("execution reverted")?;
+            Ok(json!(Bytes::from(resting.abi_encode())))
+        }
+    }
+
+    #[tokio::test]
+    async fn whose_turns_were_bad_shall_lose_as_many_as_everybody_else_would() {
+        let rests = Rests { performances: Arc::default(), slot_seconds: 12 };
+        let set = operator_set(&[1, 1, 2, 1_000_000, 0]);
+        for slot in 0..5 {
+            // The fifth is jailed, the sixth no member.
+            for performer in [0, 2, 3, 4, 5] {
+                let verdicts = VerdictVector(vec![Verdict::Reject(Reason::OtherOperation)]);
+                rests.performances.judged(controller(performer), slot, &verdicts);
+            }
+        }
+        let (chain, script) = node(1, Handler(Some(vec![(controller(0), 9)]))).await;
+        let domain = Domain { chain_id: 1, handler: Address::repeat_byte(7) };
+        let wanted = async |set: &OperatorSet| {
+            let messages = rests.messages(&chain, &domain, B256::ZERO, set, 1_000).await?;
+            let rest = |message: &Message| match message {
+                Message::Rest(rest) => (rest.operator, rest.until),
+                other => panic!("{other:?}"),
+            };
+            Ok::<_, RpcError>(messages.iter().map(rest).collect::<Vec<_>>())
+        };
+        // The first rests already. The others: a turn in nearly each slot, and in one of half a million.
+        let (often, seldom) = ((controller(3), 1_000 + 16 * 12), (controller(2), 1_000 + LONGEST));
+        assert_eq!(wanted(&set).await.unwrap(), [seldom, often]);
+        let four = operator_set(&[1; 4]);
+        assert_eq!(wanted(&four).await.unwrap()[0], (controller(2), 1_000 + 16 * 4 * 12));
+        script.lock().unwrap().0 = None;
+        assert!(wanted(&set).await.is_err());
+    }
+}

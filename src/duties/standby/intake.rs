@@ -1,0 +1,229 @@
+//! Selects the messages for the aggregator's pipeline in an operator: the batches with votes by others, and these
+//! votes.
+//!
+//! A batch is passed on only when another operator's vote on it arrives, by gossip or directly, because that means
+//! that the aggregator is not reachable. Until then, a standby writes nothing and sends no requests. Only batches
+//! that this operator judged and voted on are passed on: their performer and time are checked, and the judge's
+//! limits bound their number. An operator whose turn would come after the operations have expired leaves a batch to the others.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+use alloy::primitives::Address;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Event, MessageToken, PeerId, Role, Topic, VoteRefusal, VoteReply};
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::wire::{Vote, encode_batch};
+use ditto_runtime::stage::Deadline;
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+
+use crate::pipeline::messages::{Ballot, FIRST_STANDBYS};
+
+/// Most messages that wait.
+const WAITING: usize = 1_024;
+/// Most batches that are remembered; a slot has a handful.
+const KEPT: usize = 256;
+/// Most ids remembered of batches that others voted on before this operator did.
+const WANTED: usize = 1_024;
+
+/// A message to the standby.
+#[derive(Debug)]
+pub enum Heard {
+    /// This operator's own vote, until this deadline.
+    Own(Arc<Ballot>, Deadline),
+    /// A gossiped vote: batch, bytes, forwarder and its role.
+    Gossiped(BatchId, Vec<u8>, PeerId, Role),
+    /// A direct vote by another operator.
+    Direct {
+        bytes: Vec<u8>,
+        /// Its sender.
+        from: PeerId,
+        /// The sender's role.
+        role: Role,
+        /// Answers the vote.
+        reply: VoteReply,
+    },
+}
+
+/// Sends messages to the standby. Clones share the channel; without a standby, messages are dropped.
+#[derive(Clone, Debug)]
+pub struct Feed(Option<mpsc::Sender<Heard>>);
+
+impl Feed {
+    /// Creates a feed and its receiver.
+    #[must_use]
+    pub fn new() -> (Self, mpsc::Receiver<Heard>) {
+        let (sender, heard) = mpsc::channel(WAITING);
+        (Self(Some(sender)), heard)
+    }
+
+    /// A feed without a standby.
+    #[must_use]
+    pub fn none() -> Self {
+        Self(None)
+    }
+
+    /// Reports this operator's own vote.
+    pub fn own(&self, ballot: &Arc<Ballot>, until: Deadline) {
+        self.send("own_vote", || Heard::Own(ballot.clone(), until));
+    }
+
+    /// Reports a gossiped vote.
+    pub fn gossiped(&self, batch: BatchId, bytes: Vec<u8>, from: PeerId, role: Role) {
+        self.send("gossiped_vote", || Heard::Gossiped(batch, bytes, from, role));
+    }
+
+    /// Passes on a direct vote. Without a standby it is refused; when the queue is full, the answer is *busy*.
+    pub fn direct(&self, bytes: Vec<u8>, from: PeerId, role: Role, reply: VoteReply) {
+        if self.0.is_none() {
+            return reply.refuse(VoteRefusal::Unwanted);
+        }
+        self.send("direct_vote", || Heard::Direct { bytes, from, role, reply });
+    }
+
+    fn send(&self, what: &'static str, heard: impl FnOnce() -> Heard) {
+        if let Some(sender) = &self.0
+            && sender.try_send(heard()).is_err()
+        {
+            metrics::counter!("ditto_operator_standby_dropped_total", "what" => what).increment(1);
+        }
+    }
+}
+
+/// This operator's place among those that submit.
+pub(super) struct Turn {
+    pub sets: AcceptedSets,
+    pub signer: Address,
+    /// The time between two operators, and for which operations are valid.
+    pub step_seconds: u64,
+    pub validity_seconds: u64,
+}
+
+impl Turn {
+    /// Whether this operator may have to do something about the batch. The first standbys ask for votes in parts.
+    fn comes(&self, ballot: &Ballot) -> bool {
+        let sets = self.sets.get();
+        let rank = sets.set(ballot.batch.proposal.setId).and_then(|set| set.standby_rank(ballot.slot, self.signer));
+        rank.is_none_or(|rank| {
+            rank < FIRST_STANDBYS || self.step_seconds.saturating_mul(rank as u64) < self.validity_seconds
+        })
+    }
+}
+
+/// Passes the selected messages to `events`, until `stop`.
+pub(super) async fn run(
+    mut heard: mpsc::Receiver<Heard>,
+    events: mpsc::Sender<Event>,
+    own: PeerId,
+    turn: Turn,
+    stop: CancellationToken,
+) {
+    let mut intake = Intake::new(own);
+    loop {
+        let next = tokio::select! {
+            () = stop.cancelled() => return,
+            next = heard.recv() => next,
+        };
+        // The operator is stopping.
+        let Some(next) = next else { return };
+        if matches!(&next, Heard::Own(ballot, _) if !turn.comes(ballot)) {
+            continue;
+        }
+        for event in intake.hear(next) {
+            tokio::select! {
+                () = stop.cancelled() => return,
+                sent = events.send(event) => if sent.is_err() { return },
+            }
+        }
+    }
+}
+
+/// A batch that this operator voted on.
+struct Known {
+    /// The first vote, which contains the batch, and the votes on parts of it.
+    votes: Vec<Arc<Ballot>>,
+    until: Deadline,
+    handed_on: bool,
+}
+
+struct Intake {
+    own: PeerId,
+    known: HashMap<BatchId, Known>,
+    wanted: HashSet<BatchId>,
+}
+
+impl Intake {
+    fn new(own: PeerId) -> Self {
+        Self { own, known: HashMap::new(), wanted: HashSet::new() }
+    }
+
+    fn hear(&mut self, heard: Heard) -> Vec<Event> {
+        match heard {
+            Heard::Own(ballot, until) => self.voted(ballot, until),
+            Heard::Gossiped(batch, bytes, from, role) => {
+                let mut events = self.wanted(batch);
+                let token = MessageToken::detached();
+                events.push(Event::Gossip { topic: Topic::Votes, bytes, from, role, token });
+                events
+            }
+            Heard::Direct { bytes, from, role, reply } => {
+                let Ok(vote) = Vote::decode(&bytes) else {
+                    reply.refuse(VoteRefusal::Malformed);
+                    return Vec::new();
+                };
+                let mut events = self.wanted(vote.batch);
+                events.push(Event::Vote { bytes, from, role, reply });
+                events
+            }
+        }
+    }
+
+    fn voted(&mut self, ballot: Arc<Ballot>, until: Deadline) -> Vec<Event> {
+        self.known.retain(|_, known| !known.until.expired());
+        let id = ballot.id;
+        if let Some(known) = self.known.get_mut(&id) {
+            let events =
+                if known.handed_on { vec![gossip(Topic::Votes, ballot.bytes.clone(), self.own)] } else { vec![] };
+            if !known.handed_on {
+                known.votes.push(ballot);
+            }
+            return events;
+        }
+        if self.known.len() >= KEPT {
+            metrics::counter!("ditto_operator_standby_dropped_total", "what" => "batch").increment(1);
+            return Vec::new();
+        }
+        self.known.insert(id, Known { votes: vec![ballot], until, handed_on: false });
+        if self.wanted.remove(&id) { self.wanted(id) } else { Vec::new() }
+    }
+
+    /// The batch and our own votes on it, if they were not passed on yet.
+    fn wanted(&mut self, id: BatchId) -> Vec<Event> {
+        let Some(known) = self.known.get_mut(&id) else {
+            // The pipeline keeps the vote until the batch follows, after this operator has judged it.
+            if self.wanted.len() >= WANTED {
+                self.wanted.clear();
+            }
+            self.wanted.insert(id);
+            return Vec::new();
+        };
+        if std::mem::replace(&mut known.handed_on, true) {
+            return Vec::new();
+        }
+        let Some(batch) = known.votes.first().and_then(|vote| encode_batch(&vote.batch).ok()) else {
+            return Vec::new();
+        };
+        let votes = known.votes.iter().map(|vote| gossip(Topic::Votes, vote.bytes.clone(), self.own));
+        std::iter::once(gossip(Topic::Proposals, batch, self.own)).chain(votes).collect()
+    }
+}
+
+/// Wraps our own message as gossip, which the pipeline expects.
+fn gossip(topic: Topic, bytes: Vec<u8>, from: PeerId) -> Event {
+    // The bytes name the author; the forwarder is this node.
+    Event::Gossip { topic, bytes, from, role: Role::Operator([0; 20]), token: MessageToken::detached() }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,191 @@
+//! Measures how many occurrences an operator can do in the time of a slot, for its [quota](crate::load::quota).
+
+use std::time::{Duration, Instant};
+
+/// How far an occurrence in work is on average.
+const DONE: f64 = 0.5;
+/// With fewer occurrences in work, time counts only in part: the operator waits for slow ones, and could do others meanwhile.
+const FEW: usize = 4;
+/// The weight of a slot's time with work in the capacity. Operations end in groups, so one slot's count is off by up to a fifth.
+const WEIGHT: f64 = 0.25;
+/// An operator that was busy for more than this part of the time, with at least so many occurrences, is near its limit. It has a quota
+/// before it is overloaded, because a burst would cost it several slots. With fewer, it may only have waited for a slow one.
+const BUSY: f64 = 0.6;
+const MANY: usize = 24;
+/// It stays near its limit down to this part of the time. Otherwise a burst could follow a slot that was a little faster.
+const STILL_BUSY: f64 = 0.4;
+/// The speed in a process's first slot with work may be only this part of that in later ones: it also compiles code and loads contracts.
+const COLD: f64 = 0.6;
+
+/// Counts an operator's work, and the time that it takes.
+#[derive(Debug, Default)]
+pub(crate) struct Meter {
+    /// Occurrences in the time of a slot. `None` while the operator is far from its limit.
+    pub capacity: Option<f64>,
+    /// Up to when the time is counted.
+    counted: Option<Instant>,
+    /// The plans in work.
+    plans: usize,
+    /// The occurrences in work, now and at the last measurement.
+    in_work: usize,
+    was_in_work: usize,
+    /// The time with work, and the occurrences that ended, since the last measurement.
+    busy: Duration,
+    done: usize,
+    /// Whether an occurrence had ended before the last measurement.
+    is_warm: bool,
+    /// Whether the capacity rests on the first slot with work alone. The next measurement replaces it.
+    is_guess: bool,
+}
+
+/// The slot that is measured.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Period {
+    /// The time since it was planned.
+    pub passed: Duration,
+    /// The occurrences that began.
+    pub begun: usize,
+    /// Whether it had more work than time.
+    pub is_overloaded: bool,
+    /// The most occurrences of a recent slot before it that had time for all.
+    pub most_before: usize,
+}
+
+impl Meter {
+    /// A plan or an occurrence begins.
+    pub fn begin(&mut self, is_occurrence: bool, now: Instant) {
+        self.count_time(now);
+        *self.count_of(is_occurrence) += 1;
+    }
+
+    /// What has begun ends.
+    pub fn end(&mut self, is_occurrence: bool, now: Instant) {
+        self.count_time(now);
+        self.done += usize::from(is_occurrence);
+        let count = self.count_of(is_occurrence);
+        *count = count.saturating_sub(1);
+    }
+
+    /// The work that has begun and is not done, in occurrences.
+    pub fn left(&self) -> f64 {
+        (1.0 - DONE) * self.in_work as f64
+    }
+
+    /// Adapts the capacity to the work since the last measurement. `length` is that of a slot.
+    pub fn measure(&mut self, period: Period, now: Instant, length: Duration) {
+        self.count_time(now);
+        let (busy, done) = (std::mem::take(&mut self.busy), std::mem::take(&mut self.done));
+        let more_in_work = self.in_work as f64 - std::mem::replace(&mut self.was_in_work, self.in_work) as f64;
+        let cold = if self.is_warm || period.is_overloaded { 1.0 } else { COLD };
+        let was_guess = std::mem::replace(&mut self.is_guess, !self.is_warm);
+        self.is_warm |= done > 0;
+        let used = if busy < period.passed { busy.div_duration_f64(period.passed) } else { 1.0 };
+        let near = if self.capacity.is_some() { STILL_BUSY } else { BUSY };
+        let is_near_limit = used > near && period.begun >= MANY;
+        // Without a capacity, earlier slots had time to spare.
+        let before = period.most_before as f64 / BUSY;
+        if !period.is_overloaded && !is_near_limit {
+            self.capacity = None;
+            return;
+        }
+        if busy.is_zero() {
+            self.capacity.get_or_insert(before);
+            return;
+        }
+        let busy = busy.div_duration_f64(length);
+        // With time to spare, an operator waits less for its node, and its work does not compete with its votes. So at its limit it
+        // may be slower than it seems: the capacity lies between two bounds, which are equal when it was busy all the time.
+        let most = (done as f64 + DONE * more_in_work).max(0.0) / busy / cold;
+        let least = most * used.sqrt().max(BUSY);
+        let weight = WEIGHT * busy.min(2.0);
+        self.capacity = Some(match self.capacity {
+            Some(known) if was_guess => known.max(least).min(most),
+            Some(known) if known < least => known + (weight + 1.0 - used).min(1.0) * (least - known),
+            Some(known) => known - weight * (known - most).max(0.0),
+            // A single slow slot may have waited for an endpoint.
+            None if period.is_overloaded => least.max(before),
+            None => least.max(least.midpoint(before)),
+        });
+    }
+
+    fn count_of(&mut self, is_occurrence: bool) -> &mut usize {
+        if is_occurrence { &mut self.in_work } else { &mut self.plans }
+    }
+
+    fn count_time(&mut self, now: Instant) {
+        let since = self.counted.unwrap_or(now);
+        let part = if self.plans > 0 { 1.0 } else { self.in_work.min(FEW) as f64 / FEW as f64 };
+        self.busy += now.saturating_duration_since(since).mul_f64(part);
+        self.counted = Some(since.max(now));
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    const SLOT: Duration = Duration::from_secs(2);
+
+    impl Meter {
+        /// Does so many occurrences together, from one instant to another.
+        pub(crate) fn work(&mut self, count: usize, from: Instant, to: Instant) {
+            (0..count).for_each(|_| self.begin(true, from));
+            (0..count).for_each(|_| self.end(true, to));
+        }
+
+        /// The occurrences that ended since the last measurement, and the plans and occurrences in work.
+        pub(crate) fn counts(&self) -> (usize, usize) {
+            (self.done, self.plans + self.in_work)
+        }
+
+        /// As if so many occurrences had been in work since before the last measurement.
+        pub(crate) fn hold(&mut self, count: usize) {
+            (self.in_work, self.was_in_work) = (count, count);
+        }
+    }
+
+    fn overloaded(begun: usize) -> Period {
+        Period { passed: SLOT, begun, is_overloaded: true, most_before: 0 }
+    }
+
+    /// The capacity after slots in each of which so many occurrences took this part of the time.
+    fn after(capacity: f64, slots: u32, count: usize, part: f64) -> f64 {
+        let (mut meter, zero) = (Meter { capacity: Some(capacity), is_warm: true, ..Meter::default() }, Instant::now());
+        for start in (0..slots).map(|slot| zero + SLOT * slot) {
+            meter.work(count, start, start + SLOT.mul_f64(part));
+            meter.measure(overloaded(count), start + SLOT, SLOT);
+        }
+        meter.capacity.unwrap().round()
+    }
+
+    #[test]
+    fn time_to_spare_raises_the_capacity_soon_but_not_to_the_speed_that_it_suggests() {
+        assert!((75.0..80.0).contains(&after(40.0, 3, 64, 0.64)));
+        assert!((79.0..=80.0).contains(&after(40.0, 30, 64, 0.64)), "at that speed it would do 100");
+        assert!((90.0..91.0).contains(&after(90.0, 30, 64, 0.64)), "nothing contradicts a capacity between the two");
+        assert!((100.0..=101.0).contains(&after(200.0, 30, 64, 0.64)));
+    }
+
+    #[test]
+    fn an_occurrence_that_is_in_work_at_a_measurement_counts_for_both_slots() {
+        let (mut meter, zero) = (Meter { is_warm: true, ..Meter::default() }, Instant::now());
+        (0..100).for_each(|_| meter.begin(true, zero));
+        meter.measure(overloaded(100), zero + SLOT, SLOT);
+        assert_eq!((meter.capacity, meter.left() as usize), (Some(50.0), 50));
+        (0..100).for_each(|_| meter.end(true, zero + SLOT * 2));
+        meter.measure(overloaded(0), zero + SLOT * 2, SLOT);
+        assert_eq!((meter.capacity, meter.left() as usize), (Some(50.0), 0));
+    }
+
+    #[test]
+    fn a_slow_workflow_does_not_bring_an_operator_near_its_limit() {
+        for (slow, is_near_limit) in [(1, false), (FEW, true)] {
+            let (mut meter, zero) = (Meter::default(), Instant::now());
+            meter.work(30, zero, zero + SLOT / 10);
+            meter.work(slow, zero + SLOT / 10, zero + SLOT);
+            meter.measure(Period { is_overloaded: false, ..overloaded(30) }, zero + SLOT, SLOT);
+            assert_eq!(meter.capacity.is_some(), is_near_limit, "{slow}");
+        }
+    }
+}

@@ -1,0 +1,12 @@
+//! Load control: how much work the operator takes on.
+//!
+//! - [`quota`]: the number of occurrences that it attempts in a slot, derived from its measured capacity;
+//! - [`offers`]: the quotas of the other operators, so that a quorum attempts the same occurrences;
+//! - [`control`]: the number of occurrences in progress at once;
+//! - [`costs`]: keeps expensive workflows from occupying all processors.
+
+mod capacity;
+pub mod control;
+pub mod costs;
+pub mod offers;
+pub mod quota;

@@ -1,0 +1,330 @@
+//! Decides how many of a slot's occurrences a busy operator attempts, before it begins any.
+//!
+//! The quota is what the operator [can do](crate::load::capacity) in the time of a slot. It is a little less while the operator is behind, and more
+//! while it is ahead. So an overloaded operator works like one that has just enough to do: early, in large groups, and to the end.
+//! All operators take the same [order](crate::pipeline::plan::due::Position) from its beginning. Overloaded ones also [agree](crate::load::offers)
+//! on the number.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use ditto_protocol::clock::Slot;
+use tokio::sync::Notify;
+
+use crate::load::capacity::{Meter, Period};
+
+/// How long before the next slot's pins are known the last occurrence should begin, in slots. A longer lead would leave the processors
+/// idle. With a shorter one, a slow moment would make the work miss the performer's cut-off.
+const LEAD: f64 = 0.15;
+/// The same for an operator that works ahead. It has more occurrences in work at once, and the last ones take longer.
+const EARLY_LEAD: f64 = 0.35;
+/// The part of a difference from that lead that one slot makes up for. More would let the quotas of equal machines jump apart.
+const GAIN: f64 = 0.5;
+/// A longer lead counts up to this much. The operations of a much larger quota would reach the chain late.
+const MOST_GAINED: f64 = 0.3;
+/// So much work may be left when the next pins are known, in slots. More counts against the lead, although it has begun.
+const OVERLAP: f64 = 0.3;
+/// While an operator does all that is due, it has room for so many times that, or its capacity, if it can do it in time.
+const ROOM: f64 = 1.3;
+/// In time means by this part of the slot, if it works ahead. To use up a lead costs nothing, but what is put off waits for slots. Later, the
+/// performer's cut-off would divide the work between ranks.
+const IN_TIME: f64 = 0.7;
+/// The speed with workflows that an operator has not run lately, as a part of that with others: it must fetch their state first.
+const NEW: f64 = 0.7;
+/// An operator follows the agreed quota if that is at most so many times its own. Equal machines measure themselves that differently.
+const STRETCH: f64 = 1.4;
+/// The least quota: with fewer, a slot's fixed work would be all that is measured.
+const LEAST: usize = 8;
+/// An operator checks so many times the triggers that it needs, because some are not due: in the first slot with a quota, which may
+/// follow a single burst, and in later ones.
+const FIRST_RESERVE: f64 = 2.0;
+const RESERVE: f64 = 1.15;
+/// For so many slots, a slot's counts say something about the load.
+const SLOTS: u64 = 8;
+
+/// The quotas of an operator's slots.
+#[derive(Debug)]
+pub struct Quota {
+    /// The length of a slot.
+    slot: Duration,
+    /// Notified when no admitted occurrence of a slot waits any more.
+    begun: Notify,
+    state: Mutex<State>,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    slots: BTreeMap<Slot, Counts>,
+    meter: Meter,
+}
+
+/// What happened in a slot.
+#[derive(Clone, Copy, Debug, Default)]
+struct Counts {
+    quota: Option<usize>,
+    /// If no more than so many are due, all are attempted in spite of the quota: that costs only lead.
+    room: usize,
+    /// Whether operators have agreed on the quota.
+    is_agreed: bool,
+    /// What the operator offered for the next slot.
+    offered: Option<usize>,
+    planned: Option<Instant>,
+    /// The operator's [lead](Timing::spare) when the slot was planned.
+    spare: f64,
+    /// Workflows whose triggers were checked, and those that were left out.
+    looked: usize,
+    left_out: usize,
+    /// Those that were due, those within the quota, and those that began.
+    due: usize,
+    admitted: usize,
+    begun: usize,
+    last_begun: Option<Instant>,
+}
+
+impl Counts {
+    /// The most that are attempted, by what is known to be due.
+    fn limit(&self) -> Option<usize> {
+        let beyond = self.due.saturating_sub(self.room);
+        let room = match beyond {
+            _ if self.left_out > 0 => 0,
+            1.. if self.is_agreed => 0,
+            // Without a step, so that operators with nearly the same room attempt nearly the same.
+            _ => self.room.saturating_sub(beyond),
+        };
+        self.quota.map(|quota| quota.max(room))
+    }
+
+    fn admit(&mut self, due: usize) -> usize {
+        self.due += due;
+        let admitted = self.limit().map_or(due, |limit| due.min(limit.saturating_sub(self.admitted)));
+        self.admitted += admitted;
+        admitted
+    }
+
+    /// How many triggers the next slot checks to fill its quota.
+    fn looks_for(&self, quota: usize) -> usize {
+        let reserve = if self.has_put_off() { RESERVE } else { FIRST_RESERVE };
+        // Infinite if none was due.
+        (quota.saturating_add(LEAST) as f64 * reserve * self.looked.max(self.due).max(1) as f64 / self.due as f64)
+            as usize
+    }
+
+    fn have_all_begun(&self) -> bool {
+        self.begun >= self.admitted
+    }
+
+    fn has_put_off(&self) -> bool {
+        self.left_out > 0 || self.admitted < self.due
+    }
+
+    fn is_overloaded(&self) -> bool {
+        self.has_put_off() || !self.have_all_begun()
+    }
+}
+
+/// When a slot is planned.
+#[derive(Clone, Copy, Debug)]
+pub struct Timing {
+    pub now: Instant,
+    /// The time until the slot begins.
+    pub until_start: Duration,
+    /// How long before their slots pins are known, so that the operator can work ahead.
+    pub ahead: Duration,
+}
+
+impl Timing {
+    /// How much earlier than wanted the last slot's last occurrence began, in slots. Negative if the operator is behind. What has begun
+    /// still takes so many slots as are `left`.
+    fn spare(&self, last: &Counts, left: f64, length: Duration) -> f64 {
+        let ready = last.last_begun.filter(|_| last.have_all_begun()).unwrap_or(self.now);
+        let lead = (self.now + self.until_start).saturating_duration_since(ready);
+        let ahead = self.ahead.div_duration_f64(length);
+        let wanted = if self.ahead.is_zero() { LEAD } else { ahead + EARLY_LEAD };
+        let at_most = self.until_start.div_duration_f64(length) - left - (ahead - OVERLAP);
+        (lead.div_duration_f64(length) - wanted).min(at_most)
+    }
+
+    /// The time for the slot's work, in slots, after what is `left` of the last one.
+    fn time(&self, left: f64, length: Duration) -> f64 {
+        let until = IN_TIME.max(1.0 - self.ahead.div_duration_f64(length));
+        self.until_start.div_duration_f64(length) + until - left
+    }
+}
+
+/// The quota that makes up for a part of a [lead](Timing::spare).
+fn with_lead(capacity: f64, spare: f64) -> usize {
+    ((capacity * (1.0 + GAIN * spare.min(MOST_GAINED))) as usize).max(LEAST)
+}
+
+/// Counts as time with work until it is dropped.
+#[derive(Debug)]
+pub struct Work {
+    quota: Arc<Quota>,
+    is_occurrence: bool,
+}
+
+impl Drop for Work {
+    fn drop(&mut self) {
+        self.quota.state().meter.end(self.is_occurrence, Instant::now());
+    }
+}
+
+impl Quota {
+    /// `slot` is the length of a slot.
+    #[must_use]
+    pub fn new(slot: Duration) -> Arc<Self> {
+        metrics::gauge!("ditto_operator_quota").set(0.0);
+        Arc::new(Self { slot, begun: Notify::new(), state: Mutex::default() })
+    }
+
+    /// Sets the quota of a slot, and returns how many of its `triggers` to check. More than `agreed` would find no quorum.
+    pub fn open(&self, slot: Slot, timing: Timing, triggers: usize, agreed: Option<usize>) -> usize {
+        self.state().open(slot, timing, self.slot, triggers, agreed)
+    }
+
+    /// A slot is being planned.
+    pub fn planning(self: &Arc<Self>) -> Work {
+        self.work(false)
+    }
+
+    /// How many of so many more due occurrences are attempted.
+    pub fn admit(&self, slot: Slot, due: usize) -> usize {
+        let mut state = self.state();
+        let Some(counts) = state.slots.get_mut(&slot) else { return due };
+        let admitted = counts.admit(due);
+        metrics::gauge!("ditto_operator_quota").set(counts.limit().unwrap_or_default() as f64);
+        admitted
+    }
+
+    /// What this operator can do in the slot after a planned one, if that one puts work off. It will keep to that.
+    pub fn offer(&self, slot: Slot) -> Option<usize> {
+        self.state().offer(slot)
+    }
+
+    /// An admitted occurrence begins.
+    pub fn begin(self: &Arc<Self>, slot: Slot) -> Work {
+        if let Some(counts) = self.state().slots.get_mut(&slot) {
+            counts.begun += 1;
+            counts.last_begun = Some(Instant::now());
+            if counts.have_all_begun() {
+                self.begun.notify_waiters();
+            }
+        }
+        self.work(true)
+    }
+
+    /// Whether a slot's quota leaves something out.
+    pub fn has_put_off(&self, slot: Slot) -> bool {
+        self.state().slots.get(&slot).is_some_and(Counts::has_put_off)
+    }
+
+    /// Whether a recent slot's quota left something out.
+    pub fn has_lately_put_off(&self) -> bool {
+        self.state().has_lately_put_off()
+    }
+
+    /// Whether a slot had more work than time.
+    pub fn is_overloaded(&self, slot: Slot) -> bool {
+        self.state().slots.get(&slot).is_some_and(Counts::is_overloaded)
+    }
+
+    /// The occurrences that this operator does in the time of a slot, while it has a quota.
+    pub fn capacity(&self) -> Option<f64> {
+        self.state().meter.capacity
+    }
+
+    /// Waits until all of a planned slot's quota has begun. Never ends if the slot had time for everything.
+    pub async fn used_up(&self, slot: Slot) {
+        loop {
+            let begun = self.begun.notified();
+            if self.state().slots.get(&slot).is_some_and(|of| of.has_put_off() && of.have_all_begun()) {
+                return;
+            }
+            begun.await;
+        }
+    }
+
+    fn work(self: &Arc<Self>, is_occurrence: bool) -> Work {
+        self.state().meter.begin(is_occurrence, Instant::now());
+        Work { quota: self.clone(), is_occurrence }
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        // Every update leaves a usable state, also when it was incomplete because of a panic.
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl State {
+    fn open(&mut self, slot: Slot, timing: Timing, length: Duration, triggers: usize, agreed: Option<usize>) -> usize {
+        self.slots.retain(|earlier, _| (slot.saturating_sub(SLOTS)..slot).contains(earlier));
+        let last = self.slots.values().next_back().copied().unwrap_or_default();
+        let most_done = most_done(self.slots.values());
+        // If the last slot only waited for an endpoint, this one can do what those before it did.
+        let least = if self.meter.capacity.is_none() { most_done } else { 0 };
+        let capacity = self.measure(&last, timing.now, length);
+        let left = capacity.map_or(0.0, |capacity| self.meter.left() / capacity.max(LEAST as f64));
+        // A slot in which the operator sat out gives it no lead.
+        let follows = self.slots.contains_key(&slot.saturating_sub(1));
+        let spare = if follows { timing.spare(&last, left, length) } else { 0.0 };
+        let own = capacity.map(|capacity| match last.is_overloaded() {
+            true => with_lead(capacity, spare).max(least),
+            // Then the capacity was measured with new work.
+            false if self.has_lately_put_off() => with_lead(capacity, spare),
+            false => with_lead(capacity * NEW, spare),
+        });
+        let room = capacity.map_or(0, |capacity| {
+            let wanted = if last.is_overloaded() { capacity } else { ROOM * capacity.max(most_done as f64) };
+            with_lead(capacity, spare).max(wanted.min(capacity * timing.time(left, length)) as usize)
+        });
+        // Others count on an offer. Operators are often delayed together, and if they all did less, the rest would work in vain.
+        let offered = last.offered.filter(|_| follows).unwrap_or_default();
+        let is_in_reach =
+            |agreed: &usize| *agreed <= offered || own.is_none_or(|own| *agreed as f64 <= STRETCH * own as f64);
+        let agreed = agreed.filter(is_in_reach);
+        let quota = agreed.or(own).map(|quota| quota.max(LEAST));
+        let looked = quota.map_or(triggers, |quota| {
+            tracing::debug!(slot, quota, room, capacity, own, agreed, spare, "this operator has a quota");
+            triggers.min(last.looks_for(quota.max(room)))
+        });
+        let (planned, left_out) = (Some(timing.now), triggers - looked);
+        let is_agreed = agreed.is_some();
+        self.slots
+            .insert(slot, Counts { quota, room, is_agreed, planned, spare, looked, left_out, ..Counts::default() });
+        looked
+    }
+
+    fn has_lately_put_off(&self) -> bool {
+        self.slots.values().any(Counts::has_put_off)
+    }
+
+    /// The capacity after the last slot's work.
+    fn measure(&mut self, last: &Counts, now: Instant, length: Duration) -> Option<f64> {
+        let period = Period {
+            passed: last.planned.map_or(length, |planned| now.saturating_duration_since(planned)),
+            begun: last.begun,
+            is_overloaded: last.is_overloaded(),
+            most_before: most_done(self.slots.values().rev().skip(1)),
+        };
+        self.meter.measure(period, now, length);
+        self.meter.capacity
+    }
+
+    fn offer(&mut self, slot: Slot) -> Option<usize> {
+        let (counts, capacity) =
+            (self.slots.get_mut(&slot).filter(|counts| counts.has_put_off())?, self.meter.capacity?);
+        // The lead that this slot's work will leave.
+        let spare = counts.spare.min(MOST_GAINED) + 1.0 - counts.admitted as f64 / capacity.max(1.0);
+        counts.offered = Some(with_lead(capacity, spare));
+        counts.offered
+    }
+}
+
+/// The most occurrences of a slot that had time for all.
+fn most_done<'a>(slots: impl Iterator<Item = &'a Counts>) -> usize {
+    slots.filter(|counts| !counts.is_overloaded()).map(|counts| counts.begun).max().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,248 @@
+//! Adds to the history how occurrences ended on the target chain.
+//!
+//! When the chain's time has passed the validity of a slot's operations, their outcome is final: then one search
+//! covers everything in the slot's history. If it is missing, because the endpoint did not answer or the operator
+//! restarted, `trace` reads it from the chain.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use ditto_chain::{ContractsConfig, Head, Heads, Rpc};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::task::Occurrence;
+use tokio_util::sync::CancellationToken;
+
+use super::chain::{Names, search};
+use super::{Event, History, Line};
+use crate::observe::agreement::Agreement;
+
+/// Slots remembered until their operations expire, by default after three slots.
+const SLOTS: usize = 64;
+/// Hashes remembered per slot: two for each of some thousand occurrences.
+const NAMES: usize = 16_384;
+
+/// The hashes to search for, by slot of the attempt.
+#[derive(Debug, Default)]
+pub(super) struct Open(Mutex<BTreeMap<Slot, Names>>);
+
+impl Open {
+    /// Adds the hashes in a history line.
+    pub fn note(&self, line: &Line) {
+        let mut slots = self.lock();
+        if matches!(line.event, Event::Due { .. }) {
+            slots.entry(line.attempt).or_default();
+        }
+        // A slot that was taken out is not searched again.
+        if let Some(names) = slots.get_mut(&line.attempt).filter(|names| names.count() < NAMES) {
+            names.note(line);
+        }
+        while slots.len() > SLOTS {
+            slots.pop_first();
+        }
+    }
+
+    /// Takes out the earliest slots that are over.
+    pub fn take(&self, is_over: impl Fn(Slot) -> bool) -> BTreeMap<Slot, Names> {
+        let mut slots = self.lock();
+        let open = slots.keys().copied().find(|slot| !is_over(*slot));
+        let rest = open.map(|slot| slots.split_off(&slot)).unwrap_or_default();
+        std::mem::replace(&mut *slots, rest)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Slot, Names>> {
+        // After a panic elsewhere, a slot at worst has fewer hashes.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Searches for outcomes and writes them to the history.
+pub struct Endings {
+    pub history: History,
+    pub rpc: Arc<Rpc>,
+    pub contracts: ContractsConfig,
+    /// The validity of operations.
+    pub network: NetworkConfig,
+    /// Learns whether a quorum agreed with this operator.
+    pub agreement: Arc<Agreement>,
+}
+
+impl Endings {
+    /// Checks with every block of the target chain whether a slot is over, until `stop`.
+    pub async fn follow(self, mut heads: Heads, stop: CancellationToken) {
+        let looks = async {
+            while heads.next_second().await {
+                if let Some(head) = heads.latest() {
+                    self.look(head).await;
+                }
+            }
+        };
+        tokio::select! {
+            () = stop.cancelled() => {}
+            () = looks => {}
+        }
+    }
+
+    async fn look(&self, head: Head) {
+        for (slot, names) in self.history.open.take(|slot| self.network.valid_until(slot) < head.timestamp) {
+            // The last valid block is before the head, and by now every endpoint has that one.
+            match search(&self.rpc, &self.contracts, &names, head.number.saturating_sub(1)).await {
+                Ok(shown) => self.tell(slot, &names, shown),
+                Err(error) => {
+                    tracing::debug!(slot, %error, "cannot add the outcomes of the slot's tasks to the history")
+                }
+            }
+        }
+    }
+
+    fn tell(&self, attempt: Slot, names: &Names, shown: Vec<(Occurrence, Event)>) {
+        let mut open: BTreeSet<Occurrence> = names.occurrences();
+        for (occurrence, event) in shown {
+            if event.is_end() {
+                open.remove(&occurrence);
+            }
+            if let Some((operation, approved)) = event.decision()
+                && let Some(own) = names.verdict(operation)
+            {
+                self.agreement.decided(attempt, own, approved);
+            }
+            self.history.tell(occurrence, attempt, || event);
+        }
+        for occurrence in open {
+            self.history.tell(occurrence, attempt, || Event::Expired);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use alloy::primitives::{Address, B256};
+    use axum::routing::post;
+    use axum::{Json, Router};
+    use ditto_chain::{ChainConfig, LogEntry};
+    use serde_json::{Value, json};
+
+    use super::super::chain::tests::{CENTER, ENTRY_POINT, certified, contracts, ended, log};
+    use super::*;
+
+    const OURS: B256 = B256::repeat_byte(5);
+    const LATE: B256 = B256::repeat_byte(6);
+    const PROPOSAL: B256 = B256::repeat_byte(7);
+
+    /// An endpoint that has these logs and the blocks up to 20; and the requests that it received.
+    async fn node(logs: Vec<LogEntry>) -> (Arc<Rpc>, Arc<Mutex<Vec<Value>>>) {
+        let asked = Arc::new(Mutex::new(Vec::new()));
+        let noted = asked.clone();
+        let answer = move |Json(requests): Json<Value>| async move {
+            let one = |request: &Value| {
+                let result = match request["method"].as_str().unwrap() {
+                    "eth_chainId" => json!("0x1"),
+                    "eth_getBlockByNumber" if request["params"][0] == "0x14" => json!({ "hash": B256::ZERO }),
+                    "eth_getBlockByNumber" => Value::Null,
+                    _ => {
+                        noted.lock().unwrap().push(request["params"][0].clone());
+                        json!(logs)
+                    }
+                };
+                json!({ "jsonrpc": "2.0", "id": request["id"], "result": result })
+            };
+            Json(requests.as_array().unwrap().iter().map(one).collect::<Value>())
+        };
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", listener.local_addr().unwrap());
+        tokio::spawn(async move { axum::serve(listener, Router::new().route("/", post(answer))).await });
+        let mut config = ChainConfig::new(vec![url.into()]);
+        config.timeout_ms = 30_000;
+        (Arc::new(Rpc::new(1, &config).unwrap()), asked)
+    }
+
+    fn network() -> NetworkConfig {
+        serde_json::from_value(json!({
+            "name": "test", "target_chain": 1, "genesis_seconds": 0, "slot_seconds": 2, "aggregator": Address::ZERO,
+        }))
+        .unwrap()
+    }
+
+    /// The head with this number; one block per second.
+    fn head(number: u64) -> Head {
+        Head { number, hash: B256::ZERO, parent: B256::ZERO, timestamp: number, base_fee: 0 }
+    }
+
+    fn line(workflow: u64, slot: Slot, event: Event) -> Line {
+        Line { at_ms: 0, workflow, slot, attempt: slot, event }
+    }
+
+    fn judged(workflow: u64, operation: B256) -> Line {
+        let (performer, verdict) = (Address::ZERO, "approve".to_owned());
+        line(workflow, 7, Event::Judged { performer, proposal: PROPOSAL, index: 0, operation, verdict })
+    }
+
+    #[tokio::test]
+    async fn a_slot_that_is_over_is_asked_for_once_and_everything_in_it_gets_its_end() {
+        let logs = vec![log(ENTRY_POINT, 16, &ended(OURS, true)), log(CENTER, 16, &certified(PROPOSAL, 0))];
+        let (rpc, asked) = node(logs).await;
+        let (lines, told) = crossbeam_channel::bounded(16);
+        let history = History { lines: Some(lines), ..History::default() };
+        let agreement = Arc::<Agreement>::default();
+        let ends = Endings {
+            history: history.clone(),
+            rpc,
+            contracts: contracts(),
+            network: network(),
+            agreement: agreement.clone(),
+        };
+        let due = |slot: Slot| Event::Due { pin: slot * 2 - 1, code: B256::ZERO };
+        for line in [line(1, 7, due(7)), judged(1, OURS), judged(2, LATE), line(3, 7, due(7)), line(1, 8, due(8))] {
+            history.open.note(&line);
+        }
+        // Slot 7 begins at second 14, and its operations are valid until 20.
+        ends.look(head(20)).await;
+        assert!(asked.lock().unwrap().is_empty() && told.is_empty(), "the operations may still execute");
+        ends.look(head(21)).await;
+        let (block, transaction) = (16, B256::with_last_byte(0xee));
+        let found: Vec<(u64, Event)> = told.try_iter().map(|line| (line.workflow, line.event)).collect();
+        let certified = Event::Certified { proposal: PROPOSAL, index: 0, signers: 4, block, transaction };
+        let executed = Event::Executed { operation: OURS, block, transaction };
+        assert_eq!(found, [(1, certified.clone()), (2, certified), (1, executed), (2, Event::Expired)]);
+        history.open.note(&judged(2, LATE));
+        ends.look(head(22)).await;
+        assert!(told.is_empty(), "the outcome is already recorded");
+        let asked = asked.lock().unwrap();
+        assert_eq!(asked.len(), 1, "one request covers all tasks: {asked:#?}");
+        assert_eq!((&asked[0]["fromBlock"], &asked[0]["toBlock"]), (&json!("0xe"), &json!("0x14")));
+        assert_eq!(asked[0]["topics"][1], json!([OURS, LATE, PROPOSAL]));
+    }
+
+    #[tokio::test]
+    async fn what_a_node_does_not_have_yet_is_not_said_to_have_expired() {
+        let (rpc, asked) = node(Vec::new()).await;
+        let (lines, told) = crossbeam_channel::bounded(16);
+        let history = History { lines: Some(lines), ..History::default() };
+        let agreement = Arc::<Agreement>::default();
+        let ends = Endings {
+            history: history.clone(),
+            rpc,
+            contracts: contracts(),
+            network: network(),
+            agreement: agreement.clone(),
+        };
+        history.open.note(&line(1, 7, Event::Due { pin: 13, code: B256::ZERO }));
+        history.open.note(&judged(1, OURS));
+        // The previous block is the 21st, and the endpoint has 20.
+        ends.look(head(22)).await;
+        assert_eq!((asked.lock().unwrap().len(), told.len()), (1, 0));
+    }
+
+    #[test]
+    fn no_more_slots_are_remembered_than_may_be() {
+        let open = Open::default();
+        for slot in 0..SLOTS as u64 + 5 {
+            open.note(&line(1, slot, Event::Due { pin: slot, code: B256::ZERO }));
+            open.note(&line(1, slot, Event::Expired));
+        }
+        assert_eq!(open.take(|slot| slot < 10).into_keys().collect::<Vec<_>>(), [5, 6, 7, 8, 9]);
+        assert_eq!(open.take(|_| true).len(), SLOTS - 5);
+        assert!(open.take(|_| true).is_empty());
+    }
+}

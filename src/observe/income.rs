@@ -1,0 +1,225 @@
+//! What this operator earns, in a network that pays operators: for `/status`, metrics and alerts.
+//!
+//! The operators certify everybody's earnings once per epoch, and the contract `Rewards` shows them. So this needs no part in
+//! certifying, and no knowledge of an epoch's certificates.
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use alloy::primitives::{Address, U256};
+use ditto_chain::Heads;
+use ditto_core::telemetry::status::IncomeStatus;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::bls::PublicKey;
+use ditto_stake::ReadError;
+use ditto_stake::bindings::treasury::Rewards::{freeCall, lastCertifiedCall, settledOfCall};
+use ditto_stake::rewards::{Books, Epochs, Standing};
+use metrics::{Unit, describe_gauge, gauge};
+use tokio_util::sync::CancellationToken;
+
+use crate::duties::attention::Attention;
+
+/// Pause between two looks. Epochs last hours.
+const LOOK: Duration = Duration::from_secs(20);
+
+const EARNED: &str = "ditto_operator_earned_wei";
+const CLAIMABLE: &str = "ditto_operator_claimable_wei";
+const UNPAID: &str = "ditto_operator_unpaid_epochs";
+const UNCERTIFIED: &str = "ditto_operator_uncertified_epochs";
+const FUNDED: &str = "ditto_operator_funded_epochs";
+
+pub(crate) fn describe() {
+    describe_gauge!(EARNED, "All that the operators certified as this operator's earnings, in wei.");
+    describe_gauge!(CLAIMABLE, "The part of this operator's certified earnings that was not paid yet, in wei.");
+    describe_gauge!(
+        UNPAID,
+        Unit::Count,
+        "Certified epochs in a row in which others earned and this operator did not, since its start."
+    );
+    describe_gauge!(
+        UNCERTIFIED,
+        Unit::Count,
+        "Epochs that are over, and whose earnings the operators have not certified."
+    );
+    describe_gauge!(
+        FUNDED,
+        Unit::Count,
+        "Epochs of average earnings that the contract `Rewards` can still pay. With less than one, the next is not certified."
+    );
+}
+
+/// What was read last. Clones share it.
+#[derive(Clone, Debug, Default)]
+pub struct Income(Arc<Mutex<Option<IncomeStatus>>>);
+
+/// Whose income to read, and where.
+pub struct Reader {
+    /// Knows the contract that pays.
+    pub attention: Arc<Attention>,
+    /// Reads that contract; its address in here does not count.
+    pub books: Books,
+    pub heads: Heads,
+    pub sets: AcceptedSets,
+    /// This operator's consensus key.
+    pub key: PublicKey,
+}
+
+/// What changes only with an epoch.
+#[derive(Debug, Default)]
+struct Certified {
+    rewards: Address,
+    epochs: Option<Epochs>,
+    standing: Standing,
+    unpaid: u64,
+}
+
+impl Income {
+    /// The state for `/status`; `None` in a network that pays nobody, and for who is in no operator set.
+    #[must_use]
+    pub fn show(&self) -> Option<IncomeStatus> {
+        self.lock().clone()
+    }
+
+    /// Reads it again and again, until `stop`.
+    pub async fn follow(self, reader: Reader, stop: CancellationToken) {
+        let mut certified = Certified::default();
+        loop {
+            match reader.read(&mut certified).await {
+                Ok(Some(read)) => *self.lock() = Some(read),
+                Ok(None) => {}
+                Err(error) => tracing::debug!(%error, "cannot read what this operator earned; trying again"),
+            }
+            tokio::select! {
+                () = stop.cancelled() => return,
+                () = tokio::time::sleep(LOOK) => {}
+            }
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Option<IncomeStatus>> {
+        // Each update is a single assignment, so a panic elsewhere leaves no partial state.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Reader {
+    async fn read(&self, certified: &mut Certified) -> Result<Option<IncomeStatus>, ReadError> {
+        let sets = self.sets.get();
+        let own = sets.current().and_then(|set| Some(set.by_key(&self.key)?.1.controller));
+        let (Some(account), Some(rule), Some(head)) = (own, self.attention.rule(), self.heads.latest()) else {
+            return Ok(None);
+        };
+        let (rpc, rewards) = (self.books.chain.rpc(), rule.rewards);
+        if certified.rewards != rewards {
+            *certified = Certified { rewards, ..Certified::default() };
+        }
+        let books = Books { rewards, ..self.books.clone() };
+        let epochs = match certified.epochs {
+            Some(epochs) => epochs,
+            None => *certified.epochs.insert(books.epochs().await?),
+        };
+        let last = rpc.call(rewards, &lastCertifiedCall {}, head.hash).await?.epoch;
+        if last > certified.standing.epoch {
+            certified.follow(books.standing().await?, account);
+        }
+        let settled = rpc.call(rewards, &settledOfCall { account }, head.hash).await?;
+        let free = rpc.call(rewards, &freeCall {}, head.hash).await?;
+        let over = epochs.at(head.timestamp).saturating_sub(1);
+        Ok(Some(certified.told(account, settled, free, over)))
+    }
+}
+
+impl Certified {
+    /// The operators have certified more.
+    fn follow(&mut self, now: Standing, account: Address) {
+        let before = std::mem::replace(&mut self.standing, now);
+        // What was certified before the start cannot be told apart.
+        if before.epoch == 0 {
+            return;
+        }
+        let own = |standing: &Standing| standing.sums.of(account).total();
+        if own(&self.standing) > own(&before) {
+            self.unpaid = 0;
+        } else if all(&self.standing) > all(&before) {
+            self.unpaid += self.standing.epoch.saturating_sub(before.epoch);
+        }
+    }
+
+    /// `over`: the last epoch that has ended.
+    fn told(&self, account: Address, settled: U256, free: U256, over: u64) -> IncomeStatus {
+        let Standing { epoch, sums, .. } = &self.standing;
+        let earned = U256::from(sums.of(account).total());
+        let claimable = earned.saturating_sub(settled);
+        let average = all(&self.standing) / u128::from((*epoch).max(1));
+        let funded = (average > 0).then(|| f64::from(free) / average as f64);
+        let uncertified = over.saturating_sub(*epoch);
+        gauge!(EARNED).set(f64::from(earned));
+        gauge!(CLAIMABLE).set(f64::from(claimable));
+        gauge!(UNPAID).set(self.unpaid as f64);
+        gauge!(UNCERTIFIED).set(uncertified as f64);
+        if let Some(funded) = funded {
+            gauge!(FUNDED).set(funded);
+        }
+        IncomeStatus {
+            account: account.to_string(),
+            earned_wei: earned.to_string(),
+            claimable_wei: claimable.to_string(),
+            epoch: *epoch,
+            unpaid_epochs: self.unpaid,
+            uncertified_epochs: uncertified,
+            funded_epochs: funded.map(|funded| funded as u64),
+        }
+    }
+}
+
+/// What everybody has earned.
+fn all(standing: &Standing) -> u128 {
+    standing.sums.list().iter().map(|earned| earned.total()).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use ditto_core::telemetry::measured;
+    use ditto_stake::rewards::Earned;
+
+    use super::*;
+
+    const OWN: Address = Address::repeat_byte(1);
+
+    fn standing(epoch: u64, own: u128, others: u128) -> Standing {
+        let earned = |account, as_attester| Earned { account, as_attester, ..Earned::default() };
+        let sums = [earned(OWN, own), earned(Address::repeat_byte(2), others)].into_iter().collect();
+        Standing { epoch, last_block: epoch, sums }
+    }
+
+    #[test]
+    fn an_operator_that_earns_nothing_while_others_do_is_noticed() {
+        assert!(!measured("ditto_operator_unpaid_epochs", &[]).is_nan(), "another test has installed its own recorder");
+        let mut certified = Certified::default();
+        for (next, unpaid) in [
+            (standing(4, 100, 300), 0),
+            (standing(5, 100, 300), 0), // nobody worked
+            (standing(6, 100, 400), 1),
+            (standing(8, 100, 600), 3),
+            (standing(9, 101, 700), 0),
+            (standing(10, 101, 899), 1),
+        ] {
+            certified.follow(next, OWN);
+            assert_eq!(certified.unpaid, unpaid, "epoch {}", certified.standing.epoch);
+        }
+        let told = certified.told(OWN, U256::from(61), U256::from(250), 13);
+        assert_eq!((told.earned_wei.as_str(), told.claimable_wei.as_str()), ("101", "40"));
+        // 1,000 wei in ten epochs: 100 in each.
+        assert_eq!((told.epoch, told.uncertified_epochs, told.funded_epochs), (10, 3, Some(2)));
+        for (name, value) in [
+            ("ditto_operator_earned_wei", 101.0),
+            ("ditto_operator_claimable_wei", 40.0),
+            ("ditto_operator_unpaid_epochs", 1.0),
+            ("ditto_operator_uncertified_epochs", 3.0),
+            ("ditto_operator_funded_epochs", 2.5),
+        ] {
+            assert_eq!(measured(name, &[]), value, "{name}");
+        }
+        assert_eq!(Certified::default().told(OWN, U256::ZERO, U256::ZERO, 2).funded_epochs, None);
+    }
+}

@@ -1,0 +1,14 @@
+//! Observation: what the operator records and reports about its work.
+//!
+//! - [`history`], [`slot_stats`]: the events of each occurrence, and counts for each slot;
+//! - [`agreement`], [`performances`]: how this operator's results compare with those of others;
+//! - [`checks`], [`status`], [`metrics`], [`income`]: readiness, `/status`, metric descriptions and earnings.
+
+pub mod agreement;
+pub mod checks;
+pub mod history;
+pub mod income;
+pub mod metrics;
+pub mod performances;
+pub mod slot_stats;
+pub mod status;

@@ -1,0 +1,131 @@
+//! What this operator thinks of the others' last turns as performers.
+//!
+//! Operators certify together that a performer rests ([`crate::duties::stake`]), when most of them rejected most of what it
+//! proposed. So each must come to its opinion by itself, from its own verdicts, and they need not have seen the same turns:
+//! a performer whose node lies to it gets worse in everybody's eyes, and one that is right does not.
+//!
+//! Only rank 0 proposes a whole slot. Others propose what the first one left out or what differs, and one wrong operation
+//! would be all that is seen of them.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use alloy::primitives::Address;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::verdict::{Verdict, VerdictVector};
+
+/// The last turns of a performer count.
+const LAST: usize = 5;
+/// A performer is bad when it was in so many of them: one or two may be a bad moment of its node, or of ours.
+const BAD: usize = 3;
+
+/// The last turns of each performer, by its controller.
+#[derive(Debug, Default)]
+pub struct Performances(Mutex<BTreeMap<Address, BTreeMap<Slot, Turn>>>);
+
+/// This operator's verdicts on what a performer proposed in its turn. Abstentions say nothing.
+#[derive(Clone, Copy, Debug, Default)]
+struct Turn {
+    approved: usize,
+    rejected: usize,
+}
+
+impl Performances {
+    /// Adds the verdicts on a batch of a slot's first performer.
+    pub fn judged(&self, performer: Address, slot: Slot, verdicts: &VerdictVector) {
+        let count = |wanted: fn(&Verdict) -> bool| verdicts.0.iter().filter(|verdict| wanted(verdict)).count();
+        let approved = count(|verdict| *verdict == Verdict::Approve);
+        let rejected = count(|verdict| matches!(verdict, Verdict::Reject(_)));
+        if approved + rejected == 0 {
+            return;
+        }
+        let mut all = self.lock();
+        let turns = all.entry(performer).or_default();
+        let turn = turns.entry(slot).or_default();
+        (turn.approved, turn.rejected) = (turn.approved + approved, turn.rejected + rejected);
+        if turns.len() > LAST {
+            turns.pop_first();
+        }
+    }
+
+    /// Forgets whoever rests, so that it begins anew, and whoever is no member any more.
+    pub fn follow(&self, set: &OperatorSet) {
+        let mut all = self.lock();
+        if !all.is_empty() {
+            let members = set.members.iter().enumerate().filter(|(index, _)| !set.resting().contains_key(index));
+            let members: Vec<Address> = members.map(|(_, member)| member.controller).collect();
+            all.retain(|performer, _| members.contains(performer));
+        }
+    }
+
+    /// The performers of whose last turns most were bad, by their controllers.
+    #[must_use]
+    pub fn bad(&self) -> Vec<Address> {
+        let is_bad =
+            |turns: &BTreeMap<Slot, Turn>| turns.values().filter(|turn| turn.rejected > turn.approved).count() >= BAD;
+        self.lock().iter().filter(|(_, turns)| is_bad(turns)).map(|(performer, _)| *performer).collect()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Address, BTreeMap<Slot, Turn>>> {
+        // After a panic elsewhere, one verdict at worst is missing.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ditto_protocol::verdict::Reason;
+    use ditto_testing::{controller, operator_set};
+
+    use super::*;
+
+    const YES: Verdict = Verdict::Approve;
+    const NO: Verdict = Verdict::Reject(Reason::OtherOperation);
+
+    #[test]
+    fn most_of_the_last_turns_decide_and_most_of_each_turn() {
+        let performances = Performances::default();
+        let one = controller(0);
+        let mut slot = 0;
+        let mut judge = |verdicts: &[Verdict]| {
+            slot += 1;
+            performances.judged(one, slot, &VerdictVector(verdicts.to_vec()));
+            !performances.bad().is_empty()
+        };
+        assert!(!judge(&[NO, NO, YES]) && !judge(&[NO]), "two bad turns may be an accident");
+        assert!(!judge(&[NO, YES]) && !judge(&[Verdict::Abstain]), "half is not most, and no verdict is no turn");
+        assert!(judge(&[NO, Verdict::Abstain]));
+        assert!(judge(&[YES]) && !judge(&[YES]), "only the last turns count");
+        assert_eq!(performances.lock()[&one].len(), LAST);
+    }
+
+    /// A slot may have several batches.
+    #[test]
+    fn a_turn_is_judged_as_a_whole() {
+        let performances = Performances::default();
+        for slot in 0..9 {
+            performances.judged(controller(0), slot, &VerdictVector(vec![NO]));
+            performances.judged(controller(0), slot, &VerdictVector(vec![YES]));
+            performances.judged(controller(1), slot, &VerdictVector(vec![NO]));
+        }
+        assert_eq!(performances.bad(), [controller(1)]);
+    }
+
+    #[test]
+    fn who_rests_or_leaves_begins_anew() {
+        let performances = Performances::default();
+        let set = operator_set(&[1; 3]);
+        for slot in 0..9 {
+            for performer in [0, 1, 7] {
+                performances.judged(controller(performer), slot, &VerdictVector(vec![NO]));
+            }
+        }
+        performances.follow(&set);
+        assert_eq!(performances.bad(), [controller(0), controller(1)]);
+        performances.follow(&set.with_resting(&[(controller(0), 9)].into()));
+        assert_eq!(performances.bad(), [controller(1)]);
+        performances.follow(&set);
+        assert_eq!(performances.bad(), [controller(1)]);
+    }
+}

@@ -1,0 +1,376 @@
+//! Statistics of the last slots, for `/status` and the log.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
+
+use ditto_core::telemetry::status::Done;
+use ditto_core::telemetry::{Check, Readiness};
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::task::Occurrence;
+use serde::Serialize;
+use tokio_util::sync::CancellationToken;
+
+use crate::load::control::PUT_OFF;
+use crate::observe::agreement::Agreement;
+use crate::observe::history::{Event, History};
+use crate::observe::performances::Performances;
+use ditto_workflow::slot::begins;
+
+/// Number of remembered slots: two minutes of two-second slots, enough to read after a problem.
+const KEPT: usize = 64;
+/// One part in so many that is not finished in time is too much, as in the alert `DittoOverloaded`.
+const TOO_MANY: u64 = 10;
+/// Fewer may be a single slow workflow.
+const LEAST: u64 = 5;
+/// Pause between two looks at the load.
+const LOOK: Duration = Duration::from_secs(1);
+
+/// The counts of one slot.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct SlotCounts {
+    pub slot: Slot,
+    /// This operator's rank among the slot's performers.
+    pub rank: Option<usize>,
+    /// Whether this operator's votes count in the slot.
+    pub attests: bool,
+    /// Whether the slot had no plan, so that nothing was done in it.
+    pub missed: bool,
+    /// Due occurrences, including those carried over.
+    pub due: u64,
+    /// Finished runs.
+    pub simulated: u64,
+    /// Operations that passed policy and dry-run.
+    pub operations: u64,
+    /// Tasks that this operator proposed.
+    pub proposed: u64,
+    /// Approved tasks.
+    pub approved: u64,
+    /// Rejected tasks.
+    pub rejected: u64,
+    /// Abstentions.
+    pub abstained: u64,
+}
+
+impl SlotCounts {
+    /// This operator's role in the slot, as text.
+    fn role(&self) -> String {
+        match self.rank {
+            Some(rank) if self.missed => format!("performer of rank {rank}, and missed it"),
+            Some(rank) => format!("performer of rank {rank}"),
+            None if self.attests => "attester".to_owned(),
+            // Nobody has seen who has a part in the slot. The missing plan has its own log line.
+            None if self.missed => UNKNOWN.to_owned(),
+            // Not in the set, or without power or seat.
+            None => "watcher".to_owned(),
+        }
+    }
+}
+
+/// A slot as `/status` shows it.
+#[derive(Serialize)]
+pub(crate) struct Shown {
+    #[serde(flatten)]
+    counts: SlotCounts,
+    /// Due occurrences that were put off, or not finished in time.
+    late: u64,
+}
+
+/// The role in a slot without a plan.
+const UNKNOWN: &str = "unknown";
+
+/// What is remembered of a slot.
+#[derive(Default)]
+struct Noted {
+    counts: SlotCounts,
+    /// Occurrences that were not finished in time.
+    late: u64,
+    /// Whether there was nobody to vote to.
+    alone: bool,
+}
+
+/// The recent slots, and access to the history of their occurrences.
+#[derive(Default)]
+pub struct SlotStats {
+    slots: Mutex<BTreeMap<Slot, Noted>>,
+    /// The slot that is being prepared. It is not shown before it begins.
+    prepared: Mutex<Option<Slot>>,
+    /// Says whether there are peers.
+    readiness: OnceLock<Readiness>,
+    vote: Mutex<Option<(Done, Instant)>>,
+    certificate: Mutex<Option<(Done, Instant)>>,
+    history: History,
+    /// Whether this operator agrees with others.
+    pub agreement: Arc<Agreement>,
+    /// What it thinks of the others' proposals.
+    pub performances: Arc<Performances>,
+}
+
+impl SlotStats {
+    /// Starts without slots.
+    #[must_use]
+    pub fn new(history: History) -> Self {
+        Self { history, ..Self::default() }
+    }
+
+    /// Adds an event of an occurrence to the history.
+    pub fn tell(&self, occurrence: Occurrence, attempt: Slot, event: impl FnOnce() -> Event) {
+        self.history.tell(occurrence, attempt, event);
+    }
+
+    /// From now on, votes in slots without peers do not count. (A second call changes nothing.)
+    pub fn follow(&self, readiness: &Readiness) {
+        self.readiness.get_or_init(|| readiness.clone());
+    }
+
+    /// Work on a slot begins before the slot does.
+    pub fn prepare(&self, slot: Slot) {
+        *self.prepared.lock().unwrap_or_else(PoisonError::into_inner) = Some(slot);
+    }
+
+    /// A slot begins: none is only prepared any more.
+    pub fn begin(&self) {
+        *self.prepared.lock().unwrap_or_else(PoisonError::into_inner) = None;
+    }
+
+    /// Forgets the counts of work that was of no use.
+    pub fn forget(&self, slot: Slot) {
+        self.slots.lock().unwrap_or_else(PoisonError::into_inner).remove(&slot);
+    }
+
+    /// Changes a slot's counts.
+    pub fn note(&self, slot: Slot, change: impl FnOnce(&mut SlotCounts)) {
+        let alone = self.readiness.get().is_some_and(|readiness| readiness.fails("peers"));
+        self.change(slot, |noted| {
+            change(&mut noted.counts);
+            noted.alone = alone;
+        });
+    }
+
+    /// Counts due occurrences, whether or not there is time for them.
+    pub fn due(&self, slot: Slot, count: usize) {
+        metrics::counter!("ditto_operator_due_total").increment(count as u64);
+        self.note(slot, |counts| counts.due += count as u64);
+    }
+
+    /// Counts an occurrence that was not finished in time.
+    pub fn late(&self, slot: Slot) {
+        self.change(slot, |noted| noted.late += 1);
+    }
+
+    /// Counts occurrences for which there is no time in a slot, and tells their authors.
+    pub fn put_off(&self, slot: Slot, occurrences: impl IntoIterator<Item = Occurrence>) {
+        let event = || Event::Simulated {
+            outcome: PUT_OFF.to_owned(),
+            detail: String::new(),
+            wall_ms: 0,
+            reads: 0,
+            memory_bytes: 0,
+        };
+        let mut count = 0;
+        for occurrence in occurrences {
+            self.tell(occurrence, slot, event);
+            count += 1;
+        }
+        self.change(slot, |noted| noted.late += count);
+    }
+
+    /// What is wrong, if this operator does not finish much of what is due.
+    #[must_use]
+    pub fn overload(&self) -> Option<String> {
+        let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let (late, due) =
+            slots.values().fold((0_u64, 0_u64), |(late, due), noted| (late + noted.late, due + noted.counts.due));
+        (late >= LEAST && late.saturating_mul(TOO_MANY) >= due).then(|| {
+            format!(
+                "{late} of the last {} due occurrences were not finished in time, so this operator had no verdict on them: this machine \
+                 or its node is too slow, or requests are limited. Look at the processors, at the node's answers (`ditto_rpc_seconds`), and at requests \
+                 that wait for `limits.requests_per_second` (`ditto_rpc_paced_total`)",
+                due.max(late)
+            )
+        })
+    }
+
+    fn change(&self, slot: Slot, change: impl FnOnce(&mut Noted)) {
+        let mut slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let counts = SlotCounts { slot, ..SlotCounts::default() };
+        change(slots.entry(slot).or_insert(Noted { counts, ..Noted::default() }));
+        while slots.len() > KEPT {
+            slots.pop_first();
+        }
+    }
+
+    /// Records the result of casting a vote.
+    pub fn voted(&self, slot: Slot, batch: BatchId, outcome: &str) {
+        let done = Done { slot: Some(slot), what: batch.to_string(), outcome: outcome.to_owned(), age_seconds: 0 };
+        *self.vote.lock().unwrap_or_else(PoisonError::into_inner) = Some((done, Instant::now()));
+    }
+
+    #[must_use]
+    pub fn last_vote(&self) -> Option<Done> {
+        aged(&self.vote)
+    }
+
+    /// Records that the chain has a certificate for a batch that this operator voted on.
+    pub fn certified(&self, slot: Slot, batch: BatchId) {
+        let mut last = self.certificate.lock().unwrap_or_else(PoisonError::into_inner);
+        let what = batch.to_string();
+        // Certificates are found repeatedly, and not in order.
+        if last.as_ref().is_none_or(|(known, _)| known.slot < Some(slot)) {
+            let done = Done { slot: Some(slot), what, outcome: "on the chain".to_owned(), age_seconds: 0 };
+            *last = Some((done, Instant::now()));
+        }
+    }
+
+    #[must_use]
+    pub fn last_certificate(&self) -> Option<Done> {
+        aged(&self.certificate)
+    }
+
+    #[must_use]
+    pub fn of(&self, slot: Slot) -> SlotCounts {
+        let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        slots.get(&slot).map_or(SlotCounts { slot, ..SlotCounts::default() }, |noted| noted.counts)
+    }
+
+    /// The role in a slot, as text.
+    fn role(&self, slot: Slot) -> String {
+        let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        slots.get(&slot).map_or_else(|| UNKNOWN.to_owned(), |noted| noted.counts.role())
+    }
+
+    #[must_use]
+    pub fn recent(&self) -> Vec<SlotCounts> {
+        self.shown().into_iter().map(|shown| shown.counts).collect()
+    }
+
+    pub(crate) fn shown(&self) -> Vec<Shown> {
+        let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let shown = |noted: &Noted| Shown {
+            counts: SlotCounts { attests: noted.counts.attests && !noted.alone, ..noted.counts },
+            late: noted.late,
+        };
+        let prepared = *self.prepared.lock().unwrap_or_else(PoisonError::into_inner);
+        slots.values().map(shown).filter(|shown| Some(shown.counts.slot) != prepared).collect()
+    }
+}
+
+impl fmt::Debug for SlotStats {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("SlotStats").field("slots", &self.recent()).finish_non_exhaustive()
+    }
+}
+
+/// Reports to `check` whether too much is not finished in time, until `stop`.
+pub async fn watch_load(stats: Arc<SlotStats>, check: Check, stop: CancellationToken) {
+    loop {
+        match stats.overload() {
+            Some(why) => check.warn(why),
+            None => check.ready(),
+        }
+        tokio::select! {
+            () = stop.cancelled() => return,
+            () = tokio::time::sleep(LOOK) => {}
+        }
+    }
+}
+
+fn aged(last: &Mutex<Option<(Done, Instant)>>) -> Option<Done> {
+    let last = last.lock().unwrap_or_else(PoisonError::into_inner);
+    last.as_ref().map(|(done, at)| Done { age_seconds: at.elapsed().as_secs(), ..done.clone() })
+}
+
+/// Waits until half a slot after the slot's end, when no more proposals or results arrive. Returns the slot that is
+/// over; immediately an earlier one, if the clock was set back.
+async fn over(clock: &SlotClock, slot: Slot) -> Slot {
+    let current = begins(clock, slot + 1).await;
+    let half = clock.schedule().slot_seconds.saturating_mul(500);
+    // Limits each wait, in case the clock changes.
+    let left = clock.until(slot + 1, half).min(Duration::from_millis(half));
+    if current > slot && !left.is_zero() {
+        tokio::time::sleep(left).await;
+    }
+    current
+}
+
+/// Logs one line per finished slot: for operators, and for support requests.
+pub async fn log_slots(stats: Arc<SlotStats>, clock: SlotClock, stopping: CancellationToken) {
+    let mut slot = clock.current().map_or(0, |slot| slot + 1);
+    loop {
+        let current = tokio::select! {
+            () = stopping.cancelled() => return,
+            current = over(&clock, slot) => current,
+        };
+        if current <= slot {
+            // The clock was set back.
+            slot = current;
+            continue;
+        }
+        let counts = stats.of(slot);
+        let role = stats.role(slot);
+        let SlotCounts { due, simulated, operations, proposed, approved, rejected, abstained, .. } = counts;
+        tracing::info!(slot, role, due, simulated, operations, proposed, approved, rejected, abstained, "slot ended");
+        // After the machine slept, do not report missed slots; the source of slots does.
+        slot = current;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use ditto_protocol::clock::SlotSchedule;
+    use ditto_testing::ManualClock;
+
+    #[tokio::test]
+    async fn a_slot_is_over_when_whoever_steps_in_has_proposed() {
+        let clock = |ms| SlotClock::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 1_000 }, ManualClock::at(ms));
+        let just_ended = clock(10_000_000);
+        assert!(futures::poll!(std::pin::pin!(over(&just_ended, 9))).is_pending());
+        assert_eq!(over(&clock(10_500_000), 9).await, 10);
+        assert_eq!(over(&clock(20_000_000), 9).await, 20, "the machine slept");
+        assert_eq!(over(&clock(1_000_000), 9).await, 1, "the clock was set back");
+    }
+
+    #[test]
+    fn who_is_not_counted_is_no_attester() {
+        let role = |rank, attests| SlotCounts { rank, attests, ..SlotCounts::default() }.role();
+        assert_eq!(role(Some(1), false), "performer of rank 1");
+        let missed = SlotCounts { rank: Some(0), missed: true, ..SlotCounts::default() };
+        assert_eq!(missed.role(), "performer of rank 0, and missed it");
+        assert_eq!((role(None, true), role(None, false)), ("attester".to_owned(), "watcher".to_owned()));
+        let stats = SlotStats::default();
+        stats.note(7, |counts| counts.missed = true);
+        assert_eq!((stats.role(7), stats.role(8)), ("unknown".to_owned(), "unknown".to_owned()), "there was no plan");
+    }
+
+    #[test]
+    fn without_peers_no_vote_counts() {
+        let (stats, readiness) = (SlotStats::default(), Readiness::new());
+        stats.follow(&readiness);
+        let peers = readiness.check("peers");
+        stats.note(1, |counts| counts.attests = true);
+        peers.ready();
+        stats.note(2, |counts| counts.attests = true);
+        assert_eq!(stats.recent().iter().map(|counts| counts.attests).collect::<Vec<_>>(), [false, true]);
+        assert_eq!(stats.role(1), "attester", "its part in the slot is the same");
+    }
+
+    #[test]
+    fn who_does_not_finish_a_tenth_in_time_is_told() {
+        let stats = SlotStats::default();
+        stats.note(1, |counts| counts.due = 60);
+        for _ in 0..5 {
+            stats.late(1);
+        }
+        assert_eq!(stats.overload(), None, "a few");
+        stats.late(2);
+        let shown = serde_json::json!(stats.shown());
+        assert_eq!([&shown[0]["due"], &shown[0]["late"], &shown[1]["late"]], [60, 5, 1]);
+        let told = stats.overload().unwrap_or_default();
+        assert!(told.starts_with("6 of the last 60 due occurrences were not finished in time"), "{told}");
+        (3..3 + KEPT as u64).for_each(|slot| stats.note(slot, |counts| counts.due = 1));
+        assert_eq!(stats.overload(), None, "that is over");
+    }
+}

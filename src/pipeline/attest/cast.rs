@@ -1,0 +1,204 @@
+//! Sends signed votes to the aggregator.
+//!
+//! Votes are sent directly, because that is a hundred times cheaper for everybody; they are gossiped when there is
+//! no connection or the aggregator does not answer. Each vote is retried until the operations' validity is over. An
+//! aggregator that is busy or rate-limits has not refused a vote: a batch that is voted on in parts has many votes
+//! at once.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use ditto_p2p::{PublishError, SendError, Topic, Transport, VoteRefusal};
+use ditto_runtime::stage::{Deadline, Handler, Outcome};
+
+use super::resend::Sent;
+use crate::duties::standby::Feed;
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::messages::Ballot;
+
+/// Pause between two rounds of attempts.
+const PAUSE: Duration = Duration::from_millis(200);
+
+pub struct Cast {
+    /// Sends messages to peers.
+    pub transport: Arc<dyn Transport>,
+    /// The votes to send again to a collector that reconnects.
+    pub sent: Sent,
+    /// The standby in this process.
+    pub standby: Feed,
+    /// The statistics of recent slots.
+    pub stats: Arc<SlotStats>,
+}
+
+impl Handler for Cast {
+    type Item = Ballot;
+    const OUTCOMES: &'static [Outcome] = &["direct", "gossiped", "refused", "undelivered"];
+
+    async fn handle(&self, ballot: Ballot, deadline: Deadline) -> Outcome {
+        let (slot, batch) = (ballot.slot, ballot.id);
+        let outcome = self.bring(ballot, deadline).await;
+        if matches!(outcome, "refused" | "undelivered") {
+            missed(outcome);
+        }
+        self.stats.voted(slot, batch, outcome);
+        outcome
+    }
+}
+
+/// Counts a batch without this operator's vote that it could have voted on.
+pub(super) fn missed(reason: &'static str) {
+    metrics::counter!("ditto_operator_votes_missed_total", "reason" => reason).increment(1);
+}
+
+impl Cast {
+    async fn bring(&self, ballot: Ballot, deadline: Deadline) -> Outcome {
+        let ballot = Arc::new(ballot);
+        self.sent.note(ballot.clone(), deadline);
+        self.standby.own(&ballot, deadline);
+        loop {
+            match self.transport.send_vote(ballot.bytes.clone()).await {
+                Ok(_) => return "direct",
+                Err(SendError::Refused(refusal))
+                    if !matches!(refusal, VoteRefusal::Busy | VoteRefusal::RateLimited) =>
+                {
+                    tracing::warn!(%refusal, "the aggregator refused our vote");
+                    return "refused";
+                }
+                Err(error) => tracing::debug!(%error, "cannot send a vote directly"),
+            }
+            match self.transport.publish(Topic::Votes, ballot.bytes.clone()).await {
+                Ok(()) | Err(PublishError::Duplicate) => {
+                    ballot.gossiped.store(true, Ordering::Relaxed);
+                    return "gossiped";
+                }
+                Err(error) => tracing::debug!(%error, "cannot gossip a vote"),
+            }
+            if deadline.remaining().is_some_and(|left| left <= PAUSE) {
+                tracing::warn!("a vote reached nobody");
+                return "undelivered";
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use std::sync::Mutex;
+    use std::sync::atomic::AtomicBool;
+    use std::time::Instant;
+
+    use super::*;
+    use alloy::primitives::{Address, B256, U256};
+    use ditto_core::telemetry::measured;
+    use ditto_p2p::{Acceptance, MessageToken, PeerId, VoteReceipt};
+    use ditto_protocol::clock::Slot;
+    use ditto_protocol::consent::Proposal;
+    use ditto_protocol::proposal::{BatchId, ProposedBatch};
+    use ditto_protocol::verdict::VerdictVector;
+    use futures::future::BoxFuture;
+
+    /// A vote with these bytes on a batch without tasks.
+    pub fn ballot(slot: Slot, bytes: Vec<u8>) -> Arc<Ballot> {
+        let proposal = Proposal {
+            slot,
+            setId: 1,
+            taskDefinitionId: 0,
+            performer: Address::ZERO,
+            aggregator: Address::ZERO,
+            pins: B256::ZERO,
+            tasks: B256::ZERO,
+            targetChainId: U256::ZERO,
+        };
+        let batch = ProposedBatch {
+            proposal,
+            signature: [0; 65],
+            engine_id: B256::ZERO,
+            pins: vec![],
+            batch_hashes: vec![],
+            index: 0,
+            tasks: vec![],
+        };
+        let id = BatchId { proposal: B256::with_last_byte(u8::try_from(slot).unwrap_or_default()), index: 0 };
+        let (batch, hashes, verdicts) = (Arc::new(batch), Arc::from([]), VerdictVector(vec![]));
+        Arc::new(Ballot { slot, id, batch, hashes, verdicts, bytes, gossiped: AtomicBool::new(false) })
+    }
+
+    /// Scripted results of direct sends and of gossip; the last one repeats.
+    struct Ways {
+        direct: Mutex<Vec<Result<VoteReceipt, SendError>>>,
+        gossip: Mutex<Vec<Result<(), PublishError>>>,
+        gossiped: Mutex<usize>,
+    }
+
+    fn next<T: Clone>(answers: &Mutex<Vec<T>>) -> T {
+        let mut answers = answers.lock().unwrap();
+        if answers.len() > 1 { answers.remove(0) } else { answers[0].clone() }
+    }
+
+    impl Transport for Ways {
+        fn publish(&self, topic: Topic, _: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
+            assert_eq!(topic, Topic::Votes);
+            *self.gossiped.lock().unwrap() += 1;
+            Box::pin(std::future::ready(next(&self.gossip)))
+        }
+        fn send_vote(&self, _: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
+            Box::pin(std::future::ready(next(&self.direct)))
+        }
+        fn send_vote_to(&self, _: [u8; 20], _: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
+            panic!("a vote goes to whoever collects")
+        }
+        fn report(&self, _: MessageToken, _: Acceptance) {}
+        fn ban(&self, _: PeerId, _: Duration, _: &'static str) {}
+    }
+
+    /// Casts a vote with these results. Returns the outcome, the number of times it was gossiped, and whether
+    /// everybody has it.
+    async fn brought(
+        direct: Vec<Result<VoteReceipt, SendError>>,
+        gossip: Vec<Result<(), PublishError>>,
+        deadline: Deadline,
+    ) -> (Outcome, usize, bool) {
+        let ways = Arc::new(Ways { direct: direct.into(), gossip: gossip.into(), gossiped: Mutex::default() });
+        let sent = Sent::default();
+        let cast = Cast { transport: ways.clone(), sent: sent.clone(), standby: Feed::none(), stats: Arc::default() };
+        let outcome = cast.handle(Arc::into_inner(ballot(7, vec![1])).unwrap(), deadline).await;
+        assert_eq!(cast.stats.last_vote().unwrap().outcome, outcome);
+        let everybody = sent.open().iter().any(|vote| vote.gossiped.load(Ordering::Relaxed));
+        let gossiped = *ways.gossiped.lock().unwrap();
+        (outcome, gossiped, everybody)
+    }
+
+    #[tokio::test]
+    async fn a_vote_goes_straight_to_the_aggregator_and_by_gossip_when_it_is_gone_silent_or_busy() {
+        use SendError::{NotConnected, Refused, Silent};
+        let (taken, soon) = (VoteReceipt::Accepted, Deadline::after(Duration::from_secs(600)));
+        let nobody = || vec![Err(PublishError::NoPeers)];
+        for receipt in [taken, VoteReceipt::Duplicate] {
+            assert_eq!(brought(vec![Ok(receipt)], nobody(), soon).await, ("direct", 0, false));
+        }
+        for hindrance in [NotConnected, Silent, Refused(VoteRefusal::Busy), Refused(VoteRefusal::RateLimited)] {
+            assert_eq!(brought(vec![Err(hindrance)], vec![Ok(())], soon).await, ("gossiped", 1, true));
+        }
+        let known = vec![Err(PublishError::Duplicate)];
+        assert_eq!(brought(vec![Err(NotConnected)], known, soon).await, ("gossiped", 1, true));
+        assert_eq!(
+            brought(vec![Err(NotConnected), Ok(taken)], nobody(), soon).await,
+            ("direct", 1, false),
+            "the vote is sent again"
+        );
+    }
+
+    #[tokio::test]
+    async fn a_vote_that_is_refused_or_reaches_nobody_in_time_is_missed() {
+        let missed = |reason| measured("ditto_operator_votes_missed_total", &[("reason", reason)]);
+        let before = [missed("refused"), missed("undelivered")];
+        let refused = vec![Err(SendError::Refused(VoteRefusal::Unwanted))];
+        let soon = Deadline::after(Duration::from_secs(600));
+        assert_eq!(brought(refused, vec![Ok(())], soon).await, ("refused", 0, false));
+        let nobody = (vec![Err(SendError::NotConnected)], vec![Err(PublishError::NoPeers)]);
+        assert_eq!(brought(nobody.0, nobody.1, Deadline::at(Instant::now())).await, ("undelivered", 1, false));
+        assert!(missed("refused") > before[0] && missed("undelivered") > before[1]);
+    }
+}

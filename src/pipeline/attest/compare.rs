@@ -1,0 +1,132 @@
+//! Decides verdicts: compares a proposed task with this operator's own result.
+
+use alloy::primitives::B256;
+use ditto_protocol::task::Task;
+use ditto_protocol::verdict::{Reason, Verdict};
+
+use crate::pipeline::messages::LocalResult;
+
+/// The verdict on a task. `hash` is the proposed task's userOpHash. `finding` is this operator's result, if the
+/// occurrence was due and has been simulated. `planned` says whether the occurrence is due in this slot.
+#[must_use]
+pub fn verdict(task: &Task, hash: B256, finding: Option<&LocalResult>, planned: bool) -> Verdict {
+    // The operation may be correct for another occurrence. A rejection does not name the occurrence, so it would
+    // contradict our approval there, which would prove a fault of ours, and we could not approve the operation
+    // where it belongs.
+    if !task.is_of_its_occurrence() {
+        return Verdict::Abstain;
+    }
+    match finding {
+        None if !planned => Verdict::Reject(Reason::NotDue),
+        // Due, but not simulated in time. Slow hardware is no reason for a verdict.
+        None | Some(LocalResult::Trouble(_)) => Verdict::Abstain,
+        Some(LocalResult::Nothing) => Verdict::Reject(Reason::NothingToDo),
+        Some(LocalResult::Refused(reason)) => Verdict::Reject(*reason),
+        // The operation equals ours, but its hash does not cover terms, evidence and proof. If these differ, it is
+        // not approved. It is not rejected either: an operator never approves an operation that it rejected, so one
+        // performer could keep the next one from getting the correct task executed.
+        Some(LocalResult::Operation { task: own, hash: own_hash }) if *own_hash == hash => {
+            let same = own.terms == task.terms && own.evidence == task.evidence && own.run == task.run;
+            if same { Verdict::Approve } else { Verdict::Abstain }
+        }
+        // Compares the evidence first, because a different trigger explains a different operation.
+        Some(LocalResult::Operation { task: own, .. }) if own.evidence != task.evidence => {
+            Verdict::Reject(Reason::OtherEvidence)
+        }
+        Some(LocalResult::Operation { .. }) => Verdict::Reject(Reason::OtherOperation),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use alloy::primitives::{Address, U256};
+    use ditto_protocol::evidence::{Observation, Observed};
+    use ditto_protocol::userop::lane_keys;
+
+    fn observation() -> Observation {
+        Observation {
+            trigger: 0,
+            chain_id: 1,
+            block_number: 5,
+            block_hash: B256::repeat_byte(5),
+            observed: Observed::Log(1),
+            digest: B256::repeat_byte(6),
+        }
+    }
+
+    fn task() -> Task {
+        Task { evidence: vec![observation()], ..ditto_testing::task(1, 2) }
+    }
+
+    #[test]
+    fn only_the_very_same_task_is_approved() {
+        let hash = B256::repeat_byte(9);
+        let own = LocalResult::Operation { task: Box::new(task()), hash };
+        assert_eq!(verdict(&task(), hash, Some(&own), true), Verdict::Approve);
+        let other = B256::repeat_byte(8);
+        assert_eq!(verdict(&task(), other, Some(&own), true), Verdict::Reject(Reason::OtherOperation));
+    }
+
+    #[test]
+    fn accounts_may_have_the_lane_anywhere_in_their_nonces() {
+        let (module, hash) = (Address::repeat_byte(0x77), B256::repeat_byte(9));
+        for key in lane_keys(module, task().occurrence.lane()) {
+            let mut proposed = task();
+            proposed.op.nonce = (key << 64) | U256::from(3);
+            let own = LocalResult::Operation { task: Box::new(proposed.clone()), hash };
+            assert_eq!(verdict(&proposed, hash, Some(&own), true), Verdict::Approve, "{key:x}");
+            proposed.occurrence.slot += 1;
+            assert_eq!(
+                verdict(&proposed, hash, None, false),
+                Verdict::Abstain,
+                "in another occurrence's name: {key:x}"
+            );
+        }
+    }
+
+    /// A rejection would be binding, and the next performer's correct task could not be approved.
+    #[test]
+    fn the_right_operation_in_a_wrong_wrapping_is_neither_approved_nor_spoilt() {
+        let hash = B256::repeat_byte(9);
+        let own = LocalResult::Operation { task: Box::new(task()), hash };
+        let wrapped = |change: fn(&mut Task)| {
+            let mut forged = task();
+            change(&mut forged);
+            verdict(&forged, hash, Some(&own), true)
+        };
+        assert_eq!(wrapped(|task| task.terms.valid_until = 3), Verdict::Abstain);
+        assert_eq!(wrapped(|task| task.run = B256::ZERO), Verdict::Abstain);
+        assert_eq!(wrapped(|task| task.evidence.clear()), Verdict::Abstain);
+        assert_eq!(wrapped(|_| ()), Verdict::Approve);
+    }
+
+    #[test]
+    fn another_operation_for_wrong_evidence_is_rejected_with_its_reason() {
+        let (hash, other_hash) = (B256::repeat_byte(9), B256::repeat_byte(8));
+        let own = LocalResult::Operation { task: Box::new(task()), hash };
+        let other = |change: fn(&mut Vec<Observation>)| {
+            let mut forged = task();
+            change(&mut forged.evidence);
+            verdict(&forged, other_hash, Some(&own), true)
+        };
+        let reason = Verdict::Reject(Reason::OtherEvidence);
+        assert_eq!(other(|seen| seen[0].observed = Observed::Log(2)), reason);
+        assert_eq!(other(|seen| seen[0].block_hash = B256::ZERO), reason);
+        assert_eq!(other(|seen| seen[0].digest = B256::ZERO), reason);
+        assert_eq!(other(Vec::clear), reason);
+        assert_eq!(other(|seen| seen.push(observation())), reason);
+        assert_eq!(other(|_| ()), Verdict::Reject(Reason::OtherOperation));
+    }
+
+    #[test]
+    fn own_trouble_is_no_verdict_and_own_refusal_is() {
+        let hash = B256::ZERO;
+        assert_eq!(verdict(&task(), hash, None, false), Verdict::Reject(Reason::NotDue));
+        assert_eq!(verdict(&task(), hash, None, true), Verdict::Abstain);
+        assert_eq!(verdict(&task(), hash, Some(&LocalResult::Trouble("timed_out")), true), Verdict::Abstain);
+        assert_eq!(verdict(&task(), hash, Some(&LocalResult::Nothing), true), Verdict::Reject(Reason::NothingToDo));
+        let refused = LocalResult::Refused(Reason::Policy);
+        assert_eq!(verdict(&task(), hash, Some(&refused), true), Verdict::Reject(Reason::Policy));
+    }
+}

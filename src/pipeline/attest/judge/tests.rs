@@ -1,0 +1,433 @@
+//! Which proposals the judge accepts and refuses: performers that were not elected, early ones, other pins, other
+//! engines, duplicates, forgeries.
+
+use std::sync::Mutex;
+
+use alloy::primitives::{Address, U256};
+use alloy::signers::SignerSync;
+use alloy::signers::local::PrivateKeySigner;
+use ditto_chain::Head;
+use ditto_core::telemetry::measured;
+use ditto_p2p::NullTransport;
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::consent::Proposal;
+use ditto_protocol::operators::{Member, OperatorSet};
+use ditto_protocol::proposal::{Pin, hash_batch, hash_batches, hash_pins};
+use ditto_protocol::task::Task;
+use ditto_protocol::verdict::Reason;
+use ditto_runtime::stage::{Pipeline, StageConfig, Work};
+use ditto_runtime::store::{Store, StoreIdentity, TableDefinition, Writer, WriterConfig};
+use ditto_settlement::config::EvidenceConfig;
+use ditto_settlement::evidence;
+use ditto_testing::ManualClock;
+
+use super::*;
+use crate::observe::history::History;
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::attest::Sign;
+use crate::slashing_protection::Journal;
+use ditto_workflow::reads::SlotReads;
+
+mod conflicts;
+mod gossip;
+mod questions;
+
+const SLOT: Slot = 10;
+const ENGINE: B256 = B256::repeat_byte(0xee);
+
+/// Keeps what the next stage would receive.
+struct Keep<T>(Arc<Mutex<Vec<T>>>);
+
+impl<T: Send + 'static> Actor for Keep<T> {
+    type Item = T;
+    async fn handle(&mut self, item: T, _: Deadline) -> Outcome {
+        self.0.lock().unwrap().push(item);
+        ditto_runtime::stage::DONE
+    }
+}
+
+/// A judge with one planned slot, five signers of whom the first is elected, and its output.
+struct Bench {
+    judge: Judge,
+    transport: Arc<NullTransport>,
+    signers: Vec<PrivateKeySigner>,
+    context: Arc<SlotContext>,
+    clock: Arc<ManualClock>,
+    judged: Arc<Mutex<Vec<Judged>>>,
+    told: Arc<Mutex<Vec<crate::pipeline::messages::ProposeInput>>>,
+    pipeline: Pipeline,
+}
+
+fn network() -> NetworkConfig {
+    serde_json::from_value(serde_json::json!({
+        "name": "test", "target_chain": 1, "genesis_seconds": 1_000, "slot_seconds": 2, "aggregator": Address::ZERO,
+    }))
+    .unwrap()
+}
+
+fn task(workflow: u64) -> Task {
+    let mut task = ditto_testing::task(workflow, SLOT);
+    // The account of all workflows.
+    task.op.sender = Address::repeat_byte(7);
+    task
+}
+
+/// A signer in no set.
+fn stranger() -> PrivateKeySigner {
+    PrivateKeySigner::from_bytes(&B256::repeat_byte(0x77)).unwrap()
+}
+
+/// A slot in which only the first two of these signers may propose, in this order.
+fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
+    let members = signers
+        .iter()
+        .zip(1..)
+        .map(|(signer, n)| Member {
+            controller: signer.address(),
+            signer: signer.address(),
+            power: 1,
+            key: SecretKey::derive(&[n; 32]).unwrap().public(),
+        })
+        .collect();
+    let pins = vec![Pin { chain_id: 1, number: 5, hash: B256::repeat_byte(5) }];
+    let later = || Deadline::after(Duration::from_secs(60));
+    Arc::new(SlotContext {
+        slot,
+        edition: ditto_protocol::network::Edition::One,
+        terms: Default::default(),
+        start_seconds: 1_000 + slot * 2,
+        head: Head { number: 5, hash: B256::repeat_byte(5), parent: B256::ZERO, timestamp: 1_019, base_fee: 0 },
+        pins_hash: hash_pins(&pins),
+        reads: Arc::new(SlotReads::new(Arc::default(), &pins)),
+        pins,
+        set: Arc::new(OperatorSet::new(1, members, B256::ZERO)),
+        ranks: vec![0, 1],
+        own_rank: None,
+        own_index: Some(2),
+        own_standing: ditto_protocol::committee::Eligibility::Attests,
+        funds: std::sync::OnceLock::new(),
+        end: later(),
+        proposed_until: later(),
+        findings_until: later(),
+        votes_until: later(),
+        early_until: None,
+        gate: Arc::default(),
+        finished: Default::default(),
+    })
+}
+
+impl Bench {
+    async fn new() -> Self {
+        let network = Arc::new(network());
+        let clock = ManualClock::at((1_000 + SLOT * 2) * 1_000);
+        let slots = SlotClock::new(network.schedule(), clock.clone());
+        let domain = SigningDomain {
+            chain_id: 1,
+            attestation_center: Address::repeat_byte(1),
+            entry_point: Address::repeat_byte(2),
+        };
+        let signers: Vec<_> = (1..=5).map(|n| PrivateKeySigner::from_bytes(&B256::repeat_byte(n)).unwrap()).collect();
+        let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
+        let (sign, to_sign) = pipeline.queue("sign", &StageConfig::waiting(16, 1));
+        let (propose, to_propose) = pipeline.queue("propose", &StageConfig::waiting(16, 1));
+        let judged = Arc::new(Mutex::new(Vec::new()));
+        pipeline.actor(to_sign, Keep(judged.clone()));
+        let told = Arc::new(Mutex::new(Vec::new()));
+        pipeline.actor(to_propose, Keep(told.clone()));
+        let transport = Arc::new(NullTransport::default());
+        let judge = Judge {
+            network,
+            clock: slots,
+            domain,
+            engines: crate::pipeline::engines::Engines { one: ENGINE, two: ENGINE },
+            transport: transport.clone(),
+            turns: Arc::default(),
+            load: crate::load::control::LoadControl::new(128, std::time::Duration::from_secs(2)),
+            stats: Arc::default(),
+            evidence: None,
+            sign,
+            propose,
+            open: BTreeMap::new(),
+            last_set: None,
+        };
+        let context = context(SLOT, &signers);
+        let mut bench = Self { judge, transport, signers, context, clock, judged, told, pipeline };
+        bench.plan(SLOT).await;
+        bench
+    }
+
+    /// Plans a slot in which the tasks 1 and 2 are due.
+    async fn plan(&mut self, slot: Slot) {
+        let due: Arc<[Occurrence]> = [task(1).occurrence, task(2).occurrence].into();
+        let context = context(slot, &self.signers);
+        self.judge.handle(Note::Planned { context, due, put_off: Arc::default() }.into(), Deadline::none()).await;
+    }
+
+    fn batch(&self, signer: usize, tasks: Vec<Task>, change: impl FnOnce(&mut ProposedBatch)) -> Box<ProposedBatch> {
+        self.batch_of(&self.signers[signer], tasks, change)
+    }
+
+    fn batch_of(
+        &self,
+        performer: &PrivateKeySigner,
+        tasks: Vec<Task>,
+        change: impl FnOnce(&mut ProposedBatch),
+    ) -> Box<ProposedBatch> {
+        let hash = hash_batch(&self.judge.domain, &tasks);
+        let mut batch = ProposedBatch {
+            proposal: Proposal {
+                slot: SLOT,
+                setId: 1,
+                taskDefinitionId: 1,
+                performer: performer.address(),
+                aggregator: Address::ZERO,
+                pins: self.context.pins_hash,
+                tasks: hash_batches(&[hash]),
+                targetChainId: U256::from(1),
+            },
+            signature: [0; 65],
+            engine_id: ENGINE,
+            pins: self.context.pins.clone(),
+            batch_hashes: vec![hash],
+            index: 0,
+            tasks,
+        };
+        change(&mut batch);
+        let digest = self.judge.domain.proposal_digest(&batch.proposal);
+        batch.signature = performer.sign_hash_sync(&digest).unwrap().as_bytes();
+        Box::new(batch)
+    }
+
+    async fn hear(&mut self, batch: Box<ProposedBatch>) -> Outcome {
+        self.judge.handle(JudgeInput::Proposed { batch, from: None }, Deadline::none()).await
+    }
+
+    async fn find(&mut self, task: Task) {
+        let hash = self.judge.domain.user_op_hash(&task);
+        let occurrence = task.occurrence;
+        let finding = Arc::new(LocalResult::Operation { task: Box::new(task), hash });
+        self.judge.handle(Note::Found { slot: SLOT, occurrence, finding }.into(), Deadline::none()).await;
+    }
+
+    async fn verdicts(self) -> Vec<Vec<Verdict>> {
+        drop(self.judge);
+        let drained = self.pipeline.shutdown().await;
+        assert!(drained.left_behind.is_empty());
+        let judged = std::mem::take(&mut *self.judged.lock().unwrap());
+        judged.into_iter().map(|judged| judged.verdicts.0).collect()
+    }
+}
+
+#[tokio::test]
+async fn a_slot_is_finished_when_all_has_a_result_and_each_operation_is_approved() {
+    let mut bench = Bench::new().await;
+    let finished = bench.judge.open[&SLOT].context.as_ref().unwrap().finished.clone();
+    bench.find(task(1)).await;
+    let nothing = Note::Found { slot: SLOT, occurrence: task(2).occurrence, finding: Arc::new(LocalResult::Nothing) };
+    bench.judge.handle(nothing.into(), Deadline::none()).await;
+    let mut other = task(1);
+    other.op.call_gas += 1;
+    assert_eq!(bench.hear(bench.batch(0, vec![other], |_| {})).await, "taken");
+    assert!(!finished.is_cancelled(), "the next plan would not know that the operation is under way");
+    assert_eq!(bench.hear(bench.batch(0, vec![task(1)], |_| {})).await, "taken");
+    assert!(finished.is_cancelled());
+}
+
+#[tokio::test]
+async fn a_proposal_is_judged_when_everything_in_it_was_found() {
+    let mut bench = Bench::new().await;
+    let batch = bench.batch(0, vec![task(1), task(2)], |_| {});
+    bench.find(task(1)).await;
+    assert_eq!(bench.hear(batch.clone()).await, "taken");
+    assert_eq!(bench.hear(batch).await, "duplicate");
+    assert!(bench.judged.lock().unwrap().is_empty(), "the second task has no finding yet");
+    let mut other = task(2);
+    other.op.call_gas = 2;
+    bench.find(other).await;
+    assert_eq!(bench.verdicts().await, [vec![Verdict::Approve, Verdict::Reject(Reason::OtherOperation)]]);
+}
+
+#[tokio::test]
+async fn an_occurrence_that_is_not_due_is_rejected_without_waiting() {
+    let mut bench = Bench::new().await;
+    let batch = bench.batch(0, vec![task(99)], |_| {});
+    assert_eq!(bench.hear(batch).await, "taken");
+    assert_eq!(bench.verdicts().await, [vec![Verdict::Reject(Reason::NotDue)]]);
+}
+
+#[tokio::test]
+async fn who_was_not_elected_is_not_heard() {
+    let mut bench = Bench::new().await;
+    let stranger = bench.batch(2, vec![task(1)], |_| {});
+    assert_eq!(bench.hear(stranger).await, "not_elected");
+    let other_set = bench.batch(0, vec![task(1)], |batch| batch.proposal.setId = 2);
+    assert_eq!(bench.hear(other_set).await, "not_elected");
+    let other_aggregator = bench.batch(0, vec![task(1)], |batch| batch.proposal.aggregator = Address::repeat_byte(9));
+    assert_eq!(bench.hear(other_aggregator).await, "not_elected");
+    assert!(bench.verdicts().await.is_empty());
+}
+
+#[tokio::test]
+async fn the_second_rank_is_heard_after_its_delay_and_not_before() {
+    let mut bench = Bench::new().await;
+    bench.find(task(1)).await;
+    let fallback = bench.batch(1, vec![task(1)], |_| {});
+    assert_eq!(bench.hear(fallback.clone()).await, "too_early");
+    bench.clock.advance(bench.judge.network.fallback_delay_ms);
+    assert_eq!(bench.hear(fallback).await, "taken");
+    assert_eq!(bench.verdicts().await, [vec![Verdict::Approve]]);
+}
+
+#[tokio::test]
+async fn other_blocks_or_another_engine_get_no_verdict() {
+    let mut bench = Bench::new().await;
+    let wrong_pin = bench.batch(0, vec![task(1)], |batch| {
+        batch.pins[0].number = 4;
+        batch.proposal.pins = hash_pins(&batch.pins);
+    });
+    assert_eq!(bench.hear(wrong_pin).await, "wrong_pin");
+    let other_engine = bench.batch(0, vec![task(1)], |batch| batch.engine_id = B256::ZERO);
+    assert_eq!(bench.hear(other_engine).await, "other_engine");
+    assert!(bench.verdicts().await.is_empty());
+}
+
+#[tokio::test]
+async fn what_is_forged_is_malformed() {
+    let mut bench = Bench::new().await;
+    let mut forged = bench.batch(0, vec![task(1)], |_| {});
+    forged.tasks[0].op.call_gas = 9;
+    assert_eq!(bench.hear(forged).await, "malformed", "the signature covers other tasks");
+    let mut unsigned = bench.batch(0, vec![task(1)], |_| {});
+    unsigned.signature[5] ^= 1;
+    assert_eq!(bench.hear(unsigned).await, "malformed");
+    let twice = bench.batch(0, vec![task(1), task(1)], |_| {});
+    assert_eq!(bench.hear(twice).await, "malformed");
+    let old = bench.batch(0, vec![task(1)], |batch| batch.proposal.slot = 1);
+    assert_eq!(bench.hear(old).await, "out_of_time");
+    assert!(bench.verdicts().await.is_empty());
+}
+
+#[tokio::test]
+async fn a_flood_takes_its_authors_place_and_nobody_elses() {
+    let seen = || measured("ditto_operator_equivocations_total", &[]);
+    let before = seen();
+    let mut bench = Bench::new().await;
+    let dir = tempfile::tempdir().unwrap();
+    bench.judge.evidence = Some(evidence::Store::open(dir.path(), EvidenceConfig::default()).unwrap());
+    bench.find(task(1)).await;
+    bench.clock.advance(bench.judge.network.fallback_delay_ms);
+    let mut outcomes = Vec::new();
+    for n in 0..70u64 {
+        let mut tasks = vec![task(1)];
+        tasks[0].run = B256::from(U256::from(n));
+        let batch = bench.batch(0, tasks, |_| {});
+        outcomes.push(bench.hear(batch).await);
+    }
+    assert_eq!(outcomes.iter().filter(|outcome| **outcome == "taken").count(), PROPOSALS);
+    assert!(seen() > before, "the second proposal for a slot is counted");
+    let honest = bench.batch(1, vec![task(1)], |_| {});
+    assert_eq!(bench.hear(honest).await, "taken", "the second rank's proposal still has room");
+    let patience = Instant::now() + Duration::from_secs(60);
+    let kept = loop {
+        assert!(Instant::now() < patience, "the proof is not kept");
+        match evidence::list(dir.path()).unwrap().pop() {
+            Some(kept) => break kept,
+            None => tokio::time::sleep(Duration::from_millis(5)).await,
+        }
+    };
+    assert_eq!((kept.evidence.unwrap().operator, kept.proven), (bench.context.set.members[0].controller, Ok(())));
+}
+
+#[tokio::test]
+async fn before_the_plan_only_members_wait_and_nobody_else_takes_their_place() {
+    let mut bench = Bench::new().await;
+    let next = SLOT + 1;
+    for n in 0..70u64 {
+        let early = bench.batch_of(&stranger(), vec![task(n)], |batch| batch.proposal.slot = next);
+        assert_eq!(bench.hear(early).await, "not_elected");
+    }
+    let member = bench.batch(0, vec![task(1)], |batch| batch.proposal.slot = next);
+    assert_eq!(bench.hear(member.clone()).await, "taken");
+    assert_eq!(bench.hear(member).await, "duplicate");
+    // Once the slot is planned, the waiting proposals are judged.
+    let parked = || measured("ditto_operator_parked_proposals_total", &[]);
+    let before = parked();
+    bench.plan(next).await;
+    assert!(parked() > before);
+}
+
+#[tokio::test]
+async fn a_slot_stays_open_as_long_as_its_operations_are_valid() {
+    let mut bench = Bench::new().await;
+    bench.judge.network = Arc::new(NetworkConfig { validity_slots: 12, ..network() });
+    for slot in SLOT + 1..SLOT + 12 {
+        bench.plan(slot).await;
+    }
+    assert!(bench.judge.open.contains_key(&SLOT), "the slot stays open for requests of votes in parts");
+}
+
+#[tokio::test]
+async fn a_batch_beyond_the_limits_covers_nothing() {
+    let mut bench = Bench::new().await;
+    let mut heavy = task(1);
+    heavy.op.call_gas = bench.judge.network.batch_gas;
+    let batch = bench.batch(0, vec![heavy], |_| {});
+    assert_eq!(bench.hear(batch).await, "too_large");
+    assert!(bench.verdicts().await.is_empty());
+}
+
+#[tokio::test]
+async fn the_proposer_learns_what_is_proposed_before_it_is_judged() {
+    let mut bench = Bench::new().await;
+    let expected = bench.judge.domain.task_id(&task(1));
+    let refused = bench.batch(2, vec![task(2)], |_| {});
+    assert_eq!(bench.hear(refused).await, "not_elected");
+    let batch = bench.batch(0, vec![task(1)], |_| {});
+    assert_eq!(bench.hear(batch).await, "taken");
+    let told = bench.told.clone();
+    drop(bench.judge);
+    bench.pipeline.shutdown().await;
+    let told = std::mem::take(&mut *told.lock().unwrap());
+    assert!(
+        matches!(&told[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if *covered == [expected])
+    );
+}
+
+#[tokio::test]
+async fn without_a_journal_nothing_is_signed_and_it_is_counted() {
+    const OTHERS: TableDefinition<'static, u64, u64> = TableDefinition::new("verdicts");
+    let failures = || measured("ditto_operator_journal_failures_total", &[]);
+    let missed = || measured("ditto_operator_votes_missed_total", &[("reason", "journal_failed")]);
+    let before = (failures(), missed());
+    let mut bench = Bench::new().await;
+    bench.find(task(1)).await;
+    let batch = bench.batch(0, vec![task(1)], |_| {});
+    assert_eq!(bench.hear(batch).await, "taken");
+    let domain = bench.judge.domain;
+    drop(bench.judge);
+    bench.pipeline.shutdown().await;
+    let judged = bench.judged.lock().unwrap().pop().unwrap();
+    // Another of our files in place of the journal: it can be opened, but no verdict can be written.
+    let dir = tempfile::tempdir().unwrap();
+    let identity = StoreIdentity { network: "test".into(), key: "00".into(), kind: "journal".into(), schema: 1 };
+    let store = Store::open(dir.path().join("journal.redb"), &identity).unwrap();
+    store
+        .write(|transaction| {
+            transaction.open_table(OTHERS)?;
+            Ok(())
+        })
+        .unwrap();
+    let journal =
+        Journal::over(Writer::start("broken", Arc::new(store), &WriterConfig::default()).unwrap(), 0).unwrap();
+    let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
+    let (cast, inbox) = pipeline.queue("cast", &StageConfig::waiting(2, 1));
+    let cast_to = cast.clone();
+    let key = SecretKey::derive(&[3; 32]).unwrap();
+    let stats = Arc::new(SlotStats::new(History::default()));
+    let sign = Sign { key, journal, domain, attention: Arc::default(), stats, cast };
+    let outcome = tokio::task::spawn_blocking(move || sign.work(judged, Deadline::none())).await.unwrap();
+    assert_eq!(outcome, "journal_failed");
+    assert!(failures() > before.0 && missed() > before.1);
+    assert_eq!(cast_to.depth(), 0, "no vote is sent");
+    drop(inbox);
+}

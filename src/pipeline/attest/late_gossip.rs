@@ -1,0 +1,358 @@
+//! Prevents the aggregator from withholding votes: if it has not submitted what it received by the contract's
+//! deadline, this operator gossips its vote, so that others can submit.
+//!
+//! After the deadline, the chain shows what became of the batches that this operator voted on. A vote is finished
+//! when all its approved operations are, whichever batch they were executed in. Any other vote is gossiped, and
+//! also sent to the operators that submit first. A gossiped vote names its author without proof, so somebody could
+//! flood the network with forged votes and keep the real ones out.
+//!
+//! Under overload, operators that are behind abstain, and operations stay open for lack of a quorum. Gossiping all votes on them would keep
+//! everybody behind. So then a vote with an abstention is not shown, and another one is not gossiped if one of the first standbys accepts it.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use alloy::primitives::{Address, B256, U256};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{Head, Heads, Request, Rpc, RpcError};
+use ditto_core::telemetry::spans;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{PublishError, Topic, Transport};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::verdict::Verdict;
+use ditto_settlement::batch::AccountNonce;
+use ditto_settlement::submit::ContractDeadline;
+use futures::future::join_all;
+use tokio_util::sync::CancellationToken;
+use tracing::Instrument;
+
+use super::resend::Sent;
+use crate::load::quota::Quota;
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::messages::{Ballot, FIRST_STANDBYS};
+
+/// How long the first standbys may take to answer, before a vote is gossiped after all: a round trip on a busy machine.
+const ANSWER: Duration = Duration::from_secs(1);
+
+/// Dependencies.
+pub struct Reveal {
+    /// Our votes.
+    pub sent: Sent,
+    /// Sends votes to others.
+    pub transport: Arc<dyn Transport>,
+    /// The target chain.
+    pub rpc: Arc<Rpc>,
+    /// The target chain's heads.
+    pub heads: Heads,
+    /// The contract that knows which tasks are done.
+    pub attestation_center: Address,
+    /// Start times of slots.
+    pub schedule: SlotSchedule,
+    /// The other operators.
+    pub sets: AcceptedSets,
+    /// This operator's delegated signer.
+    pub own: Address,
+    /// The time from which others may submit.
+    pub deadline: ContractDeadline,
+    /// Records what the chain has.
+    pub stats: Arc<SlotStats>,
+    /// Knows whether there is more work than time.
+    pub quota: Arc<Quota>,
+}
+
+/// Checks with every block of the target chain, until `stop`.
+pub async fn follow(mut reveal: Reveal, stop: CancellationToken) {
+    loop {
+        let changed = async {
+            // The heads end with the process.
+            if !reveal.heads.changed().await {
+                std::future::pending::<()>().await;
+            }
+        };
+        tokio::select! {
+            () = stop.cancelled() => return,
+            () = changed => {}
+        }
+        let Some(head) = reveal.heads.latest() else { continue };
+        tokio::select! {
+            () = stop.cancelled() => return,
+            looked = reveal.look(head) => if let Err(error) = looked {
+                tracing::debug!(%error, "cannot read the state of our votes; trying again");
+            }
+        }
+    }
+}
+
+impl Reveal {
+    async fn look(&self, head: Head) -> Result<(), RpcError> {
+        let deadline = self.deadline.seconds(&self.rpc, self.attestation_center).await?;
+        let passed = |slot| self.schedule.start_seconds(slot).saturating_add(deadline) <= head.timestamp;
+        // Includes finished votes, because an operation may be executed as part of another batch of ours.
+        let past = self.sent.past(passed);
+        if past.is_empty() {
+            return Ok(());
+        }
+        let ballots: Vec<&Arc<Ballot>> = past.iter().map(|(ballot, _)| ballot).collect();
+        let over = self.over(&ballots, head).await?;
+        self.see_to(&past, &over).await;
+        Ok(())
+    }
+
+    /// Sends all at once, so that an operator that accepts a vote without answering does not delay the others.
+    async fn see_to(&self, past: &[(Arc<Ballot>, bool)], over: &HashSet<B256>) {
+        let each = past.iter().map(|(ballot, seen_to)| async move {
+            if is_over(ballot, over) {
+                self.stats.certified(ballot.slot, ballot.id);
+            } else if *seen_to || !self.show(ballot).instrument(spans::batch(ballot.slot, ballot.id)).await {
+                return;
+            }
+            self.sent.seen_to(ballot);
+        });
+        join_all(each).await;
+    }
+
+    /// The operations that are finished on the chain.
+    async fn over(&self, ballots: &[&Arc<Ballot>], head: Head) -> Result<HashSet<B256>, RpcError> {
+        let batches: BTreeSet<BatchId> = ballots.iter().map(|ballot| ballot.id).collect();
+        let asked = batches.iter().map(|batch| {
+            let call = AttestationCenter::doneCall { proposal: batch.proposal, index: batch.index }.abi_encode();
+            Request::call(self.attestation_center, &call, head.hash)
+        });
+        let answers = self.rpc.ask_all(asked.collect()).await;
+        let mut done: BTreeMap<BatchId, U256> = BTreeMap::new();
+        for (batch, answer) in batches.into_iter().zip(answers) {
+            let bits = serde_json::from_str(answer?.get())
+                .map_err(|cause| RpcError::shape(self.rpc.chain(), cause.to_string()))?;
+            done.insert(batch, bits);
+        }
+        Ok(settled(ballots, &done))
+    }
+
+    /// Shows a vote to the other operators; `false` when that must be tried again.
+    async fn show(&self, ballot: &Ballot) -> bool {
+        let is_overloaded = self.quota.has_lately_put_off();
+        if is_overloaded && ballot.verdicts.0.contains(&Verdict::Abstain) {
+            return true;
+        }
+        let shown = if is_overloaded {
+            let sent = tokio::time::timeout(ANSWER, self.send_to_standbys(ballot)).await;
+            sent.unwrap_or_default() || self.gossip(ballot).await
+        } else {
+            let gossiped = self.gossip(ballot).await;
+            if gossiped {
+                // Operators that are not connected, or are not standbys, get the vote by gossip.
+                self.send_to_standbys(ballot).await;
+            }
+            gossiped
+        };
+        metrics::counter!("ditto_operator_votes_revealed_total").increment(u64::from(shown));
+        shown
+    }
+
+    async fn gossip(&self, ballot: &Ballot) -> bool {
+        if !ballot.gossiped.load(Ordering::Relaxed) {
+            match self.transport.publish(Topic::Votes, ballot.bytes.clone()).await {
+                Ok(()) | Err(PublishError::Duplicate) => ballot.gossiped.store(true, Ordering::Relaxed),
+                Err(error) => {
+                    tracing::debug!(%error, "cannot gossip a vote yet");
+                    return false;
+                }
+            }
+        }
+        tracing::info!("aggregator missed its deadline; gossiping our vote");
+        true
+    }
+
+    /// Sends a vote to the operators that submit first. `true` if one of them accepts it.
+    async fn send_to_standbys(&self, ballot: &Ballot) -> bool {
+        let sets = self.sets.get();
+        let Some(set) = sets.set(ballot.batch.proposal.setId) else { return false };
+        let first = set.standbys(ballot.slot).take(FIRST_STANDBYS).filter(|member| member.signer != self.own);
+        let sends =
+            first.map(|member| self.transport.send_vote_to(member.controller.into_array(), ballot.bytes.clone()));
+        join_all(sends).await.iter().any(Result::is_ok)
+    }
+}
+
+/// The operations that are finished when the chain has settled these tasks of batches. Only one operation is
+/// executed for a nonce, so operations of other slots with the same nonce are finished too.
+fn settled(ballots: &[&Arc<Ballot>], done: &BTreeMap<BatchId, U256>) -> HashSet<B256> {
+    let tasks = || {
+        let of = |ballot: &'_ Arc<Ballot>| {
+            let nonces = ballot.batch.tasks.iter().map(AccountNonce::of);
+            let done = done.get(&ballot.id).copied().unwrap_or_default();
+            let tasks = ballot.hashes.iter().zip(nonces).enumerate();
+            tasks.map(|(at, (hash, nonce))| (*hash, nonce, done.bit(at))).collect::<Vec<_>>()
+        };
+        ballots.iter().flat_map(move |ballot| of(ballot))
+    };
+    let used: HashSet<AccountNonce> = tasks().filter(|(_, _, done)| *done).map(|(_, nonce, _)| nonce).collect();
+    tasks().filter(|(_, nonce, _)| used.contains(nonce)).map(|(hash, _, _)| hash).collect()
+}
+
+/// Whether the chain has finished everything that this vote approves. Rejections are never submitted.
+fn is_over(ballot: &Ballot, over: &HashSet<B256>) -> bool {
+    let approved = ballot.hashes.iter().zip(&ballot.verdicts.0).filter(|(_, verdict)| **verdict == Verdict::Approve);
+    approved.into_iter().all(|(hash, _)| over.contains(hash))
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+    use std::sync::Mutex;
+    use std::time::Instant;
+
+    use crate::pipeline::attest::ballot;
+    use ditto_chain::ChainConfig;
+    use ditto_p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt, VoteRefusal};
+    use ditto_protocol::bls::SecretKey;
+    use ditto_protocol::operators::{Member, OperatorSet};
+    use ditto_protocol::proposal::ProposedBatch;
+    use ditto_protocol::task::Task;
+    use ditto_protocol::verdict::VerdictVector;
+    use ditto_runtime::stage::Deadline;
+    use futures::future::BoxFuture;
+
+    /// Keeps gossip. Peers answer a vote like this, or never.
+    #[derive(Default)]
+    struct Peers(Mutex<Vec<Vec<u8>>>, Option<fn() -> Result<VoteReceipt, SendError>>);
+
+    impl Transport for Peers {
+        fn publish(&self, _: Topic, bytes: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
+            self.0.lock().unwrap().push(bytes);
+            Box::pin(async { Ok(()) })
+        }
+        fn send_vote(&self, _: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
+            Box::pin(std::future::pending())
+        }
+        fn send_vote_to(&self, _: [u8; 20], _: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
+            match self.1 {
+                Some(answer) => Box::pin(async move { answer() }),
+                None => Box::pin(std::future::pending()),
+            }
+        }
+        fn report(&self, _: MessageToken, _: Acceptance) {}
+        fn ban(&self, _: PeerId, _: Duration, _: &'static str) {}
+    }
+
+    /// In a network with one other operator.
+    fn reveal(peers: Arc<Peers>, stop: &CancellationToken) -> Reveal {
+        let sets = AcceptedSets::new();
+        let member = Member {
+            controller: Address::repeat_byte(1),
+            signer: Address::repeat_byte(1),
+            power: 1,
+            key: SecretKey::derive(&[1; 32]).unwrap().public(),
+        };
+        sets.replace(vec![Arc::new(OperatorSet::new(1, vec![member], B256::ZERO))]);
+        let rpc = Arc::new(Rpc::new(1, &ChainConfig::new(vec!["http://127.0.0.1:9".into()])).unwrap());
+        Reveal {
+            sent: Sent::default(),
+            transport: peers,
+            heads: Heads::follow(rpc.clone(), Duration::from_secs(60), stop.clone()),
+            rpc,
+            attestation_center: Address::ZERO,
+            schedule: SlotSchedule { genesis_seconds: 0, slot_seconds: 2 },
+            sets,
+            own: Address::ZERO,
+            deadline: ContractDeadline::default(),
+            stats: Arc::default(),
+            quota: Quota::new(Duration::from_secs(2)),
+        }
+    }
+
+    #[tokio::test]
+    async fn an_overloaded_operator_gossips_only_what_no_standby_accepts() {
+        let accepts = || Ok(VoteReceipt::Duplicate);
+        let refuses = || Err(SendError::Refused(VoteRefusal::Unwanted));
+        for (peers, is_overloaded, gossiped) in [
+            (Peers(Mutex::default(), Some(accepts)), true, 0),
+            (Peers(Mutex::default(), Some(refuses)), true, 1),
+            (Peers::default(), true, 1),
+            (Peers(Mutex::default(), Some(accepts)), false, 1),
+        ] {
+            let (peers, stop) = (Arc::new(peers), CancellationToken::new());
+            let reveal = reveal(peers.clone(), &stop);
+            if is_overloaded {
+                reveal.quota.overload(50);
+            }
+            assert!(reveal.show(&ballot(7, vec![1])).await);
+            assert_eq!(peers.0.lock().unwrap().len(), gossiped);
+            stop.cancel();
+        }
+    }
+
+    #[tokio::test]
+    async fn only_an_overloaded_operator_keeps_a_vote_with_an_abstention_to_itself() {
+        for (is_overloaded, gossiped) in [(true, 0), (false, 1)] {
+            let peers = Arc::new(Peers(Mutex::default(), Some(|| Err(SendError::Silent))));
+            let stop = CancellationToken::new();
+            let reveal = reveal(peers.clone(), &stop);
+            if is_overloaded {
+                reveal.quota.overload(50);
+            }
+            let verdicts = VerdictVector(vec![Verdict::Approve, Verdict::Abstain]);
+            assert!(reveal.show(&Ballot { verdicts, ..Arc::into_inner(ballot(7, vec![1])).unwrap() }).await);
+            assert_eq!(peers.0.lock().unwrap().len(), gossiped);
+            stop.cancel();
+        }
+    }
+
+    #[tokio::test]
+    async fn an_operator_that_never_answers_keeps_no_vote_from_the_others() {
+        let (mute, stop) = (Arc::new(Peers::default()), CancellationToken::new());
+        let reveal = reveal(mute.clone(), &stop);
+        let until = Deadline::at(Instant::now() + Duration::from_secs(600));
+        let votes = (1..=4).map(|byte| {
+            let mut vote = Arc::into_inner(ballot(7, vec![byte])).unwrap();
+            (vote.hashes, vote.verdicts) = (Arc::from([B256::ZERO]), VerdictVector::from_bytes(&[0]).unwrap());
+            let vote = Arc::new(vote);
+            reveal.sent.note(vote.clone(), until);
+            (vote, false)
+        });
+        let votes: Vec<_> = votes.collect();
+        let over = HashSet::new();
+        let seeing = std::pin::pin!(reveal.see_to(&votes, &over));
+        assert!(futures::poll!(seeing).is_pending(), "the votes wait for the nodes' answers");
+        assert_eq!(mute.0.lock().unwrap().len(), 4);
+        stop.cancel();
+    }
+
+    #[test]
+    fn what_other_slots_decided_on_a_used_nonce_is_over_too() {
+        let operation = |nonce: u64, calls: u8| {
+            let mut task = ditto_testing::task(1, 7);
+            (task.op.nonce, task.op.call_data) = (U256::from(nonce), vec![calls].into());
+            task
+        };
+        let vote = |slot, tasks: Vec<(u8, Task)>| {
+            let mut vote = Arc::into_inner(ballot(slot, vec![1])).unwrap();
+            vote.hashes = tasks.iter().map(|(hash, _)| B256::with_last_byte(*hash)).collect();
+            let batch = Arc::into_inner(vote.batch).unwrap();
+            vote.batch = Arc::new(ProposedBatch { tasks: tasks.into_iter().map(|(_, task)| task).collect(), ..batch });
+            Arc::new(vote)
+        };
+        let first = vote(7, vec![(1, operation(5, 1)), (2, operation(6, 1))]);
+        let next = vote(8, vec![(3, operation(5, 2)), (4, operation(9, 2))]);
+        // The chain has executed the first slot's first task.
+        let done = BTreeMap::from([(first.id, U256::ONE), (next.id, U256::ZERO)]);
+        let over = settled(&[&first, &next], &done);
+        assert_eq!(over, [1, 3].map(B256::with_last_byte).into());
+    }
+
+    #[test]
+    fn a_vote_is_over_when_every_operation_that_it_approves_is() {
+        let hash = B256::with_last_byte;
+        let mut vote = Arc::into_inner(ballot(7, vec![1])).unwrap();
+        vote.hashes = Arc::from([hash(1), hash(2), hash(3), hash(4)]);
+        vote.verdicts = VerdictVector::from_bytes(&[0, 255, 0, 3]).unwrap();
+        let over = |hashes: &[u8]| is_over(&vote, &hashes.iter().map(|byte| hash(*byte)).collect());
+        assert!(!over(&[]) && !over(&[1, 2]) && !over(&[2, 3]));
+        assert!(over(&[1, 3]) && over(&[1, 2, 3]), "operations that it does not approve do not matter");
+    }
+}

@@ -1,0 +1,210 @@
+//! The votes that were cast and may still count. A collector that connects receives them again; if the contract's
+//! deadline passes before they are on the chain, they are gossiped ([`super::late_gossip`]).
+//!
+//! The aggregator may have been killed between accepting a vote and storing a certificate. Its new connection is
+//! the earliest sign of that.
+
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use ditto_p2p::{SendError, Transport};
+use ditto_protocol::clock::Slot;
+use ditto_runtime::stage::Deadline;
+use futures::StreamExt;
+use futures::future::BoxFuture;
+use futures::stream::FuturesUnordered;
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+
+use crate::pipeline::messages::Ballot;
+
+/// Most remembered votes: several slots of the largest proposals. A vote is under a kilobyte.
+const REMEMBERED: usize = 1_024;
+/// Most collectors that wait, or are served, at once; others get the votes at their next connection.
+const WAITING: usize = 32;
+
+/// A vote with its deadline, and whether it was handled after the contract's deadline.
+#[derive(Debug)]
+struct Kept {
+    until: Deadline,
+    ballot: Arc<Ballot>,
+    seen_to: bool,
+}
+
+/// The votes of the open slots. Clones share them.
+#[derive(Clone, Debug, Default)]
+pub struct Sent(Arc<Mutex<VecDeque<Kept>>>);
+
+impl Sent {
+    /// Remembers a vote until its deadline; the oldest makes room.
+    pub fn note(&self, ballot: Arc<Ballot>, until: Deadline) {
+        let mut votes = self.lock();
+        votes.retain(|kept| !kept.until.expired());
+        if votes.len() >= REMEMBERED {
+            votes.pop_front();
+        }
+        votes.push_back(Kept { until, ballot, seen_to: false });
+    }
+
+    /// The votes that still count, in the order in which they were cast.
+    #[must_use]
+    pub fn open(&self) -> Vec<Arc<Ballot>> {
+        self.lock().iter().filter(|kept| !kept.until.expired()).map(|kept| kept.ballot.clone()).collect()
+    }
+
+    /// The votes of the slots that `passed` accepts, if any of them is not handled yet; each with whether it is.
+    #[must_use]
+    pub fn past(&self, passed: impl Fn(Slot) -> bool) -> Vec<(Arc<Ballot>, bool)> {
+        let votes = self.lock();
+        let open = votes.iter().filter(|kept| !kept.until.expired() && passed(kept.ballot.slot));
+        let past: Vec<_> = open.map(|kept| (kept.ballot.clone(), kept.seen_to)).collect();
+        if past.iter().all(|(_, seen_to)| *seen_to) { Vec::new() } else { past }
+    }
+
+    /// Marks a vote as handled.
+    pub fn seen_to(&self, ballot: &Arc<Ballot>) {
+        if let Some(kept) = self.lock().iter_mut().find(|kept| Arc::ptr_eq(&kept.ballot, ballot)) {
+            kept.seen_to = true;
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, VecDeque<Kept>> {
+        // Each update is a single push or pop, so a panic elsewhere leaves no partial state.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// The channel that announces connected collectors.
+#[must_use]
+pub fn arrivals() -> (mpsc::Sender<[u8; 20]>, mpsc::Receiver<[u8; 20]>) {
+    mpsc::channel(WAITING)
+}
+
+/// Sends the votes that still count to every collector that connects, until `stop`. Each collector has its own
+/// task, so a slow one does not delay the others.
+pub async fn resend(
+    sent: Sent,
+    transport: Arc<dyn Transport>,
+    mut arrivals: mpsc::Receiver<[u8; 20]>,
+    stop: CancellationToken,
+) {
+    let mut served: FuturesUnordered<BoxFuture<'_, ()>> = FuturesUnordered::new();
+    let mut more = true;
+    while more || !served.is_empty() {
+        tokio::select! {
+            () = stop.cancelled() => return,
+            collector = arrivals.recv(), if more && served.len() < WAITING => match collector {
+                Some(collector) => served.push(Box::pin(serve(&sent, transport.as_ref(), collector))),
+                None => more = false,
+            },
+            Some(()) = served.next(), if !served.is_empty() => {}
+        }
+    }
+}
+
+async fn serve(sent: &Sent, transport: &dyn Transport, collector: [u8; 20]) {
+    let mut taken = 0u64;
+    for ballot in sent.open() {
+        match transport.send_vote_to(collector, ballot.bytes.clone()).await {
+            Ok(_) => taken += 1,
+            // It disconnected again; its next connection will be announced.
+            Err(SendError::NotConnected | SendError::Closed) => break,
+            Err(error) => {
+                tracing::debug!(slot = ballot.slot, batch = %ballot.id, %error, "a collector refused a resent vote");
+            }
+        }
+    }
+    if taken > 0 {
+        tracing::info!(taken, "resent the open votes to a collector that connected");
+    }
+    metrics::counter!("ditto_operator_votes_resent_total").increment(taken);
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+    use ditto_p2p::{Acceptance, MessageToken, PeerId, PublishError, Topic, VoteReceipt};
+    use std::time::{Duration, Instant};
+
+    use crate::pipeline::attest::ballot;
+
+    /// A collector that records votes, but never answers this one.
+    const MUTE: [u8; 20] = [6; 20];
+
+    #[derive(Default)]
+    struct Heard(Mutex<Vec<([u8; 20], Vec<u8>)>>);
+
+    impl Transport for Heard {
+        fn publish(&self, _: Topic, _: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
+            Box::pin(async { Err(PublishError::NoPeers) })
+        }
+        fn send_vote(&self, _: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
+            Box::pin(async { Err(SendError::NotConnected) })
+        }
+        fn send_vote_to(&self, to: [u8; 20], bytes: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
+            self.0.lock().unwrap().push((to, bytes));
+            if to == MUTE { Box::pin(std::future::pending()) } else { Box::pin(async { Ok(VoteReceipt::Duplicate) }) }
+        }
+        fn report(&self, _: MessageToken, _: Acceptance) {}
+        fn ban(&self, _: PeerId, _: Duration, _: &'static str) {}
+    }
+
+    #[tokio::test]
+    async fn a_collector_that_comes_gets_what_still_counts_and_no_more_than_is_remembered() {
+        let resent = || ditto_core::telemetry::measured("ditto_operator_votes_resent_total", &[]);
+        let before = resent();
+        let (sent, heard) = (Sent::default(), Arc::new(Heard::default()));
+        let soon = Deadline::at(Instant::now() + Duration::from_secs(600));
+        sent.note(ballot(7, vec![1]), Deadline::at(Instant::now()));
+        for number in 0..REMEMBERED + 3 {
+            sent.note(ballot(8, number.to_be_bytes().to_vec()), soon);
+        }
+        let (arrived, arrivals) = arrivals();
+        arrived.send([7; 20]).await.unwrap();
+        drop(arrived);
+        resend(sent, heard.clone(), arrivals, CancellationToken::new()).await;
+        let heard = heard.0.lock().unwrap();
+        assert_eq!(heard.len(), REMEMBERED);
+        assert_eq!(heard[0], ([7; 20], 3usize.to_be_bytes().to_vec()));
+        // Other tests of the process may resend some, too.
+        assert!(resent() - before >= REMEMBERED as f64);
+    }
+
+    #[tokio::test]
+    async fn a_collector_that_never_answers_keeps_no_vote_from_the_next() {
+        let (sent, heard, stop) = (Sent::default(), Arc::new(Heard::default()), CancellationToken::new());
+        for byte in 0..3 {
+            sent.note(ballot(8, vec![byte]), Deadline::at(Instant::now() + Duration::from_secs(600)));
+        }
+        let (arrived, arrivals) = arrivals();
+        arrived.send(MUTE).await.unwrap();
+        arrived.send([7; 20]).await.unwrap();
+        let serving = tokio::spawn(resend(sent, heard.clone(), arrivals, stop.clone()));
+        let served = || heard.0.lock().unwrap().iter().filter(|(to, _)| *to != MUTE).count();
+        let patience = Instant::now() + Duration::from_secs(60);
+        while served() < 3 {
+            assert!(Instant::now() < patience, "{} votes reached the second", served());
+            tokio::task::yield_now().await;
+        }
+        stop.cancel();
+        serving.await.unwrap();
+    }
+
+    #[test]
+    fn a_slot_that_has_passed_is_looked_at_until_every_vote_of_it_is_seen_to() {
+        let (sent, soon) = (Sent::default(), Deadline::at(Instant::now() + Duration::from_secs(600)));
+        let (first, second, later) = (ballot(7, vec![1]), ballot(7, vec![2]), ballot(8, vec![3]));
+        for vote in [&first, &second, &later] {
+            sent.note(vote.clone(), soon);
+        }
+        assert!(sent.past(|slot| slot < 7).is_empty());
+        assert_eq!(sent.past(|slot| slot < 8).len(), 2);
+        sent.seen_to(&first);
+        let past = sent.past(|slot| slot < 8);
+        assert_eq!(past.iter().map(|(_, seen_to)| *seen_to).collect::<Vec<_>>(), [true, false]);
+        sent.seen_to(&second);
+        assert!(sent.past(|slot| slot < 8).is_empty());
+        assert_eq!(sent.open().len(), 3);
+    }
+}

@@ -1,0 +1,394 @@
+//! Build: converts a run's calls into the operation that every operator computes.
+//!
+//! Every field follows from the pin: the nonce lane from the occurrence, the gas from a measured trial at the pin
+//! plus a margin, and the fee from the pin's base fee, all limited by the session's policy. So performer and
+//! attesters compute the same operation, and nobody can make it more expensive. Then the finished operation is
+//! tried once more as a whole.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use alloy::primitives::{Address, B256, Bytes, keccak256};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{Batcher, ContractsConfig, RpcError};
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::paymaster::Paymaster;
+use ditto_protocol::proposal::MAX_CALL_DATA;
+use ditto_protocol::task::{ConsentTerms, ProofOfTask, Share, Task};
+use ditto_protocol::userop::UserOperation;
+use ditto_protocol::verdict::Reason;
+use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_sandbox::Call;
+use futures::FutureExt;
+use futures::future::{BoxFuture, Shared};
+
+use crate::duties::attention::Attention;
+use crate::observe::history::Event;
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::engines::Engines;
+use crate::pipeline::in_flight::Turns;
+use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, Simulated, SlotContext};
+use ditto_workflow::curated::{self, Follow};
+use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
+use ditto_workflow::policy::{Breach, Policy};
+use ditto_workflow::registry::{Workflow, declared_calls};
+
+/// The base fee rises by at most an eighth per block, so twice the pin's fee lasts for six full blocks.
+const BASE_FEE_FACTOR: u128 = 2;
+/// Most policies kept in memory.
+const POLICIES: usize = 4_096;
+/// Most characters that the history keeps of a reason, because any contract may have written it.
+const WHY: usize = 300;
+
+/// What the hash in a session stands for.
+#[derive(Clone, Debug)]
+pub enum Signed {
+    Policy(Arc<Policy>),
+    /// The policies of a curator.
+    Follow(Arc<Follow>),
+}
+
+/// Signed content that is read once for all who need it, and the block at which it is read.
+pub type Reading = (B256, Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>);
+
+/// Why there is no policy.
+#[derive(Clone, Debug)]
+pub enum NoPolicy {
+    /// The published policy is invalid.
+    Breach(Breach),
+    /// The endpoint failed.
+    Rpc(RpcError),
+}
+
+pub struct Build {
+    /// The network's rules.
+    pub network: Arc<NetworkConfig>,
+    /// Ditto's contracts.
+    pub contracts: ContractsConfig,
+    /// Where consents are valid.
+    pub domain: SigningDomain,
+    /// This operator's engines.
+    pub engines: Engines,
+    /// The target chain's endpoints.
+    pub node: Batcher,
+    /// Tries operations on the target chain.
+    pub dry_runs: DryRuns,
+    /// Policies by hash, read or being read.
+    pub policies: Mutex<HashMap<B256, Reading>>,
+    /// Occurrences without an operation.
+    pub turns: Arc<Turns>,
+    /// Remembers what the runs read.
+    pub attention: Arc<Attention>,
+    /// Statistics of recent slots.
+    pub stats: Arc<SlotStats>,
+    /// Results for the propose stage.
+    pub propose: Outbox<ProposeInput>,
+    /// Results for the judge stage.
+    pub judge: Outbox<JudgeInput>,
+}
+
+impl Handler for Build {
+    type Item = Simulated;
+    const OUTCOMES: &'static [Outcome] = &["operation", "nothing", "refused", "trouble"];
+
+    async fn handle(&self, simulated: Simulated, _deadline: Deadline) -> Outcome {
+        let Simulated { due, outcome, reads, place } = simulated;
+        // A run without anything to do about some of the events records this on the chain, so that the next run
+        // continues after them.
+        let outcome = match outcome {
+            Ok(ditto_sandbox::Outcome::NothingToDo) if due.events.part => Ok(ditto_sandbox::Outcome::Calls(Vec::new())),
+            outcome => outcome,
+        };
+        let finding = match outcome {
+            Err(trouble) => LocalResult::Trouble(trouble),
+            Ok(ditto_sandbox::Outcome::Calls(calls)) => {
+                // Later results are not used, and the next slot's operations need the capacity.
+                match due.context.findings_until.within(self.build(&due, &calls, reads)).await {
+                    Some(Ok(finding)) => finding,
+                    Some(Err(error)) => {
+                        tracing::warn!(%error, "no operation: the endpoint failed");
+                        LocalResult::Trouble("rpc")
+                    }
+                    None => LocalResult::Trouble("late"),
+                }
+            }
+            Ok(ditto_sandbox::Outcome::NothingToDo) => LocalResult::Nothing,
+            Ok(outcome) if outcome.trouble() => LocalResult::Trouble(outcome.kind()),
+            _ => LocalResult::Refused(Reason::Threw),
+        };
+        let label = match &finding {
+            LocalResult::Operation { .. } => "operation",
+            LocalResult::Nothing => "nothing",
+            LocalResult::Refused(_) => "refused",
+            LocalResult::Trouble(_) => "trouble",
+        };
+        if label == "nothing" {
+            self.settle(&due).await;
+        }
+        // What took too long shows the load best.
+        if let Some(place) =
+            place.as_ref().filter(|_| matches!(finding, LocalResult::Operation { .. } | LocalResult::Trouble("late")))
+        {
+            place.measure();
+        }
+        if matches!(finding, LocalResult::Trouble("late")) {
+            self.stats.late(due.context.slot);
+        }
+        if label == "operation" {
+            self.stats.note(due.context.slot, |counts| counts.operations += 1);
+        }
+        self.stats.tell(due.occurrence, due.context.slot, || Event::Found {
+            finding: label.to_owned(),
+            detail: match &finding {
+                LocalResult::Operation { hash, .. } => hash.to_string(),
+                LocalResult::Nothing => String::new(),
+                LocalResult::Refused(reason) => reason.label().to_owned(),
+                LocalResult::Trouble(trouble) => (*trouble).to_owned(),
+            },
+        });
+        drop(place);
+        let note = Note::Found { slot: due.context.slot, occurrence: due.occurrence, finding: Arc::new(finding) };
+        note.send(&due.context, &self.judge, &self.propose).await;
+        label
+    }
+}
+
+impl Build {
+    /// "Nothing to do" ends the occurrence: a later attempt would use a state that the occurrence was not about.
+    async fn settle(&self, due: &Due) {
+        let Due { context, workflow, occurrence, moment, .. } = due;
+        let (turns, occurrence, moment) = (self.turns.clone(), *occurrence, *moment);
+        if !workflow.takes_turns(context.edition) {
+            if context.edition == Edition::Two {
+                context.gate.pass(async move { turns.occurrence_came_to_nothing(occurrence) }).await;
+            }
+        } else if workflow.is_scheduled() || workflow.events().next().is_some() {
+            context.gate.pass(async move { turns.came_to_nothing(occurrence.workflow, moment) }).await;
+        }
+    }
+
+    async fn build(&self, due: &Due, calls: &[Call], reads: B256) -> Result<LocalResult, RpcError> {
+        let (context, workflow) = (&due.context, &due.workflow);
+        let block = context.head.hash;
+        let lane = workflow.lane(due.occurrence, context.edition);
+        let is_early = context.is_early();
+        let standing = self.dry_runs.standing_at(workflow.account, workflow.session_key, lane, block, is_early).await?;
+        if !standing.known {
+            return Ok(self.refuse(due, Reason::Session, &"the account has no such session"));
+        }
+        let (session, nonce) = (standing.session, standing.nonce);
+        let terms = ConsentTerms {
+            session_key: workflow.session_key,
+            valid_after: context.head.timestamp,
+            valid_until: self.network.valid_until(context.slot),
+            share: share(due, calls),
+        };
+        let open = session.sessionKey == workflow.session_key
+            && session.validAfter.to::<u64>() <= terms.valid_after
+            && (session.validUntil.is_zero() || terms.valid_until <= session.validUntil.to::<u64>());
+        if !open {
+            return Ok(self.refuse(
+                due,
+                Reason::Session,
+                &"the session is not open for as long as the operation would be valid",
+            ));
+        }
+        let policy = match self.policy(session.policyHash, context).await? {
+            Ok(policy) => policy,
+            Err(breach) => return Ok(self.refuse(due, Reason::Policy, &breach)),
+        };
+        let privileged =
+            [workflow.account, self.contracts.entry_point, self.contracts.validator_module, self.contracts.hook];
+        if let Err(breach) = policy.check(calls, &privileged) {
+            return Ok(self.refuse(due, Reason::Policy, &breach));
+        }
+        let paymaster = workflow.paymaster(context.edition);
+        if let Some(Err(breach)) = paymaster.map(|paymaster| policy.check_paymaster(paymaster.address)) {
+            return Ok(self.refuse(due, Reason::Policy, &breach));
+        }
+        if policy.maxFeePerGas < context.terms.least_fee(context.head.base_fee) {
+            return Ok(self.refuse(due, Reason::Policy, &"the policy's fee cap is below what the chain asks now"));
+        }
+        let call_data = ditto_workflow::policy::account::execute(calls);
+        if call_data.len() > MAX_CALL_DATA {
+            return Ok(self.refuse(due, Reason::Policy, &"the calls are larger than an operation may be"));
+        }
+        let storage = self.dry_runs.storage_price(block).await?;
+        let cap = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX).min(self.network.batch_gas);
+        let cap = storage.most_call_gas(cap);
+        // The calls must succeed with all the gas that the policy allows, and then with the limit computed from it.
+        let metered = self.meter(workflow.account, &call_data, cap, block).await?;
+        let call_gas = match metered.trial {
+            Trial::Works { gas } => ditto_workflow::dry_run::with_margin(gas),
+            Trial::Fails(data) => {
+                return Ok(self.refuse(due, Reason::Reverts, &ditto_workflow::dry_run::decode_revert(&data)));
+            }
+        };
+        if call_gas > cap {
+            let breach = Breach::Gas { gas: call_gas, cap: cap.into() };
+            return Ok(self.refuse(due, Reason::Policy, &breach));
+        }
+        let mut op = self.operation(context, &policy, workflow, nonce, call_data, call_gas);
+        // The EntryPoint counts a lane's operations in the nonce's last 64 bits.
+        let is_first_of_lane = nonce.as_limbs()[0] == 0;
+        op.verification_gas = storage.validation_gas(op.verification_gas, is_first_of_lane);
+        if workflow.takes_turns(context.edition) {
+            op.verification_gas = due.occurrence.marked_gas(op.verification_gas);
+        }
+        let evidence = due.evidence.to_vec();
+        let mut task = Task { occurrence: due.occurrence, op, terms, evidence, run: B256::ZERO };
+        if !self.network.fits(std::slice::from_ref(&task)) {
+            return Ok(self.refuse(due, Reason::Policy, &"the operation does not fit into one transaction"));
+        }
+        let limited = async {
+            if metered.enough_gas.is_some_and(|enough| enough <= call_gas) {
+                return Ok(None);
+            }
+            Ok(Some(self.meter(workflow.account, &task.op.call_data, call_gas, block).await?.trial))
+        };
+        let (limited, whole) = tokio::try_join!(limited, self.dry_runs.dry_run(&self.domain, &task, block))?;
+        for trial in limited.into_iter().chain([whole]) {
+            if let Trial::Fails(data) = trial {
+                return Ok(self.refuse(due, Reason::Reverts, &ditto_workflow::dry_run::decode_revert(&data)));
+            }
+        }
+        let hash = self.domain.user_op_hash(&task);
+        let run = ProofOfTask {
+            occurrence: due.occurrence,
+            code_hash: workflow.code_hash,
+            engine_id: self.engines.of(context.edition),
+            trigger: workflow.trigger_hash,
+            pins: context.pins_hash,
+            reads,
+            call_data: keccak256(&task.op.call_data),
+            user_op_hash: hash,
+        };
+        task.run = run.hash();
+        self.attention.note(&task, &run);
+        Ok(LocalResult::Operation { task: Box::new(task), hash })
+    }
+
+    /// The gas of the calls; none for an operation without calls.
+    async fn meter(&self, account: Address, call_data: &Bytes, cap: u64, block: B256) -> Result<Metered, RpcError> {
+        if call_data.is_empty() {
+            return Ok(Metered { trial: Trial::Works { gas: 0 }, enough_gas: Some(0) });
+        }
+        self.dry_runs.measure(account, call_data, cap, block).await
+    }
+
+    /// Sets the fields that follow from the rules.
+    fn operation(
+        &self,
+        context: &SlotContext,
+        policy: &Policy,
+        workflow: &Workflow,
+        nonce: alloy::primitives::U256,
+        call_data: Bytes,
+        call_gas: u64,
+    ) -> UserOperation {
+        let terms = context.terms;
+        let priority = u128::from(terms.priority_fee_wei);
+        let max_fee = context.head.base_fee.saturating_mul(BASE_FEE_FACTOR).saturating_add(priority);
+        let paymaster = workflow.paymaster(context.edition).cloned();
+        let for_paymaster = paymaster.as_ref().map(Paymaster::encode).unwrap_or_default();
+        // The transaction contains both.
+        let published = [&call_data[..], &for_paymaster].concat();
+        let pre_verification_gas = terms.pre_verification(&published, context.head.base_fee);
+        UserOperation {
+            sender: workflow.account,
+            nonce,
+            call_data,
+            verification_gas: terms.verification_gas,
+            call_gas,
+            pre_verification_gas,
+            max_fee: max_fee.min(policy.maxFeePerGas),
+            max_priority_fee: priority,
+            paymaster,
+        }
+    }
+
+    fn refuse(&self, due: &Due, reason: Reason, why: &dyn std::fmt::Display) -> LocalResult {
+        tracing::debug!(reason = reason.label(), %why, "not executable");
+        self.stats.tell(due.occurrence, due.context.slot, || Event::Refused {
+            why: why.to_string().chars().take(WHY).collect(),
+        });
+        LocalResult::Refused(reason)
+    }
+
+    /// The policy that a session's hash stands for: its own, or the one of its curator that is in force at the pin.
+    async fn policy(&self, hash: B256, context: &SlotContext) -> Result<Result<Arc<Policy>, Breach>, RpcError> {
+        let follow = match self.signed(hash, context.head.hash).await? {
+            Ok(Signed::Policy(policy)) => return Ok(Ok(policy)),
+            // In the first edition, no operator can read it.
+            Ok(Signed::Follow(follow)) if context.edition == Edition::Two => follow,
+            Ok(Signed::Follow(_)) => return Ok(Err(Breach::Unreadable)),
+            Err(breach) => return Ok(Err(breach)),
+        };
+        let version = curated::at_pin(&self.node, self.contracts.registry, &follow, &context.head).await?;
+        let Some(version) = version else { return Ok(Err(Breach::Unreadable)) };
+        Ok(match self.signed(version.policy, context.head.hash).await? {
+            Ok(Signed::Policy(policy)) => Ok(Arc::new(policy.within(&follow.within))),
+            Ok(Signed::Follow(_)) => Err(Breach::Unreadable),
+            Err(breach) => Err(breach),
+        })
+    }
+
+    async fn signed(&self, hash: B256, block: B256) -> Result<Result<Signed, Breach>, RpcError> {
+        let fresh = || read_policy(self.node.clone(), self.contracts.registry, hash, block);
+        let (at, reading) = {
+            let mut policies = self.policies.lock().unwrap_or_else(PoisonError::into_inner);
+            if policies.len() >= POLICIES && !policies.contains_key(&hash) {
+                policies.clear();
+            }
+            policies.entry(hash).or_insert_with(|| (block, fresh().boxed().shared())).clone()
+        };
+        let mut read = reading.clone().await;
+        if read.is_err() {
+            // The next one reads the policy again.
+            self.forget(hash, &reading);
+            // It may be missing at another block and exist at this one.
+            if at != block {
+                read = fresh().await;
+            }
+        }
+        match read {
+            Ok(policy) => Ok(Ok(policy)),
+            Err(NoPolicy::Breach(breach)) => Ok(Err(breach)),
+            Err(NoPolicy::Rpc(error)) => Err(error),
+        }
+    }
+
+    fn forget(&self, hash: B256, reading: &Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>) {
+        let mut policies = self.policies.lock().unwrap_or_else(PoisonError::into_inner);
+        if policies.get(&hash).is_some_and(|(_, kept)| kept.ptr_eq(reading)) {
+            policies.remove(&hash);
+        }
+    }
+}
+
+/// The share of the waiting events that an operation with these calls handles. Declared calls do not depend on single
+/// events: one execution covers all waiting ones.
+fn share(due: &Due, calls: &[Call]) -> Share {
+    match calls {
+        _ if !due.events.part || declared_calls(&due.code).is_some() => Share::Whole,
+        [] => Share::Idle,
+        _ => Share::Part,
+    }
+}
+
+async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) -> Result<Signed, NoPolicy> {
+    let call = WorkflowRegistry::policyOfCall { policyHash: hash };
+    let bytes = match node.call(registry, &call, block, None).await {
+        Ok(bytes) if keccak256(&bytes) == hash => bytes,
+        Ok(_) | Err(RpcError::Reverted(_)) => return Err(NoPolicy::Breach(Breach::Unreadable)),
+        Err(error) => return Err(NoPolicy::Rpc(error)),
+    };
+    if let Some(follow) = Follow::read(&bytes) {
+        return Ok(Signed::Follow(Arc::new(follow)));
+    }
+    ditto_workflow::policy::read(&bytes).map(|policy| Signed::Policy(Arc::new(policy))).map_err(NoPolicy::Breach)
+}
+
+#[cfg(test)]
+mod tests;

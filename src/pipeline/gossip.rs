@@ -1,0 +1,183 @@
+//! Passes messages of the network to the pipeline.
+
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Acceptance, Event, Topic, Transport};
+use ditto_protocol::proposal::BatchId;
+use ditto_protocol::wire::{self, Split};
+use ditto_runtime::stage::{Deadline, Outbox, Refused};
+use std::sync::Arc;
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+
+use crate::duties::stake;
+use crate::duties::standby::Feed;
+use crate::load::offers::Offers;
+use crate::pipeline::messages::JudgeInput;
+
+#[allow(clippy::too_many_arguments)] // called once, by the pipeline
+/// Reads the network's events until it ends. Proposals are decoded and sent to the judge. Gossiped votes are for
+/// the aggregator: they are forwarded, and also given to the standby in this process.
+pub async fn listen(
+    mut events: mpsc::Receiver<Event>,
+    transport: Arc<dyn Transport>,
+    sets: AcceptedSets,
+    judge: Outbox<JudgeInput>,
+    collectors: mpsc::Sender<[u8; 20]>,
+    standby: Feed,
+    internal: stake::Feed,
+    offers: Arc<Offers>,
+    stopping: CancellationToken,
+) {
+    loop {
+        let event = tokio::select! {
+            () = stopping.cancelled() => return,
+            event = events.recv() => event,
+        };
+        match event {
+            None => return,
+            Some(Event::Gossip { topic: Topic::Proposals, bytes, from, token, .. }) => match wire::decode_batch(&bytes)
+            {
+                Ok(batch) => {
+                    let slot = batch.proposal.slot;
+                    let item = JudgeInput::Proposed { batch: Box::new(batch), from: Some((from, token)) };
+                    match judge.try_send(item, Deadline::none()) {
+                        Ok(()) => {}
+                        Err(Refused::Closed(_)) => return,
+                        // The stage counts it. A dropped token means *ignore*: nobody is blamed for our load.
+                        Err(_) => tracing::warn!(slot, "the judge's queue is full: a proposal was dropped"),
+                    }
+                }
+                Err(error) => {
+                    tracing::info!(%from, %error, "not a proposal");
+                    metrics::counter!("ditto_operator_undecodable_total").increment(1);
+                    transport.report(token, Acceptance::Reject);
+                }
+            },
+            Some(Event::Gossip { topic: Topic::Votes, bytes, from, role, token }) => {
+                let (acceptance, batch) = worth_passing_on(&bytes, &sets);
+                transport.report(token, acceptance);
+                if let (Acceptance::Accept, Some(batch)) = (acceptance, batch) {
+                    standby.gossiped(batch, bytes, from, role);
+                }
+            }
+            Some(Event::Gossip { topic: Topic::Splits, bytes, from, token, .. }) => match wire::Split::decode(&bytes) {
+                Ok(split) => {
+                    let item = JudgeInput::Asked { split: Box::new(split), token: Some(token) };
+                    match judge.try_send(item, Deadline::none()) {
+                        Ok(()) => {}
+                        Err(Refused::Closed(_)) => return,
+                        Err(_) => tracing::warn!("the judge's queue is full: a request for votes in parts was dropped"),
+                    }
+                }
+                Err(error) => {
+                    tracing::info!(%from, %error, "not a request for votes in parts");
+                    metrics::counter!("ditto_operator_undecodable_total").increment(1);
+                    transport.report(token, Acceptance::Reject);
+                }
+            },
+            Some(Event::Gossip { topic: Topic::Internal, bytes, from, token, .. }) => {
+                internal.gossiped(&bytes, from, token, &*transport);
+            }
+            Some(Event::Gossip { topic: Topic::Offers, bytes, role, token, .. }) => {
+                transport.report(token, offers.hear(&bytes, role));
+            }
+            Some(Event::Vote { bytes, from, role, reply }) => standby.direct(bytes, from, role, reply),
+            // The network logs both events itself.
+            Some(Event::PeerAdmitted { peer, role }) => {
+                // If the queue is full, this collector gets the votes at its next connection.
+                if role.collects() && collectors.try_send(role.address()).is_err() {
+                    tracing::debug!(%peer, "too many collectors connected at once");
+                }
+            }
+            Some(Event::PeerLost { .. }) => {}
+        }
+    }
+}
+
+/// Reject undecodable votes, which penalises the sender. Ignore votes of unknown members: another node may know
+/// their set. The aggregator checks signatures, in groups.
+fn worth_passing_on(bytes: &[u8], sets: &AcceptedSets) -> (Acceptance, Option<BatchId>) {
+    let Ok(vote) = wire::Vote::decode(bytes) else { return (Acceptance::Reject, None) };
+    let worth = sets.get().member(vote.set_id, vote.attester).is_some_and(|member| member.power > 0);
+    (if worth { Acceptance::Accept } else { Acceptance::Ignore }, Some(vote.batch))
+}
+
+/// Passes this standby's own requests for votes to the judge, until `stop`.
+pub async fn questions(mut asked: mpsc::Receiver<Split>, judge: Outbox<JudgeInput>, stop: CancellationToken) {
+    loop {
+        let split = tokio::select! {
+            () = stop.cancelled() => return,
+            // Without a standby, only wait for `stop`.
+            Some(split) = asked.recv() => split,
+        };
+        judge.offer_now(JudgeInput::Asked { split: Box::new(split), token: None }, Deadline::none());
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+    use alloy::primitives::{Address, B256};
+    use ditto_core::telemetry::measured;
+    use ditto_p2p::{MessageToken, NullTransport, PeerId, Role};
+    use ditto_protocol::bls::SecretKey;
+    use ditto_protocol::clock::SlotClock;
+    use ditto_protocol::operators::{Member, OperatorSet};
+    use ditto_protocol::verdict::VerdictVector;
+    use ditto_runtime::stage::{Pipeline, StageConfig};
+    use std::time::Duration;
+
+    #[test]
+    fn who_has_lost_its_stake_is_still_heard_under_the_set_before() {
+        let set = |id, power| {
+            let (somebody, key) = (Address::repeat_byte(1), SecretKey::derive(&[1; 32]).unwrap().public());
+            let member = Member { controller: somebody, signer: somebody, power, key };
+            Arc::new(OperatorSet::new(id, vec![member], B256::ZERO))
+        };
+        let sets = AcceptedSets::new();
+        sets.replace(vec![set(3, 0), set(2, 5)]);
+        let heard = |set_id| {
+            let batch = BatchId { proposal: B256::repeat_byte(7), index: 0 };
+            let verdicts = VerdictVector::from_bytes(&[0]).unwrap();
+            let vote = wire::Vote { batch, set_id, attester: 0, verdicts, signature: [0; 96] };
+            worth_passing_on(&vote.encode().unwrap(), &sets).0
+        };
+        assert_eq!([1, 2, 3].map(heard), [Acceptance::Ignore, Acceptance::Accept, Acceptance::Ignore]);
+    }
+
+    #[tokio::test]
+    async fn what_is_no_message_of_ours_is_rejected_and_counted() {
+        let undecodable = || measured("ditto_operator_undecodable_total", &[]);
+        let before = undecodable();
+        let (events, listening) = mpsc::channel(8);
+        for topic in [Topic::Proposals, Topic::Splits, Topic::Internal, Topic::Offers] {
+            let (from, token) = (PeerId::random(), MessageToken::detached());
+            events
+                .send(Event::Gossip { topic, bytes: vec![7; 9], from, role: Role::Operator([1; 20]), token })
+                .await
+                .unwrap();
+        }
+        drop(events);
+        let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
+        let (judge, _inbox) = pipeline.queue("judge", &StageConfig::waiting(2, 1));
+        let (certify, _votes) = pipeline.queue("certify", &stake::CERTIFY);
+        let nowhere = Arc::new(NullTransport::default());
+        let (collectors, _) = mpsc::channel(1);
+        let clock = SlotClock::new(ditto_testing::network().schedule(), ditto_testing::ManualClock::at(0));
+        listen(
+            listening,
+            nowhere.clone(),
+            AcceptedSets::new(),
+            judge,
+            collectors,
+            Feed::none(),
+            stake::Feed::new(certify),
+            Offers::new(nowhere.clone(), AcceptedSets::new(), clock),
+            CancellationToken::new(),
+        )
+        .await;
+        assert_eq!(nowhere.reported(), [Acceptance::Reject; 4]);
+        assert!(undecodable() >= before + 4.0);
+    }
+}

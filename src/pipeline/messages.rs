@@ -1,0 +1,298 @@
+//! What one stage hands to another, in the order of the [pipeline](crate::pipeline). So a stage can be read alone.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, OnceLock};
+use std::time::Instant;
+
+use alloy::primitives::{B256, U256};
+use ditto_chain::Head;
+use ditto_p2p::{MessageToken, PeerId};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::committee::Eligibility;
+use ditto_protocol::evidence::Observation;
+use ditto_protocol::network::Edition;
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::paymaster::Payer;
+use ditto_protocol::proposal::{BatchId, Pin, ProposedBatch};
+use ditto_protocol::task::{Occurrence, Task, WorkflowId};
+use ditto_protocol::terms::Terms;
+use ditto_protocol::verdict::{Reason, VerdictVector};
+use ditto_protocol::wire::Split;
+use ditto_runtime::stage::{Deadline, Outbox};
+use tokio_util::sync::CancellationToken;
+
+use crate::load::control::Place;
+use crate::pipeline::gate::Gate;
+use ditto_workflow::reads::SlotReads;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::slot::seed;
+
+/// Number of standbys per slot that receive votes directly, and may request votes in parts.
+pub const FIRST_STANDBYS: usize = 3;
+
+/// A slot as this operator sees it. All work in the slot shares it.
+#[derive(Debug)]
+pub struct SlotContext {
+    pub slot: Slot,
+    /// The edition of the protocol that applies.
+    pub edition: Edition,
+    /// The gas limits and fees of its operations.
+    pub terms: Terms,
+    /// Its first second, Unix time.
+    pub start_seconds: u64,
+    /// The target chain's pin.
+    pub head: Head,
+    /// The pins of all chains.
+    pub pins: Vec<Pin>,
+    /// Hash of the pins.
+    pub pins_hash: B256,
+    /// The operator set that is current at the pin.
+    pub set: Arc<OperatorSet>,
+    /// Performers by rank: indices into the set.
+    pub ranks: Vec<usize>,
+    /// This operator's rank, if it is a performer.
+    pub own_rank: Option<usize>,
+    /// This operator's index in the set, if it is a member.
+    pub own_index: Option<usize>,
+    /// Whether its votes count in this slot, and why not.
+    pub own_standing: Eligibility,
+    /// What accounts and paymasters can pay for operations at the pin, in wei, if known.
+    pub funds: OnceLock<BTreeMap<Payer, U256>>,
+    /// The chain reads of the slot's runs.
+    pub reads: Arc<SlotReads>,
+    /// The end of the slot. Due occurrences must be found and their code read by then.
+    pub end: Deadline,
+    /// Work that begins after this time is too late for the last proposal.
+    pub proposed_until: Deadline,
+    /// Half a slot later: work in progress must have its result by then, and the next rank proposes late results.
+    /// Finish late results: without a quorum every operator would have to simulate the occurrence again.
+    pub findings_until: Deadline,
+    /// The end of the operations' validity. Votes are useful until then.
+    pub votes_until: Deadline,
+    /// In a slot that was planned before it began: until then, work may take its time.
+    pub early_until: Option<Instant>,
+    /// Holds results back until the slot has begun.
+    pub gate: Arc<Gate>,
+    /// Set when this operator has a result for every due occurrence, and has approved each of its operations. Then the next
+    /// slot may be planned.
+    pub finished: CancellationToken,
+}
+
+impl SlotContext {
+    /// The seed of a workflow's `Math.random`: different for every slot and workflow, equal on all operators.
+    #[must_use]
+    pub fn seed(&self, workflow: WorkflowId) -> B256 {
+        seed(self.slot, workflow, self.pins_hash)
+    }
+
+    /// Whether work on the slot is ahead of time.
+    #[must_use]
+    pub fn is_early(&self) -> bool {
+        self.early_until.is_some_and(|until| Instant::now() < until)
+    }
+
+    /// A slot without operators, whose deadlines never end: the basis of tests.
+    #[cfg(test)]
+    pub fn bare(slot: Slot) -> Self {
+        Self {
+            slot,
+            edition: Edition::One,
+            terms: Terms::default(),
+            start_seconds: 0,
+            head: Head { number: 5, hash: B256::ZERO, parent: B256::ZERO, timestamp: 0, base_fee: 0 },
+            pins: Vec::new(),
+            pins_hash: B256::ZERO,
+            set: Arc::new(OperatorSet::new(1, Vec::new(), B256::ZERO)),
+            ranks: Vec::new(),
+            own_rank: None,
+            own_index: None,
+            own_standing: Eligibility::Attests,
+            funds: OnceLock::new(),
+            reads: Arc::new(SlotReads::new(Arc::default(), &[])),
+            end: Deadline::none(),
+            proposed_until: Deadline::none(),
+            findings_until: Deadline::none(),
+            votes_until: Deadline::none(),
+            early_until: None,
+            gate: Arc::default(),
+            finished: CancellationToken::new(),
+        }
+    }
+}
+
+/// A due workflow in its slot, for the sandbox.
+#[derive(Clone, Debug)]
+pub struct Due {
+    /// The slot it is attempted in.
+    pub context: Arc<SlotContext>,
+    /// The occurrence; it belongs to an earlier slot if it was carried over.
+    pub occurrence: Occurrence,
+    /// The slot whose schedule triggered it.
+    pub moment: Slot,
+    /// The workflow.
+    pub workflow: Arc<Workflow>,
+    /// Its code.
+    pub code: Arc<[u8]>,
+    /// The observations that triggered it.
+    pub evidence: Arc<[Observation]>,
+    /// The logs that triggered it.
+    pub events: Events,
+}
+
+/// The logs that triggered an occurrence.
+#[derive(Clone, Debug, Default)]
+pub struct Events {
+    /// Ordered by chain, block and index.
+    pub logs: Arc<[ditto_sandbox::Event]>,
+    /// Whether more events wait than a run can get.
+    pub more: bool,
+    /// Whether the chain must record that these were only some of the events, because the next run begins after them.
+    pub part: bool,
+}
+
+/// A finished run.
+#[derive(Debug)]
+pub struct Simulated {
+    /// The occurrence that ran.
+    pub due: Due,
+    /// Its outcome, or why it did not run.
+    pub outcome: Result<ditto_sandbox::Outcome, &'static str>,
+    /// Hash of the reads and their answers.
+    pub reads: B256,
+    /// Its place among the occurrences in work, which it keeps until its operation is built.
+    pub place: Option<Place>,
+}
+
+/// The result for an occurrence.
+#[derive(Clone, Debug)]
+pub enum LocalResult {
+    /// An operation that succeeds and that the session allows.
+    Operation {
+        task: Box<Task>,
+        /// Its userOpHash.
+        hash: B256,
+    },
+    /// The workflow has nothing to do.
+    Nothing,
+    /// The operation is not allowed, or cannot execute.
+    Refused(Reason),
+    /// This machine or its endpoint failed, so there is no verdict.
+    Trouble(&'static str),
+}
+
+/// A slot's events for the propose and judge stages.
+#[derive(Clone, Debug)]
+pub enum Note {
+    /// The slot was planned, and these occurrences are due.
+    Planned {
+        context: Arc<SlotContext>,
+        /// All due occurrences, in the order in which operators work on them.
+        due: Arc<[Occurrence]>,
+        /// Those that may be due, and for which this operator has no time in this slot.
+        put_off: Arc<[Occurrence]>,
+    },
+    /// An occurrence was simulated and built, or could not be.
+    Found {
+        slot: Slot,
+        occurrence: Occurrence,
+        /// Its result.
+        finding: Arc<LocalResult>,
+    },
+}
+
+impl Note {
+    /// Sends it to the judge and propose stages, once the slot has begun. A stage that refuses it counts the refusal, and other
+    /// operators, or a later slot, attempt the occurrences.
+    pub async fn send(self, context: &SlotContext, judge: &Outbox<JudgeInput>, propose: &Outbox<ProposeInput>) {
+        let (judge, propose) = (judge.clone(), propose.clone());
+        let (votes_until, findings_until) = (context.votes_until, context.findings_until);
+        let sending = async move {
+            // The proposer must know a slot before the judge tells it what others have proposed. Of a result, the judge hears
+            // first: the journal then covers what it approves before the performer proposes it.
+            if matches!(self, Self::Planned { .. }) {
+                propose.offer(self.clone().into(), findings_until).await;
+                judge.offer(self.into(), votes_until).await;
+            } else {
+                judge.offer(self.clone().into(), votes_until).await;
+                propose.offer(self.into(), findings_until).await;
+            }
+        };
+        context.gate.pass(sending).await;
+    }
+}
+
+/// Input of the propose stage.
+#[derive(Debug)]
+pub enum ProposeInput {
+    Note(Note),
+    /// An eligible performer proposed these tasks. We leave identical ones out of our own proposal.
+    Seen {
+        slot: Slot,
+        /// The tasks, by [`SigningDomain::task_id`].
+        covered: Vec<B256>,
+    },
+}
+
+impl From<Note> for ProposeInput {
+    fn from(note: Note) -> Self {
+        Self::Note(note)
+    }
+}
+
+/// An item of the judge.
+#[derive(Debug)]
+pub enum JudgeInput {
+    /// A message about a slot.
+    Note(Note),
+    /// A proposed batch.
+    Proposed {
+        /// The batch, decoded and otherwise unchecked.
+        batch: Box<ProposedBatch>,
+        /// The forwarder and the pending gossip verdict; `None` for this operator's own proposal.
+        from: Option<(PeerId, MessageToken)>,
+    },
+    /// A request for votes in parts.
+    Asked {
+        /// The request, decoded and otherwise unchecked.
+        split: Box<Split>,
+        /// The pending gossip verdict.
+        token: Option<MessageToken>,
+    },
+}
+
+impl From<Note> for JudgeInput {
+    fn from(note: Note) -> Self {
+        Self::Note(note)
+    }
+}
+
+/// A judged batch, not yet signed.
+#[derive(Debug)]
+pub struct Judged {
+    pub context: Arc<SlotContext>,
+    pub batch: Arc<ProposedBatch>,
+    pub id: BatchId,
+    /// The userOpHash of every task.
+    pub hashes: Arc<[B256]>,
+    /// One verdict per task.
+    pub verdicts: VerdictVector,
+    /// Whether this is a part of earlier verdicts that the aggregator requested.
+    pub part: bool,
+}
+
+/// A signed vote.
+#[derive(Debug)]
+pub struct Ballot {
+    pub slot: Slot,
+    pub id: BatchId,
+    /// The proposed batch.
+    pub batch: Arc<ProposedBatch>,
+    pub hashes: Arc<[B256]>,
+    /// The verdicts.
+    pub verdicts: VerdictVector,
+    /// The encoded vote.
+    pub bytes: Vec<u8>,
+    /// Whether it was gossiped, so that everybody has it.
+    pub gossiped: AtomicBool,
+}

@@ -1,0 +1,371 @@
+//! The operator's pipeline.
+//!
+//! ```text
+//!            slot starts                                     gossiped proposals
+//!                 │                                                  │
+//!               plan ──► simulate ──► build ──┬──► propose ◄──seen── judge ──► sign ──► cast ──► aggregator
+//!                 │                           │       │                ▲
+//!                 └────── what is due ────────┴───────┼── findings ────┤
+//!                                                     └─ own proposal ─┘
+//! ```
+//!
+//! - **plan** waits for the slot's pins and finds what is due;
+//! - **simulate** runs each due workflow's TypeScript in the sandbox;
+//! - **build** converts the calls into the operation that every operator computes, and tries it;
+//! - **propose** signs and gossips the slot's proposal, if this operator is the performer;
+//! - **judge** compares proposals with our own results;
+//! - **sign** journals the verdicts, then signs them;
+//! - **cast** sends the vote to the aggregator.
+//!
+//! The first three begin with the next slot as soon as this one is finished and the next pins are known. Their results wait
+//! until that slot starts ([`crate::pipeline::gate`]).
+//!
+//! Where voting power follows the stake on L1, operators also certify their own successors ([`crate::duties::stake`]):
+//!
+//! ```text
+//!     L1, target chain ──► rounds ──► certify ──► commit ──► InternalTaskHandler
+//!                                       ▲
+//!                                 gossiped votes
+//! ```
+//!
+//! - **rounds** reads both chains at the same blocks as everybody, and computes the next operator set;
+//! - **certify** signs it, and counts the others' votes;
+//! - **commit** sends the certified set to the chain, when it is this operator's turn.
+//!
+//! After the contract's deadline, **reveal** gossips the votes whose operations are not on the chain yet. This
+//! operator is also a standby ([`crate::duties::standby`]): it submits what the aggregator has not submitted, with a
+//! separate pipeline that receives the gossiped votes.
+
+pub mod attest;
+pub mod build;
+pub mod engines;
+pub mod gate;
+pub mod gossip;
+pub mod in_flight;
+pub mod messages;
+pub mod plan;
+pub mod propose;
+pub mod simulate;
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex as StdMutex};
+use std::time::Duration;
+
+use alloy::primitives::Address;
+use alloy::signers::local::PrivateKeySigner;
+use ditto_chain::{ContractsConfig, Heads, Rpc, SetReader};
+use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Event, Transport};
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::consent::SigningDomain;
+use ditto_runtime::stage::{Pipeline, PoolError};
+use ditto_settlement::evidence;
+use ditto_settlement::submit::ContractDeadline;
+use tokio::sync::{Mutex, Notify, mpsc};
+
+use self::attest::late_gossip::{self, Reveal};
+use self::attest::resend::{self, Sent};
+use self::attest::{Cast, Judge, Sign};
+use self::build::Build;
+use self::engines::Engines;
+use self::in_flight::Turns;
+use self::plan::due::Occurrences;
+use self::plan::{Ahead, Checks, Plan};
+use self::propose::Propose;
+use self::simulate::{Runs, Simulate};
+use crate::config::OperatorConfig;
+use crate::duties::attention::Attention;
+use crate::duties::{stake, standby};
+use crate::load::control::LoadControl;
+use crate::load::costs::Costs;
+use crate::load::offers::Offers;
+use crate::observe::slot_stats::{self, SlotStats};
+use crate::slashing_protection::Journal;
+use ditto_workflow::dry_run::DryRuns;
+use ditto_workflow::reads::{ReadCache, prefetch};
+use ditto_workflow::registry::Registry;
+use ditto_workflow::slot::Chains;
+
+#[doc(hidden)]
+pub use Deps as Parts;
+
+/// Longest duration of a drain. Judged proposals are still signed and voted on, but nothing new begins.
+const DRAIN: Duration = Duration::from_secs(5);
+
+/// Dependencies of the pipeline, created by [`crate::node`].
+pub struct Deps {
+    /// The configuration.
+    pub config: Arc<OperatorConfig>,
+    /// Ditto's contracts.
+    pub contracts: ContractsConfig,
+    /// Where consents are valid.
+    pub domain: SigningDomain,
+    /// The slots' clock.
+    pub clock: SlotClock,
+    /// The chains' endpoints.
+    pub chains: Arc<Chains>,
+    /// The chains' heads.
+    pub heads: Arc<BTreeMap<u64, Heads>>,
+    /// Operator sets.
+    pub sets: SetReader,
+    /// The peers that the p2p network admits.
+    pub admitted: AcceptedSets,
+    /// Notified when the operator set changes.
+    pub set_changed: Arc<Notify>,
+    /// The sandbox.
+    pub sandbox: Arc<dyn Runs>,
+    /// The consensus key.
+    pub consensus: SecretKey,
+    /// The delegated signer.
+    pub signer: PrivateKeySigner,
+    /// Ensures that each occurrence is signed only once.
+    pub journal: Journal,
+    /// Occurrences without an operation, and those with one in flight.
+    pub turns: Arc<Turns>,
+    /// Sends messages to the others.
+    pub transport: Arc<dyn Transport>,
+    /// Messages from the others.
+    pub events: mpsc::Receiver<Event>,
+    /// The attention test.
+    pub attention: Arc<Attention>,
+    /// Statistics of recent slots.
+    pub stats: Arc<SlotStats>,
+    /// Proofs of performers' faults.
+    pub evidence: Option<evidence::Store>,
+    /// Readiness checks for chains and operator set.
+    pub checks: Checks,
+    /// Connection to the standby in this process.
+    pub standby: standby::Ends,
+    /// For certifying operator sets, if the configuration has `[stake]`.
+    pub stake: Option<stake::Deps>,
+}
+
+/// Creates and starts the pipeline.
+///
+/// # Errors
+/// When the operating system refuses the threads of a stage.
+pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
+    let Deps { config, contracts, domain, clock, chains, heads, sets, admitted, sandbox, .. } = deps;
+    let Deps {
+        set_changed,
+        consensus,
+        signer,
+        journal,
+        turns,
+        transport,
+        events,
+        attention,
+        stats,
+        evidence,
+        checks,
+        standby,
+        stake,
+        ..
+    } = deps;
+    let standby::Ends { feed, questions } = standby;
+    let network = Arc::new(config.network.clone());
+    let target = chains[&network.target_chain].clone();
+    let engines = Engines::with(&config.sandbox.limits);
+    let sizes = &config.stages;
+    let schedule = clock.schedule();
+    let target_lag = config.chains[&network.target_chain].pin_lag_seconds;
+    let load = LoadControl::new(sizes.simulate.workers.get(), Duration::from_secs(network.slot_seconds));
+    let mut pipeline = Pipeline::new("operator", DRAIN);
+
+    let (plan, to_plan) = pipeline.queue("plan", &sizes.plan);
+    let (simulate, to_simulate) = pipeline.queue("simulate", &sizes.simulate);
+    let (build, to_build) = pipeline.queue("build", &sizes.build);
+    let (propose, to_propose) = pipeline.queue("propose", &sizes.propose);
+    let (judge, to_judge) = pipeline.queue("judge", &sizes.judge);
+    let (sign, to_sign) = pipeline.queue("sign", &sizes.sign);
+    let (cast, to_cast) = pipeline.queue("cast", &sizes.cast);
+
+    let ticking = clock.clone();
+    pipeline.source("slots", |stopping| plan::slots(ticking, plan, stopping));
+    let (counts, counting) = (stats.clone(), clock.clone());
+    pipeline.source("slot_log", |stopping| slot_stats::log_slots(counts, counting, stopping));
+    let (arrived, arrivals) = resend::arrivals();
+    let (hearing, sets_heard, heard) = (transport.clone(), admitted.clone(), judge.clone());
+    let told = feed.clone();
+    let keys = (consensus.clone(), signer.clone());
+    let target_heads = heads[&network.target_chain].clone();
+    let asked = judge.clone();
+    pipeline.source("questions", |stopping| gossip::questions(questions, asked, stopping));
+    let (sent, resending) = (Sent::default(), transport.clone());
+    let open_votes = sent.clone();
+    pipeline.source("resend", |stopping| resend::resend(open_votes, resending, arrivals, stopping));
+    if let Some(heads) = heads.get(&network.target_chain) {
+        let reveal = Reveal {
+            sent: sent.clone(),
+            transport: transport.clone(),
+            rpc: target.rpc().clone(),
+            heads: heads.clone(),
+            attestation_center: contracts.attestation_center,
+            schedule: clock.schedule(),
+            sets: admitted.clone(),
+            own: signer.address(),
+            deadline: ContractDeadline::default(),
+            quota: load.quota.clone(),
+            stats: stats.clone(),
+        };
+        pipeline.source("reveal", |stopping| late_gossip::follow(reveal, stopping));
+    }
+
+    let reads = ReadCache::new(chains.clone(), &config.reads);
+    for (chain_id, heads) in heads.iter() {
+        let (cache, clock, heads) = (reads.clone(), clock.clone(), heads.clone());
+        let (chain_id, lag) = (*chain_id, config.chains.get(chain_id).map_or(0, |chain| chain.pin_lag_seconds));
+        pipeline.source("prefetch", move |stopping| prefetch::follow(cache, clock, chain_id, lag, heads, stopping));
+    }
+
+    let configs = Arc::new(config.chains.clone());
+    let (node, known) = (target.clone(), turns.clone());
+    let occurrences = Occurrences::new(network.clone(), configs.clone(), reads.clone(), node, contracts, known);
+    let costs = Arc::new(Costs::new(config.sandbox.workers));
+    let offers = Offers::new(transport.clone(), admitted.clone(), clock.clone());
+    let planning = Arc::new(Plan {
+        network: network.clone(),
+        configs,
+        contracts,
+        clock: clock.clone(),
+        chains,
+        occurrences,
+        reads,
+        heads,
+        sets,
+        admitted,
+        set_changed,
+        registry: Mutex::new(Registry::new(contracts.registry, config.registry_first_block)),
+        own_key: consensus.public(),
+        journal: journal.clone(),
+        checks,
+        stats: stats.clone(),
+        costs: costs.clone(),
+        load: load.clone(),
+        offers: offers.clone(),
+        ahead: Ahead::default(),
+        simulate,
+        propose: propose.clone(),
+        judge: judge.clone(),
+    });
+    pipeline.io(to_plan, planning.clone());
+    pipeline.source("ahead", |stopping| plan::plan_ahead(planning, stopping));
+    pipeline.io(
+        to_simulate,
+        Simulate { network: network.clone(), sandbox, costs, load: load.clone(), stats: stats.clone(), build },
+    );
+    pipeline.io(
+        to_build,
+        Build {
+            network: network.clone(),
+            contracts,
+            domain,
+            engines,
+            dry_runs: DryRuns::start(&target, contracts, network.aggregator),
+            node: target.clone(),
+            policies: StdMutex::new(HashMap::new()),
+            turns: turns.clone(),
+            attention: attention.clone(),
+            stats: stats.clone(),
+            propose: propose.clone(),
+            judge: judge.clone(),
+        },
+    );
+    pipeline.actor(
+        to_propose,
+        Propose {
+            network: network.clone(),
+            clock: clock.clone(),
+            domain,
+            engines,
+            signer,
+            max_message_bytes: config.p2p.max_message_bytes,
+            transport: transport.clone(),
+            stats: stats.clone(),
+            journal: journal.clone(),
+            judge: judge.feedback(),
+            open: BTreeMap::new(),
+        },
+    );
+    drop(judge);
+    pipeline.actor(
+        to_judge,
+        Judge {
+            network,
+            clock,
+            domain,
+            engines,
+            transport: transport.clone(),
+            turns,
+            load,
+            stats: stats.clone(),
+            evidence,
+            sign,
+            propose,
+            open: BTreeMap::new(),
+            last_set: None,
+        },
+    );
+    pipeline.cpu(to_sign, Sign { key: consensus, journal, domain, attention, stats: stats.clone(), cast })?;
+    let performances = stats.performances.clone();
+    pipeline.io(to_cast, Cast { transport, sent, standby: feed, stats });
+
+    let internal = match stake {
+        Some(stake) => {
+            let earnings = stake::Earnings::new(target.clone(), contracts.obls, domain, schedule);
+            let rests = stake::Rests { performances, slot_seconds: schedule.slot_seconds };
+            let place = (target.rpc().clone(), target_heads, contracts.obls, target_lag);
+            certify_sets(&mut pipeline, stake, place, (earnings, rests), keys, hearing.clone())
+        }
+        None => stake::Feed::none(),
+    };
+    pipeline.source("gossip", |stopping| {
+        gossip::listen(events, hearing, sets_heard, heard, arrived, told, internal, offers, stopping)
+    });
+    Ok(pipeline)
+}
+
+/// The target chain for the stages that certify operator sets: endpoints, heads, OBLS, pin lag.
+type Place = (Arc<Rpc>, Heads, Address, u64);
+
+/// Creates the stages that certify operator sets, and returns the way of the others' votes to them.
+fn certify_sets(
+    pipeline: &mut Pipeline,
+    stake: stake::Deps,
+    (target, heads, obls, pin_lag): Place,
+    (earnings, rests): (stake::Earnings, stake::Rests),
+    (key, signer): (SecretKey, PrivateKeySigner),
+    transport: Arc<dyn Transport>,
+) -> stake::Feed {
+    let stake::Deps { config, l1, clock, account, report, verdicts } = stake;
+    let (certify, to_certify) = pipeline.queue("certify", &stake::CERTIFY);
+    let (commit, to_commit) = pipeline.queue("commit", &stake::COMMIT);
+    let [round, step] = [config.round_seconds, config.step_seconds].map(Duration::from_secs);
+    let public = key.public();
+    let (governance, own) = (config.governance, stake::own_key(&public));
+    let reader = stake::Reader {
+        clock: SlotClock::new(config.schedule(), clock),
+        config,
+        l1: l1.clone(),
+        target: target.clone(),
+        heads,
+        pin_lag,
+        obls,
+        rests,
+        sets: SetReader::new(target.clone(), obls, 0),
+        earnings,
+        convictions: stake::Convictions::new(l1.clone(), target.clone(), governance, own, report.clone()),
+        stakers: stake::Stakers::new(l1.clone(), governance, obls, report.clone()),
+        verdicts,
+        key: public,
+        report: report.clone(),
+        certified: StdMutex::default(),
+    };
+    let votes = stake::Feed::new(certify.clone());
+    pipeline.source("rounds", |stopping| stake::rounds(reader, certify, stopping));
+    let keys = (key, signer.address());
+    pipeline.actor(to_certify, stake::Certify::new(keys, (round, step), transport, commit, report.clone()));
+    pipeline.actor(to_commit, stake::Commit::new([target, l1], signer, account, report));
+    votes
+}

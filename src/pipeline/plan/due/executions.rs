@@ -1,0 +1,203 @@
+//! Reads from the module's bitmap of spent occurrences what has executed: which carried-over occurrences, and how
+//! often and when last a workflow.
+//!
+//! An occurrence's bit is set when its operation is validated, so executions that reverted count too. Slots of long
+//! ago do not change any more, so their words are counted once.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+use alloy::primitives::{Address, B256, U256};
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{Batcher, RpcError};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::task::{Region, Share, WorkflowId};
+use ditto_runtime::stage::Deadline;
+
+use super::{Candidate, Unknown};
+use crate::pipeline::messages::SlotContext;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::Limit;
+
+/// Occurrences per call of `spent`: every provider's `eth_call` has enough gas for them.
+const SPENT: usize = 256;
+/// Words per call: at 2,100 gas for each (EIP-2929), a sixth of the gas that a call may use.
+const WORDS: u64 = 2_048;
+/// Seconds after which no reorganisation changes a slot's word.
+const SETTLED_SECONDS: u64 = 3_600;
+/// Most workflows whose final sums are kept: those of a large registry, in some 20 MB. All others are read again
+/// each time.
+const REMEMBERED: usize = 262_144;
+
+/// Most executions whose slots are kept: more than workflows with a count usually have.
+const RECENT: usize = 256;
+
+/// A workflow's executions up to a slot.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Executed {
+    /// The number of executions, without those that made no call.
+    pub(super) count: u64,
+    /// Slot of the last one's occurrence.
+    pub(super) last: Option<Slot>,
+    /// The slots of the latest ones, in order, with the shares that they handled.
+    pub(super) recent: Vec<(Slot, Share)>,
+}
+
+/// The counted words of a workflow.
+#[derive(Clone, Default)]
+struct Settled {
+    /// The first word that is not counted yet.
+    next: u64,
+    executed: Executed,
+}
+
+pub(super) struct Executions {
+    node: Batcher,
+    module: Address,
+    /// By workflow and account. A publication may name another account's workflow as its predecessor, which then
+    /// has no executions for this account.
+    settled: Mutex<BTreeMap<(WorkflowId, Address, Region), Settled>>,
+}
+
+impl Executions {
+    pub(super) fn new(node: Batcher, module: Address) -> Self {
+        Self { node, module, settled: Mutex::default() }
+    }
+
+    /// Returns those carried-over occurrences that the chain does not show as executed at a block.
+    pub(super) async fn unspent(&self, carried: &[Candidate], block: B256, until: Deadline) -> Vec<Candidate> {
+        let chunks = carried.chunks(SPENT).map(|chunk| self.unspent_of(chunk, block, until));
+        futures::future::join_all(chunks).await.concat()
+    }
+
+    /// For one chunk. If the endpoint does not answer in time, it is unknown whether these are due, but others are
+    /// not affected.
+    async fn unspent_of(&self, chunk: &[Candidate], block: B256, until: Deadline) -> Vec<Candidate> {
+        let told = match until.remaining() {
+            // The next slot waits for its plan.
+            Some(left) if left.is_zero() => None,
+            Some(left) => tokio::time::timeout(left, self.spent(chunk, block)).await.ok(),
+            None => Some(self.spent(chunk, block).await),
+        };
+        let error = match told {
+            Some(Ok(spent)) => {
+                let open = chunk.iter().zip(spent).filter(|(_, spent)| !spent);
+                return open.map(|(candidate, _)| candidate.clone()).collect();
+            }
+            Some(Err(error)) => error.to_string(),
+            None => "the slot is over".to_owned(),
+        };
+        tracing::warn!(occurrences = chunk.len(), error, "cannot read which earlier occurrences have executed");
+        // Occurrences with unknown triggers are already counted.
+        let news = chunk.iter().filter(|candidate| candidate.evidence.is_ok()).count();
+        metrics::counter!("ditto_operator_triggers_unknown_total").increment(news as u64);
+        chunk.iter().map(|candidate| Candidate { evidence: Err(Unknown), ..candidate.clone() }).collect()
+    }
+
+    async fn spent(&self, chunk: &[Candidate], block: B256) -> Result<Vec<bool>, RpcError> {
+        let accounts: Vec<Address> = chunk.iter().map(|candidate| candidate.workflow.account).collect();
+        let numbers: Vec<U256> = chunk.iter().map(|candidate| candidate.occurrence.number()).collect();
+        let call = DittoValidatorModule::spentCall { accounts, sessionNonces: numbers };
+        let spent = self.node.call(self.module, &call, block, None).await?;
+        if spent.len() == chunk.len() {
+            return Ok(spent);
+        }
+        let cause = format!("spent() of {} occurrences gave {} answers", chunk.len(), spent.len());
+        Err(RpcError::shape(self.node.rpc().chain(), cause))
+    }
+
+    /// Whether a workflow is known to have used up its count, so that no request is necessary any more.
+    pub(super) fn are_used_up(&self, workflow: &Workflow, limit: Limit) -> bool {
+        let settled = self.settled.lock().unwrap_or_else(PoisonError::into_inner);
+        let of = (workflow.id, workflow.account, Region::Whole);
+        limit.count != 0 && settled.get(&of).is_some_and(|settled| settled.executed.count >= limit.count)
+    }
+
+    /// A workflow's executions for an account at the slot's pin, from one part of the bitmap. There are none before
+    /// `since`, in Unix seconds.
+    pub(super) async fn of(
+        &self,
+        (workflow, region): (WorkflowId, Region),
+        account: Address,
+        since: u64,
+        schedule: &SlotSchedule,
+        context: &SlotContext,
+    ) -> Result<Executed, Unknown> {
+        let of = (workflow, account, region);
+        let first = schedule.slot_at_ms(since.saturating_mul(1_000)).unwrap_or_default() / region.slots();
+        let known = self.settled.lock().unwrap_or_else(PoisonError::into_inner).get(&of).cloned();
+        let mut settled =
+            known.filter(|known| known.next >= first).unwrap_or(Settled { next: first, ..Default::default() });
+        let mut executed = settled.executed.clone();
+        let last = context.slot / region.slots();
+        let mut word = settled.next;
+        while word <= last {
+            let words = self.words(of, word, WORDS.min(last - word + 1), context).await?;
+            for bits in words {
+                executed.add(region, word, bits);
+                let over = schedule.start_seconds((word + 1).saturating_mul(region.slots()));
+                if over.saturating_add(SETTLED_SECONDS) < context.start_seconds {
+                    settled = Settled { next: word + 1, executed: executed.clone() };
+                }
+                word += 1;
+            }
+        }
+        let mut all = self.settled.lock().unwrap_or_else(PoisonError::into_inner);
+        if all.len() >= REMEMBERED && !all.contains_key(&of) {
+            all.clear();
+        }
+        all.insert(of, settled);
+        Ok(executed)
+    }
+
+    async fn words(
+        &self,
+        (workflow, account, region): (WorkflowId, Address, Region),
+        first: u64,
+        count: u64,
+        context: &SlotContext,
+    ) -> Result<Vec<U256>, Unknown> {
+        let first = region.word(workflow, first);
+        let call = DittoValidatorModule::spentWordsCall { account, first, count: U256::from(count) };
+        let words = self.node.call(self.module, &call, context.head.hash, None).await.map_err(|error| {
+            tracing::warn!(workflow, %error, "cannot count executions");
+            Unknown
+        })?;
+        (words.len() as u64 == count).then_some(words).ok_or(Unknown)
+    }
+}
+
+impl Executed {
+    /// Adds a word.
+    fn add(&mut self, region: Region, word: u64, bits: U256) {
+        if bits.is_zero() {
+            return;
+        }
+        self.recent.extend(region.executed(word, bits));
+        self.count += region.executed(word, bits).filter(|(_, share)| *share != Share::Idle).count() as u64;
+        self.last = self.recent.last().map(|(slot, _)| *slot);
+        self.recent.drain(..self.recent.len().saturating_sub(RECENT));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    proptest! {
+        #[test]
+        fn executions_are_the_words_bits(slots in proptest::collection::btree_set(0u64..1_024, 0..20)) {
+            let mut words = [U256::ZERO; 4];
+            for slot in &slots {
+                words[usize::try_from(slot / 256).unwrap_or_default()] |= U256::ONE << (slot % 256);
+            }
+            let mut executed = Executed::default();
+            for (word, bits) in (0u64..).zip(words) {
+                executed.add(Region::Whole, word, bits);
+            }
+            let recent: Vec<(Slot, Share)> = slots.iter().map(|slot| (*slot, Share::Whole)).collect();
+            prop_assert_eq!(executed, Executed { count: slots.len() as u64, last: slots.last().copied(), recent });
+        }
+    }
+}

@@ -1,0 +1,356 @@
+//! Finds the occurrences that are due in a slot: compares triggers with the slots, the chains and earlier
+//! executions.
+//!
+//! Everything here is a function of the published triggers and of the chains at the slot's pins. So every operator
+//! gets the same result, whenever it started and whatever it saw or missed. All remembered data could be read
+//! again.
+//!
+//! - Events count in the **window** of a slot: the blocks after the previous slot's pin, up to its own pin. When an occurrence is
+//!   carried over, its window is read again. Events that a reorganisation removed are then missing, and so is the occurrence.
+//! - A condition must hold at the pin of the occurrence's slot, and in a later attempt also at that attempt's pin.
+//! - A workflow with a limit may execute once in a **period** of as many slots as lie between two attempts. After that time none of
+//!   its operations can be in flight any more, so the module's spent occurrences are exactly the executed ones, and a limit is never
+//!   exceeded.
+//!
+//! If an endpoint does not answer, it is unknown whether an occurrence is due, and the operator abstains.
+
+mod blocks;
+mod executions;
+mod logs;
+mod moments;
+mod order;
+mod past;
+mod pending;
+mod turn;
+mod waiting;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, Bytes, keccak256};
+use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::evidence::{Observation, Observed};
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::{Occurrence, Region};
+use ditto_runtime::stage::Deadline;
+use ditto_sandbox::{Read, ReadAnswer};
+
+pub use crate::pipeline::in_flight::Turns;
+pub use crate::pipeline::messages::Events;
+use crate::pipeline::messages::SlotContext;
+use blocks::Blocks;
+use ditto_workflow::reads::ReadCache;
+pub use ditto_workflow::registry::REVERTS;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::{Condition, Limit, Span};
+use executions::Executions;
+use moments::Moments;
+pub use order::Position;
+use past::{Ended, Outcomes};
+use pending::Pending;
+
+/// An endpoint did not answer in time, so it is unknown whether a workflow is due.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("a trigger could not be checked")]
+pub struct Unknown;
+
+/// An occurrence that is due, or may be.
+#[derive(Clone, Debug)]
+pub struct Candidate {
+    pub occurrence: Occurrence,
+    pub workflow: Arc<Workflow>,
+    /// The slot whose schedule triggered it: an earlier one if that slot was missed.
+    pub moment: Slot,
+    /// The observations that triggered it.
+    pub evidence: Result<Arc<[Observation]>, Unknown>,
+    /// The logs that triggered it, in the second edition.
+    pub events: Events,
+    /// An earlier operation of its workflow may still execute, so this operator neither simulates nor rejects it.
+    pub under_way: bool,
+}
+
+/// A checked occurrence; `None` when it is not due.
+pub type Looked = (Occurrence, Option<Candidate>);
+
+/// The result of one or more triggers for a span: `None`, or evidence that they fired.
+type Fired = Option<Vec<Observation>>;
+
+/// Finds the occurrences of slots.
+pub struct Occurrences {
+    network: Arc<NetworkConfig>,
+    configs: Arc<BTreeMap<u64, ChainConfig>>,
+    reads: Arc<ReadCache>,
+    blocks: Blocks,
+    executions: Executions,
+    entry_point: Address,
+    module: Address,
+    moments: Moments,
+    outcomes: Outcomes,
+    pending: Pending,
+    ended: Ended,
+    turns: Arc<Turns>,
+}
+
+impl Occurrences {
+    /// Reads through these; `node` is the target chain's.
+    #[must_use]
+    pub fn new(
+        network: Arc<NetworkConfig>,
+        configs: Arc<BTreeMap<u64, ChainConfig>>,
+        reads: Arc<ReadCache>,
+        node: Batcher,
+        contracts: ContractsConfig,
+        turns: Arc<Turns>,
+    ) -> Self {
+        let ContractsConfig { entry_point, validator_module: module, .. } = contracts;
+        Self {
+            network,
+            configs,
+            blocks: Blocks::new(reads.clone()),
+            reads,
+            executions: Executions::new(node, module),
+            entry_point,
+            module,
+            moments: Moments::default(),
+            outcomes: Outcomes::default(),
+            pending: Pending::default(),
+            ended: Ended::default(),
+            turns,
+        }
+    }
+
+    /// Saves what this operator must know after a restart.
+    pub async fn save(&self) {
+        self.turns.save().await;
+    }
+
+    /// Records the occurrences that are attempted in a slot with more work than time.
+    pub fn attempts(&self, slot: Slot, due: &[Candidate]) {
+        self.turns.attempts(slot, due.iter().filter(|due| !due.under_way).map(|due| due.workflow.id));
+    }
+
+    /// The occurrences to check: the slot's own, and those of earlier slots that may be attempted in it, executed
+    /// or not.
+    pub fn looks<'a>(&self, workflows: impl Iterator<Item = &'a Arc<Workflow>>, context: &SlotContext) -> Vec<Look> {
+        let start = context.start_seconds;
+        for pin in &context.pins {
+            self.blocks.note(pin, start.saturating_sub(self.lag(pin.chain_id)));
+        }
+        workflows.flat_map(|workflow| self.looks_of(workflow, context.slot)).collect()
+    }
+
+    /// Checks whether an occurrence is due. Without an answer by the slot's end, this is unknown.
+    pub async fn look_at(&self, look: Look, context: &SlotContext) -> Looked {
+        if look.workflow.takes_turns(context.edition) {
+            return self.look_at_turn(look, context).await;
+        }
+        if context.edition == Edition::Two && self.rests(&look.workflow, context).await {
+            return (look.occurrence, None);
+        }
+        let looked = match context.end.remaining() {
+            Some(left) => tokio::time::timeout(left, self.look(&look, context)).await.unwrap_or(Err(Unknown)),
+            None => self.look(&look, context).await,
+        };
+        if looked.is_err() {
+            metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
+        }
+        let Look { occurrence, workflow, .. } = look;
+        let evidence = looked.transpose().map(|evidence| evidence.map(Arc::from));
+        let (moment, events, under_way) = (occurrence.slot, Events::default(), false);
+        let candidate = |evidence| Candidate { occurrence, workflow, moment, evidence, events, under_way };
+        (occurrence, evidence.map(candidate))
+    }
+
+    /// Returns those carried-over occurrences that the target chain does not show as executed at this block.
+    /// Without an answer in time, this is unknown.
+    pub async fn unspent(&self, carried: Vec<Candidate>, block: B256, until: Deadline) -> Vec<Candidate> {
+        self.executions.unspent(&carried, block, until).await
+    }
+
+    /// The occurrences to check for a workflow in a slot.
+    fn looks_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Vec<Look> {
+        if workflow.takes_turns(self.network.edition(slot)) {
+            return self.turn_of(workflow, slot).into_iter().collect();
+        }
+        let schedule = self.network.schedule();
+        let lag = self.lag(self.network.target_chain);
+        let slots = self.slots(workflow, slot);
+        let look = |occurrence, spans: Vec<Span>| Look { occurrence, workflow: workflow.clone(), spans };
+        let may = |span: &Span| workflow.may_be_due(*span, &schedule, lag);
+        if let Some(limit) = workflow.limit() {
+            // Most workflows with a count have used it up, and stay in the registry.
+            if !workflow.has_period_until(slot, self.network.attempt_every())
+                || self.executions.are_used_up(workflow, limit)
+            {
+                return Vec::new();
+            }
+            let spans: Vec<Span> = slots.filter_map(|last| self.period(last)).filter(may).collect();
+            let due = !spans.is_empty() && workflow.is_open(slot, &schedule, lag);
+            let occurrence = Occurrence { workflow: workflow.id, slot };
+            return due.then(|| look(occurrence, spans)).into_iter().collect();
+        }
+        let one = |slot| (Occurrence { workflow: workflow.id, slot }, Span::of(slot));
+        let open = |occurrence| !self.turns.occurrence_is_over(occurrence);
+        let looks = slots.map(one).filter(|(occurrence, span)| may(span) && open(*occurrence));
+        looks.map(|(occurrence, span)| look(occurrence, vec![span])).collect()
+    }
+
+    /// The slots whose triggers are checked in a slot: itself, and missed ones that may still count.
+    fn slots(&self, workflow: &Workflow, slot: Slot) -> impl Iterator<Item = Slot> + use<> {
+        let events = workflow.events().next().is_some();
+        let attempts = if events { self.network.event_attempts() } else { self.network.attempts };
+        std::iter::once(slot).chain(self.network.earlier_slots(slot, attempts))
+    }
+
+    /// The period that ends in a slot; `None` when it would begin before the first slot.
+    fn period(&self, last: Slot) -> Option<Span> {
+        let first = last.checked_sub(self.network.attempt_every() - 1)?;
+        Some(Span { first, last })
+    }
+
+    async fn look(&self, look: &Look, context: &SlotContext) -> Result<Fired, Unknown> {
+        let Some(limit) = look.workflow.limit() else {
+            return match look.spans.as_slice() {
+                [span] => self.fired(&look.workflow, *span, context).await,
+                _ => Ok(None),
+            };
+        };
+        for span in &look.spans {
+            // The latest one decides: an execution that counts against an earlier one also counts against this one.
+            if let Some(evidence) = self.fired(&look.workflow, *span, context).await? {
+                let allowed = self.allowed(&look.workflow, limit, *span, context).await?;
+                return Ok(allowed.then_some(evidence));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether a workflow's limit allows an execution for what fired in a span.
+    async fn allowed(
+        &self,
+        workflow: &Workflow,
+        limit: Limit,
+        span: Span,
+        context: &SlotContext,
+    ) -> Result<bool, Unknown> {
+        let schedule = self.network.schedule();
+        let (id, account, since) = (workflow.id, workflow.account, workflow.published_at);
+        let executed = self.executions.of((id, Region::Whole), account, since, &schedule, context).await?;
+        let served = executed.last.is_some_and(|last| last >= span.last);
+        let spent = limit.count != 0 && executed.count >= limit.count;
+        let after = |last| schedule.start_seconds(last).saturating_add(limit.interval_seconds);
+        let soon = executed.last.is_some_and(|last| schedule.start_seconds(span.last) < after(last));
+        Ok(!served && !spent && !soon)
+    }
+
+    /// The result of the triggers that read a chain, for a span. Called after the others have fired. A trigger that
+    /// did not fire decides, even if others are unknown.
+    async fn fired(&self, workflow: &Workflow, span: Span, context: &SlotContext) -> Result<Fired, Unknown> {
+        let events = workflow.events().map(|(at, event)| async move {
+            let window = self.window(event.chain_id, span, context).await?;
+            let seen = logs::seen(&self.reads, event, at, window).await?;
+            Ok((!seen.is_empty()).then_some(seen))
+        });
+        let conditions = workflow
+            .conditions()
+            .map(|(at, condition)| async move { self.holds(condition, at, span.last, context).await });
+        let (events, conditions) =
+            tokio::join!(futures::future::join_all(events), futures::future::join_all(conditions));
+        all(events.into_iter().chain(conditions))
+    }
+
+    /// The blocks after the pin of the slot before a span, up to the pin of its last slot.
+    async fn window(&self, chain_id: u64, span: Span, context: &SlotContext) -> Result<logs::Window, Unknown> {
+        let Some(pin) = pin_of(context, chain_id) else { return Ok(logs::Window::default()) };
+        let schedule = self.network.schedule();
+        let (before, to) = tokio::try_join!(
+            async {
+                match span.first.checked_sub(1) {
+                    Some(slot) => self.blocks.at(pin, self.pinned_at(&schedule, chain_id, slot)).await,
+                    None => Ok(None),
+                }
+            },
+            self.blocks.at(pin, self.pinned_at(&schedule, chain_id, span.last)),
+        )?;
+        Ok(logs::Window { after: before.map(|block| block.number), to })
+    }
+
+    /// Whether a condition holds for an occurrence of a slot: at that slot's pin, and still at the present one's.
+    async fn holds(&self, condition: &Condition, at: u8, slot: Slot, context: &SlotContext) -> Result<Fired, Unknown> {
+        // A chain that no operator reads never triggers anything, for all operators alike.
+        let Some(pin) = pin_of(context, condition.chain_id) else { return Ok(None) };
+        let read = Read::Call { to: condition.target, data: condition.data.clone() };
+        let now = returned(context.reads.read(condition.chain_id, read.clone()).await)?;
+        if !condition.holds(&now) {
+            return Ok(None);
+        }
+        let (block, bytes) = if slot == context.slot {
+            (pin, now)
+        } else {
+            let time = self.pinned_at(&self.network.schedule(), condition.chain_id, slot);
+            let Some(block) = self.blocks.at(pin, time).await? else { return Ok(None) };
+            (block, returned(self.reads.at(block, read).await)?)
+        };
+        let seen = Observation {
+            trigger: at,
+            chain_id: condition.chain_id,
+            block_number: block.number,
+            block_hash: block.hash,
+            observed: Observed::Answer,
+            digest: keccak256(&bytes),
+        };
+        Ok(condition.holds(&bytes).then(|| vec![seen]))
+    }
+
+    /// The latest time of a block that may be a slot's pin.
+    fn pinned_at(&self, schedule: &SlotSchedule, chain_id: u64, slot: Slot) -> u64 {
+        schedule.start_seconds(slot).saturating_sub(self.lag(chain_id))
+    }
+
+    fn lag(&self, chain_id: u64) -> u64 {
+        self.configs.get(&chain_id).map_or(0, |config| config.pin_lag_seconds)
+    }
+}
+
+/// An occurrence, and the spans of which one must fire, the latest first.
+pub struct Look {
+    pub occurrence: Occurrence,
+    pub workflow: Arc<Workflow>,
+    spans: Vec<Span>,
+}
+
+fn pin_of(context: &SlotContext, chain_id: u64) -> Option<Pin> {
+    context.pins.iter().find(|pin| pin.chain_id == chain_id).copied()
+}
+
+/// Combines results: a trigger that did not fire decides first, then an unknown one.
+fn all(fired: impl Iterator<Item = Result<Fired, Unknown>>) -> Result<Fired, Unknown> {
+    let (mut evidence, mut unknown) = (Vec::new(), false);
+    for one in fired {
+        match one {
+            Ok(Some(seen)) => evidence.extend(seen),
+            Ok(None) => return Ok(None),
+            Err(Unknown) => unknown = true,
+        }
+    }
+    if unknown {
+        return Err(Unknown);
+    }
+    // Ordered by trigger, whatever their kinds, because the evidence is hashed.
+    evidence.sort_by_key(|seen| seen.trigger);
+    Ok(Some(evidence))
+}
+
+/// The result of a call; a call that reverts returns nothing.
+fn returned(answer: ReadAnswer) -> Result<Bytes, Unknown> {
+    match answer {
+        ReadAnswer::Ok(json) => serde_json::from_str(&json).map_err(|_| Unknown),
+        ReadAnswer::Reverted(_) => Ok(Bytes::new()),
+        ReadAnswer::Failed => Err(Unknown),
+    }
+}
+
+#[cfg(test)]
+mod tests;

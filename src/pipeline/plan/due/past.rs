@@ -1,0 +1,261 @@
+//! Finds out which executions of a workflow succeeded and which reverted.
+//!
+//! The module's bitmap shows for which slots an operation was validated, and the EntryPoint's events show its
+//! result. An operation executes after its slot's pin and within its validity, so its event is searched in these
+//! few blocks, once.
+
+use std::collections::{HashMap, HashSet};
+use std::pin::pin;
+use std::sync::{Mutex, PoisonError};
+
+use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolEvent;
+use ditto_chain::LogEntry;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
+use ditto_protocol::userop::lane_keys;
+use ditto_sandbox::{LOG_RANGE_BLOCKS, Read, ReadAnswer};
+use ditto_workflow::registry::REVERTS;
+
+use super::{Occurrences, Unknown, pin_of};
+use crate::pipeline::messages::SlotContext;
+use ditto_workflow::registry::Workflow;
+
+/// Most results that are kept, in some 10 MB.
+const REMEMBERED: usize = 262_144;
+/// Slots after which a result is read once more, because a reorganisation may have changed it.
+const RECENT: Slot = 64;
+
+/// The results of a workflow's executions, including those of earlier publications that it continues.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Past {
+    /// Slot of the last execution, with any result.
+    pub(super) last: Option<Slot>,
+    /// Slot of the last execution that succeeded.
+    pub(super) success: Option<Slot>,
+    /// The slot of the last success that left no events to the next run.
+    pub(super) whole: Option<Slot>,
+    /// The later successes that did leave events, in order.
+    pub(super) parts: Vec<Slot>,
+    /// Number of later executions of this publication that reverted.
+    pub(super) reverted: usize,
+    /// Number of successful executions: exact up to the limit's count, and at least that many above it.
+    pub(super) successes: u64,
+}
+
+/// Results that were read.
+#[derive(Default)]
+pub(super) struct Outcomes(Mutex<HashMap<Occurrence, Outcome>>);
+
+#[derive(Clone, Copy)]
+struct Outcome {
+    success: bool,
+    /// The slot in which it was read.
+    read_in: Slot,
+}
+
+impl Outcomes {
+    fn get(&self, occurrence: Occurrence, slot: Slot) -> Option<bool> {
+        let known = self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&occurrence).copied()?;
+        // It was read while it was recent, and is needed again later.
+        let was_recent = known.read_in < occurrence.slot.saturating_add(RECENT);
+        let is_recent = slot < occurrence.slot.saturating_add(RECENT);
+        (is_recent || !was_recent).then_some(known.success)
+    }
+
+    fn note(&self, occurrence: Occurrence, success: bool, slot: Slot) {
+        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if known.len() >= REMEMBERED {
+            known.clear();
+        }
+        known.insert(occurrence, Outcome { success, read_in: slot });
+    }
+}
+
+impl Occurrences {
+    /// The results of a workflow's executions, at the slot's pin.
+    pub(super) async fn past(&self, workflow: &Workflow, context: &SlotContext) -> Result<Past, Unknown> {
+        let schedule = self.network.schedule();
+        let continued = workflow.options.as_ref().map_or(&[][..], |options| options.replaces.as_slice());
+        let publications = std::iter::once((workflow.id, workflow.published_at))
+            // It is unknown when an earlier one was published.
+            .chain(continued.iter().map(|earlier| (*earlier, 0)));
+        // Only runs with events can leave some, and only since the second edition.
+        let second = schedule.start_seconds(self.network.later().edition_2_from.unwrap_or_default());
+        let parts = workflow.events().next().map(|_| (Region::Parts, second));
+        let regions = std::iter::once((Region::Whole, 0)).chain(parts);
+        let counting = publications.flat_map(|(id, published)| regions.clone().map(move |of| (id, published, of))).map(
+            |(id, published, (region, since))| async move {
+                let since = since.max(published);
+                let executed = self.executions.of((id, region), workflow.account, since, &schedule, context).await?;
+                Ok::<_, Unknown>((id, executed))
+            },
+        );
+        let counted = futures::future::try_join_all(counting).await?;
+        let mut executed: Vec<(Occurrence, Share)> = counted
+            .iter()
+            .flat_map(|(id, executed)| {
+                let occurrence = |slot| Occurrence { workflow: *id, slot };
+                executed.recent.iter().map(move |(slot, share)| (occurrence(*slot), *share))
+            })
+            .collect();
+        executed.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
+        let total: u64 = counted.iter().map(|(_, executed)| executed.count).sum();
+        let count = workflow.limit().map_or(0, |limit| limit.count);
+
+        let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.count);
+        let successes = total.saturating_add(earlier);
+        let last = executed.last().map(|(occurrence, _)| occurrence.slot);
+        let mut past = Past { last, successes, ..Past::default() };
+        for (occurrence, share) in executed.into_iter().rev() {
+            // The last complete success is known, and whether the count is used up.
+            if past.whole.is_some() && (count == 0 || past.successes < count) {
+                break;
+            }
+            if self.succeeded(occurrence, workflow.account, context).await? {
+                if past.whole.is_none() {
+                    match share {
+                        Share::Whole => past.whole = Some(occurrence.slot),
+                        Share::Part | Share::Idle => past.parts.push(occurrence.slot),
+                    }
+                }
+                // An operation without calls does not count for a limit.
+                if share != Share::Idle {
+                    past.success = past.success.or(Some(occurrence.slot));
+                }
+                continue;
+            }
+            past.successes -= u64::from(share != Share::Idle);
+            if past.whole.is_none() && past.parts.is_empty() && occurrence.workflow == workflow.id {
+                past.reverted += 1;
+                if past.reverted >= REVERTS {
+                    break;
+                }
+            }
+        }
+        past.parts.reverse();
+        Ok(past)
+    }
+
+    /// Whether a workflow with several operations in flight is suspended because the last ones reverted. Checked
+    /// once per period, because each check queries the chain; until then the last result applies.
+    pub(super) async fn rests(&self, workflow: &Workflow, context: &SlotContext) -> bool {
+        if !workflow.has_period_until(context.slot, self.network.attempt_every()) {
+            return self.ended.rests(workflow.id);
+        }
+        let past = pin!(self.past(workflow, context));
+        let past = match context.end.remaining() {
+            Some(left) => tokio::time::timeout(left / 4, past).await.unwrap_or(Err(Unknown)),
+            None => past.await,
+        };
+        // An unknown result suspends nothing.
+        let rests = past.is_ok_and(|past| past.reverted >= REVERTS);
+        self.ended.set_resting(workflow.id, rests);
+        rests
+    }
+
+    /// The result of an execution that the module shows at the slot's pin.
+    async fn succeeded(
+        &self,
+        occurrence: Occurrence,
+        account: Address,
+        context: &SlotContext,
+    ) -> Result<bool, Unknown> {
+        if let Some(success) = self.outcomes.get(occurrence, context.slot) {
+            return Ok(success);
+        }
+        let chain_id = self.network.target_chain;
+        let pin = pin_of(context, chain_id).ok_or(Unknown)?;
+        let schedule = self.network.schedule();
+        let (after, last) = tokio::try_join!(
+            self.blocks.at(pin, self.pinned_at(&schedule, chain_id, occurrence.slot)),
+            self.blocks.at(pin, self.network.valid_until(occurrence.slot)),
+        )?;
+        let last = last.ok_or(Unknown)?.number;
+        let mut from = after.map_or(0, |after| after.number.saturating_add(1));
+        while from <= last {
+            let to = last.min(from.saturating_add(LOG_RANGE_BLOCKS - 1));
+            let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
+            let read =
+                Read::Logs { address: vec![self.entry_point], topics, from_block: Some(from), to_block: Some(to) };
+            let mut logs: Vec<LogEntry> = match self.reads.at(pin, read).await {
+                ReadAnswer::Ok(json) => serde_json::from_str(&json).map_err(|_| Unknown)?,
+                ReadAnswer::Reverted(_) | ReadAnswer::Failed => return Err(Unknown),
+            };
+            logs.sort_by_key(|log| (log.block_number, log.log_index));
+            if let Some(success) = logs.iter().find_map(|log| self.outcome_in(log, occurrence)) {
+                self.outcomes.note(occurrence, success, context.slot);
+                return Ok(success);
+            }
+            from = to + 1;
+        }
+        // The bit is set, so there was an event, and the endpoint's answer is incomplete.
+        Err(Unknown)
+    }
+
+    /// The result in a log for an occurrence's operation. The first one in the workflow's lane belongs to it,
+    /// because the next operation in that lane is decided only when this one is visible.
+    fn outcome_in(&self, log: &LogEntry, occurrence: Occurrence) -> Option<bool> {
+        let event = UserOperationEvent::decode_raw_log(log.topics.iter().copied(), &log.data).ok()?;
+        let key: U256 = event.nonce >> 64;
+        let is_in = |lane| lane_keys(self.module, lane).contains(&key);
+        (is_in(occurrence.workflow_lane()) || is_in(occurrence.lane())).then_some(event.success)
+    }
+}
+
+/// Workflows that do not execute any more, because their count is used up or their operations revert. Most
+/// workflows with a count have used it up, and stay in the registry.
+#[derive(Default)]
+pub(super) struct Ended {
+    ended: Mutex<HashMap<WorkflowId, Why>>,
+    /// Suspended workflows with several operations in flight, by their last check.
+    resting: Mutex<HashSet<WorkflowId>>,
+}
+
+/// Why a workflow does not execute any more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Why {
+    /// It succeeded as often as it may.
+    Done,
+    /// Its last operations reverted, so it is suspended until it is published again.
+    Reverts,
+}
+
+/// Seconds after which no reorganisation changes an execution's result.
+const SETTLED_SECONDS: u64 = 3_600;
+
+impl Ended {
+    fn rests(&self, workflow: WorkflowId) -> bool {
+        self.resting.lock().unwrap_or_else(PoisonError::into_inner).contains(&workflow)
+    }
+
+    fn set_resting(&self, workflow: WorkflowId, rests: bool) {
+        let mut resting = self.resting.lock().unwrap_or_else(PoisonError::into_inner);
+        if rests {
+            resting.insert(workflow)
+        } else {
+            resting.remove(&workflow)
+        };
+    }
+
+    /// Whether a workflow is known not to execute any more.
+    pub(super) fn contains(&self, workflow: WorkflowId) -> bool {
+        self.ended.lock().unwrap_or_else(PoisonError::into_inner).contains_key(&workflow)
+    }
+
+    /// Records that a workflow does not execute any more, if its last execution (in Unix seconds) is long enough
+    /// ago.
+    pub(super) fn note(&self, workflow: WorkflowId, why: Why, last: u64, now: u64) {
+        if last.saturating_add(SETTLED_SECONDS) > now {
+            return;
+        }
+        let mut ended = self.ended.lock().unwrap_or_else(PoisonError::into_inner);
+        if ended.len() >= REMEMBERED {
+            ended.clear();
+        }
+        if ended.insert(workflow, why).is_none() {
+            tracing::info!(workflow, ?why, "a workflow does not execute any more until it is published again");
+        }
+    }
+}

@@ -1,0 +1,219 @@
+//! Decides when a workflow with one operation in flight is due: the second edition's rule.
+//!
+//! A schedule defines *moments*; without one, every slot is a moment. At a moment the workflow acts if its events
+//! and conditions hold and its limit allows it. Missed moments are made up for: the latest one stays open until the
+//! workflow succeeds or has nothing to do, or until it is too old. It is attempted in slots that all operators can
+//! compute ([`moments::is_attempt`]).
+//!
+//! All operations of a workflow have an EntryPoint nonce that is read at the pin. So of the operations decided on
+//! the same state the chain accepts only one, whatever the operators remember: after a restart, with dishonest
+//! operators, and in a reorganisation.
+
+use std::pin::pin;
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::Observation;
+use ditto_protocol::task::Occurrence;
+
+use super::REVERTS;
+use super::past::{Past, Why};
+use super::{Candidate, Fired, Look, Looked, Occurrences, Unknown, all, moments, pin_of};
+use crate::pipeline::messages::{Events, SlotContext};
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::due_slots::Pace;
+use ditto_workflow::registry::triggers::Span;
+
+/// Result of checking a moment.
+enum Turn {
+    /// The workflow is due for this moment.
+    Due(Slot, Vec<Observation>, Events),
+    /// An earlier operation may still execute.
+    UnderWay,
+    NotNow,
+    /// There is nothing to do for this moment, now or later.
+    Nothing,
+}
+
+impl Occurrences {
+    /// The occurrence to check in a slot for a workflow that takes turns: its last moment, if that is open and
+    /// attempted now.
+    pub(super) fn turn_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Option<Look> {
+        let schedule = self.network.schedule();
+        let lag = self.lag(self.network.target_chain);
+        if workflow.options.is_err() || !workflow.is_open(slot, &schedule, lag) || !workflow.has_triggers() {
+            return None;
+        }
+        let pace = Pace { schedule, attempt_every: self.network.attempt_every(), pin_lag: lag };
+        if slot < workflow.first_turn(&pace) {
+            return None;
+        }
+        let earliest = workflow.first_moment(&pace).max(slot.saturating_sub(workflow.late_slots(&schedule)));
+        let moment = self.moments.last(workflow, earliest, slot, &schedule)?;
+        if !moments::is_attempt(moment, slot, self.network.attempt_every())
+            || self.turns.is_over(workflow.id, moment)
+            || self.ended.contains(workflow.id)
+        {
+            return None;
+        }
+        let occurrence = Occurrence { workflow: workflow.id, slot };
+        Some(Look { occurrence, workflow: workflow.clone(), spans: vec![Span::of(moment)] })
+    }
+
+    /// Checks whether a workflow that takes turns is due. Without an answer by the slot's end, this is unknown.
+    pub(super) async fn look_at_turn(&self, look: Look, context: &SlotContext) -> Looked {
+        let moment = look.spans.first().map_or(context.slot, |span| span.last);
+        let turn = {
+            // Pinned, because the whole look would have room for it once more for each place that it is moved to.
+            let turn = pin!(self.turn(&look.workflow, moment, context));
+            match context.end.remaining() {
+                Some(left) => tokio::time::timeout(left, turn).await.unwrap_or(Err(Unknown)),
+                None => turn.await,
+            }
+        };
+        let Look { occurrence, workflow, .. } = look;
+        let (moment, evidence, events, under_way) = match turn {
+            Ok(Turn::Due(moment, evidence, events)) => (moment, Ok(evidence.into()), events, false),
+            Ok(Turn::UnderWay) => (moment, Err(Unknown), Events::default(), true),
+            Ok(Turn::NotNow) => return (occurrence, None),
+            Ok(Turn::Nothing) => {
+                // Without a schedule, the next slot is another moment.
+                if workflow.is_scheduled() {
+                    let turns = self.turns.clone();
+                    context.gate.pass(async move { turns.came_to_nothing(occurrence.workflow, moment) }).await;
+                }
+                return (occurrence, None);
+            }
+            Err(Unknown) => {
+                metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
+                (moment, Err(Unknown), Events::default(), false)
+            }
+        };
+        (occurrence, Some(Candidate { occurrence, workflow, moment, evidence, events, under_way }))
+    }
+
+    async fn turn(&self, workflow: &Workflow, moment: Slot, context: &SlotContext) -> Result<Turn, Unknown> {
+        // A chain that no operator reads never triggers anything, for all operators alike. A chain without new
+        // blocks does not trigger anything yet.
+        if workflow.chains().any(|chain| !self.configs.contains_key(&chain)) {
+            return Ok(Turn::Nothing);
+        }
+        if workflow.chains().any(|chain| pin_of(context, chain).is_none()) {
+            return Err(Unknown);
+        }
+        let past = self.past(workflow, context).await?;
+        if let Some(why) = ended(workflow, &past) {
+            let last = self.network.schedule().start_seconds(past.last.unwrap_or_default());
+            self.ended.note(workflow.id, why, last, context.start_seconds);
+            return Ok(Turn::NotNow);
+        }
+        // This operator's last approved operation may execute until its validity is over or the chain shows it.
+        let every = self.network.attempt_every();
+        let sent = self.turns.under_way(workflow.id, past.last);
+        let is_overloaded = self.turns.was_overloaded(context.slot.saturating_sub(every));
+        if sent.is_some_and(|sent| waits(sent, context.slot, every, is_overloaded)) {
+            return Ok(Turn::UnderWay);
+        }
+        // In every period. Operators that alternate like this meet again as soon as a quota leaves the workflow out.
+        if self.turns.was_just_attempted(workflow.id, context.slot, past.last) {
+            return Ok(Turn::UnderWay);
+        }
+        if !workflow.allows(moment, past.whole, past.success, &self.network.schedule()) {
+            return Ok(Turn::NotNow);
+        }
+        let Some((seen, events)) = self.waiting(workflow, &past, context).await? else { return Ok(Turn::Nothing) };
+        let backlog = events.part || !past.parts.is_empty();
+        let moment = match workflow.is_scheduled() {
+            true => moment,
+            // Leftover events are old and need not wait.
+            false if backlog => context.slot,
+            false => self.emitted(&events, context).await?,
+        };
+        let attempted = moments::is_attempt(moment, context.slot, self.network.attempt_every());
+        if !attempted || self.turns.is_over(workflow.id, moment) {
+            return Ok(Turn::NotNow);
+        }
+        let conditions = workflow
+            .conditions()
+            .map(|(at, condition)| async move { self.holds(condition, at, context.slot, context).await });
+        let conditions = futures::future::join_all(conditions).await;
+        let fired: Fired = all(std::iter::once(Ok(Some(seen))).chain(conditions))?;
+        Ok(fired.map_or(Turn::Nothing, |evidence| Turn::Due(moment, evidence, events)))
+    }
+
+    /// The slot whose window contains the last of these events; without any, the present slot.
+    async fn emitted(&self, events: &Events, context: &SlotContext) -> Result<Slot, Unknown> {
+        let schedule = self.network.schedule();
+        let mut last = None;
+        for pin in &context.pins {
+            let Some(log) = events.logs.iter().rev().find(|log| log.chain_id == pin.chain_id) else { continue };
+            // The first slot whose pin is not before the block.
+            let seen = self.blocks.time(*pin, log.block_number).await?.saturating_add(self.lag(pin.chain_id));
+            let slot = schedule.slot_at_ms(seen.saturating_mul(1_000)).unwrap_or_default();
+            let slot = if schedule.start_seconds(slot) < seen { slot + 1 } else { slot };
+            last = last.max(Some(slot));
+        }
+        Ok(last.unwrap_or(context.slot).min(context.slot))
+    }
+}
+
+/// Whether an operator that approved an operation in slot `sent` leaves its workflow alone in a later slot.
+///
+/// Operators may have approved in different slots, because some were late once. If all of them always waited, the
+/// others would never be a quorum. So in every second period, none of them waits, which also retries a failed attempt soon. An
+/// overloaded operator has better things to do, and still waits for an operation of the same period.
+fn waits(sent: Slot, slot: Slot, every: u64, is_overloaded: bool) -> bool {
+    let period = slot / every;
+    sent < slot
+        && slot < sent.saturating_add(every)
+        && (period.is_multiple_of(2) || (is_overloaded && sent / every == period))
+}
+
+/// Whether a workflow does not execute any more, and why.
+fn ended(workflow: &Workflow, past: &Past) -> Option<Why> {
+    let count = workflow.limit().map_or(0, |limit| limit.count);
+    if past.reverted >= REVERTS {
+        return Some(Why::Reverts);
+    }
+    (count != 0 && past.successes >= count).then_some(Why::Done)
+}
+#[cfg(test)]
+mod tests {
+    use super::waits;
+
+    #[test]
+    fn under_overload_at_most_one_operation_in_two_periods_is_made_while_another_is_under_way() {
+        let mut sent = 0;
+        let made: Vec<u64> = (1..=20)
+            .filter(|slot| {
+                let acts = !waits(sent, *slot, 5, true) || *slot >= sent + 3;
+                sent = if acts { *slot } else { sent };
+                acts
+            })
+            .collect();
+        assert_eq!(made, [3, 5, 8, 11, 14, 15, 18], "each shows at a pin after three slots");
+    }
+
+    #[test]
+    fn with_time_to_spare_nobody_waits_in_every_second_period() {
+        assert!((15..20).all(|slot| !waits(slot - 1, slot, 5, false)));
+    }
+
+    #[test]
+    fn operators_that_approved_in_different_slots_act_together_soon() {
+        for (every, due_every) in (3..8).flat_map(|every| (1..=every).map(move |due| (every, due))) {
+            for (late, is_overloaded) in (1..2 * every).flat_map(|late| [(late, false), (late, true)]) {
+                // One approved an operation in slot 20, the other one in a later slot, and neither executed.
+                let mut sent = [20, 20 + late];
+                let together = (21 + late..21 + late + 3 * every).filter(|slot| slot % due_every == 0).any(|slot| {
+                    let acts = sent.map(|sent| !waits(sent, slot, every, is_overloaded));
+                    for (sent, acts) in sent.iter_mut().zip(acts) {
+                        *sent = if acts { slot } else { *sent };
+                    }
+                    acts == [true, true]
+                });
+                assert!(together, "{late} slots apart, due in every {due_every}, with periods of {every}");
+            }
+        }
+    }
+}

@@ -1,0 +1,179 @@
+//! Selects the waiting events for a workflow's next run.
+//!
+//! The run gets all events since the last success, unless there are too many for one run. The rest is left to the
+//! next run, and the chain shows this: the operation spends another kind of number ([`Share`]). So a later run begins
+//! after the last event of the earlier one, and every operator finds this position from the chain alone:
+//!
+//! 1. The first run that could not take all of its window (the blocks from the last whole success up to its slot's pin) fixes that
+//!    window. Those after it are given the rest of the window, in the same order.
+//! 2. When it is used up, the next window begins where it ended.
+//! 3. A run that takes all of its window up to its own pin ends the backlog.
+//!
+//! A run without anything to do about its part of the events is also recorded, by an operation without calls.
+//! Otherwise a few hundred worthless events would hide the ones after them.
+
+use std::collections::BTreeMap;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
+use ditto_sandbox::{Event, next_run};
+
+use super::logs::Window;
+use super::past::Past;
+use super::{Occurrences, Unknown, pin_of};
+use crate::pipeline::messages::{Events, SlotContext};
+use ditto_workflow::registry::Workflow;
+
+const HOUR: u64 = 3_600;
+/// The most runs in a row that leave events to the next one: 32,000 events. This limits what operators read and store
+/// for a workflow. The run after them gets the events after the last pin, and ends the backlog.
+const PARTS: usize = 64;
+
+/// The start of the next run's events.
+struct Place<'a> {
+    /// The slot up to whose pin all events are handled.
+    served: Option<Slot>,
+    /// The successes since then, each of which left events.
+    parts: &'a [Slot],
+    /// The backlog is too old or too long: the events after this run are dropped.
+    gives_up: bool,
+}
+
+impl Occurrences {
+    /// The events for a workflow's next run, with their evidence; `None` if one of its triggers has no event.
+    pub(super) async fn waiting(
+        &self,
+        workflow: &Workflow,
+        past: &Past,
+        context: &SlotContext,
+    ) -> Result<Option<(Vec<Observation>, Events)>, Unknown> {
+        if workflow.events().next().is_none() {
+            return Ok(Some(Default::default()));
+        }
+        let place = &self.place(workflow, past, context.slot);
+        let triggers = workflow.events().map(|(at, event)| async move {
+            let window = self.since(workflow, event.chain_id, place, context).await?;
+            self.pending.since(&self.reads, workflow.id, (at, event), window, place.parts.len() + 1).await
+        });
+        let waiting = futures::future::try_join_all(triggers).await?;
+        let any = workflow.options.as_ref().is_ok_and(|options| options.any_event);
+        if waiting.iter().any(Vec::is_empty) && !any {
+            return Ok(None);
+        }
+        let events = self.next_share(waiting.concat(), place, context).await?;
+        if events.logs.is_empty() {
+            return Ok(None);
+        }
+        let mut evidence = Vec::new();
+        for (at, event) in workflow.events() {
+            let meant = |log: &&Event| log.chain_id == event.chain_id && event.matches(log.address, &log.topics);
+            evidence.extend(events.logs.iter().filter(meant).take(PER_TRIGGER).map(|log| observed(at, log)));
+        }
+        Ok(Some((evidence, events)))
+    }
+
+    fn place<'a>(&self, workflow: &Workflow, past: &'a Past, slot: Slot) -> Place<'a> {
+        let oldest = self.oldest(workflow, slot);
+        match past.parts.last() {
+            Some(last) if past.parts.len() >= PARTS || self.network.schedule().start_seconds(*last) < oldest => {
+                Place { served: Some(*last), parts: &[], gives_up: true }
+            }
+            _ => Place { served: past.whole, parts: &past.parts, gives_up: false },
+        }
+    }
+
+    /// The blocks of a chain after the handled ones. Without handled ones, the blocks after the publication, except
+    /// those that were already too old when the first run got some of them.
+    async fn since(
+        &self,
+        workflow: &Workflow,
+        chain_id: u64,
+        place: &Place<'_>,
+        context: &SlotContext,
+    ) -> Result<Window, Unknown> {
+        let Some(pin) = pin_of(context, chain_id) else { return Err(Unknown) };
+        let oldest = self.oldest(workflow, place.parts.first().copied().unwrap_or(context.slot));
+        let seen = place.served.map(|slot| self.pinned_at(&self.network.schedule(), chain_id, slot));
+        let after = self.blocks.at(pin, oldest.max(seen.unwrap_or(workflow.published_at))).await?;
+        Ok(Window { after: after.map(|block| block.number), to: Some(pin) })
+    }
+
+    /// The time before which events are too old in a slot. It is in whole hours, so that its block is searched for
+    /// only once an hour.
+    fn oldest(&self, workflow: &Workflow, slot: Slot) -> u64 {
+        let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
+        self.network.schedule().start_seconds(slot).saturating_sub(late) / HOUR * HOUR
+    }
+
+    /// Selects the next run's events from all events since the last complete success.
+    async fn next_share(
+        &self,
+        mut logs: Vec<Event>,
+        place: &Place<'_>,
+        context: &SlotContext,
+    ) -> Result<Events, Unknown> {
+        logs.sort_by_key(place_of);
+        // Two triggers may match the same log.
+        logs.dedup_by_key(|log| place_of(log));
+        let mut part = 0;
+        while let Some(opener) = place.parts.get(part) {
+            let (window, later) = self.up_to(logs, *opener, context).await?;
+            logs = later;
+            if window.is_empty() {
+                // A reorganisation removed its events.
+                part += 1;
+            }
+            let mut left = window.as_slice();
+            while !left.is_empty() {
+                let (run, rest) = next_run(left);
+                if part == place.parts.len() {
+                    return Ok(Events { logs: run.into(), more: !rest.is_empty() || !logs.is_empty(), part: true });
+                }
+                (left, part) = (rest, part + 1);
+            }
+        }
+        let (run, rest) = next_run(&logs);
+        let more = !rest.is_empty();
+        if more && place.gives_up {
+            tracing::warn!(
+                slot = context.slot,
+                "too many events wait for a workflow: the events after this run are dropped"
+            );
+        }
+        Ok(Events { logs: run.into(), more, part: more && !place.gives_up })
+    }
+
+    /// Splits events at the pins of a slot.
+    async fn up_to(
+        &self,
+        logs: Vec<Event>,
+        slot: Slot,
+        context: &SlotContext,
+    ) -> Result<(Vec<Event>, Vec<Event>), Unknown> {
+        let schedule = self.network.schedule();
+        let mut ends = BTreeMap::new();
+        for pin in &context.pins {
+            if logs.iter().any(|log| log.chain_id == pin.chain_id) {
+                let end = self.blocks.at(*pin, self.pinned_at(&schedule, pin.chain_id, slot)).await?;
+                ends.insert(pin.chain_id, end.map(|end| end.number));
+            }
+        }
+        let end = |log: &Event| ends.get(&log.chain_id).copied().flatten();
+        Ok(logs.into_iter().partition(|log| end(log).is_some_and(|end| log.block_number <= end)))
+    }
+}
+
+fn place_of(log: &Event) -> (u64, u64, u64) {
+    (log.chain_id, log.block_number, log.log_index)
+}
+
+fn observed(trigger: u8, log: &Event) -> Observation {
+    Observation {
+        trigger,
+        chain_id: log.chain_id,
+        block_number: log.block_number,
+        block_hash: log.block_hash,
+        observed: Observed::Log(log.log_index),
+        digest: log_digest(&log.topics, &log.data),
+    }
+}

@@ -1,0 +1,86 @@
+//! Leaves out occurrences whose operations nobody can pay for.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use alloy::primitives::{Address, U256};
+use ditto_chain::bindings::dry_run::DryRun;
+use ditto_protocol::network::Edition;
+use ditto_protocol::paymaster::Payer;
+
+use super::Plan;
+use super::due::Candidate;
+use crate::pipeline::messages::SlotContext;
+
+/// Payers whose funds are read in one call: a tenth of what its gas is enough for.
+const TOGETHER: usize = 512;
+
+impl Plan {
+    /// In the second edition, keeps only occurrences whose accounts or paymasters can pay for an operation. Otherwise
+    /// anybody could publish workflows and let operators simulate them for free.
+    pub(super) async fn affordable(&self, mut due: Vec<Candidate>, context: &SlotContext) -> Vec<Candidate> {
+        if context.edition == Edition::One || due.is_empty() {
+            return due;
+        }
+        let payer = |candidate: &Candidate| candidate.workflow.payer(context.edition);
+        let payers: BTreeSet<Payer> = due.iter().map(payer).collect();
+        let payers: Vec<Payer> = payers.into_iter().collect();
+        let node = &self.chains[&self.network.target_chain];
+        let (hook, entry_point) = (self.contracts.hook, self.contracts.entry_point);
+        let asking = payers.chunks(TOGETHER).map(|payers| async move {
+            let accounts = payers.iter().map(address).collect();
+            let call = DryRun::fundsCall { entryPoint: entry_point, accounts };
+            node.call(hook, &call, context.head.hash, Some(&DryRun::DEPLOYED_BYTECODE)).await
+        });
+        let held = match futures::future::try_join_all(asking).await {
+            Ok(held) => held.concat(),
+            Err(error) => {
+                // If nobody can pay, the trial of the operation fails.
+                tracing::debug!(%error, "cannot read what accounts and paymasters can pay");
+                return due;
+            }
+        };
+        let funds: BTreeMap<Payer, U256> =
+            payers.into_iter().zip(held).map(|(payer, held)| (payer, available(payer, &held))).collect();
+        let least = least_prefund(context);
+        due.retain(|candidate| funds.get(&payer(candidate)).is_none_or(|funds| *funds >= least));
+        // A slot is planned once, so nothing else sets it.
+        drop(context.funds.set(funds));
+        due
+    }
+}
+
+fn address(payer: &Payer) -> Address {
+    let (Payer::Account(address) | Payer::Paymaster(address)) = payer;
+    *address
+}
+
+/// What a payer can pay for operations.
+fn available(payer: Payer, held: &DryRun::Funds) -> U256 {
+    match payer {
+        Payer::Account(_) => held.deposit.saturating_add(held.balance),
+        // The EntryPoint takes nothing from a paymaster beyond its deposit.
+        Payer::Paymaster(_) => held.deposit,
+    }
+}
+
+/// The least funds for an operation at the pin: the network's gas for validation and submission, at the chain's fee.
+fn least_prefund(context: &SlotContext) -> U256 {
+    let (terms, base_fee) = (context.terms, context.head.base_fee);
+    let gas = terms.verification_gas.saturating_add(terms.pre_verification(&[], base_fee));
+    U256::from(gas).saturating_mul(U256::from(terms.least_fee(base_fee)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_paymaster_s_own_ether_pays_for_nothing() {
+        let held = DryRun::Funds { deposit: U256::from(3), balance: U256::from(4) };
+        let has = |payer| available(payer, &held);
+        assert_eq!(
+            [has(Payer::Account(Address::ZERO)), has(Payer::Paymaster(Address::ZERO))],
+            [U256::from(7), U256::from(3)]
+        );
+    }
+}

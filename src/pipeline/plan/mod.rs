@@ -1,0 +1,113 @@
+//! Ingest: finds the workflows that are due.
+//!
+//! [`slots`] is the pipeline's source: it emits every slot at its start. [`Plan`] is the first stage: it waits for
+//! the slot's pins, reads operator set and registry there, elects the performers, and sends every due occurrence to
+//! simulation, including those carried over. [`plan_ahead`] begins with that before the slot, when there is time.
+
+mod admission;
+mod ahead;
+pub mod due;
+mod expected;
+mod funds;
+mod pins;
+mod stage;
+
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_runtime::stage::{Deadline, Outbox, Refused};
+use tokio_util::sync::CancellationToken;
+
+use ditto_workflow::slot::begins;
+
+pub use ahead::{Ahead, plan_ahead};
+pub use stage::{Checks, Plan};
+
+/// Emits every slot at its start, beginning with the next one. A slot that ends before there is room is dropped,
+/// and counted by its stage. If a clock that was ahead is corrected, the slots follow it back.
+pub async fn slots(clock: SlotClock, plan: Outbox<Slot>, stopping: CancellationToken) {
+    let mut next = clock.current().map_or(0, |slot| slot + 1);
+    loop {
+        let current = tokio::select! {
+            () = stopping.cancelled() => return,
+            current = begins(&clock, next) => current,
+        };
+        if current < next {
+            tracing::warn!(from = next, to = current, "the clock was set back");
+            next = current + 1;
+            continue;
+        }
+        // After the machine slept, or the clock was set, missed slots are not repeated.
+        if current > next {
+            tracing::warn!(from = next, to = current, "missed slots");
+            metrics::counter!("ditto_operator_slots_missed_total").increment(current - next);
+            next = current;
+        }
+        metrics::histogram!("ditto_operator_slot_lag_seconds").record(clock.since_ms(next) as f64 / 1000.0);
+        if let Err(Refused::Closed(_)) = plan.send(next, Deadline::at(clock.end_of(next))).await {
+            return;
+        }
+        next += 1;
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+    use ditto_core::telemetry::measured;
+    use ditto_protocol::clock::{Clock, SlotSchedule};
+    use ditto_runtime::stage::{Handler, Outcome, Pipeline, StageConfig};
+    use std::collections::VecDeque;
+    use std::sync::{Arc, Mutex};
+    use std::time::Duration;
+    use tokio::sync::mpsc;
+
+    /// A clock that returns these times in milliseconds, and repeats the last one.
+    struct Read(Mutex<VecDeque<u64>>);
+
+    impl Clock for Read {
+        fn now_ms(&self) -> u64 {
+            let mut times = self.0.lock().unwrap();
+            if times.len() > 1 { times.pop_front().unwrap() } else { times[0] }
+        }
+    }
+
+    struct Tell(mpsc::UnboundedSender<Slot>);
+
+    impl Handler for Tell {
+        type Item = Slot;
+
+        async fn handle(&self, slot: Slot, _deadline: Deadline) -> Outcome {
+            self.0.send(slot).ok();
+            "planned"
+        }
+    }
+
+    /// The first slot that the source emits with these clock readings.
+    async fn first(times: &[u64]) -> Option<Slot> {
+        let clock = Arc::new(Read(Mutex::new(times.iter().copied().collect())));
+        let clock = SlotClock::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 2 }, clock);
+        let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
+        let (plan, inbox) = pipeline.queue("first", &StageConfig::waiting(2, 1));
+        let (tell, mut told) = mpsc::unbounded_channel();
+        pipeline.io(inbox, Tell(tell));
+        pipeline.source("slots", |stopping| slots(clock, plan, stopping));
+        let first = tokio::time::timeout(Duration::from_secs(60), told.recv()).await.unwrap();
+        pipeline.shutdown().await;
+        first
+    }
+
+    #[tokio::test]
+    async fn a_machine_that_slept_counts_what_it_missed_and_replays_none_of_it() {
+        let missed = || measured("ditto_operator_slots_missed_total", &[]);
+        assert!(missed() < 0.5);
+        // Slot 3 at the first reading, then slot 9.
+        assert_eq!(first(&[6_500, 18_500]).await, Some(9), "slots 4 to 8 are missed");
+        assert!((missed() - 5.0).abs() < 0.5, "{} missed", missed());
+    }
+
+    #[tokio::test]
+    async fn a_clock_that_was_ahead_is_followed_back() {
+        // A thousand slots ahead at the start, then corrected.
+        assert_eq!(first(&[2_018_000, 18_500, 20_100]).await, Some(10));
+    }
+}

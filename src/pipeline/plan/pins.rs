@@ -1,0 +1,77 @@
+//! Waits for a slot's pins.
+//!
+//! A slot has one plan, at the pins of all configured chains, so the slowest chain delays the slot. A pin is known
+//! when a later block has been seen. So a chain with long block times, a stopped chain or a slow endpoint delays
+//! workflows that never read it, and a chain without a pin until the slot's end leaves the slot without a plan. The
+//! reason is that a proof of task covers all pins, and must not depend on what a workflow reads. Configure only
+//! chains that are fast enough for the slot's length, or give a slow one a longer pin lag. In the protocol's second
+//! edition, a read-only chain without a block for a minute is left out, and delays only workflows that read it.
+
+use ditto_chain::{Head, Heads, Rpc};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::Edition;
+use ditto_protocol::proposal::Pin;
+use ditto_runtime::stage::Deadline;
+
+use super::stage::{NoPlan, Plan};
+
+/// A read-only chain counts as paused when it has no block for this many seconds before the pin's time. That is
+/// several blocks of the slowest chain.
+const REST_SECONDS: u64 = 60;
+/// A paused chain gets this part of a slot, in thousandths, to continue.
+const REST_PERMILLE: u64 = 100;
+
+impl Plan {
+    /// The pins of all chains, and the target chain's with its header. A pin is known as soon as a later block is.
+    ///
+    /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
+    pub(super) async fn pins(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
+        let start = self.network.schedule().start_seconds(slot);
+        let waits = self.heads.iter().map(|(chain_id, heads)| async move {
+            let at = start.saturating_sub(self.configs[chain_id].pin_lag_seconds);
+            let may_rest = *chain_id != self.network.target_chain && self.network.edition(slot) == Edition::Two;
+            let rests =
+                || may_rest && heads.latest().is_none_or(|head| head.timestamp.saturating_add(REST_SECONDS) < at);
+            if rests() {
+                let patience = self.clock.until(slot, self.network.slot_seconds * REST_PERMILLE);
+                // The first block after a pause ends it.
+                return match tokio::time::timeout(patience, heads.pin(at)).await {
+                    Ok(Some(pin)) if !rests() => Ok(Some((*chain_id, pin))),
+                    _ => Ok(None),
+                };
+            }
+            let known = async {
+                let patience = self.clock.until(slot, self.network.slot_seconds * 500);
+                if let Ok(pin) = tokio::time::timeout(patience, heads.pin(at)).await {
+                    return pin;
+                }
+                leave_if_behind(self.chains[chain_id].rpc(), heads, at);
+                heads.pin(at).await
+            };
+            let pin = match deadline.instant() {
+                Some(instant) => tokio::time::timeout_at(instant.into(), known).await.ok().flatten(),
+                None => known.await,
+            };
+            match pin {
+                Some(head) => Ok(Some((*chain_id, head))),
+                None if rests() => Ok(None),
+                None => Err(NoPlan::NoPin(heads.lacking(self.clock.now_ms()))),
+            }
+        });
+        let heads: Vec<(u64, Head)> = futures::future::try_join_all(waits).await?.into_iter().flatten().collect();
+        let target = heads.iter().find(|(chain_id, _)| *chain_id == self.network.target_chain);
+        let head = target.ok_or_else(|| NoPlan::NoPin("the target chain is not followed".into()))?.1;
+        let pin = |(chain_id, head): &(u64, Head)| Pin { chain_id: *chain_id, number: head.number, hash: head.hash };
+        Ok((head, heads.iter().map(pin).collect()))
+    }
+}
+
+/// Half the slot is over, and no block later than its pin is known. The endpoint that provides the heads may have
+/// stopped while others continue, so the next one is used from now on. Returns whether there is one.
+pub(super) fn leave_if_behind(node: &Rpc, heads: &Heads, pin: u64) -> bool {
+    let left = heads.latest().is_none_or(|head| head.timestamp <= pin) && node.ask_another_first();
+    if left {
+        tracing::warn!(chain = node.chain(), "the endpoint knows no recent block; using the next one");
+    }
+    left
+}

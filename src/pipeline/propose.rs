@@ -1,0 +1,342 @@
+//! Propose: the slot's performer, or its replacement, signs and gossips a proposal.
+//!
+//! The elected performer proposes as soon as every due occurrence has been simulated, or at the cut-off. Rank r
+//! waits r delays longer, and then proposes those of its own results that nobody has proposed: all of them if the
+//! earlier ranks are silent, otherwise those that were not ready in time. An operator makes one proposal per slot,
+//! ever, because two would be a fault. Occurrences in no proposal are carried over.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use alloy::primitives::{B256, U256};
+use alloy::signers::SignerSync;
+use alloy::signers::local::PrivateKeySigner;
+use ditto_core::telemetry::spans;
+use ditto_p2p::{PublishError, Topic, Transport};
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::consent::{Proposal, SigningDomain};
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::proposal::{BatchId, MAX_BATCHES, MAX_TASKS, ProposedBatch, hash_batches, hash_tasks};
+use ditto_protocol::task::{Occurrence, Task, TaskHashes};
+use ditto_protocol::wire;
+use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
+use tracing::Instrument;
+
+use crate::observe::history::Event;
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::engines::Engines;
+use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
+use crate::slashing_protection::Journal;
+
+/// A performer waits for its own simulations until this part of the slot at most.
+const CUT_OFF_PERCENT: u64 = 85;
+/// Every rank's cut-off is this much later than the previous rank's. So it has seen that one's proposal even when
+/// all operators are busy. Tasks that are proposed twice would be judged, signed and certified twice.
+const STEP_PERCENT: u64 = 25;
+/// Attesters get no results after [`SlotContext::findings_until`], and need some time themselves.
+const LAST_PERCENT: u64 = 140;
+/// Pause before a proposal is gossiped again.
+const AGAIN: Duration = Duration::from_millis(10);
+/// Longest pause between two checks of open slots, so that a changed clock is noticed.
+const LOOK: Duration = Duration::from_millis(100);
+/// Most open slots.
+const SLOTS: usize = 4;
+/// Size of a message without call data, per task and in total: the encodings, rounded up.
+const TASK_BYTES: usize = 320;
+const OBSERVATION_BYTES: usize = 96;
+const HEADER_BYTES: usize = 8 * 1024;
+
+pub struct Propose {
+    /// The network's rules.
+    pub network: Arc<NetworkConfig>,
+    /// The slots' clock.
+    pub clock: SlotClock,
+    /// Where consents are valid.
+    pub domain: SigningDomain,
+    /// This operator's engines.
+    pub engines: Engines,
+    /// The delegated signer.
+    pub signer: PrivateKeySigner,
+    /// Largest message on the network, in bytes.
+    pub max_message_bytes: usize,
+    /// Sends messages to the others.
+    pub transport: Arc<dyn Transport>,
+    /// Statistics of recent slots.
+    pub stats: Arc<SlotStats>,
+    /// Ensures one proposal per slot, even after restarts.
+    pub journal: Journal,
+    /// Our own proposals are judged like others', because gossip does not return them. This queue leads backwards,
+    /// so it must not keep the judge stage open.
+    pub judge: Outbox<JudgeInput>,
+    /// Open slots.
+    pub open: BTreeMap<Slot, OpenSlot>,
+}
+
+/// A task of this operator, with its hashes.
+type Own = (Task, TaskHashes);
+
+/// State of a slot.
+pub struct OpenSlot {
+    context: Arc<SlotContext>,
+    /// The due occurrences, in the order in which operators work on them.
+    due: Arc<[Occurrence]>,
+    findings: HashMap<Occurrence, Arc<LocalResult>>,
+    covered: HashSet<B256>,
+    rank: u64,
+    completed: Option<Instant>,
+    done: bool,
+}
+
+impl Actor for Propose {
+    type Item = ProposeInput;
+    const OUTCOMES: &'static [Outcome] = &["noted", "not_performer", "closed"];
+
+    async fn handle(&mut self, item: ProposeInput, _deadline: Deadline) -> Outcome {
+        match item {
+            ProposeInput::Note(Note::Planned { context, due, .. }) => {
+                let Some(rank) = context.own_rank else { return "not_performer" };
+                let slot = context.slot;
+                while self.open.len() >= SLOTS {
+                    self.open.pop_first();
+                }
+                self.open.insert(
+                    slot,
+                    OpenSlot {
+                        context,
+                        findings: HashMap::with_capacity(due.len()),
+                        covered: HashSet::new(),
+                        rank: rank as u64,
+                        completed: None,
+                        done: due.is_empty(),
+                        due,
+                    },
+                );
+            }
+            ProposeInput::Note(Note::Found { slot, occurrence, finding }) => {
+                let Some(open) = self.open.get_mut(&slot) else { return "closed" };
+                open.findings.insert(occurrence, finding);
+                if open.findings.len() >= open.due.len() {
+                    open.completed.get_or_insert_with(Instant::now);
+                }
+            }
+            ProposeInput::Seen { slot, covered } => {
+                let Some(open) = self.open.get_mut(&slot) else { return "closed" };
+                open.covered.extend(covered);
+            }
+        }
+        self.perform().await;
+        "noted"
+    }
+
+    fn next_tick(&self) -> Option<Instant> {
+        let open = self.open.iter().filter(|(_, open)| !open.done);
+        open.map(|(slot, open)| self.opens_in(*slot, open)).min().map(|left| Instant::now() + left.min(LOOK))
+    }
+
+    async fn tick(&mut self) {
+        self.perform().await;
+    }
+}
+
+impl Propose {
+    /// The time until this operator proposes in a slot.
+    fn opens_in(&self, slot: Slot, open: &OpenSlot) -> Duration {
+        // The delay starts when this operator has all results: on a busy machine all operators are late, and the
+        // elected performer must get its time.
+        let delay = open.rank.saturating_mul(self.network.fallback_delay_ms);
+        let last_call = CUT_OFF_PERCENT.saturating_add(open.rank.saturating_mul(STEP_PERCENT)).min(LAST_PERCENT);
+        let last_call = self.network.slot_seconds.saturating_mul(10).saturating_mul(last_call);
+        let turn = open.completed.map(|at| Duration::from_millis(delay).saturating_sub(at.elapsed()));
+        let late = self.clock.until(slot, last_call);
+        turn.map_or(late, |turn| turn.min(late)).max(self.clock.until(slot, delay))
+    }
+
+    /// Proposes in every slot whose time has come.
+    async fn perform(&mut self) {
+        let ready = |(slot, open): &(&Slot, &OpenSlot)| !open.done && self.opens_in(**slot, open).is_zero();
+        let ready: Vec<Slot> = self.open.iter().filter(ready).map(|(slot, _)| *slot).collect();
+        for slot in ready {
+            let Some(open) = self.open.get_mut(&slot) else { continue };
+            open.done = true;
+            if open.context.findings_until.expired() {
+                continue;
+            }
+            // In the order of the work: attesters that are behind, or have a smaller quota, can vote on the first batches.
+            let tasks: Vec<Own> = open
+                .due
+                .iter()
+                .filter_map(|occurrence| {
+                    let finding = open.findings.get(occurrence)?;
+                    let LocalResult::Operation { task, hash } = finding.as_ref() else { return None };
+                    let hashes = TaskHashes { operation: *hash, proof: task.proof() };
+                    (!open.covered.contains(&hashes.id())).then(|| (task.as_ref().clone(), hashes))
+                })
+                .collect();
+            if tasks.is_empty() {
+                continue;
+            }
+            let tasks = covered(tasks, &open.context);
+            let (context, rank) = (open.context.clone(), open.rank);
+            // Otherwise the log would show it as part of the last result.
+            self.propose(&context, rank, tasks).instrument(spans::slot(slot)).await;
+        }
+    }
+
+    async fn propose(&self, context: &Arc<SlotContext>, rank: u64, tasks: Vec<Own>) {
+        let batches = self.cut(tasks);
+        let hash = |tasks: &Vec<Own>| hash_tasks(tasks.iter().map(|(_, hashes)| *hashes));
+        let batch_hashes: Vec<B256> = batches.iter().map(hash).collect();
+        let proposal = Proposal {
+            slot: context.slot,
+            setId: context.set.id,
+            taskDefinitionId: self.network.task_definition,
+            performer: self.signer.address(),
+            aggregator: self.network.aggregator,
+            pins: context.pins_hash,
+            tasks: hash_batches(&batch_hashes),
+            targetChainId: U256::from(self.domain.chain_id),
+        };
+        let digest = self.domain.proposal_digest(&proposal);
+        match self.journal.propose(context.slot, digest).await {
+            Ok(true) => {}
+            Ok(false) => {
+                tracing::warn!(
+                    "not proposing: another proposal for this slot was or may have been signed, before a restart or \
+                     by another process with this key"
+                );
+                return;
+            }
+            Err(error) => {
+                tracing::error!(%error, "the journal cannot be written: not proposing");
+                metrics::counter!("ditto_operator_journal_failures_total").increment(1);
+                return;
+            }
+        }
+        let signature = match self.signer.sign_hash_sync(&digest) {
+            Ok(signature) => signature.as_bytes(),
+            Err(error) => {
+                tracing::error!(%error, "cannot sign the proposal");
+                return;
+            }
+        };
+        for (index, tasks) in (0u16..).zip(batches) {
+            let (tasks, hashes): (Vec<Task>, Vec<TaskHashes>) = tasks.into_iter().unzip();
+            let batch = ProposedBatch {
+                proposal: proposal.clone(),
+                signature,
+                engine_id: self.engines.of(context.edition),
+                pins: context.pins.clone(),
+                batch_hashes: batch_hashes.clone(),
+                index,
+                tasks,
+            };
+            let id = BatchId { proposal: digest, index };
+            self.gossip(context, rank, batch, &hashes).instrument(spans::batch(context.slot, id)).await;
+        }
+    }
+
+    async fn gossip(&self, context: &SlotContext, rank: u64, batch: ProposedBatch, hashes: &[TaskHashes]) {
+        let slot = context.slot;
+        let bytes = match wire::encode_batch(&batch) {
+            Ok(bytes) => bytes,
+            Err(error) => {
+                tracing::error!(%error, "cannot encode a batch");
+                return;
+            }
+        };
+        loop {
+            match self.transport.publish(Topic::Proposals, bytes.clone()).await {
+                Ok(()) | Err(PublishError::Duplicate) => break,
+                Err(error @ (PublishError::NoPeers | PublishError::Busy)) if !context.findings_until.expired() => {
+                    tracing::debug!(%error, "a proposal waits for peers");
+                    tokio::time::sleep(AGAIN).await;
+                }
+                Err(error) => {
+                    tracing::warn!(%error, "a proposal reached no peer");
+                    return;
+                }
+            }
+        }
+        let tasks = batch.tasks.len() as u64;
+        tracing::debug!(rank, tasks, "proposed");
+        metrics::counter!("ditto_operator_proposed_total").increment(tasks);
+        metrics::histogram!("ditto_operator_proposal_delay_seconds").record(self.clock.since_ms(slot) as f64 / 1000.0);
+        self.stats.note(slot, |counts| counts.proposed += tasks);
+        for (task, hashes) in batch.tasks.iter().zip(hashes) {
+            let event = || Event::Proposed { rank, operation: hashes.operation };
+            self.stats.tell(task.occurrence, slot, event);
+        }
+        let own = JudgeInput::Proposed { batch: Box::new(batch), from: None };
+        self.judge.offer_now(own, context.votes_until);
+    }
+
+    /// Divides tasks into batches that one transaction can execute and one message can contain. Tasks beyond the
+    /// last allowed batch are carried over.
+    fn cut(&self, tasks: Vec<Own>) -> Vec<Vec<Own>> {
+        let most = self.network.batch_tasks.clamp(1, MAX_TASKS);
+        let room = self.max_message_bytes.saturating_sub(HEADER_BYTES);
+        let count = tasks.len();
+        let mut batches: Vec<Vec<Own>> = Vec::new();
+        let (mut gas, mut submitted, mut bytes) = (0u64, 0usize, 0usize);
+        for (task, hashes) in tasks {
+            let (task_gas, task_submitted) = (NetworkConfig::task_gas(&task), NetworkConfig::task_bytes(&task));
+            let task_bytes = task_bytes(&task);
+            let full = batches.last().is_none_or(|batch| {
+                batch.len() >= most
+                    || gas + task_gas > self.network.batch_gas
+                    || submitted + task_submitted > NetworkConfig::TRANSACTION_BYTES
+                    || is_too_dear(gas + task_gas, &task)
+                    || bytes + task_bytes > room
+            });
+            if full {
+                if batches.len() == MAX_BATCHES {
+                    let left = count - batches.iter().map(Vec::len).sum::<usize>();
+                    tracing::warn!(
+                        left,
+                        "the proposal is full; the next rank, or a later attempt, takes the tasks that are left"
+                    );
+                    break;
+                }
+                batches.push(Vec::new());
+                gas = NetworkConfig::transaction_gas(&[]);
+                (submitted, bytes) = (NetworkConfig::transaction_bytes(&[]), 0);
+            }
+            gas += task_gas;
+            submitted += task_submitted;
+            bytes += task_bytes;
+            if let Some(batch) = batches.last_mut() {
+                batch.push((task, hashes));
+            }
+        }
+        batches.iter_mut().for_each(|batch| batch.sort_unstable_by_key(|(task, _)| task.occurrence));
+        batches
+    }
+}
+
+/// Whether a transaction with this much gas would cost more than one coin, which endpoints refuse by default
+/// (`--rpc.txfeecap`). An operation offers twice the pin's base fee, and a rise by a quarter must remain possible.
+fn is_too_dear(gas: u64, task: &Task) -> bool {
+    const COIN: u128 = 1_000_000_000_000_000_000;
+    u128::from(gas).saturating_mul(task.op.max_fee / 8 * 5) > COIN
+}
+
+/// The tasks that their accounts or paymasters can pay for together, because each was tried as if it were alone. The others
+/// return in a later slot.
+fn covered(mut tasks: Vec<Own>, context: &SlotContext) -> Vec<Own> {
+    let Some(funds) = context.funds.get() else { return tasks };
+    let mut left = funds.clone();
+    tasks.retain(|(task, _)| {
+        let Some(left) = left.get_mut(&task.op.payer()) else { return true };
+        let prefund = U256::from(task.op.gas()).saturating_mul(U256::from(task.op.max_fee));
+        left.checked_sub(prefund).map(|rest| *left = rest).is_some()
+    });
+    tasks
+}
+
+fn task_bytes(task: &Task) -> usize {
+    TASK_BYTES + task.op.call_data.len() + OBSERVATION_BYTES * task.evidence.len()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,239 @@
+//! Simulate: runs every due occurrence in the sandbox, at the slot's pins.
+//!
+//! The stage only waits, while the sandbox's workers fork, watch and kill processes. Calls continue to the build
+//! stage. Other outcomes (nothing to do, an error, trouble) continue too, because an attester needs them.
+
+use std::sync::Arc;
+
+use alloy::primitives::{B256, keccak256};
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_sandbox::{Busy, Input, Job, Limits, ReadRequest, Reads, Report, Sandbox};
+use tokio::runtime::Handle;
+use tokio::sync::oneshot;
+use tracing::Span;
+
+use crate::load::control::{LoadControl, PUT_OFF};
+pub use crate::load::costs::Costs;
+use crate::observe::history::Event;
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::messages::Due;
+pub use crate::pipeline::messages::Simulated;
+pub use ditto_workflow::reads::Reader;
+use ditto_workflow::registry::declared_calls;
+
+/// An attester's deadline is this many times longer, because slow hardware is no reason for a verdict.
+const ATTESTER_PATIENCE: u32 = 3;
+
+/// Runs scripts: the sandbox, or a simulation of a whole network, which computes the outcomes itself.
+pub trait Runs: Send + Sync {
+    /// As [`Sandbox::limits_of`].
+    fn limits_of(&self, workflow: &str) -> Limits;
+    /// As [`Sandbox::submit`].
+    ///
+    /// # Errors
+    /// When it has no room for the job.
+    fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy>;
+}
+
+impl Runs for Sandbox {
+    fn limits_of(&self, workflow: &str) -> Limits {
+        Sandbox::limits_of(self, workflow)
+    }
+
+    fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
+        Sandbox::submit(self, job, reads, done)
+    }
+}
+
+pub struct Simulate {
+    /// The network's rules.
+    pub network: Arc<NetworkConfig>,
+    /// The sandbox.
+    pub sandbox: Arc<dyn Runs>,
+    /// Workflows that used much processor time.
+    pub costs: Arc<Costs>,
+    /// Limits the occurrences in work.
+    pub load: Arc<LoadControl>,
+    /// Statistics of recent slots.
+    pub stats: Arc<SlotStats>,
+    /// Finished runs for the build stage.
+    pub build: Outbox<Simulated>,
+}
+
+impl Handler for Simulate {
+    type Item = Due;
+    const OUTCOMES: &'static [Outcome] = &[
+        "calls",
+        "nothing_to_do",
+        "threw",
+        "timed_out",
+        "out_of_memory",
+        "too_many_reads",
+        "output_too_large",
+        "code_too_large",
+        "forbidden_import",
+        "unsupported_chain",
+        "read_failed",
+        "bad_output",
+        "crashed",
+        "busy",
+        "put_off",
+    ];
+
+    async fn handle(&self, due: Due, _deadline: Deadline) -> Outcome {
+        let context = &due.context;
+        let name = (context.slot, due.occurrence);
+        let Some(place) = self.load.place(name, context.proposed_until, context.findings_until).await else {
+            return self.put_off(due).await;
+        };
+        if context.gate.is_void() {
+            return PUT_OFF;
+        }
+        let place = Some(place.early(context.is_early()));
+        if let Some(outcome) = declared(&due.code) {
+            let kind = outcome.kind();
+            metrics::counter!("ditto_operator_simulations_total", "outcome" => kind).increment(1);
+            self.stats.note(due.context.slot, |counts| counts.simulated += 1);
+            self.pass_on(Simulated { due, outcome: Ok(outcome), reads: hash_reads(&[]), place }).await;
+            return kind;
+        }
+        let Some(leave) = self.costs.leave(due.workflow.id, due.context.end).await else {
+            return self.put_off(due).await;
+        };
+        let patience = if due.context.own_rank == Some(0) { 1 } else { ATTESTER_PATIENCE };
+        let limits = self.sandbox.limits_of(&due.workflow.id.to_string()).times(patience);
+        // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
+        let until = due.context.findings_until.instant();
+        let job = Job { code: due.code.clone(), input: self.input(&due), limits, until };
+        let reader =
+            Arc::new(Reader { reads: due.context.reads.clone(), runtime: Handle::current(), span: Span::current() });
+        let (done, ended) = oneshot::channel();
+        // The receiver is gone only when the stage was stopped.
+        let done = Box::new(move |report| drop(done.send(report)));
+        let ended: Result<Report, Outcome> = match self.sandbox.submit(job, reader, done) {
+            Ok(()) => ended.await.map_err(|_| "crashed"),
+            Err(Busy) => Err("busy"),
+        };
+        drop(leave);
+        let report = match ended {
+            Ok(report) => report,
+            // Nothing ran because of a problem on this machine, which is the occurrence's result.
+            Err(kind) => {
+                tracing::warn!(kind, "no run");
+                self.pass_on(Simulated { due, outcome: Err(kind), reads: B256::ZERO, place }).await;
+                return kind;
+            }
+        };
+        self.costs.note(due.workflow.id, report.cpu, !report.outcome.trouble());
+        let kind = report.outcome.kind();
+        self.stats.tell(due.occurrence, due.context.slot, || Event::Simulated {
+            outcome: kind.to_owned(),
+            detail: detail(&report.outcome),
+            wall_ms: u64::try_from(report.wall.as_millis()).unwrap_or(u64::MAX),
+            reads: report.reads.len(),
+            memory_bytes: report.peak_memory_bytes,
+        });
+        metrics::counter!("ditto_operator_simulations_total", "outcome" => kind).increment(1);
+        metrics::histogram!("ditto_operator_simulation_seconds").record(report.wall.as_secs_f64());
+        metrics::histogram!("ditto_operator_simulation_memory_bytes").record(report.peak_memory_bytes as f64);
+        self.stats.note(due.context.slot, |counts| counts.simulated += 1);
+        if due.context.findings_until.remaining().is_some_and(|left| left.is_zero()) {
+            self.stats.late(due.context.slot);
+        }
+        if !matches!(report.outcome, ditto_sandbox::Outcome::Calls(_) | ditto_sandbox::Outcome::NothingToDo) {
+            tracing::debug!(outcome = ?report.outcome, "a run failed");
+        }
+        let reads = hash_reads(&report.reads);
+        self.pass_on(Simulated { due, outcome: Ok(report.outcome), reads, place }).await;
+        kind
+    }
+}
+
+impl Simulate {
+    /// Gives an occurrence up for this slot, because more was due than this operator can do.
+    async fn put_off(&self, due: Due) -> Outcome {
+        self.stats.put_off(due.context.slot, [due.occurrence]);
+        self.pass_on(Simulated { due, outcome: Err(PUT_OFF), reads: B256::ZERO, place: None }).await;
+        PUT_OFF
+    }
+
+    async fn pass_on(&self, simulated: Simulated) {
+        let deadline = simulated.due.context.findings_until;
+        self.build.offer(simulated, deadline).await;
+    }
+}
+
+/// What an outcome says besides its kind.
+fn detail(outcome: &ditto_sandbox::Outcome) -> String {
+    match outcome {
+        ditto_sandbox::Outcome::Calls(calls) => format!("{} calls", calls.len()),
+        ditto_sandbox::Outcome::Threw { message, line: Some(line) } => format!("{message} (line {line})"),
+        ditto_sandbox::Outcome::Threw { message, line: None } | ditto_sandbox::Outcome::BadOutput { message } => {
+            message.clone()
+        }
+        ditto_sandbox::Outcome::ForbiddenImport { specifier } => specifier.clone(),
+        ditto_sandbox::Outcome::UnsupportedChain { id } => id.to_string(),
+        _ => String::new(),
+    }
+}
+
+/// The outcome of declared calls, which need no run; `None` for a script.
+fn declared(code: &[u8]) -> Option<ditto_sandbox::Outcome> {
+    Some(match declared_calls(code)? {
+        Ok(calls) => ditto_sandbox::Outcome::Calls(calls),
+        Err(error) => ditto_sandbox::Outcome::BadOutput { message: error.to_string() },
+    })
+}
+
+impl Simulate {
+    /// Workflows published before the second edition came into force keep the SDK that they were written for.
+    fn sdk(&self, due: &Due) -> ditto_sandbox::Edition {
+        let schedule = self.network.schedule();
+        let second = self.network.later().edition_2_from.map(|from| schedule.start_seconds(from));
+        match second {
+            Some(from) if due.workflow.published_at >= from => ditto_sandbox::Edition::Two,
+            _ => ditto_sandbox::Edition::One,
+        }
+    }
+
+    fn input(&self, due: &Due) -> Input {
+        let first = Input {
+            workflow: due.workflow.id.to_string(),
+            occurrence: due.occurrence.number().to_string(),
+            account: due.workflow.account.to_string(),
+            slot: due.occurrence.slot,
+            timestamp_ms: due.context.start_seconds.saturating_mul(1_000),
+            seed: due.context.seed(due.workflow.id).0,
+            args_json: due.workflow.args.clone(),
+            chains: due.context.reads.chain_ids(),
+            ..Input::default()
+        };
+        match due.context.edition {
+            Edition::One => first,
+            Edition::Two => Input {
+                args_json: due.workflow.script_args().to_owned(),
+                edition: self.sdk(due),
+                events: due.events.logs.to_vec(),
+                more_events: due.events.more,
+                priority_fee_wei: due.context.terms.priority_fee_wei,
+                ..first
+            },
+        }
+    }
+}
+
+/// keccak256 over the reads in the order of the requests: chain, method, parameters (each with its length) and hash
+/// of the answer.
+fn hash_reads(reads: &[(ReadRequest, [u8; 32])]) -> B256 {
+    let mut bytes = Vec::with_capacity(reads.len() * 128);
+    for (request, answer) in reads {
+        bytes.extend_from_slice(&request.chain_id.to_be_bytes());
+        for text in [&request.method, &request.params] {
+            bytes.extend_from_slice(&(text.len() as u64).to_be_bytes());
+            bytes.extend_from_slice(text.as_bytes());
+        }
+        bytes.extend_from_slice(answer);
+    }
+    keccak256(bytes)
+}
