@@ -5,12 +5,13 @@
 //! the proposed ones: they need votes. From then on a [`Quota`] decides how many are attempted.
 
 use std::collections::{BTreeMap, HashSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Deadline;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 
 use crate::load::quota::Quota;
@@ -247,7 +248,7 @@ async fn passed(deadline: Deadline) {
 
 fn lock<T>(of: &Mutex<T>) -> MutexGuard<'_, T> {
     // Every update leaves a usable state, also when it was incomplete because of a panic.
-    of.lock().unwrap_or_else(PoisonError::into_inner)
+    of.lock()
 }
 
 #[cfg(test)]

@@ -6,11 +6,11 @@
 //! abstention.
 
 use std::collections::HashSet;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::stage::Deadline;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.
@@ -68,8 +68,7 @@ impl Costs {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashSet<WorkflowId>> {
-        // Each update is one insertion or removal, so a panic cannot leave a partial state.
-        self.costly.lock().unwrap_or_else(PoisonError::into_inner)
+        self.costly.lock()
     }
 }
 

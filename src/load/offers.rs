@@ -5,7 +5,7 @@
 //! can lower it.
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::Address;
 use ditto_p2p::admission::AcceptedSets;
@@ -15,6 +15,7 @@ use ditto_protocol::committee::Electorate;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::wire::Offer;
+use parking_lot::{Mutex, MutexGuard};
 
 /// Offers are for so many slots after the present one at most: one for working ahead, the next one, and one for another clock.
 const AHEAD: Slot = 3;
@@ -99,8 +100,7 @@ impl Offers {
     }
 
     fn quotas(&self) -> MutexGuard<'_, BTreeMap<Slot, HashMap<Address, u32>>> {
-        // Each update is one insertion or removal, so a panic cannot leave a partial state.
-        self.quotas.lock().unwrap_or_else(PoisonError::into_inner)
+        self.quotas.lock()
     }
 }
 

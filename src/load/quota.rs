@@ -6,10 +6,11 @@
 //! on the number.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ditto_protocol::clock::Slot;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 
 use crate::load::capacity::{Meter, Period};
@@ -251,8 +252,7 @@ impl Quota {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        // Every update leaves a usable state, also when it was incomplete because of a panic.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 

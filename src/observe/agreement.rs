@@ -4,13 +4,14 @@
 //! Others may also be wrong. So one agreement is enough to start again, and proposals of a single performer show nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::Slot;
 use ditto_runtime::stage::Outcome;
+use parking_lot::{Mutex, MutexGuard};
 use tokio_util::sync::CancellationToken;
 
 /// Pause between two checks.
@@ -109,8 +110,7 @@ impl Agreement {
     }
 
     fn lock(&self) -> MutexGuard<'_, Apart> {
-        // After a panic elsewhere, one event at worst is missing.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

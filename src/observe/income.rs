@@ -3,7 +3,7 @@
 //! The operators certify everybody's earnings once per epoch, and the contract `Rewards` shows them. So this needs no part in
 //! certifying, and no knowledge of an epoch's certificates.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
@@ -15,6 +15,7 @@ use ditto_stake::ReadError;
 use ditto_stake::bindings::treasury::Rewards::{freeCall, lastCertifiedCall, settledOfCall};
 use ditto_stake::rewards::{Books, Epochs, Standing};
 use metrics::{Unit, describe_gauge, gauge};
+use parking_lot::{Mutex, MutexGuard};
 use tokio_util::sync::CancellationToken;
 
 use crate::duties::attention::Attention;
@@ -97,8 +98,7 @@ impl Income {
     }
 
     fn lock(&self) -> MutexGuard<'_, Option<IncomeStatus>> {
-        // Each update is a single assignment, so a panic elsewhere leaves no partial state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

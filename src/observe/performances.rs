@@ -8,12 +8,12 @@
 //! would be all that is seen of them.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use alloy::primitives::Address;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::verdict::{Verdict, VerdictVector};
+use parking_lot::{Mutex, MutexGuard};
 
 /// The last turns of a performer count.
 const LAST: usize = 5;
@@ -68,8 +68,7 @@ impl Performances {
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Address, BTreeMap<Slot, Turn>>> {
-        // After a panic elsewhere, one verdict at worst is missing.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

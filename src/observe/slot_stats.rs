@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use ditto_core::telemetry::status::Done;
@@ -10,6 +10,7 @@ use ditto_core::telemetry::{Check, Readiness};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
+use parking_lot::Mutex;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
@@ -127,17 +128,17 @@ impl SlotStats {
 
     /// Work on a slot begins before the slot does.
     pub fn prepare(&self, slot: Slot) {
-        *self.prepared.lock().unwrap_or_else(PoisonError::into_inner) = Some(slot);
+        *self.prepared.lock() = Some(slot);
     }
 
     /// A slot begins: none is only prepared any more.
     pub fn begin(&self) {
-        *self.prepared.lock().unwrap_or_else(PoisonError::into_inner) = None;
+        *self.prepared.lock() = None;
     }
 
     /// Forgets the counts of work that was of no use.
     pub fn forget(&self, slot: Slot) {
-        self.slots.lock().unwrap_or_else(PoisonError::into_inner).remove(&slot);
+        self.slots.lock().remove(&slot);
     }
 
     /// Changes a slot's counts.
@@ -180,7 +181,7 @@ impl SlotStats {
     /// What is wrong, if this operator does not finish much of what is due.
     #[must_use]
     pub fn overload(&self) -> Option<String> {
-        let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let slots = self.slots.lock();
         let (late, due) =
             slots.values().fold((0_u64, 0_u64), |(late, due), noted| (late + noted.late, due + noted.counts.due));
         (late >= LEAST && late.saturating_mul(TOO_MANY) >= due).then(|| {
@@ -194,7 +195,7 @@ impl SlotStats {
     }
 
     fn change(&self, slot: Slot, change: impl FnOnce(&mut Noted)) {
-        let mut slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut slots = self.slots.lock();
         let counts = SlotCounts { slot, ..SlotCounts::default() };
         change(slots.entry(slot).or_insert(Noted { counts, ..Noted::default() }));
         while slots.len() > KEPT {
@@ -205,7 +206,7 @@ impl SlotStats {
     /// Records the result of casting a vote.
     pub fn voted(&self, slot: Slot, batch: BatchId, outcome: &str) {
         let done = Done { slot: Some(slot), what: batch.to_string(), outcome: outcome.to_owned(), age_seconds: 0 };
-        *self.vote.lock().unwrap_or_else(PoisonError::into_inner) = Some((done, Instant::now()));
+        *self.vote.lock() = Some((done, Instant::now()));
     }
 
     #[must_use]
@@ -215,7 +216,7 @@ impl SlotStats {
 
     /// Records that the chain has a certificate for a batch that this operator voted on.
     pub fn certified(&self, slot: Slot, batch: BatchId) {
-        let mut last = self.certificate.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut last = self.certificate.lock();
         let what = batch.to_string();
         // Certificates are found repeatedly, and not in order.
         if last.as_ref().is_none_or(|(known, _)| known.slot < Some(slot)) {
@@ -231,13 +232,13 @@ impl SlotStats {
 
     #[must_use]
     pub fn of(&self, slot: Slot) -> SlotCounts {
-        let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let slots = self.slots.lock();
         slots.get(&slot).map_or(SlotCounts { slot, ..SlotCounts::default() }, |noted| noted.counts)
     }
 
     /// The role in a slot, as text.
     fn role(&self, slot: Slot) -> String {
-        let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let slots = self.slots.lock();
         slots.get(&slot).map_or_else(|| UNKNOWN.to_owned(), |noted| noted.counts.role())
     }
 
@@ -247,12 +248,12 @@ impl SlotStats {
     }
 
     pub(crate) fn shown(&self) -> Vec<Shown> {
-        let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let slots = self.slots.lock();
         let shown = |noted: &Noted| Shown {
             counts: SlotCounts { attests: noted.counts.attests && !noted.alone, ..noted.counts },
             late: noted.late,
         };
-        let prepared = *self.prepared.lock().unwrap_or_else(PoisonError::into_inner);
+        let prepared = *self.prepared.lock();
         slots.values().map(shown).filter(|shown| Some(shown.counts.slot) != prepared).collect()
     }
 }
@@ -278,7 +279,7 @@ pub async fn watch_load(stats: Arc<SlotStats>, check: Check, stop: CancellationT
 }
 
 fn aged(last: &Mutex<Option<(Done, Instant)>>) -> Option<Done> {
-    let last = last.lock().unwrap_or_else(PoisonError::into_inner);
+    let last = last.lock();
     last.as_ref().map(|(done, at)| Done { age_seconds: at.elapsed().as_secs(), ..done.clone() })
 }
 

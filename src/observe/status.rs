@@ -4,7 +4,7 @@
 //! are left out.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, U256};
@@ -19,6 +19,7 @@ use ditto_protocol::election::performers;
 use ditto_protocol::operators::OperatorSet;
 use ditto_runtime::stage::Depths;
 use ditto_settlement::report::Report;
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::json;
 use tokio_util::sync::CancellationToken;
 
@@ -292,7 +293,7 @@ fn role(set: &OperatorSet, key: &PublicKey, slot: Slot, ranks: usize) -> RoleSta
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     // Each update is a single assignment, so a panic elsewhere leaves no partial state.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+    mutex.lock()
 }
 
 #[cfg(test)]

@@ -4,9 +4,8 @@
 //! the slot has begun with these very pins: an operation would execute before it is due, or on a block that a
 //! reorganisation has removed meanwhile.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
-
 use futures::future::BoxFuture;
+use parking_lot::{Mutex, MutexGuard};
 
 /// Lets a slot's effects through, at once or when the slot begins. The default is open.
 #[derive(Default)]
@@ -78,8 +77,7 @@ impl Gate {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        // Each update is one assignment or insertion, so a panic cannot leave a partial state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 
@@ -96,11 +94,11 @@ mod tests {
     impl Log {
         fn effect(&self, number: u8) -> impl Future<Output = ()> + use<> {
             let log = self.clone();
-            async move { log.0.lock().unwrap().push(number) }
+            async move { log.0.lock().push(number) }
         }
 
         fn seen(&self) -> Vec<u8> {
-            self.0.lock().unwrap().clone()
+            self.0.lock().clone()
         }
     }
 

@@ -15,13 +15,13 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_runtime::store::{
     ReadableTable, Store, StoreError, StoreIdentity, TableDefinition, Writer, WriterConfig, redb,
 };
+use parking_lot::Mutex;
 
 /// Workflow -> the slot of the last moment at which there was nothing to do.
 const NOTHING: TableDefinition<'static, u64, u64> = TableDefinition::new("nothing");
@@ -179,8 +179,8 @@ impl Turns {
         }
     }
 
-    fn known(&self) -> std::sync::MutexGuard<'_, Known> {
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    fn known(&self) -> parking_lot::MutexGuard<'_, Known> {
+        self.known.lock()
     }
 }
 

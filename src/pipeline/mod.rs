@@ -47,8 +47,8 @@ pub mod plan;
 pub mod propose;
 pub mod simulate;
 
-use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex as StdMutex};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
@@ -264,7 +264,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             engines,
             dry_runs: DryRuns::start(&target, contracts, network.aggregator),
             node: target.clone(),
-            policies: StdMutex::new(HashMap::new()),
+            policies: Default::default(),
             turns: turns.clone(),
             attention: attention.clone(),
             stats: stats.clone(),
@@ -360,7 +360,7 @@ fn certify_sets(
         verdicts,
         key: public,
         report: report.clone(),
-        certified: StdMutex::default(),
+        certified: Default::default(),
     };
     let votes = stake::Feed::new(certify.clone());
     pipeline.source("rounds", |stopping| stake::rounds(reader, certify, stopping));

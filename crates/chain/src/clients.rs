@@ -1,7 +1,9 @@
 //! The RPC clients of a process, so that a reload can replace their endpoints.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
 
 use super::{ChainConfig, Rpc, RpcConfigError};
 
@@ -16,18 +18,18 @@ impl Clients {
     /// As [`Rpc::new`].
     pub fn start(&self, chain: u64, config: &ChainConfig) -> Result<Arc<Rpc>, RpcConfigError> {
         let rpc = Arc::new(Rpc::new(chain, config)?);
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(chain, rpc.clone());
+        self.0.lock().insert(chain, rpc.clone());
         Ok(rpc)
     }
 
     /// The client of a chain, if this process has one.
     #[must_use]
     pub fn of(&self, chain: u64) -> Option<Arc<Rpc>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&chain).cloned()
+        self.0.lock().get(&chain).cloned()
     }
 
     /// All clients.
     pub(crate) fn all(&self) -> Vec<Arc<Rpc>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).values().cloned().collect()
+        self.0.lock().values().cloned().collect()
     }
 }

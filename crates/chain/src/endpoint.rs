@@ -1,13 +1,14 @@
 //! One endpoint: sends it requests within its limits, and records how it performs.
 
 use std::num::NonZeroU32;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U64};
 use alloy::transports::http::reqwest::{self, StatusCode, header};
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
 use super::health::{Aside, Health, Rest};
@@ -223,18 +224,18 @@ impl Endpoint {
     }
 
     pub(super) fn health(&self) -> MutexGuard<'_, Health> {
-        self.health.lock().unwrap_or_else(PoisonError::into_inner)
+        self.health.lock()
     }
 
     /// Why the endpoint does not answer, with its name; `None` while it does.
     pub(super) fn trouble(&self) -> Option<String> {
-        let trouble = self.trouble.lock().unwrap_or_else(PoisonError::into_inner);
+        let trouble = self.trouble.lock();
         trouble.as_ref().map(|trouble| format!("{}: {trouble}", self.name))
     }
 
     /// The configured limit of requests in a second, if batches wait for it.
     pub(super) fn throttle(&self) -> Option<NonZeroU32> {
-        let paced = (*self.paced.lock().unwrap_or_else(PoisonError::into_inner))?;
+        let paced = (*self.paced.lock())?;
         self.pace.as_ref().map(|(most, _)| *most).filter(|_| paced.elapsed() < THROTTLED)
     }
 
@@ -249,7 +250,7 @@ impl Endpoint {
     }
 
     fn note_trouble(&self, trouble: Option<String>) {
-        *self.trouble.lock().unwrap_or_else(PoisonError::into_inner) = trouble;
+        *self.trouble.lock() = trouble;
     }
 
     /// Most requests in a batch.
@@ -467,7 +468,7 @@ impl Endpoint {
         while let Ok(Err(early)) = pace.check_n(count.min(*most)) {
             self.meters.paced.increment(u64::from(!has_waited));
             has_waited = true;
-            *self.paced.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
+            *self.paced.lock() = Some(Instant::now());
             let now = governor::clock::Clock::now(&governor::clock::DefaultClock::default());
             tokio::time::sleep(early.wait_time_from(now)).await;
         }

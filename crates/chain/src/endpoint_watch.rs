@@ -60,10 +60,11 @@ impl Clients {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use std::collections::BTreeMap;
-    use std::sync::{Arc, Mutex};
+    use std::sync::Arc;
 
     use alloy::transports::http::reqwest::Url;
     use futures::future::BoxFuture;
+    use parking_lot::Mutex;
     use serde_json::{Value, json};
 
     use super::*;
@@ -85,12 +86,12 @@ mod tests {
 
         /// From now on, the node is on this chain, or [`DOWN`].
         fn set(&self, host: &str, chain: u64) {
-            self.0.lock().unwrap().get_mut(host).unwrap().0 = chain;
+            self.0.lock().get_mut(host).unwrap().0 = chain;
         }
 
         /// What this node was asked besides its chain.
         fn asked(&self, host: &str) -> Vec<String> {
-            let asked = std::mem::take(&mut self.0.lock().unwrap().get_mut(host).unwrap().1);
+            let asked = std::mem::take(&mut self.0.lock().get_mut(host).unwrap().1);
             asked.into_iter().filter(|method| method != "eth_chainId").collect()
         }
 
@@ -103,7 +104,7 @@ mod tests {
 
     impl Played for Nodes {
         fn answer<'a>(&'a self, node: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-            let mut nodes = self.0.lock().unwrap();
+            let mut nodes = self.0.lock();
             let (chain, methods) = nodes.get_mut(node.host_str().unwrap()).unwrap();
             let asked: Vec<Value> = serde_json::from_str(&body).unwrap();
             methods.extend(asked.iter().map(|asked| asked["method"].as_str().unwrap().to_owned()));

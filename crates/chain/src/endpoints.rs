@@ -1,6 +1,6 @@
 //! Replaces a chain's endpoints all at once. Requests in flight end at their old endpoint.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use super::endpoint::{Endpoint, Fault, LEFT_OUT};
 use super::{Rpc, RpcConfigError, RpcUrl};
@@ -8,7 +8,7 @@ use super::{Rpc, RpcConfigError, RpcUrl};
 impl Rpc {
     /// The present endpoints, in the order of the configuration. Callers keep them until they have their answers.
     pub(super) fn endpoints(&self) -> Arc<[Endpoint]> {
-        self.endpoints.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.endpoints.read().clone()
     }
 
     /// Finds the endpoints that are on another chain, and leaves them out. An endpoint that does not answer is checked
@@ -61,7 +61,7 @@ impl Rpc {
         for (endpoint, fault) in silent {
             self.warn_of(endpoint, &fault);
         }
-        *self.endpoints.write().unwrap_or_else(PoisonError::into_inner) = endpoints;
+        *self.endpoints.write() = endpoints;
         Ok(())
     }
 

@@ -6,11 +6,12 @@
 //! A header also shows which contracts and events its block's logs cannot have, so many searches need no request.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{B256, Bloom, BloomInput};
 use alloy::rpc::types::Header;
+use parking_lot::{Mutex, MutexGuard};
 use serde::Deserialize;
 use serde_json::value::{RawValue, to_raw_value};
 
@@ -159,8 +160,7 @@ impl Headers {
     }
 
     fn lock(&self) -> MutexGuard<'_, Kept> {
-        // After a panic between two updates, a header is at worst kept for longer, or asked for again.
-        self.kept.lock().unwrap_or_else(PoisonError::into_inner)
+        self.kept.lock()
     }
 }
 

@@ -4,12 +4,13 @@
 //! later block has been seen: only then is "the last block at or before" final for this view of the chain.
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use backon::{BackoffBuilder, ExponentialBuilder};
+use parking_lot::Mutex;
 use serde::Deserialize;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -110,7 +111,7 @@ impl Heads {
                         if changed {
                             rhythm.came(Instant::now());
                             pause = poll.max(rhythm.pause());
-                            let mut came = came.lock().unwrap_or_else(PoisonError::into_inner);
+                            let mut came = came.lock();
                             *came = [came[1], Some(Instant::now())];
                             drop(came);
                             if let Some((_, head)) = blocks.last_key_value() {
@@ -160,7 +161,7 @@ impl Heads {
             return format!("no endpoint of chain {chain} has returned a block yet");
         };
         let age = (now_ms / 1_000).saturating_sub(timestamp);
-        let came = *self.came.lock().unwrap_or_else(PoisonError::into_inner);
+        let came = *self.came.lock();
         match came.map(|at| at.map(|at| at.elapsed())) {
             // The first poll finds a block even on a chain that no longer makes any. A block that was fresh when it came shows that
             // the clock is right.
@@ -184,7 +185,7 @@ impl Heads {
     /// Whether the chain or its node stands still, given this machine's time `now_ms`.
     #[must_use]
     pub fn still(&self, now_ms: u64) -> Option<Still> {
-        let [before, last] = *self.came.lock().unwrap_or_else(PoisonError::into_inner);
+        let [before, last] = *self.came.lock();
         let age = |head: Head| Duration::from_secs((now_ms / 1_000).saturating_sub(head.timestamp));
         // The first poll finds a block even on a chain that no longer makes any.
         let silence = before.and(last).map(|last| last.elapsed()).or_else(|| self.latest().map(age))?;

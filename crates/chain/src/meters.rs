@@ -1,9 +1,9 @@
 //! The metrics of one endpoint, which exist from its start on.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
 
 use metrics::{Counter, Gauge, Histogram};
+use parking_lot::Mutex;
 
 use super::Request;
 use super::health::Aside;
@@ -52,7 +52,7 @@ impl Meters {
     /// Counts requests that were sent.
     pub fn count(&self, chain: u64, asked: &[&Request]) {
         self.requests.increment(asked.len() as u64);
-        let mut by_method = self.by_method.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut by_method = self.by_method.lock();
         for Request { method, .. } in asked {
             let labels = || [("chain", chain.to_string()), ("method", (*method).to_owned())];
             let counter = by_method

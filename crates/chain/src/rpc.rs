@@ -6,7 +6,7 @@
 //! about no particular block that were sent together are answered by one endpoint.
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, RwLock};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
@@ -14,6 +14,7 @@ use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
 use backon::{BackoffBuilder, ExponentialBuilder};
 use ditto_evm::{Call, Course, Override, Place};
+use parking_lot::RwLock;
 use serde_json::value::RawValue;
 
 use super::endpoint::{Endpoint, Fault, guards};

@@ -4,11 +4,12 @@
 //! Filters are joined if they differ in one list at most, and if all of them together name hardly fewer blocks. So nobody's
 //! search makes others wait for much more than they asked for.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use futures::future::join_all;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::oneshot;
 
 use super::{Batcher, LogEntry, LogFilter, RpcError};
@@ -67,8 +68,7 @@ impl Searches {
     }
 
     fn lock(&self) -> MutexGuard<'_, Vec<Search>> {
-        // Each update is one insertion or removal, so a panic cannot leave a partial state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -10,11 +10,12 @@
 //! waits for the answers.
 
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, U64};
 use alloy::sol_types::SolCall;
 use chrono::DateTime;
+use parking_lot::Mutex;
 use serde::Deserialize;
 
 use super::bindings::obls::OBLS;
@@ -143,7 +144,7 @@ impl Look<'_> {
 
     /// Ends the look, and remembers its calls for the next one.
     fn end(self) {
-        *self.reader.asked.lock().unwrap_or_else(PoisonError::into_inner) = self.asked;
+        *self.reader.asked.lock() = self.asked;
     }
 }
 
@@ -163,7 +164,7 @@ impl SetReader {
 
     /// Begins a look at a block with the calls of the last look.
     async fn look(&self, block: B256) -> Look<'_> {
-        let calls = self.asked.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let calls = self.asked.lock().clone();
         let requests = calls.iter().map(|(to, data)| Request::call(*to, data, block)).collect();
         let answers = if calls.is_empty() { Vec::new() } else { self.rpc.ask_all(requests).await };
         Look { reader: self, block, told: calls.into_iter().zip(answers).collect(), asked: Vec::new() }
@@ -209,7 +210,7 @@ impl SetReader {
     pub async fn takes_over(&self, id: u32, committed: u64, head: &Head) -> Result<TakesOver, RpcError> {
         let by_blocks = TakesOver::Block(committed.saturating_add(self.settling.blocks));
         let Some((seconds, since)) = self.settling.seconds else { return Ok(by_blocks) };
-        let known = self.committed.lock().unwrap_or_else(PoisonError::into_inner).get(&id).copied();
+        let known = self.committed.lock().get(&id).copied();
         let at = match known {
             Some(at) => at,
             None => self.rpc.ask_for::<BlockId>(Request::block(committed)).await?.timestamp.to(),
@@ -220,7 +221,7 @@ impl SetReader {
         let from = TakesOver::Time(at.saturating_add(seconds));
         if from.by(head) {
             // Until then, the block is not final and may be replaced.
-            self.committed.lock().unwrap_or_else(PoisonError::into_inner).insert(id, at);
+            self.committed.lock().insert(id, at);
         }
         Ok(from)
     }
@@ -254,12 +255,12 @@ impl SetReader {
         if id == 0 {
             return Err(SetError::None { obls: self.obls });
         }
-        let known = self.known.lock().unwrap_or_else(PoisonError::into_inner).get(&id).cloned();
+        let known = self.known.lock().get(&id).cloned();
         let set = match known {
             Some(set) => set,
             None => {
                 let set = Arc::new(self.read(id, look.block).await?);
-                self.known.lock().unwrap_or_else(PoisonError::into_inner).insert(id, set.clone());
+                self.known.lock().insert(id, set.clone());
                 tracing::info!(set = id, members = set.members.len(), power = set.total_power, "operator set read");
                 set
             }

@@ -1,9 +1,9 @@
 //! Remembers slow requests: those that an endpoint had not answered when it answered much newer ones.
 
 use std::collections::HashSet;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use alloy::primitives::{B256, keccak256};
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::Value;
 
 use super::{Request, Rpc};
@@ -47,8 +47,7 @@ impl Slow {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashSet<B256>> {
-        // Each update is one insertion or removal, so a panic cannot leave a partial state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -1,8 +1,9 @@
 //! Where an endpoint is: on its chain, or on another one, whose answers would be wrong. Pure state without clock or
 //! network, so that tests cover every transition.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+
+use parking_lot::{Mutex, MutexGuard};
 
 /// For so long, what an endpoint said about its chain is believed. [`super::Clients::watch`] asks more often; other
 /// users of an endpoint ask with their next request.
@@ -50,8 +51,7 @@ impl Whereabouts {
     }
 
     fn said(&self) -> MutexGuard<'_, Option<(u64, Instant)>> {
-        // Each update is a single assignment, so a panic elsewhere leaves no partial state.
-        self.said.lock().unwrap_or_else(PoisonError::into_inner)
+        self.said.lock()
     }
 }
 

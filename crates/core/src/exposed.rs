@@ -9,7 +9,8 @@ use std::collections::BTreeSet;
 use std::io::{self, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{PoisonError, RwLock};
+
+use parking_lot::RwLock;
 
 /// Replaces a hidden key.
 pub const HIDDEN: &str = "[looks like a private key]";
@@ -44,7 +45,7 @@ pub fn is_phrase(text: &str) -> bool {
 /// Registers whatever looks like a private key or a seed phrase in typed text.
 pub fn typed(text: &str) {
     if is_phrase(text) {
-        PHRASES.write().unwrap_or_else(PoisonError::into_inner).insert(text.trim().to_owned());
+        PHRASES.write().insert(text.trim().to_owned());
         ANY.store(true, Ordering::Release);
     }
     let mut found = Vec::new();
@@ -55,7 +56,7 @@ pub fn typed(text: &str) {
         }
     });
     if !found.is_empty() {
-        TYPED.write().unwrap_or_else(PoisonError::into_inner).extend(found);
+        TYPED.write().extend(found);
         ANY.store(true, Ordering::Release);
     }
 }
@@ -66,14 +67,14 @@ pub fn without_keys(text: &str) -> Cow<'_, str> {
     if !ANY.load(Ordering::Acquire) {
         return Cow::Borrowed(text);
     }
-    let phrases = PHRASES.read().unwrap_or_else(PoisonError::into_inner);
+    let phrases = PHRASES.read();
     if let Some(phrase) = phrases.iter().find(|phrase| text.contains(phrase.as_str())) {
         let hidden = text.replace(phrase.as_str(), HIDDEN);
         drop(phrases);
         return Cow::Owned(without_keys(&hidden).into_owned());
     }
     drop(phrases);
-    let typed = TYPED.read().unwrap_or_else(PoisonError::into_inner);
+    let typed = TYPED.read();
     let mut shown = String::with_capacity(text.len());
     let mut rest = text;
     each_row(text, |digits, _| {

@@ -5,9 +5,10 @@
 //! workflow waits, each time twice as long.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
+use parking_lot::Mutex;
 
 use crate::contracts::Workflow;
 
@@ -32,7 +33,7 @@ pub struct Doubts(Arc<Mutex<HashMap<(Address, U256), Doubt>>>);
 impl Doubts {
     /// Its vault refused in this block.
     pub fn refused(&self, workflow: &Workflow, block: u64) {
-        let mut doubts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut doubts = self.0.lock();
         if doubts.len() >= REMEMBERED {
             doubts.retain(|_, doubt| doubt.until > block);
         }
@@ -46,13 +47,13 @@ impl Doubts {
 
     /// It ran, whatever the result.
     pub fn ran(&self, workflow: &Workflow) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).remove(&key(workflow));
+        self.0.lock().remove(&key(workflow));
     }
 
     /// Whether it has to wait at this block.
     #[must_use]
     pub fn waits(&self, workflow: &Workflow, block: u64) -> bool {
-        let doubts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let doubts = self.0.lock();
         doubts.get(&key(workflow)).is_some_and(|doubt| doubt.until > block)
     }
 }
@@ -89,7 +90,7 @@ mod tests {
         for id in 0..3 * REMEMBERED {
             doubts.refused(&workflow(id), 100);
         }
-        assert!(doubts.0.lock().is_ok_and(|doubts| doubts.len() <= REMEMBERED));
+        assert!(doubts.0.lock().len() <= REMEMBERED);
         assert!(doubts.waits(&workflow(3 * REMEMBERED - 1), 100));
     }
 }

@@ -1,10 +1,11 @@
 //! The transaction in flight. There is one at most.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_settlement::tx::{self, Account, Fees, Signed};
+use parking_lot::Mutex;
 
 /// What a transaction is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,11 +81,11 @@ pub struct InFlight(Arc<Mutex<Option<Flight>>>);
 impl InFlight {
     #[must_use]
     pub fn get(&self) -> Option<Flight> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.lock().clone()
     }
 
     pub fn set(&self, flight: Option<Flight>) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = flight;
+        *self.0.lock() = flight;
     }
 
     /// What may be done at a block at which the signer has this nonce.

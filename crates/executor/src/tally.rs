@@ -1,11 +1,12 @@
 //! What this executor has done. It outlasts restarts if there is a file for it.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::U256;
 use ditto_core::telemetry::status::MissedTurn;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::store::{StoreError, TableDefinition, Writer};
+use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex as AsyncMutex;
 
@@ -160,7 +161,7 @@ impl Tally {
 }
 
 fn locked(totals: &Mutex<Totals>) -> MutexGuard<'_, Totals> {
-    totals.lock().unwrap_or_else(PoisonError::into_inner)
+    totals.lock()
 }
 
 fn now() -> u64 {

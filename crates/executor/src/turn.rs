@@ -3,12 +3,13 @@
 //! A cause is told before the turn if it can be foreseen, such as a signer without ether. What only shows in a turn is told when it
 //! was missed: once as a warning, because the next one may go well, and then as a failure.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::Address;
 use ditto_chain::Still;
 use ditto_core::telemetry::Check;
 use metrics::{counter, gauge};
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::hindrance::Hindrance;
 use crate::schedule::Own;
@@ -229,7 +230,7 @@ impl Turn {
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.0.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.state.lock()
     }
 }
 

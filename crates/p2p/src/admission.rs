@@ -6,11 +6,12 @@
 //! [`crate::Network::recheck`] afterwards, which disconnects operators that left.
 
 use std::collections::{HashMap, HashSet};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 use alloy::primitives::{Address, B256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
+use parking_lot::RwLock;
 
 use crate::{Admission, Claim, ClaimKind, Identity, Refusal, Role};
 use ditto_protocol::bls::{PublicKey, Purpose, SecretKey, Signature};
@@ -52,13 +53,13 @@ impl AcceptedSets {
             keys.insert(member.key.to_bytes(), (member.controller, member.key));
             signers.insert(member.signer, member.controller);
         }
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(Accepted { sets, keys, signers });
+        *self.0.write() = Arc::new(Accepted { sets, keys, signers });
         !same
     }
 
     #[must_use]
     pub fn get(&self) -> Arc<Accepted> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.read().clone()
     }
 }
 

@@ -10,7 +10,6 @@
 
 use std::collections::{HashSet, VecDeque};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use alloy::primitives::Keccak256;
@@ -19,6 +18,7 @@ use libp2p::gossipsub::{
     self, ConfigBuilder, IdentTopic, IdentityTransform, Message, MessageAuthenticity, MessageId, PeerScoreParams,
     PeerScoreThresholds, TopicHash, TopicScoreParams, ValidationMode, WhitelistSubscriptionFilter,
 };
+use parking_lot::Mutex;
 use tokio::sync::mpsc;
 
 use super::auth::Realm;
@@ -194,7 +194,7 @@ impl Ids {
     fn of(&self, message: &Message) -> MessageId {
         let Message { topic, data, .. } = message;
         let long = data.len() >= LONG_BYTES;
-        let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut last = self.0.lock();
         let known = last.iter().find(|(of, content, _)| long && content == data && of == topic);
         if let Some((_, _, id)) = known {
             return id.clone();
@@ -337,7 +337,7 @@ mod tests {
                 id("a", byte, 1);
             }
         }
-        assert_eq!(ids.0.lock().unwrap().len(), COMPARED);
+        assert_eq!(ids.0.lock().len(), COMPARED);
     }
 
     #[tokio::test]

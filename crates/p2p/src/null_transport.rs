@@ -1,10 +1,10 @@
 //! A transport that delivers nothing, for tests and benchmarks of its users.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use libp2p::PeerId;
+use parking_lot::Mutex;
 
 use super::gossip::{Acceptance, MessageToken, Topic};
 use super::handle::{PublishError, SendError, Transport};
@@ -18,7 +18,7 @@ impl NullTransport {
     /// The reported verdicts, in order.
     #[must_use]
     pub fn reported(&self) -> Vec<Acceptance> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.lock().clone()
     }
 }
 
@@ -36,7 +36,7 @@ impl Transport for NullTransport {
     }
 
     fn report(&self, _: MessageToken, verdict: Acceptance) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).push(verdict);
+        self.0.lock().push(verdict);
     }
 
     fn ban(&self, _: PeerId, _: Duration, _: &'static str) {}

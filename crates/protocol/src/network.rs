@@ -4,9 +4,10 @@
 //! into [`NetworkConfig::id`], whose beginning is part of the name under which peers meet
 //! ([`NetworkConfig::realm`]).
 
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 use alloy_core::primitives::{Address, B256, keccak256};
+use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 
 use crate::clock::{Slot, SlotSchedule};
@@ -115,7 +116,7 @@ pub struct Adopted(Arc<RwLock<Later>>);
 impl Adopted {
     /// Stores the current announcement. Returns whether it is new.
     pub fn replace(&self, later: Later) -> bool {
-        let mut adopted = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut adopted = self.0.write();
         std::mem::replace(&mut *adopted, later) != later
     }
 }
@@ -200,7 +201,7 @@ impl NetworkConfig {
     /// The rules that are newer than the first release: the configured values, or else the announced ones.
     #[must_use]
     pub fn later(&self) -> Later {
-        let adopted = *self.adopted.0.read().unwrap_or_else(PoisonError::into_inner);
+        let adopted = *self.adopted.0.read();
         Later {
             edition_2_from: self.edition_2_from.or(adopted.edition_2_from),
             set_settles_seconds: self.set_settles_seconds.or(adopted.set_settles_seconds),
@@ -221,7 +222,7 @@ impl NetworkConfig {
     /// Whether the file's edition for a slot is not the announced one, so that nobody counts this node's votes.
     #[must_use]
     pub fn contradicts(&self, slot: Slot) -> bool {
-        let announced = self.adopted.0.read().unwrap_or_else(PoisonError::into_inner).edition_2_from;
+        let announced = self.adopted.0.read().edition_2_from;
         announced.is_some_and(|from| (slot >= from) != (self.edition(slot) == Edition::Two))
     }
 

@@ -4,9 +4,9 @@
 //! batch twice. Recovering the signer takes most of the time of such a check.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, PoisonError};
 
 use alloy_core::primitives::{Address, B256, Signature};
+use parking_lot::Mutex;
 
 /// More proposals than are valid at the same time.
 const REMEMBERED: usize = 64;
@@ -32,13 +32,13 @@ static LAST: Mutex<VecDeque<Signed>> = Mutex::new(VecDeque::new());
 /// Whether `signer` signed `digest`, as [`recover`] decides.
 pub(crate) fn has_signed(signer: Address, digest: B256, signature: &[u8; 65]) -> bool {
     let signed = (digest, *signature, signer);
-    if LAST.lock().unwrap_or_else(PoisonError::into_inner).contains(&signed) {
+    if LAST.lock().contains(&signed) {
         return true;
     }
     if recover(signature, digest) != Some(signer) {
         return false;
     }
-    let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut last = LAST.lock();
     if last.len() == REMEMBERED {
         last.pop_front();
     }

@@ -10,8 +10,9 @@ use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixListener};
-use std::sync::Mutex;
 use std::time::{SystemTime, UNIX_EPOCH};
+
+use parking_lot::Mutex;
 
 /// The range of ports: above the well-known services, below `net.ipv4.ip_local_port_range`.
 const RANGE: std::ops::Range<u16> = 12_000..32_000;
@@ -35,7 +36,7 @@ pub fn free_port() -> io::Result<u16> {
         let name = SocketAddr::from_abstract_name(format!("ditto-port-{port}"))?;
         let Ok(mark) = UnixListener::bind_addr(&name) else { continue };
         if TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok() {
-            RESERVED.lock().unwrap_or_else(std::sync::PoisonError::into_inner).push(mark);
+            RESERVED.lock().push(mark);
             return Ok(port);
         }
     }

@@ -2,13 +2,14 @@
 
 use std::{
     sync::{
-        Arc, Mutex,
+        Arc,
         atomic::{AtomicBool, Ordering},
     },
     time::{Duration, Instant},
 };
 
 use crossbeam_channel::bounded;
+use parking_lot::Mutex;
 use thiserror::Error;
 
 use crate::{
@@ -117,7 +118,7 @@ impl Shared {
     /// The workers of this edition, started if there are none. `None` when the sandbox is stopping, or they cannot
     /// start.
     fn pool(&self, edition: Edition) -> Option<Arc<Pool>> {
-        let mut pools = self.pools.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
+        let mut pools = self.pools.lock();
         if self.stopped.load(Ordering::Relaxed) {
             return None;
         }
@@ -148,7 +149,7 @@ impl Shared {
     }
 
     fn stop(&self) -> Vec<Arc<Pool>> {
-        let mut pools = self.pools.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
+        let mut pools = self.pools.lock();
         self.stopped.store(true, Ordering::Relaxed);
         pools.iter().for_each(|pool| pool.stop());
         std::mem::take(&mut pools)

@@ -1,10 +1,11 @@
 //! Bans operators whose vote had an invalid signature, for longer every time.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::config::VerificationConfig;
 
@@ -56,7 +57,7 @@ impl Bans {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<Address, Offender>> {
-        self.offenders.lock().unwrap_or_else(PoisonError::into_inner)
+        self.offenders.lock()
     }
 }
 

@@ -6,9 +6,10 @@
 //! them is in flight, another with nothing else to submit waits; it is submitted if the first one fails.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use ditto_protocol::verdict::Verdict;
+use parking_lot::{Mutex, MutexGuard};
 
 use crate::batch::{AccountNonce, Certified, PartId};
 
@@ -37,8 +38,7 @@ impl Claims {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<AccountNonce, (PartId, u64)>> {
-        // Entries are inserted and removed whole, so a panic elsewhere leaves no partial state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

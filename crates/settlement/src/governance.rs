@@ -4,7 +4,7 @@
 //! last state remains in force, and the readiness checks say why.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
@@ -16,6 +16,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::quorum::TaskRule;
+use parking_lot::{Mutex, RwLock};
 use tokio_util::sync::CancellationToken;
 
 /// Pause after a failed update.
@@ -49,7 +50,7 @@ impl Governance {
     /// The quorum rule; `None` until it is read, or while the task definition is inactive.
     #[must_use]
     pub fn rule(&self) -> Option<TaskRule> {
-        *self.rule.read().unwrap_or_else(PoisonError::into_inner)
+        *self.rule.read()
     }
 
     /// The operators whose votes count for the tasks of a slot under an accepted set; `None` if the set is not
@@ -60,7 +61,7 @@ impl Governance {
         let set = self.sets.get().set(set_id)?.clone();
         // Without a cap on attesters, all slots have the same electorate.
         let key = (if rule.max_attesters == 0 { 0 } else { slot }, set_id);
-        let mut known = self.electorates.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.electorates.lock();
         if let Some((of, electorate)) = known.get(&key)
             && Arc::ptr_eq(of, &set)
             && *electorate.rule() == rule
@@ -88,7 +89,7 @@ impl Governance {
     }
 
     pub fn set_rule(&self, rule: Option<TaskRule>) {
-        *self.rule.write().unwrap_or_else(PoisonError::into_inner) = rule;
+        *self.rule.write() = rule;
     }
 }
 
@@ -245,7 +246,7 @@ mod tests {
         assert!(governance.electorate(2, SLOT).is_none(), "the operator set is another one");
         let others = (1..200).filter(|slot| electorate(SLOT + slot).seats() != first.seats()).count();
         assert!(others > 150, "every slot has its own committee");
-        assert!(governance.electorates.lock().unwrap().len() <= ELECTORATES);
+        assert!(governance.electorates.lock().len() <= ELECTORATES);
 
         let jailed = first.seats().unwrap()[0];
         sets.replace(vec![Arc::new(set.without(|index| index == jailed))]);

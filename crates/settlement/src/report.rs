@@ -1,7 +1,7 @@
 //! Reports the aggregator's work: in metrics, and slot by slot in `/status` and the log.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
 use alloy::primitives::utils::format_ether;
@@ -14,6 +14,7 @@ use ditto_protocol::clock::{Slot, SlotClock, SlotSchedule};
 use ditto_protocol::verdict::Verdict;
 use ditto_runtime::{stage, store};
 use metrics::{Unit, counter, describe_counter, describe_gauge, describe_histogram, gauge, histogram};
+use parking_lot::{Mutex, MutexGuard};
 use serde::Serialize;
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
@@ -211,20 +212,20 @@ impl Report {
     }
 
     fn lock_last(&self) -> MutexGuard<'_, Last> {
-        self.last.lock().unwrap_or_else(PoisonError::into_inner)
+        self.last.lock()
     }
 
     /// The last slots, oldest first.
     #[must_use]
     pub fn show(&self) -> Value {
-        json!(*self.slots.lock().unwrap_or_else(PoisonError::into_inner))
+        json!(*self.slots.lock())
     }
 
     /// The slots from `next` on that are complete when `current` begins: all of their tasks have ended, or
     /// `patience` slots have passed. Never the last slot, because a fallback may propose up to half a slot after
     /// its end.
     fn settled(&self, next: Slot, current: Slot, patience: Slot) -> Vec<(Slot, SlotReport)> {
-        let slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let slots = self.slots.lock();
         // After the machine slept, do not report every missed slot.
         (next.max(current.saturating_sub(patience.saturating_add(1)))..current.saturating_sub(1))
             .map(|slot| (slot, slots.get(&slot).cloned().unwrap_or_default()))
@@ -233,7 +234,7 @@ impl Report {
     }
 
     fn at(&self, slot: Slot, change: impl FnOnce(&mut SlotReport)) {
-        let mut slots = self.slots.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut slots = self.slots.lock();
         change(slots.entry(slot).or_default());
         while slots.len() > SHOWN {
             slots.pop_first();

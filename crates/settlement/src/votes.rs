@@ -1,13 +1,14 @@
 //! What the stages tell each other about votes.
 
 use std::collections::{HashMap, HashSet};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
 use alloy::primitives::Address;
 use ditto_p2p::{PeerId, VoteRefusal};
 use ditto_protocol::bls::Signature;
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::verdict::VerdictVector;
+use parking_lot::RwLock;
 
 use crate::batch::Batch;
 
@@ -159,25 +160,25 @@ pub struct RequestedParts(Arc<RwLock<HashMap<BatchId, HashSet<VerdictVector>>>>)
 impl RequestedParts {
     /// Accepts votes for these vectors from now on.
     pub fn add(&self, request: &SplitRequest) {
-        let mut asked = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut asked = self.0.write();
         asked.entry(request.batch.id).or_default().extend(request.vectors.iter().cloned());
     }
 
     /// Whether this vector was requested.
     #[must_use]
     pub fn holds(&self, batch: BatchId, verdicts: &VerdictVector) -> bool {
-        let asked = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let asked = self.0.read();
         asked.get(&batch).is_some_and(|vectors| vectors.contains(verdicts))
     }
 
     /// Keeps only the requests about these batches.
     pub fn retain(&self, keep: impl Fn(&BatchId) -> bool) {
         let over = {
-            let asked = self.0.read().unwrap_or_else(PoisonError::into_inner);
+            let asked = self.0.read();
             asked.keys().any(|batch| !keep(batch))
         };
         if over {
-            self.0.write().unwrap_or_else(PoisonError::into_inner).retain(|batch, _| keep(batch));
+            self.0.write().retain(|batch, _| keep(batch));
         }
     }
 }

@@ -12,13 +12,13 @@ mod rule;
 mod witness;
 
 use std::collections::{HashMap, VecDeque};
-use std::sync::{Mutex, PoisonError, RwLock};
 
 use alloy::primitives::{Address, B256};
 use ditto_protocol::evidence::hash_evidence;
 use ditto_protocol::task::{ProofOfTask, Task};
 use ditto_protocol::verdict::{Verdict, VerdictVector};
 use ditto_stake::rewards::attention::{is_silent, secret_of};
+use parking_lot::{Mutex, RwLock};
 
 pub(crate) use exposed::describe;
 pub use rule::Rule;
@@ -48,7 +48,7 @@ impl Attention {
         let terms = task.terms.encode(task.occurrence);
         let bytes = [&run.words()[..], hash_evidence(&task.evidence).as_slice(), &terms].concat();
         let proof = task.proof();
-        let mut runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut runs = self.runs.lock();
         if runs.known.insert(proof, bytes).is_none() {
             runs.order.push_back(proof);
         }
@@ -61,7 +61,7 @@ impl Attention {
 
     /// What these proofs are the hashes of, one after the other; `None` when this operator did not run all of them.
     fn runs(&self, proofs: impl IntoIterator<Item = B256>) -> Option<Vec<u8>> {
-        let runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
+        let runs = self.runs.lock();
         let found: Option<Vec<&[u8]>> =
             proofs.into_iter().map(|proof| runs.known.get(&proof).map(Vec::as_slice)).collect();
         Some(found?.concat())
@@ -84,12 +84,12 @@ impl Attention {
     /// The test that is in force, if there is one.
     #[must_use]
     pub fn rule(&self) -> Option<Rule> {
-        *self.rule.read().unwrap_or_else(PoisonError::into_inner)
+        *self.rule.read()
     }
 
     /// Sets the test, as read from the chain.
     pub fn set_rule(&self, rule: Option<Rule>) {
-        *self.rule.write().unwrap_or_else(PoisonError::into_inner) = rule;
+        *self.rule.write() = rule;
     }
 }
 

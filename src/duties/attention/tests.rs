@@ -62,7 +62,7 @@ fn the_last_runs_are_remembered() {
         attention.note(&task, &run);
     }
     assert_eq!(attention.runs([first.0.proof()]), None);
-    assert_eq!(attention.runs.lock().unwrap().known.len(), RUNS);
+    assert_eq!(attention.runs.lock().known.len(), RUNS);
 }
 
 /// Governance announces a change more than an epoch ahead, so what was read last holds until it is read again.

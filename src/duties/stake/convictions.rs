@@ -1,12 +1,13 @@
 //! Looks for convictions on the target chain in every round, and computes for whom L1 is to slash.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::Rpc;
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
 use ditto_stake::convictions::{Conviction, Court, Progress, challenges, convictions, message_id};
 use ditto_stake::{L1State, ReadError};
+use parking_lot::Mutex;
 
 use super::Report;
 use super::report::Convicted;
@@ -50,7 +51,7 @@ impl Convictions {
         let mut calls = Vec::new();
         let mut court = None;
         if let Some(manager) = challenges(&self.target, handler, block).await? {
-            let from = *self.open_from.lock().unwrap_or_else(PoisonError::into_inner);
+            let from = *self.open_from.lock();
             let all = convictions(&self.target, manager, from, block).await?;
             if all.iter().any(|(_, conviction)| Progress::of(conviction, over_by) == Progress::Final) {
                 court = Court::find(&self.l1, self.governance, l1.block).await?;
@@ -73,7 +74,7 @@ impl Convictions {
                 }
                 self.count(&mut found, conviction, progress);
             }
-            *self.open_from.lock().unwrap_or_else(PoisonError::into_inner) = closed;
+            *self.open_from.lock() = closed;
         }
         self.report.convicted(found);
         calls.truncate(AT_ONCE);

@@ -1,10 +1,11 @@
 //! What this operator tells about its part: metrics and `/status`.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use ditto_core::telemetry::status::StakeStatus;
 use ditto_stake::stakers::Funds;
 use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
+use parking_lot::{Mutex, MutexGuard};
 
 use super::Abstention;
 
@@ -186,8 +187,7 @@ impl Report {
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
-        // Each update is a few assignments, so a panic elsewhere leaves no partial state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -1,6 +1,6 @@
 //! Reads both chains in every round, and computes what is to be certified.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
@@ -12,6 +12,7 @@ use ditto_protocol::clock::SlotClock;
 use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
 use ditto_stake::{ChainState, Domain, L1Block, L1State, ReadError, finalized_at, follows, plan};
+use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::report::Reading;
@@ -174,7 +175,7 @@ impl Reader {
     /// The time of the block of L1 that the last certified set names; `None` when none was certified yet, or while L1
     /// does not answer, which is no reason to abstain.
     async fn time_of(&self, number: u64) -> Option<u64> {
-        let known = *self.certified.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = *self.certified.lock();
         if let Some((_, time)) = known.filter(|(known, _)| *known == number) {
             return Some(time);
         }
@@ -182,7 +183,7 @@ impl Reader {
             return None;
         }
         let time = L1Block::read(&self.l1, number).await.ok()?.timestamp;
-        *self.certified.lock().unwrap_or_else(PoisonError::into_inner) = Some((number, time));
+        *self.certified.lock() = Some((number, time));
         Some(time)
     }
 }

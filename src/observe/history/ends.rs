@@ -5,12 +5,13 @@
 //! restarted, `trace` reads it from the chain.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use ditto_chain::{ContractsConfig, Head, Heads, Rpc};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Occurrence;
+use parking_lot::{Mutex, MutexGuard};
 use tokio_util::sync::CancellationToken;
 
 use super::chain::{Names, search};
@@ -51,8 +52,7 @@ impl Open {
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<Slot, Names>> {
-        // After a panic elsewhere, a slot at worst has fewer hashes.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 
@@ -141,7 +141,7 @@ mod tests {
                     "eth_getBlockByNumber" if request["params"][0] == "0x14" => json!({ "hash": B256::ZERO }),
                     "eth_getBlockByNumber" => Value::Null,
                     _ => {
-                        noted.lock().unwrap().push(request["params"][0].clone());
+                        noted.lock().push(request["params"][0].clone());
                         json!(logs)
                     }
                 };
@@ -198,7 +198,7 @@ mod tests {
         }
         // Slot 7 begins at second 14, and its operations are valid until 20.
         ends.look(head(20)).await;
-        assert!(asked.lock().unwrap().is_empty() && told.is_empty(), "the operations may still execute");
+        assert!(asked.lock().is_empty() && told.is_empty(), "the operations may still execute");
         ends.look(head(21)).await;
         let (block, transaction) = (16, B256::with_last_byte(0xee));
         let found: Vec<(u64, Event)> = told.try_iter().map(|line| (line.workflow, line.event)).collect();
@@ -208,7 +208,7 @@ mod tests {
         history.open.note(&judged(2, LATE));
         ends.look(head(22)).await;
         assert!(told.is_empty(), "the outcome is already recorded");
-        let asked = asked.lock().unwrap();
+        let asked = asked.lock();
         assert_eq!(asked.len(), 1, "one request covers all tasks: {asked:#?}");
         assert_eq!((&asked[0]["fromBlock"], &asked[0]["toBlock"]), (&json!("0xe"), &json!("0x14")));
         assert_eq!(asked[0]["topics"][1], json!([OURS, LATE, PROPOSAL]));
@@ -231,7 +231,7 @@ mod tests {
         history.open.note(&judged(1, OURS));
         // The previous block is the 21st, and the endpoint has 20.
         ends.look(head(22)).await;
-        assert_eq!((asked.lock().unwrap().len(), told.len()), (1, 0));
+        assert_eq!((asked.lock().len(), told.len()), (1, 0));
     }
 
     #[test]

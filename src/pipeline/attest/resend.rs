@@ -5,7 +5,7 @@
 //! the earliest sign of that.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use ditto_p2p::{SendError, Transport};
 use ditto_protocol::clock::Slot;
@@ -13,6 +13,7 @@ use ditto_runtime::stage::Deadline;
 use futures::StreamExt;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -69,8 +70,7 @@ impl Sent {
     }
 
     fn lock(&self) -> MutexGuard<'_, VecDeque<Kept>> {
-        // Each update is a single push or pop, so a panic elsewhere leaves no partial state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 
@@ -143,7 +143,7 @@ mod tests {
             Box::pin(async { Err(SendError::NotConnected) })
         }
         fn send_vote_to(&self, to: [u8; 20], bytes: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
-            self.0.lock().unwrap().push((to, bytes));
+            self.0.lock().push((to, bytes));
             if to == MUTE { Box::pin(std::future::pending()) } else { Box::pin(async { Ok(VoteReceipt::Duplicate) }) }
         }
         fn report(&self, _: MessageToken, _: Acceptance) {}
@@ -164,7 +164,7 @@ mod tests {
         arrived.send([7; 20]).await.unwrap();
         drop(arrived);
         resend(sent, heard.clone(), arrivals, CancellationToken::new()).await;
-        let heard = heard.0.lock().unwrap();
+        let heard = heard.0.lock();
         assert_eq!(heard.len(), REMEMBERED);
         assert_eq!(heard[0], ([7; 20], 3usize.to_be_bytes().to_vec()));
         // Other tests of the process may resend some, too.
@@ -181,7 +181,7 @@ mod tests {
         arrived.send(MUTE).await.unwrap();
         arrived.send([7; 20]).await.unwrap();
         let serving = tokio::spawn(resend(sent, heard.clone(), arrivals, stop.clone()));
-        let served = || heard.0.lock().unwrap().iter().filter(|(to, _)| *to != MUTE).count();
+        let served = || heard.0.lock().iter().filter(|(to, _)| *to != MUTE).count();
         let patience = Instant::now() + Duration::from_secs(60);
         while served() < 3 {
             assert!(Instant::now() < patience, "{} votes reached the second", served());

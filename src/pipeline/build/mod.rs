@@ -6,7 +6,7 @@
 //! tried once more as a whole.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, keccak256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
@@ -22,6 +22,7 @@ use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_sandbox::Call;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
+use parking_lot::Mutex;
 
 use crate::duties::attention::Attention;
 use crate::observe::history::Event;
@@ -337,7 +338,7 @@ impl Build {
     async fn signed(&self, hash: B256, block: B256) -> Result<Result<Signed, Breach>, RpcError> {
         let fresh = || read_policy(self.node.clone(), self.contracts.registry, hash, block);
         let (at, reading) = {
-            let mut policies = self.policies.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut policies = self.policies.lock();
             if policies.len() >= POLICIES && !policies.contains_key(&hash) {
                 policies.clear();
             }
@@ -360,7 +361,7 @@ impl Build {
     }
 
     fn forget(&self, hash: B256, reading: &Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>) {
-        let mut policies = self.policies.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut policies = self.policies.lock();
         if policies.get(&hash).is_some_and(|(_, kept)| kept.ptr_eq(reading)) {
             policies.remove(&hash);
         }

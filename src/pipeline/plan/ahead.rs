@@ -6,12 +6,13 @@
 //! the same. An overloaded operator has no time to wait for that, and turns to the next slot when all of its
 //! [quota](crate::load::quota) has begun. Whatever follows from an early plan waits at its [`Gate`] until the slot has begun with the same pins.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{oneshot, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -115,8 +116,7 @@ impl Ahead {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        // Each update is one assignment, so a panic cannot leave a partial state.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::{Address, keccak256};
 use alloy::signers::local::PrivateKeySigner;
@@ -13,6 +13,7 @@ use ditto_protocol::bls::SecretKey;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_settlement::config::{SubmissionConfig, Tuning};
+use parking_lot::Mutex;
 use serde_json::json;
 use tokio::runtime::Runtime;
 use tokio::sync::{mpsc, watch};
@@ -65,7 +66,7 @@ impl Process {
     /// manager does.
     #[must_use]
     pub fn has_ended(&self) -> bool {
-        match &*self.program.lock().unwrap_or_else(PoisonError::into_inner) {
+        match &*self.program.lock() {
             Program::Begins => false,
             Program::Failed => true,
             Program::Aggregator(aggregator) => aggregator.service.ledger.failed().is_cancelled(),
@@ -77,7 +78,7 @@ impl Process {
 impl Process {
     /// Tells the process to drain and end.
     pub fn stop(&self, at: usize) {
-        let program = std::mem::take(&mut *self.program.lock().unwrap_or_else(PoisonError::into_inner));
+        let program = std::mem::take(&mut *self.program.lock());
         self.runtime.spawn(async move {
             match program {
                 Program::Aggregator(aggregator) => aggregator.shutdown().await,
@@ -306,5 +307,5 @@ async fn begin(at: usize, place: Arc<Mutex<Program>>, starting: impl Future<Outp
         with(|world| world.witness.note(format_args!("{at} does not start: {error:#}")));
         Program::Failed
     });
-    *place.lock().unwrap_or_else(PoisonError::into_inner) = program;
+    *place.lock() = program;
 }

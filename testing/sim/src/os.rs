@@ -10,9 +10,9 @@ use std::future::poll_fn;
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU8, AtomicU64, AtomicUsize, Ordering::Relaxed};
-use std::sync::{Mutex, PoisonError};
 use std::task::{Poll, Waker};
 
+use parking_lot::Mutex;
 use tokio::runtime::Runtime;
 
 use crate::random::{Random, mix};
@@ -105,7 +105,7 @@ pub fn written() -> u64 {
 
 /// Loses some of the writes since the last sync, as a power failure does.
 pub fn lose(random: &mut Random) {
-    let mut unsynced = UNSYNCED.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut unsynced = UNSYNCED.lock();
     for Written { file, at, before } in unsynced.drain(..).rev() {
         if random.happens(500) {
             // A removed file has nothing to lose.
@@ -139,12 +139,12 @@ pub enum Disk {
 pub fn run_until_idle(runtime: &Runtime) -> u64 {
     IDLE.store(BUSY, Relaxed);
     // Earlier writes without a sync count as written: only the current ones may be lost.
-    UNSYNCED.lock().unwrap_or_else(PoisonError::into_inner).clear();
+    UNSYNCED.lock().clear();
     runtime.block_on(poll_fn(|context| {
         if IDLE.load(Relaxed) != BUSY {
             return Poll::Ready(());
         }
-        *WAITS.lock().unwrap_or_else(PoisonError::into_inner) = Some(context.waker().clone());
+        *WAITS.lock() = Some(context.waker().clone());
         Poll::Pending
     }));
     IDLE.load(Relaxed)
@@ -172,7 +172,7 @@ pub unsafe extern "C" fn epoll_wait(
     if timeout_ms != 0 {
         let until = u64::try_from(timeout_ms).map_or(NEVER, |ms| now() + ms * (SECOND / 1_000));
         IDLE.store(until, Relaxed);
-        if let Some(waker) = WAITS.lock().unwrap_or_else(PoisonError::into_inner).take() {
+        if let Some(waker) = WAITS.lock().take() {
             waker.wake();
         }
     }
@@ -239,7 +239,7 @@ fn sync(call: libc::c_long, file: c_int) -> c_int {
         }
         if POWER.load(Relaxed) != NEVER {
             let synced = path(file);
-            UNSYNCED.lock().unwrap_or_else(PoisonError::into_inner).retain(|written| written.file != synced);
+            UNSYNCED.lock().retain(|written| written.file != synced);
         }
         return 0;
     }
@@ -265,7 +265,7 @@ pub unsafe extern "C" fn pwrite64(file: c_int, bytes: *const c_void, length: usi
         let read = unsafe { libc::syscall(libc::SYS_pread64, file, before.as_mut_ptr(), length, at) };
         before.truncate(usize::try_from(read).unwrap_or(0));
         let written = Written { file: path(file), at: from, before };
-        UNSYNCED.lock().unwrap_or_else(PoisonError::into_inner).push(written);
+        UNSYNCED.lock().push(written);
     }
     // SAFETY: the arguments are the caller's.
     isize::try_from(unsafe { libc::syscall(libc::SYS_pwrite64, file, bytes, length, at) }).unwrap_or(-1)

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::hash::Hasher;
 use std::path::Path;
-use std::sync::PoisonError;
 
 use alloy::primitives::Address;
 use ditto_core::telemetry::Metrics;
@@ -322,7 +321,7 @@ impl World {
 /// The tasks in the aggregator's ledger, if it can be read.
 fn tasks(processes: &[Option<Process>]) -> Option<Vec<TaskRecord>> {
     let process = processes.first()?.as_ref()?;
-    let program = process.program.lock().unwrap_or_else(PoisonError::into_inner);
+    let program = process.program.lock();
     let Program::Aggregator(aggregator) = &*program else { return None };
     let tasks = aggregator.service.ledger.tasks();
     tasks.inspect_err(|error| with(|world| world.witness.note(format_args!("the ledger is not read: {error}")))).ok()
@@ -330,7 +329,7 @@ fn tasks(processes: &[Option<Process>]) -> Option<Vec<TaskRecord>> {
 
 /// What an operator thinks of the others as performers, if it runs.
 fn opinion((at, process): (usize, &Option<Process>)) -> Option<Opinion> {
-    let program = process.as_ref()?.program.lock().unwrap_or_else(PoisonError::into_inner);
+    let program = process.as_ref()?.program.lock();
     let Program::Operator(operator) = &*program else { return None };
     Some((at, operator.performances.bad()))
 }

@@ -139,7 +139,7 @@ impl Fixture {
             engines: ditto_operator::pipeline::engines::Engines { one: B256::ZERO, two: B256::ZERO },
             dry_runs: DryRuns::start(&node, contracts, HOOK),
             node,
-            policies: Mutex::new(HashMap::new()),
+            policies: Default::default(),
             turns: Arc::default(),
             attention: Arc::default(),
             stats: Arc::new(SlotStats::new(History::default())),

@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 use std::fmt::Write;
 use std::str::FromStr;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, U256};
@@ -18,6 +18,7 @@ use ditto_chain::{ContractsConfig, Rpc};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 use super::html::Text;
@@ -140,8 +141,8 @@ impl Pages {
         answer(StatusCode::OK, page)
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<String, Made>> {
-        self.made.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> parking_lot::MutexGuard<'_, HashMap<String, Made>> {
+        self.made.lock()
     }
 }
 

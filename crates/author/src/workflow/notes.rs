@@ -1,8 +1,9 @@
 //! Keeps the warnings that the operator's parts would log during a run, so that the author sees them: they say, for
 //! example, why a read failed.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use tracing::field::{Field, Visit};
 use tracing::{Event, Level, Subscriber};
 use tracing_subscriber::layer::{Context, Layer};
@@ -18,7 +19,7 @@ impl Notes {
     /// Returns what was kept, without repetitions.
     #[must_use]
     pub fn take(&self) -> Vec<String> {
-        std::mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner))
+        std::mem::take(&mut *self.0.lock())
     }
 }
 
@@ -29,7 +30,7 @@ impl<S: Subscriber> Layer<S> for Notes {
         }
         let mut text = Text::default();
         event.record(&mut text);
-        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut kept = self.0.lock();
         let text = text.error.unwrap_or(text.message);
         if kept.len() < KEPT && !kept.contains(&text) {
             kept.push(text);

@@ -1,9 +1,10 @@
 //! Records the reads of a run together with their answers.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ditto_sandbox::{ReadAnswer, ReadReply, ReadRequest, Reads};
+use parking_lot::Mutex;
 
 /// A read that a run requested.
 #[derive(Clone, Debug)]
@@ -30,7 +31,7 @@ impl Recorder {
     /// The reads in the order of the requests; the sandbox limits their number.
     #[must_use]
     pub fn noted(&self) -> Vec<Noted> {
-        self.noted.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.noted.lock().clone()
     }
 }
 
@@ -38,13 +39,13 @@ impl Reads for Recorder {
     fn read(&self, request: ReadRequest, reply: ReadReply) {
         let began = Instant::now();
         let index = {
-            let mut noted = self.noted.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut noted = self.noted.lock();
             noted.push(Noted { request: request.clone(), answer: None, took: Duration::ZERO });
             noted.len() - 1
         };
         let shared = self.noted.clone();
         let watched = ReadReply::new(move |answer| {
-            if let Some(read) = shared.lock().unwrap_or_else(PoisonError::into_inner).get_mut(index) {
+            if let Some(read) = shared.lock().get_mut(index) {
                 read.took = began.elapsed();
                 read.answer = Some(answer.clone());
             }

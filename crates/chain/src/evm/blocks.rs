@@ -1,9 +1,10 @@
 //! The last blocks of one kind on which calls run, and what they read there.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::B256;
+use parking_lot::{Mutex, MutexGuard};
 
 use super::pinned::Pinned;
 use super::recent::Recent;
@@ -52,7 +53,6 @@ impl Blocks {
     }
 
     fn lock(&self) -> MutexGuard<'_, (u64, VecDeque<Arc<Pinned>>)> {
-        // After a panic between two updates, there is at worst one block more or less.
-        self.last.lock().unwrap_or_else(PoisonError::into_inner)
+        self.last.lock()
     }
 }

@@ -4,12 +4,13 @@
 //! are useless to the network, and whoever is wrong, the others ask their nodes.
 
 use std::collections::HashSet;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex, PoisonError};
 
 use alloy::primitives::{Address, Bytes};
 use ditto_evm::Call;
 use metrics::Counter;
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 use super::source::Source;
@@ -69,7 +70,7 @@ impl Checks {
         if self.places.available_permits() == 0 {
             return false;
         }
-        let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.known.lock();
         if known.len() >= KINDS {
             known.clear();
         }

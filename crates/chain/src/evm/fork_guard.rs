@@ -5,11 +5,11 @@
 //! rules known here give. Otherwise it runs the calls, at this block and until it shows known rules again.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
 
 use alloy::primitives::{Address, B256, address};
 use ditto_evm::{Block, Call, Nothing, Outcome, Rules, probe};
 use metrics::Gauge;
+use parking_lot::Mutex;
 use serde_json::{Map, json};
 
 use super::LIMITS;
@@ -66,7 +66,7 @@ impl ForkGuard {
     }
 
     fn expected(&self, rules: Rules, block: &Block) -> Option<B256> {
-        let mut expected = self.expected.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut expected = self.expected.lock();
         if let Some((_, known)) = expected.as_ref().filter(|(of, _)| *of == rules) {
             return Some(*known);
         }

@@ -6,12 +6,13 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::map::HashMap;
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_evm::Place;
+use parking_lot::{Mutex, MutexGuard};
 
 /// Most slots that are guessed for an account. Enough for its session, its own storage and some tokens.
 pub(super) const SLOTS: usize = 24;
@@ -212,8 +213,7 @@ impl Layouts {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<Arc<Layout>, Seen>> {
-        // Each count stands for itself, so a panic cannot leave a partial state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

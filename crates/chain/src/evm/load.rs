@@ -5,12 +5,12 @@
 //! for, and code at an unused address that collects them. Dry-runs need overrides anyway.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
 
 use alloy::hex;
 use alloy::primitives::map::HashMap;
 use alloy::primitives::{Address, B256, Bytes, KECCAK256_EMPTY, U256, address};
 use ditto_evm::{Account, Code, Place};
+use parking_lot::Mutex;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
 
@@ -73,11 +73,11 @@ pub(super) struct Codes(Mutex<(usize, HashMap<B256, Code>)>);
 
 impl Codes {
     fn get(&self, hash: B256) -> Option<Code> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).1.get(&hash).cloned()
+        self.0.lock().1.get(&hash).cloned()
     }
 
     fn keep(&self, code: &Code) {
-        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut kept = self.0.lock();
         let length = code.bytes().len();
         if kept.0 + length > CODE_BYTES {
             *kept = Default::default();

@@ -28,13 +28,14 @@ mod rounds;
 mod source;
 mod support;
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes};
 use ditto_evm::{Block, Call, Code, Course, Elsewhere, Fork, Limits, Place, Rules, Step};
 use metrics::Counter;
+use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::json;
 use tokio::sync::{OnceCell, Semaphore};
@@ -375,7 +376,7 @@ impl Evm {
 
     /// The code of trials, analysed.
     pub fn overriding(&self, bytes: Bytes) -> Code {
-        let mut known = self.overriding.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.overriding.lock();
         if let Some(code) = known.iter().find(|code| code.bytes() == bytes.as_ref()) {
             return code.clone();
         }

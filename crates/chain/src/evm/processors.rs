@@ -3,8 +3,9 @@
 
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::oneshot;
 
 pub(super) struct Processors {
@@ -62,7 +63,7 @@ fn next(work: &Mutex<Work>) -> Option<Box<dyn FnOnce() + Send>> {
 
 fn lock(work: &Mutex<Work>) -> MutexGuard<'_, Work> {
     // Jobs run outside of the lock, so no panic can leave a partial state.
-    work.lock().unwrap_or_else(PoisonError::into_inner)
+    work.lock()
 }
 
 #[cfg(test)]

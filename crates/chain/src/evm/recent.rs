@@ -4,10 +4,11 @@
 //! read, and who lacks one gets all.
 
 use std::collections::{BTreeSet, HashSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::map::{AddressSet, HashMap};
 use ditto_evm::Place;
+use parking_lot::{Mutex, MutexGuard};
 
 use super::layouts::{Layouts, SLOTS, Sender};
 
@@ -162,7 +163,7 @@ impl Recent {
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     // Each update is one insertion or removal, so a panic cannot leave a partial state.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+    mutex.lock()
 }
 
 /// Takes out the places that were not read for longest, until no more than this many are left.

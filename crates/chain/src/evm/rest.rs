@@ -1,8 +1,9 @@
 //! Leaves calls to nodes that do not deliver state. Each attempt may take as long as a request may, and calls wait for it: a node
 //! that runs calls well must not cost slots because it has limits for large ones.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
 
 /// Failures in a row before the first rest: a block may be reorganised away, and a node restarted.
 const FAILURES: u32 = 3;
@@ -44,9 +45,8 @@ impl Rest {
         Some(rest)
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, Loads> {
-        // Each update sets all fields that it changes, so a panic cannot leave a partial state.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> parking_lot::MutexGuard<'_, Loads> {
+        self.0.lock()
     }
 }
 

@@ -5,9 +5,9 @@
 use std::fmt;
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
 
 use icu_normalizer::DecomposingNormalizerBorrowed;
+use parking_lot::Mutex;
 use zeroize::Zeroizing;
 
 use super::source::PASSWORD;
@@ -90,12 +90,12 @@ impl fmt::Debug for Password {
 
 /// Remembers a password that opened a keystore, for the next keystore without one.
 pub(crate) fn remember(password: &Password) {
-    *OPENED.lock().unwrap_or_else(PoisonError::into_inner) = Some(password.clone());
+    *OPENED.lock() = Some(password.clone());
 }
 
 /// The password that opened the last keystore.
 pub(crate) fn remembered() -> Option<Password> {
-    OPENED.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    OPENED.lock().clone()
 }
 
 impl PasswordSource {

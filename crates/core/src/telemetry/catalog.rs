@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::sync::{Mutex, PoisonError};
 
 use metrics::{Counter, Gauge, Histogram, Key, KeyName, Metadata, Recorder, SharedString, Unit, with_local_recorder};
+use parking_lot::Mutex;
 
 use super::process::CPU_SECONDS;
 
@@ -23,7 +23,7 @@ pub struct Described {
 pub fn catalog(describe: impl FnOnce()) -> BTreeMap<String, Described> {
     let collector = Collector::default();
     with_local_recorder(&collector, describe);
-    collector.0.into_inner().unwrap_or_else(PoisonError::into_inner)
+    collector.0.into_inner()
 }
 
 /// Formats the catalog as a Markdown table, sorted by name.
@@ -46,7 +46,7 @@ impl Collector {
         // "Count" adds nothing to the name.
         let unit = unit.filter(|unit| *unit != Unit::Count).map(|unit| unit.as_str());
         let described = Described { kind, unit, help: help.to_string() };
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(name.as_str().to_owned(), described);
+        self.0.lock().insert(name.as_str().to_owned(), described);
     }
 }
 

@@ -5,10 +5,11 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use metrics::{Unit, describe_gauge, gauge};
+use parking_lot::Mutex;
 use rustix::fs::statvfs;
 use tokio_util::sync::CancellationToken;
 
@@ -28,7 +29,7 @@ static STATE_DIR: Mutex<Option<PathBuf>> = Mutex::new(None);
 
 /// Sets the directory whose disk is measured.
 pub fn watch(state_dir: &Path) {
-    *STATE_DIR.lock().unwrap_or_else(PoisonError::into_inner) = Some(state_dir.to_owned());
+    *STATE_DIR.lock() = Some(state_dir.to_owned());
 }
 
 pub(super) fn describe() {
@@ -96,7 +97,7 @@ struct Room {
 impl Room {
     /// `None` if no directory is set, or nothing is known of its disk.
     fn now() -> Option<Self> {
-        let state_dir = STATE_DIR.lock().unwrap_or_else(PoisonError::into_inner).clone()?;
+        let state_dir = STATE_DIR.lock().clone()?;
         Self::least(&state_dir, |path| {
             // Some file systems do not tell their size.
             let found = statvfs(path).ok().filter(|found| found.f_blocks > 0)?;

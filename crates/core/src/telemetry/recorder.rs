@@ -1,10 +1,10 @@
 //! The recorder for the `metrics` macros.
 
-use std::sync::{Mutex, PoisonError};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use metrics::{Unit, describe_gauge, gauge};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
+use parking_lot::Mutex;
 
 use super::{TelemetryError, disk, kernel_clock, process};
 
@@ -72,7 +72,7 @@ impl Metrics {
     /// # Errors
     /// When other code installed a recorder.
     pub fn install(binary: &'static str, version: &'static str) -> Result<Self, TelemetryError> {
-        let mut installed = INSTALLED.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut installed = INSTALLED.lock();
         let metrics = match &*installed {
             Some(metrics) => metrics.clone(),
             None => {

@@ -2,8 +2,8 @@
 //! later reload, because the next start would fail, or run with other values than this process.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use parking_lot::{Mutex, MutexGuard};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -46,7 +46,7 @@ pub fn report_to(check: Check) {
 
 fn left() -> MutexGuard<'static, Left> {
     // Each update is a single assignment, so a panic elsewhere leaves no partial state.
-    LEFT.lock().unwrap_or_else(PoisonError::into_inner)
+    LEFT.lock()
 }
 
 /// The configuration in force, for comparison with a new one.

@@ -5,8 +5,7 @@ use std::io::ErrorKind;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-use std::sync::{Mutex, PoisonError, RwLock, RwLockReadGuard};
-
+use parking_lot::{Mutex, RwLock, RwLockReadGuard};
 use redb::{
     Builder, Database, DatabaseError, Durability, Key, ReadTransaction, ReadableDatabase, StorageBackend, StorageError,
     TableDefinition, TableError, Value, WriteTransaction,
@@ -218,29 +217,28 @@ impl Store {
 
     /// Lets go of the file, once nobody reads it.
     pub(super) fn close(&self) {
-        drop(self.database.write().unwrap_or_else(PoisonError::into_inner).take());
+        drop(self.database.write().take());
     }
 
     /// Goes on with the database of a store that was just opened in this one's place.
     pub(super) fn adopt(&self, opened: Self) {
         if let (Some(own), Some(witness)) = (&self.witness, opened.witness) {
-            *own.lock().unwrap_or_else(PoisonError::into_inner) =
-                witness.into_inner().unwrap_or_else(PoisonError::into_inner);
+            *own.lock() = witness.into_inner();
         }
-        let database = opened.database.into_inner().unwrap_or_else(PoisonError::into_inner);
-        *self.database.write().unwrap_or_else(PoisonError::into_inner) = database;
+        let database = opened.database.into_inner();
+        *self.database.write() = database;
     }
 
     fn database(&self) -> RwLockReadGuard<'_, Option<Database>> {
         // Each change is a single assignment, so a panic elsewhere leaves no partial state.
-        self.database.read().unwrap_or_else(PoisonError::into_inner)
+        self.database.read()
     }
 
     /// Commits. Returns when the change and the marks are on disk.
     pub(super) fn commit(&self, tx: WriteTransaction) -> Result<(), redb::Error> {
         let Some(witness) = &self.witness else { return Ok(tx.commit()?) };
         // A writer that panicked in between left the marks at most one behind, which is corrected here.
-        let mut witness = witness.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut witness = witness.lock();
         witness.count(&tx)?;
         tx.commit()?;
         witness.committed()

@@ -7,12 +7,13 @@
 use std::fmt::Display;
 use std::num::NonZeroUsize;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use metrics::{Counter, Gauge, Histogram, Unit, counter, describe_counter, describe_gauge, describe_histogram};
 use metrics::{gauge, histogram};
+use parking_lot::Mutex;
 use redb::WriteTransaction;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{mpsc, oneshot};
@@ -254,7 +255,7 @@ impl StoreFile {
             return;
         };
         // Only the writer locks it.
-        let mut not_before = again.not_before.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut not_before = again.not_before.lock();
         let mut pause = Duration::ZERO;
         if let Some(time) = not_before.take() {
             let now = Instant::now();
@@ -395,8 +396,8 @@ impl Meter {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+    use parking_lot::Mutex;
     use std::io;
-    use std::sync::Mutex;
     use std::sync::atomic::{AtomicBool, Ordering};
 
     use redb::backends::InMemoryBackend;
@@ -434,10 +435,10 @@ mod tests {
 
     impl Marks for Beside {
         fn read(&mut self) -> io::Result<Vec<u8>> {
-            Ok(self.0.lock().unwrap().clone())
+            Ok(self.0.lock().clone())
         }
         fn write(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-            let (mut all, from) = (self.0.lock().unwrap(), usize::try_from(offset).unwrap());
+            let (mut all, from) = (self.0.lock(), usize::try_from(offset).unwrap());
             let length = all.len().max(from + bytes.len());
             all.resize(length, 0);
             all[from..from + bytes.len()].copy_from_slice(bytes);

@@ -2,7 +2,7 @@
 
 use std::{
     sync::{
-        Arc, Mutex,
+        Arc,
         atomic::{AtomicUsize, Ordering},
     },
     thread::JoinHandle,
@@ -10,6 +10,7 @@ use std::{
 };
 
 use crossbeam_channel::{Receiver, Sender, TrySendError, bounded};
+use parking_lot::Mutex;
 use thiserror::Error;
 
 use super::{run::Queued, wake::Bell, worker::Booted, worker::Worker};
@@ -66,11 +67,11 @@ impl Pool {
     }
 
     pub(crate) fn used(&self, now: Instant) {
-        *self.last_use.lock().unwrap_or_else(|poisoned| poisoned.into_inner()) = now;
+        *self.last_use.lock() = now;
     }
 
     pub(crate) fn idle(&self, now: Instant) -> bool {
-        let last_use = *self.last_use.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
+        let last_use = *self.last_use.lock();
         now.saturating_duration_since(last_use) > IDLE
     }
 
@@ -80,7 +81,7 @@ impl Pool {
     }
 
     pub(crate) fn join(&self) {
-        let threads = std::mem::take(&mut *self.threads.lock().unwrap_or_else(|poisoned| poisoned.into_inner()));
+        let threads = std::mem::take(&mut *self.threads.lock());
         for thread in threads {
             if thread.join().is_err() {
                 tracing::error!("a sandbox worker panicked");

@@ -3,12 +3,10 @@
 use std::{
     collections::VecDeque,
     os::fd::{AsFd, BorrowedFd, OwnedFd},
-    sync::{
-        Mutex,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::atomic::{AtomicBool, Ordering},
 };
 
+use parking_lot::Mutex;
 use rustix::event::{EventfdFlags, eventfd};
 
 use crate::job::ReadAnswer;
@@ -86,9 +84,8 @@ impl Bell {
         self.lock().pop_front()
     }
 
-    fn lock(&self) -> std::sync::MutexGuard<'_, VecDeque<Delivery>> {
-        // Only pushes and pops happen under this lock, so no panic can leave a partial state.
-        self.deliveries.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
+    fn lock(&self) -> parking_lot::MutexGuard<'_, VecDeque<Delivery>> {
+        self.deliveries.lock()
     }
 
     pub(crate) fn stop(&self) {

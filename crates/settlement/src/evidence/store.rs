@@ -4,10 +4,11 @@ use std::collections::{BTreeSet, HashMap};
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::keccak256;
 use ditto_runtime::owner;
+use parking_lot::Mutex;
 
 use super::record::{Evidence, Unproven};
 use crate::config::EvidenceConfig;
@@ -116,7 +117,7 @@ impl Store {
     fn put(&self, evidence: &Evidence) -> io::Result<Kept> {
         let Inner { directory, config, index } = &*self.0;
         let (name, operator) = (name(evidence), format!("{:x}", evidence.operator));
-        let mut index = index.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut index = index.lock();
         if index.names.contains(&name) {
             return Ok(Kept::Known);
         }

@@ -18,7 +18,7 @@ mod table;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::Address;
 use ditto_protocol::clock::{Clock, Slot, SystemClock};
@@ -27,6 +27,7 @@ use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::wire;
 use ditto_runtime::store::{ReadableTable, Store, StoreError, StoreIdentity, WriteTransaction, Writer, redb};
+use parking_lot::{Mutex, MutexGuard};
 use tokio_util::sync::CancellationToken;
 
 pub use certificate::Recorded;
@@ -393,8 +394,7 @@ impl Ledger {
     }
 
     fn index(&self) -> MutexGuard<'_, Index> {
-        // Whole sets are inserted and removed, so a panic elsewhere leaves no partial change.
-        self.index.lock().unwrap_or_else(PoisonError::into_inner)
+        self.index.lock()
     }
 }
 

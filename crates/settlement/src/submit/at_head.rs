@@ -1,8 +1,7 @@
 //! What the nodes say of their latest block, asked for once per head: submissions come several at a time.
 
-use std::sync::{Mutex, PoisonError};
-
 use alloy::primitives::B256;
+use parking_lot::Mutex;
 
 /// A value, and the head at which it was read.
 #[derive(Debug)]
@@ -21,12 +20,12 @@ impl<T: Copy> AtHead<T> {
     /// Those of the new one.
     pub async fn get<E>(&self, head: Option<B256>, asked: impl Future<Output = Result<T, E>>) -> Result<T, E> {
         // The lock is never held while waiting: who comes at the same time asks, too.
-        let known = *self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = *self.0.lock();
         if let Some((_, value)) = known.filter(|(at, _)| Some(*at) == head) {
             return Ok(value);
         }
         let value = asked.await?;
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = head.map(|head| (head, value));
+        *self.0.lock() = head.map(|head| (head, value));
         Ok(value)
     }
 }

@@ -1,13 +1,12 @@
 //! The submitter's account: the only place that assigns nonces and signs transactions.
 
-use std::sync::{Mutex as StdMutex, MutexGuard as StdMutexGuard, PoisonError};
-
 use alloy::consensus::{SignableTransaction, TxEip1559};
 use alloy::eips::eip2718::Encodable2718;
 use alloy::primitives::{Address, Bytes, TxKind, U64, U256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Request, Rpc, RpcError};
+use parking_lot::{Mutex as StdMutex, MutexGuard as StdMutexGuard};
 use tokio::sync::{Mutex, MutexGuard};
 
 use super::nonces::Nonces;
@@ -163,7 +162,6 @@ impl Account {
     }
 
     fn nonces(&self) -> StdMutexGuard<'_, Nonces> {
-        // Each update is a single assignment or insertion, so a panic elsewhere leaves no partial state.
-        self.nonces.lock().unwrap_or_else(PoisonError::into_inner)
+        self.nonces.lock()
     }
 }

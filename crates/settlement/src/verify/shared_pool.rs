@@ -1,8 +1,9 @@
 //! The vote pool as the stages share it.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use ditto_protocol::verdict::VerdictVector;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 
 use super::messages::Job;
@@ -35,8 +36,7 @@ impl SharedVotePool {
     }
 
     fn look(&self) -> MutexGuard<'_, VotePool> {
-        // After a panic between two insertions, at worst one vote is missing.
-        self.0.pool.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.pool.lock()
     }
 
     /// Returns when time alone can make work due, or after the next event.

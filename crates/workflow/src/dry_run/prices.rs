@@ -1,11 +1,10 @@
 //! The price of storage at a slot's pin, read once for all operations of the slot.
 
-use std::sync::{Mutex, PoisonError};
-
 use alloy::primitives::B256;
 use ditto_chain::{Batcher, RpcError, StoragePrice};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
+use parking_lot::Mutex;
 
 type Asked = Shared<BoxFuture<'static, Result<StoragePrice, RpcError>>>;
 
@@ -25,7 +24,7 @@ impl Prices {
     /// The price at a block. After a failure, the next caller asks again.
     pub async fn at(&self, block: B256) -> Result<StoragePrice, RpcError> {
         let asked = {
-            let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut last = self.last.lock();
             let known = last.as_ref().filter(|(of, asked)| *of == block && !matches!(asked.peek(), Some(Err(_))));
             match known {
                 Some((_, asked)) => asked.clone(),

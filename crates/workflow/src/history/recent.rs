@@ -4,10 +4,10 @@
 //! and contain nothing about the operator: no answers of its endpoint, no verdicts, no proposers.
 
 use std::collections::{HashMap, VecDeque};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
+use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 
 use crate::history::{Event, Line};
@@ -78,8 +78,7 @@ impl Recent {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<WorkflowId, VecDeque<Run>>> {
-        // A run that is incomplete because of a panic elsewhere does no harm.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

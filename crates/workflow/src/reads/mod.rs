@@ -9,8 +9,8 @@ mod config;
 pub mod prefetch;
 
 use std::collections::{BTreeMap, HashSet};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use alloy::primitives::B256;
@@ -22,6 +22,7 @@ use futures::FutureExt;
 use metrics::Counter;
 use moka::future::Cache;
 use moka::policy::EvictionPolicy;
+use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tracing::{Instrument, Span};
 
@@ -124,7 +125,7 @@ impl ReadCache {
     #[must_use]
     pub fn slot(self: &Arc<Self>, slot: Slot, pins: &[Pin]) -> SlotReads {
         let used = {
-            let mut slots = self.used.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut slots = self.used.lock();
             let used = slots.entry(slot).or_default().clone();
             while slots.len() > SLOTS {
                 slots.pop_first();
@@ -156,9 +157,8 @@ impl ReadCache {
 
     /// What a slot's runs have read of a chain.
     fn used_in(&self, slot: Option<Slot>, chain_id: u64) -> HashSet<Read> {
-        let used = slot.and_then(|slot| self.used.lock().unwrap_or_else(PoisonError::into_inner).get(&slot).cloned());
-        used.and_then(|used| used.lock().unwrap_or_else(PoisonError::into_inner).get(&chain_id).cloned())
-            .unwrap_or_default()
+        let used = slot.and_then(|slot| self.used.lock().get(&slot).cloned());
+        used.and_then(|used| used.lock().get(&chain_id).cloned()).unwrap_or_default()
     }
 
     /// Reads at any block. `Failed` means that this operator cannot read it.
@@ -280,7 +280,7 @@ impl SlotReads {
             return answer;
         }
         if recurs(&read) {
-            let mut used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut used = self.used.lock();
             let used = used.entry(chain_id).or_default();
             if used.len() < self.cache.prefetch {
                 used.insert(read.clone());

@@ -51,7 +51,7 @@ async fn stack(fails_first: HashSet<u8>, config: &ReadsConfig) -> Stack {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     let answers = |State(node): State<Arc<Mutex<Node>>>, Json(body): Json<Vec<Value>>| async move {
-        let mut node = node.lock().unwrap();
+        let mut node = node.lock();
         Json(body.iter().map(|request| node.answer(request)).collect::<Vec<_>>())
     };
     let router = axum::Router::new().fallback(answers).with_state(node.clone());
@@ -107,7 +107,7 @@ proptest! {
             for (_, account) in failed.keys() {
                 prop_assert!(fails_first.contains(account), "{} failed without need", account);
             }
-            for (params, times) in &stack.node.lock().unwrap().asked {
+            for (params, times) in &stack.node.lock().asked {
                 let account: Address = serde_json::from_value(serde_json::from_str::<Value>(params).unwrap()[0].clone()).unwrap();
                 // One request, and one more after a failure, however many callers there are.
                 prop_assert!(*times <= 1 + usize::from(fails_first.contains(&account[0])), "{params}: {times}");
@@ -157,7 +157,7 @@ async fn a_large_answer_weighs_what_it_is() {
 #[tokio::test]
 async fn what_the_last_slot_read_is_read_ahead_and_no_more() {
     let stack = stack(HashSet::new(), &ReadsConfig { prefetch: 3, ..ReadsConfig::default() }).await;
-    let asked = || stack.node.lock().unwrap().asked.values().sum::<usize>();
+    let asked = || stack.node.lock().asked.values().sum::<usize>();
     let first = stack.cache.slot(1, &[pin(1)]);
     for account in [7, 8] {
         first.read(1, balance(account)).await;
@@ -186,7 +186,7 @@ async fn what_the_last_slot_read_is_read_ahead_and_no_more() {
     for slot in 10..100 {
         drop(stack.cache.slot(slot, &[pin(1)]));
     }
-    assert!(stack.cache.used.lock().unwrap().len() <= SLOTS);
+    assert!(stack.cache.used.lock().len() <= SLOTS);
 }
 
 #[tokio::test]
@@ -202,6 +202,6 @@ async fn what_is_none_of_a_runs_business_fails() {
     }
     let unknown = stack.cache.slot(1, &[Pin { chain_id: 9, ..pin(1) }]);
     assert_eq!(unknown.read(9, balance(1)).await, ReadAnswer::Failed, "the chain is not configured");
-    assert!(stack.node.lock().unwrap().asked.is_empty());
+    assert!(stack.node.lock().asked.is_empty());
     assert!(refused() >= before + 3.0);
 }

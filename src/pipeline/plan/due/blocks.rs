@@ -5,12 +5,13 @@
 //! leaves no stale data.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use alloy::primitives::B256;
 use alloy::serde::quantity;
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
+use parking_lot::Mutex;
 use serde::Deserialize;
 
 use super::Unknown;
@@ -89,7 +90,7 @@ impl Blocks {
     }
 
     fn keep(&self, place: Place, seconds: u64) {
-        let mut places = self.places.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut places = self.places.lock();
         places.insert((seconds, place.block.chain_id), place);
         while places.len() > PLACES {
             places.pop_first();
@@ -99,7 +100,7 @@ impl Blocks {
     /// The last block at or before `seconds`; `None` when the chain did not exist yet.
     pub(super) async fn at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let place = {
-            let places = self.places.lock().unwrap_or_else(PoisonError::into_inner);
+            let places = self.places.lock();
             places.get(&(seconds, pin.chain_id)).copied()
         };
         if let Some(place) = place.filter(|place| place.found_from == Some(pin.hash)) {

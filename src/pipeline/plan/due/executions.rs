@@ -5,7 +5,6 @@
 //! ago do not change any more, so their words are counted once.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
 
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
@@ -13,6 +12,7 @@ use ditto_chain::{Batcher, RpcError};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_runtime::stage::Deadline;
+use parking_lot::Mutex;
 
 use super::{Candidate, Unknown};
 use crate::pipeline::messages::SlotContext;
@@ -108,7 +108,7 @@ impl Executions {
 
     /// Whether a workflow is known to have used up its count, so that no request is necessary any more.
     pub(super) fn are_used_up(&self, workflow: &Workflow, limit: Limit) -> bool {
-        let settled = self.settled.lock().unwrap_or_else(PoisonError::into_inner);
+        let settled = self.settled.lock();
         let of = (workflow.id, workflow.account, Region::Whole);
         limit.count != 0 && settled.get(&of).is_some_and(|settled| settled.executed.count >= limit.count)
     }
@@ -125,7 +125,7 @@ impl Executions {
     ) -> Result<Executed, Unknown> {
         let of = (workflow, account, region);
         let first = schedule.slot_at_ms(since.saturating_mul(1_000)).unwrap_or_default() / region.slots();
-        let known = self.settled.lock().unwrap_or_else(PoisonError::into_inner).get(&of).cloned();
+        let known = self.settled.lock().get(&of).cloned();
         let mut settled =
             known.filter(|known| known.next >= first).unwrap_or(Settled { next: first, ..Default::default() });
         let mut executed = settled.executed.clone();
@@ -142,7 +142,7 @@ impl Executions {
                 word += 1;
             }
         }
-        let mut all = self.settled.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.settled.lock();
         if all.len() >= REMEMBERED && !all.contains_key(&of) {
             all.clear();
         }

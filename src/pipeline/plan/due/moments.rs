@@ -1,10 +1,10 @@
 //! Finds the moments at which a schedule makes a workflow due, and the slots in which a missed moment is retried.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
 
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::WorkflowId;
+use parking_lot::Mutex;
 
 use ditto_workflow::registry::Workflow;
 
@@ -39,7 +39,7 @@ impl Moments {
         if !workflow.is_scheduled() {
             return Some(slot);
         }
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.0.lock();
         // After the clock was set back, compute it again.
         let known = all.get(&workflow.id).copied().filter(|known| known.until <= slot);
         let from = known.map_or(earliest, |known| earliest.max(known.until.saturating_add(1)));

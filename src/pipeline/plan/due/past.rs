@@ -6,7 +6,6 @@
 
 use std::collections::{HashMap, HashSet};
 use std::pin::pin;
-use std::sync::{Mutex, PoisonError};
 
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolEvent;
@@ -17,6 +16,7 @@ use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
 use ditto_protocol::userop::lane_keys;
 use ditto_sandbox::{LOG_RANGE_BLOCKS, Read, ReadAnswer};
 use ditto_workflow::registry::REVERTS;
+use parking_lot::Mutex;
 
 use super::{Occurrences, Unknown, pin_of};
 use crate::pipeline::messages::SlotContext;
@@ -57,7 +57,7 @@ struct Outcome {
 
 impl Outcomes {
     fn get(&self, occurrence: Occurrence, slot: Slot) -> Option<bool> {
-        let known = self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&occurrence).copied()?;
+        let known = self.0.lock().get(&occurrence).copied()?;
         // It was read while it was recent, and is needed again later.
         let was_recent = known.read_in < occurrence.slot.saturating_add(RECENT);
         let is_recent = slot < occurrence.slot.saturating_add(RECENT);
@@ -65,7 +65,7 @@ impl Outcomes {
     }
 
     fn note(&self, occurrence: Occurrence, success: bool, slot: Slot) {
-        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.0.lock();
         if known.len() >= REMEMBERED {
             known.clear();
         }
@@ -227,11 +227,11 @@ const SETTLED_SECONDS: u64 = 3_600;
 
 impl Ended {
     fn rests(&self, workflow: WorkflowId) -> bool {
-        self.resting.lock().unwrap_or_else(PoisonError::into_inner).contains(&workflow)
+        self.resting.lock().contains(&workflow)
     }
 
     fn set_resting(&self, workflow: WorkflowId, rests: bool) {
-        let mut resting = self.resting.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut resting = self.resting.lock();
         if rests {
             resting.insert(workflow)
         } else {
@@ -241,7 +241,7 @@ impl Ended {
 
     /// Whether a workflow is known not to execute any more.
     pub(super) fn contains(&self, workflow: WorkflowId) -> bool {
-        self.ended.lock().unwrap_or_else(PoisonError::into_inner).contains_key(&workflow)
+        self.ended.lock().contains_key(&workflow)
     }
 
     /// Records that a workflow does not execute any more, if its last execution (in Unix seconds) is long enough
@@ -250,7 +250,7 @@ impl Ended {
         if last.saturating_add(SETTLED_SECONDS) > now {
             return;
         }
-        let mut ended = self.ended.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut ended = self.ended.lock();
         if ended.len() >= REMEMBERED {
             ended.clear();
         }

@@ -5,12 +5,12 @@
 //! before the last one.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
 
 use ditto_chain::LogEntry;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, ReadAnswer, next_run};
+use parking_lot::Mutex;
 
 use super::Unknown;
 use super::logs::Window;
@@ -71,7 +71,7 @@ impl Pending {
     }
 
     fn known(&self, of: (WorkflowId, u8), after: u64, pin: Pin) -> Known {
-        let known = self.0.lock().unwrap_or_else(PoisonError::into_inner).get(&of).cloned();
+        let known = self.0.lock().get(&of).cloned();
         match known.filter(|known| (known.after..=known.to).contains(&after) && known.to <= pin.number) {
             Some(mut known) => {
                 known.after = after;
@@ -83,7 +83,7 @@ impl Pending {
     }
 
     fn keep(&self, of: (WorkflowId, u8), known: Known) {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.0.lock();
         all.insert(of, known);
         if all.values().flat_map(|known| &known.logs).map(Event::bytes).sum::<usize>() > KEPT_BYTES {
             all.clear();

@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use clap::{Args, Parser, Subcommand};
 use ditto_chain::Clients;
@@ -26,6 +26,7 @@ use ditto_protocol::task::Task;
 use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
 use ditto_protocol::wire::{self, Vote};
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use tokio::sync::mpsc;
 
 use alloy::signers::SignerSync;
@@ -118,7 +119,7 @@ impl Liar {
     fn remember(&self, bytes: &[u8]) {
         let Ok(batch) = wire::decode_batch(bytes) else { return };
         let id = batch.id(&self.domain);
-        let mut heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut heard = self.heard.lock();
         if heard.batches.insert(id, batch).is_none() {
             heard.order.push_back(id);
         }
@@ -133,7 +134,7 @@ impl Liar {
     fn lie(&self, bytes: Vec<u8>) -> Vec<u8> {
         let lied = || {
             let vote = Vote::decode(&bytes).ok()?;
-            let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
+            let heard = self.heard.lock();
             let batch = heard.batches.get(&vote.batch)?;
             let said = |(task, verdict): (&Task, &Verdict)| match (self.dissent, verdict) {
                 (Some(remainder), verdict) if task.occurrence.workflow % 3 != remainder => *verdict,
@@ -171,7 +172,7 @@ impl Liar {
         }
         let Ok(batch) = wire::decode_batch(&bytes) else { return Ok(()) };
         let turn = {
-            let mut heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut heard = self.heard.lock();
             heard.performed.insert(batch.proposal.slot);
             heard.performed.len()
         };

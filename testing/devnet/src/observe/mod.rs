@@ -9,12 +9,14 @@ pub mod slots;
 pub mod speed;
 pub mod time;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
+
+use parking_lot::{Mutex, MutexGuard};
 
 /// Shared between the observing tasks.
 pub type Shared<T> = Arc<Mutex<T>>;
 
 /// Locks; the data of a panicked task is still valid.
 pub fn lock<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
-    shared.lock().unwrap_or_else(PoisonError::into_inner)
+    shared.lock()
 }

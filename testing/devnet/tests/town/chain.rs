@@ -1,9 +1,9 @@
 //! Transactions from an account whose key anvil holds.
 
 use std::process::Command;
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use super::town::LONG;
@@ -25,7 +25,7 @@ static SENDING: Mutex<()> = Mutex::new(());
 pub fn sent(rpc: &str, mut transaction: Value) -> Value {
     transaction["from"] = ask(rpc, "eth_accounts", &json!([]))[0].clone();
     let hash = {
-        let _alone = SENDING.lock().unwrap_or_else(PoisonError::into_inner);
+        let _alone = SENDING.lock();
         ask(rpc, "eth_sendTransaction", &json!([transaction]))
     };
     let begin = Instant::now();

@@ -3,7 +3,6 @@ mod node;
 mod programs;
 
 use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use alloy::primitives::{Address, B256, Bytes, U256, address, hex};
 use alloy::sol_types::SolCall;
@@ -11,6 +10,7 @@ use ditto_chain::CALL_GAS;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_evm::{Call, Elsewhere, End, Limits, Outcome, Step};
 use node::Node;
+use parking_lot::Mutex;
 use programs::{CONTRACTS, program};
 use proptest::test_runner::{Config, TestRunner};
 use serde_json::{Value, json};
@@ -177,7 +177,7 @@ fn random_programs_end_the_same() {
                     json!({ "code": code, "stateDiff": slots, "balance": "0x9" }),
                 )
             });
-            let mut node = node.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+            let mut node = node.lock();
             let call = call(Address::with_last_byte(CONTRACTS[0]), &[7; 40]);
             let params = node.params(&call, &Value::Object(overrides.collect()));
             let kind = match runtime.block_on(node.both(&params)) {
@@ -186,7 +186,7 @@ fn random_programs_end_the_same() {
                 Outcome::Elsewhere(reason) => reason.label(),
                 Outcome::Lacks { .. } => "lacks",
             };
-            *ended.lock().unwrap().entry(kind).or_default() += 1;
+            *ended.lock().entry(kind).or_default() += 1;
             Ok(())
         });
         result.unwrap();
