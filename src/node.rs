@@ -168,9 +168,10 @@ impl Node {
         }
         // The zygotes start while the operator waits for its chains.
         let in_force = config.network.edition(clock.current().unwrap_or_default());
-        let sandbox = match in_force {
-            Edition::Two => Sandbox::start_with(ditto_sandbox::Edition::Two, config.sandbox_with_room())?,
-            Edition::One => Sandbox::start(config.sandbox_with_room())?,
+        let sandbox = if in_force.rules().second_sdk {
+            Sandbox::start_with(ditto_sandbox::Edition::Two, config.sandbox_with_room())?
+        } else {
+            Sandbox::start(config.sandbox_with_room())?
         };
         let journal = journal(&config, &keys, &clock)?;
         let journal_failed = journal.failed();
@@ -200,7 +201,7 @@ impl Node {
             compared,
         };
         rules.adopt(stop.clone()).await;
-        if in_force == Edition::One && config.network.later().edition_2_from.is_some() {
+        if in_force < Edition::NEWEST && config.network.later().edition_2_from.is_some() {
             // An announced edition begins without an interruption.
             sandbox.ready(ditto_sandbox::Edition::Two);
         }

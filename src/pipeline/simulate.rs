@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{B256, keccak256};
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_sandbox::{Busy, Input, Job, Limits, ReadRequest, Reads, Report, Sandbox};
 use tokio::runtime::Handle;
@@ -209,16 +209,16 @@ impl Simulate {
             chains: due.context.reads.chain_ids(),
             ..Input::default()
         };
-        match due.context.edition {
-            Edition::One => first,
-            Edition::Two => Input {
-                args_json: due.workflow.script_args().to_owned(),
-                edition: self.sdk(due),
-                events: due.events.logs.to_vec(),
-                more_events: due.events.more,
-                priority_fee_wei: due.context.terms.priority_fee_wei,
-                ..first
-            },
+        if !due.context.edition.rules().second_sdk {
+            return first;
+        }
+        Input {
+            args_json: due.workflow.script_args().to_owned(),
+            edition: self.sdk(due),
+            events: due.events.logs.to_vec(),
+            more_events: due.events.more,
+            priority_fee_wei: due.context.terms.priority_fee_wei,
+            ..first
         }
     }
 }

@@ -8,7 +8,7 @@
 //! The rules, in the order in which they apply to an operation:
 //!
 //! 1. Time is divided into slots of equal length: [`clock`], § 1.
-//! 2. All nodes of a network share its rules, and so does its target chain: [`network`], [`contracts`], § 2 to 4.
+//! 2. All nodes of a network share its rules, and so does its target chain: [`network`], [`edition`], [`contracts`], § 2 to 4.
 //! 3. A snapshot of the registered operators, with their power and keys, is in force in every slot: [`operators`], § 6.
 //! 4. It determines who may propose in the slot, by power and chance: [`election`], § 6.
 //! 5. A workflow that is due in a slot is an occurrence, and executes at most once: [`occurrence`], § 3.
@@ -36,6 +36,7 @@ pub mod clock;
 pub mod committee;
 pub mod consent;
 pub mod contracts;
+pub mod edition;
 pub mod election;
 pub mod evidence;
 pub mod network;

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::clock::{Slot, SlotSchedule};
 use crate::contracts::TargetChain;
+pub use crate::edition::Edition;
 use crate::operators::Settling;
 use crate::task::{Occurrence, Task};
 
@@ -130,17 +131,6 @@ impl PartialEq for Adopted {
 
 impl Eq for Adopted {}
 
-/// The rules for a slot: `docs/protocol.md`, Editions.
-///
-/// A release also supports the previous edition, so operators can upgrade one by one while the network runs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Edition {
-    /// Every occurrence has its own operation with its own EntryPoint nonce.
-    One,
-    /// A workflow has one operation in flight, unless it asks for several.
-    Two,
-}
-
 impl NetworkConfig {
     fn default_task_definition() -> u16 {
         1
@@ -223,7 +213,7 @@ impl NetworkConfig {
     #[must_use]
     pub fn contradicts(&self, slot: Slot) -> bool {
         let announced = self.adopted.0.read().edition_2_from;
-        announced.is_some_and(|from| (slot >= from) != (self.edition(slot) == Edition::Two))
+        announced.is_some_and(|from| (slot >= from) != (self.edition(slot) >= Edition::Two))
     }
 
     /// The time for which operator sets settle.

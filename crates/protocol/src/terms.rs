@@ -67,7 +67,7 @@ impl NetworkConfig {
             priority_fee_wei: self.priority_fee_wei,
             data_wei: 0,
         };
-        if edition == Edition::One {
+        if !edition.rules().chain_terms {
             return first;
         }
         let (usual, later) = (usual(self.target_chain), self.later());

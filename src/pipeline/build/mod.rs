@@ -12,7 +12,7 @@ use alloy::primitives::{Address, B256, Bytes, keccak256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{Batcher, ContractsConfig, RpcError};
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_protocol::task::{ConsentTerms, ProofOfTask, Share, Task};
@@ -161,7 +161,7 @@ impl Build {
         let Due { context, workflow, occurrence, moment, .. } = due;
         let (turns, occurrence, moment) = (self.turns.clone(), *occurrence, *moment);
         if !workflow.takes_turns(context.edition) {
-            if context.edition == Edition::Two {
+            if context.edition.rules().empty_run_is_final {
                 context.gate.pass(async move { turns.occurrence_came_to_nothing(occurrence) }).await;
             }
         } else if workflow.is_scheduled() || workflow.events().next().is_some() {
@@ -322,7 +322,7 @@ impl Build {
         let follow = match self.signed(hash, context.head.hash).await? {
             Ok(Signed::Policy(policy)) => return Ok(Ok(policy)),
             // In the first edition, no operator can read it.
-            Ok(Signed::Follow(follow)) if context.edition == Edition::Two => follow,
+            Ok(Signed::Follow(follow)) if context.edition.rules().curators => follow,
             Ok(Signed::Follow(_)) => return Ok(Err(Breach::Unreadable)),
             Err(breach) => return Ok(Err(breach)),
         };

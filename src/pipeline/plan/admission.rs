@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use ditto_protocol::network::Edition;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::Occurrence;
 
@@ -16,7 +15,7 @@ use crate::pipeline::messages::{LocalResult, Note, SlotContext};
 impl Plan {
     /// Sets the slot's quota, and takes out the workflows that come too late in the order to be worth a look.
     pub(super) fn leave_out(&self, looks: &mut Vec<Look>, context: &SlotContext, rule: &TaskRule) -> Arc<[Occurrence]> {
-        if context.edition == Edition::One {
+        if !context.edition.rules().quotas {
             return Arc::default();
         }
         let (until_start, ahead) = (self.clock.until(context.slot, 0), self.ahead.time_ahead(context.slot));

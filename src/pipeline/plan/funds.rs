@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::dry_run::DryRun;
-use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::Payer;
 
 use super::Plan;
@@ -18,7 +17,7 @@ impl Plan {
     /// In the second edition, keeps only occurrences whose accounts or paymasters can pay for an operation. Otherwise
     /// anybody could publish workflows and let operators simulate them for free.
     pub(super) async fn affordable(&self, mut due: Vec<Candidate>, context: &SlotContext) -> Vec<Candidate> {
-        if context.edition == Edition::One || due.is_empty() {
+        if !context.edition.rules().checks_funds || due.is_empty() {
             return due;
         }
         let payer = |candidate: &Candidate| candidate.workflow.payer(context.edition);

@@ -9,7 +9,6 @@
 
 use ditto_chain::{Head, Heads, Rpc};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
 
@@ -29,7 +28,8 @@ impl Plan {
         let start = self.network.schedule().start_seconds(slot);
         let waits = self.heads.iter().map(|(chain_id, heads)| async move {
             let at = start.saturating_sub(self.configs[chain_id].pin_lag_seconds);
-            let may_rest = *chain_id != self.network.target_chain && self.network.edition(slot) == Edition::Two;
+            let may_rest =
+                *chain_id != self.network.target_chain && self.network.edition(slot).rules().skips_paused_chains;
             let rests =
                 || may_rest && heads.latest().is_none_or(|head| head.timestamp.saturating_add(REST_SECONDS) < at);
             if rests() {

@@ -23,7 +23,7 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::{Electorate, Eligibility};
 use ditto_protocol::election::performers;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::quorum::TaskRule;
@@ -408,7 +408,7 @@ impl Plan {
     async fn terms(&self, slot: Slot, head: &Head) -> Result<Terms, RpcError> {
         let edition = self.network.edition(slot);
         let terms = self.network.terms(edition);
-        let Some(price) = DataPrice::of(self.network.target_chain).filter(|_| edition == Edition::Two) else {
+        let Some(price) = DataPrice::of(self.network.target_chain).filter(|_| edition.rules().chain_terms) else {
             return Ok(terms);
         };
         let node = self.chains[&self.network.target_chain].rpc();

@@ -2,8 +2,8 @@
 //! constant each, which is enough for a dry-run.
 #![allow(clippy::unwrap_used, clippy::expect_used, dead_code)]
 
-use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, Uint, keccak256};

@@ -112,7 +112,7 @@ impl Rules {
     /// Adds a rollup's data fee at this block, which operations of the second edition pay. Without an answer, costs
     /// are shown without it.
     pub async fn with_data_fee(mut self, rpc: &Rpc, block: B256) -> Self {
-        if let Some(price) = DataPrice::of(rpc.chain()).filter(|_| self.edition == Edition::Two) {
+        if let Some(price) = DataPrice::of(rpc.chain()).filter(|_| self.edition.rules().chain_terms) {
             let (to, data) = price.question();
             let answer: Result<Bytes, RpcError> = rpc.ask_for(Request::call(to, &data, block)).await;
             self.terms.data_wei = answer.ok().and_then(|answer| price.read(&answer)).unwrap_or_default();

@@ -108,7 +108,7 @@ impl Workflow {
     /// request several.
     #[must_use]
     pub fn takes_turns(&self, edition: Edition) -> bool {
-        edition == Edition::Two && !self.options.as_ref().is_ok_and(|options| options.overlap)
+        edition.rules().one_in_flight && !self.options.as_ref().is_ok_and(|options| options.overlap)
     }
 
     /// The nonce lane of this occurrence's operation. A workflow with one operation in flight has one nonce: of the
@@ -133,7 +133,7 @@ impl Workflow {
     /// The contract that pays for its operations instead of the account. The first edition has none.
     #[must_use]
     pub fn paymaster(&self, edition: Edition) -> Option<&Paymaster> {
-        self.options.as_ref().ok().filter(|_| edition == Edition::Two)?.paymaster.as_ref()
+        self.options.as_ref().ok().filter(|_| edition.rules().paymasters)?.paymaster.as_ref()
     }
 
     /// Who pays for its operations.

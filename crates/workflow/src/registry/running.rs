@@ -32,7 +32,7 @@ impl Registry {
     ) -> HashMap<B256, Result<Code, CodeError>> {
         let own = self.codes(node, hashes, pin.hash, until).await;
         let registry = self.address;
-        let follows = own.iter().filter(|_| edition == Edition::Two).filter_map(|(hash, code)| {
+        let follows = own.iter().filter(|_| edition.rules().curators).filter_map(|(hash, code)| {
             let follow = Follow::read(code.as_ref().ok()?)?;
             Some(async move {
                 let version = until.within(curated::at_pin(node, registry, &follow, pin)).await;

@@ -31,7 +31,7 @@ use alloy::primitives::{Address, B256, Bytes, keccak256};
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::evidence::{Observation, Observed};
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, Region};
 use ditto_runtime::stage::Deadline;
@@ -146,7 +146,7 @@ impl Occurrences {
         if look.workflow.takes_turns(context.edition) {
             return self.look_at_turn(look, context).await;
         }
-        if context.edition == Edition::Two && self.rests(&look.workflow, context).await {
+        if context.edition.rules().suspends_after_reverts && self.rests(&look.workflow, context).await {
             return (look.occurrence, None);
         }
         let looked = match context.end.remaining() {

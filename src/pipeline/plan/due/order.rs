@@ -8,7 +8,6 @@
 
 use alloy::primitives::{B256, U256, keccak256};
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::network::Edition;
 use ditto_protocol::task::Occurrence;
 
 use crate::pipeline::messages::SlotContext;
@@ -31,7 +30,7 @@ impl Position {
     /// All positions are equal in the first edition.
     #[must_use]
     pub fn of(workflow: &Workflow, occurrence: Occurrence, context: &SlotContext, schedule: &SlotSchedule) -> Self {
-        if context.edition == Edition::One {
+        if !context.edition.rules().quotas {
             return Self::default();
         }
         let (slot, seed) = (context.slot, context.seed(workflow.id));
@@ -58,6 +57,8 @@ fn is_frequent(workflow: &Workflow, slot: Slot, schedule: &SlotSchedule) -> bool
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+
+    use ditto_protocol::network::Edition;
 
     use super::*;
     use ditto_workflow::registry::triggers::Trigger;

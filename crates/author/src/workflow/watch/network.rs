@@ -89,7 +89,7 @@ impl Network {
     /// Whether the network now follows the protocol's second edition.
     #[must_use]
     pub fn is_in_second_edition(&self) -> bool {
-        self.block.rules.edition == Edition::Two
+        self.block.rules.edition >= Edition::Two
     }
 
     /// How fast its operators act, if its slots are known.

@@ -1,6 +1,7 @@
 //! Simulates the second edition's rule: an operator decides slot by slot, and its operations reach the chain late,
 //! in any order, or never. The chain accepts an operation if its nonce is the next one, as the EntryPoint does.
 
+use ditto_protocol::network::Edition;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 

@@ -1,0 +1,63 @@
+//! Editions of the protocol, and the rules that each one brings: `docs/editions.md`.
+//!
+//! Code asks for a rule, and never compares editions. A later edition then keeps every rule that it does not change.
+
+/// A version of the protocol's rules, in force from an announced slot.
+///
+/// A release also supports the earlier editions, so operators can upgrade one by one while the network runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Edition {
+    /// Every occurrence has its own operation with its own EntryPoint nonce.
+    One,
+    /// A workflow has one operation in flight, unless it asks for several.
+    Two,
+}
+
+/// The rules that differ between editions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Rules {
+    /// A workflow has one operation in flight, unless it has the option `overlap`.
+    pub one_in_flight: bool,
+    /// A run that returns nothing ends its occurrence, which is not attempted again.
+    pub empty_run_is_final: bool,
+    /// A workflow is suspended after consecutive reverts.
+    pub suspends_after_reverts: bool,
+    /// Sessions and workflows can follow a curator.
+    pub curators: bool,
+    /// A workflow can name a paymaster.
+    pub paymasters: bool,
+    /// Gas limits and fees follow the target chain, and include a rollup's data fee.
+    pub chain_terms: bool,
+    /// Occurrences whose payer has no funds are not simulated.
+    pub checks_funds: bool,
+    /// Operators work on occurrences in a common order, and agree on a quota under overload.
+    pub quotas: bool,
+    /// A read-only chain without new blocks is left out of a slot's pins.
+    pub skips_paused_chains: bool,
+    /// Runs receive their events and the priority fee, and new workflows use the second SDK.
+    pub second_sdk: bool,
+}
+
+impl Edition {
+    /// The edition that new networks and tools without a network assume.
+    pub const NEWEST: Self = Self::Two;
+
+    /// The rules of this edition.
+    #[must_use]
+    pub fn rules(self) -> Rules {
+        let second = self >= Self::Two;
+        Rules {
+            one_in_flight: second,
+            empty_run_is_final: second,
+            suspends_after_reverts: second,
+            curators: second,
+            paymasters: second,
+            chain_terms: second,
+            checks_funds: second,
+            quotas: second,
+            skips_paused_chains: second,
+            second_sdk: second,
+        }
+    }
+}
