@@ -8,6 +8,7 @@ use tracing_subscriber::fmt::format::{DefaultFields, Format, Json, JsonFields};
 use tracing_subscriber::fmt::{MakeWriter, SubscriberBuilder};
 use tracing_subscriber::{EnvFilter, fmt};
 
+use super::log_targets::with_present_paths;
 use super::{LogConfig, LogFormat, TelemetryError, spans};
 use crate::config::nearest;
 use crate::exposed::Hiding;
@@ -94,7 +95,7 @@ fn filter(filter: &str) -> Result<EnvFilter, TelemetryError> {
         format!("all={part}").parse::<Directive>().map(drop).map_err(none)
     })?;
     let always: Directive = spans::ALWAYS.parse().map_err(none)?;
-    Ok(EnvFilter::builder().parse(filter).map_err(none)?.add_directive(always))
+    Ok(EnvFilter::builder().parse(with_present_paths(filter)).map_err(none)?.add_directive(always))
 }
 
 /// Whether a word alone was meant as a level. The parser takes it for the name of a module, and then nothing else is logged.

@@ -18,6 +18,7 @@ mod error;
 mod http;
 pub mod kernel_clock;
 pub mod log;
+mod log_targets;
 mod process;
 mod recorder;
 pub mod reload;
