@@ -38,7 +38,7 @@ def fullness(where):
 
 def strips(binary, stages, where, width):
     """Two rows of numbers with one column for each stage, in the order of the pipeline."""
-    about = {load: "Share of the workers' time that is work, on the busiest instance.",
+    about = {load: "Share of time that the workers are busy, on the busiest instance.",
              fullness: "Share of the queue that is full, on the fullest instance."}
     for title, measure in ((f"{binary}: load of each stage in the order of the pipeline: the first red one is the bottleneck", load),
                            (f"{binary}: queue of each stage, in the same order: red before a stage that cannot keep up", fullness)):
@@ -64,7 +64,7 @@ def stage_row(stage):
         ], "ops", 4),
         graph("Wait", "Time in the queue.", quantiles("ditto_stage_wait_seconds", where), "s", 4),
         graph("Service", "Time to handle an item.", quantiles("ditto_stage_service_seconds", where), "s", 4),
-        graph("Workers", "Share of the workers' time that is work, and share of the workers that were busy when scraped.", [
+        graph("Workers", "Share of time that the workers are busy, and share of the workers that were busy when scraped.", [
             (load(where), "load"),
             (f"max(ditto_stage_busy_workers{{{where}}} / ditto_stage_workers{{{where}}})", "busy when scraped"),
         ], "percentunit", 4, max=1),
@@ -105,7 +105,7 @@ def readiness(where):
     return [
         stat("Up for", "Time since the process started.", f"min(time() - process_start_time_seconds{{{where}}})", "s"),
         stat("Ready", "1 when all checks of /health/ready pass.", f"min(ditto_ready{{{where},{COUNTS}}})", steps=[(None, "red"), (1, "green")]),
-        stat("Warnings", "What needs attention although it works: a disk that gets full, a refused reload. /health/ready has the reasons.",
+        stat("Warnings", "Problems that do not stop the node, such as a filling disk or a refused reload. /health/ready has the reasons.",
              f"sum(ditto_warning{{{where}}})", steps=SELDOM),
         stat("Versions", "Number of different releases that run.", f"count(count by (version) (ditto_build_info{{{where}}}))", steps=[(None, "green"), (2, "yellow")]),
     ]
@@ -172,13 +172,13 @@ def operator():
         row("Slots"),
         graph("Slots by outcome", "Planned slots, and others by reason.", rates("ditto_stage_items_total", plan, "outcome") + [(rate("ditto_operator_idle_slots_total", O), "idle among these: no rank and no voting power")], "ops"),
         graph("From a slot's start to its planning", "This delay grows with the machine's load and the clock's error.", quantiles("ditto_operator_slot_lag_seconds", O), "s"),
-        graph("Due", "Due occurrences, those carried over from earlier slots, those that this operator had no time for, and those for which no endpoint answered whether they are due.", [
+        graph("Due", "Due occurrences, those carried over from earlier slots, those that this operator deferred, and those whose trigger check got no answer from any endpoint.", [
             (rate("ditto_operator_due_total", O), "due"),
             (rate("ditto_operator_carried_over_total", O), "carried over"),
-            (rate("ditto_operator_put_off_total", O), "put off"),
+            (rate("ditto_operator_put_off_total", O), "deferred"),
             (rate("ditto_operator_triggers_unknown_total", O), "unknown"),
         ], "ops"),
-        graph("Quota", "Most occurrences that this operator attempts in a slot. 0 while it has much time to spare.", [(f"ditto_operator_quota{{{O}}}", "{{instance}}")], "short"),
+        graph("Quota", "Maximum occurrences that this operator attempts in a slot. 0 means no limit.", [(f"ditto_operator_quota{{{O}}}", "{{instance}}")], "short"),
         graph("Runs by outcome", "Outcomes of simulated workflows. The sandbox's dashboard has details.", rates("ditto_operator_simulations_total", O, "outcome"), "ops"),
         row("Proposing and attesting"),
         graph("Proposed", "Tasks that this operator proposed.", [(rate("ditto_operator_proposed_total", O), "proposed")], "ops"),
@@ -199,9 +199,9 @@ def operator():
             (rate("ditto_operator_history_dropped_total", O), "history dropped"),
         ], "ops"),
         row("Earnings: empty in networks that pay nobody"),
-        graph("Earned", "What the operators certified since the beginning, in coins of the chain, and the part that is not paid yet. After an epoch, each curve should rise.",
+        graph("Earned", "Total certified earnings, in coins of the chain, and the part that is not paid yet. After an epoch, each curve should rise.",
               [(f"ditto_operator_earned_wei{{{O}}} / 1e18", "{{instance}} earned"), (f"ditto_operator_claimable_wei{{{O}}} / 1e18", "{{instance}} claimable")]),
-        graph("Epochs without pay", "Epochs that nobody certified, and certified ones in a row in which others earned and this operator did not.",
+        graph("Epochs without pay", "Uncertified epochs, and certified ones in a row in which others earned and this operator did not.",
               each("ditto_operator_uncertified_epochs", O, "{{instance}} not certified") + each("ditto_operator_unpaid_epochs", O, "{{instance}} not paid")),
         graph("Ether for pay", "Epochs of average earnings that the contract Rewards can still pay. With less than one, the next is not certified.",
               [(f"max(ditto_operator_funded_epochs{{{O}}})", "epochs")]),
@@ -212,10 +212,10 @@ def operator():
         row("Voting power that follows stake: empty in other networks"),
         graph("Age of the stakes that count", "Age of the block of L1 whose stakes the certified powers correspond to. Up to an hour is usual.",
               [(f"time() - max(ditto_operator_stake_followed_timestamp_seconds{{{O}}})", "age")], "s", 6),
-        graph("Rounds by outcome", "In each round, operators look whether powers have changed, and certify them. An abstaining one has its reason.",
+        graph("Rounds by outcome", "In each round, operators check whether powers have changed, and certify them. Abstentions are shown by reason.",
               rates("ditto_operator_stake_rounds_total", O, "outcome")
               + [(f"sum by (reason) (rate(ditto_operator_stake_abstentions_total{{{O}}}[$__rate_interval]))", "abstains, {{reason}}")], "ops", 6),
-        graph("Certified messages to send", "What became of them when it was this operator's turn.",
+        graph("Certified messages to send", "Outcomes of the messages that this operator had to send.",
               rates("ditto_operator_stake_transactions_total", O, "outcome"), "ops", 6),
         graph("Convicted operators", "Governance can still refuse a conviction, or it is final and L1 has not slashed yet. Usually there are none.",
               [(f"max by (state) (ditto_operator_convictions{{{O}}})", "{{state}}")], "short", 6),
@@ -238,7 +238,7 @@ def executor():
              steps=[(None, "red"), (0.003, "yellow"), (0.006, "green")], decimals=4),
         stat("Earned", "Coins that vaults paid in an hour.", gwei("ditto_executor_earned_gwei_total"), decimals=4),
         stat("Spent", "Coins for gas in an hour.", gwei("ditto_executor_spent_gwei_total"), decimals=4),
-        stat("Turns missed", "Own turns of an hour in which something was due and nothing was sent.",
+        stat("Turns missed", "Turns in the last hour in which workflows were due and no transaction was sent.",
              lately("ditto_executor_turns_total", f'{O},result="missed"', "1h"), steps=SELDOM),
         stat("Workflows", "Active workflows at the DittoEntryPoint.", f"max(ditto_executor_workflows{{{O}}})"),
         row("Runs"),
@@ -250,9 +250,9 @@ def executor():
             (rate("ditto_executor_earned_gwei_total", O), "earned"), (rate("ditto_executor_spent_gwei_total", O), "spent")]),
         row("Signer and epochs"),
         graph("Balance", "Of each signer, in coins of the chain.", [(f"ditto_executor_balance_wei{{{O}}} / 1e18", "{{instance}}")], width=8),
-        graph("Who is on duty", "1 in an executor's own turn.", each("ditto_executor_on_duty", O), width=8, max=1),
+        graph("Executor on duty", "1 in an executor's own turn.", each("ditto_executor_on_duty", O), width=8, max=1),
         graph("Epoch", "Nodes whose curves separate see different blocks.", each("ditto_executor_epoch", O), "none", 8, min=None),
-        graph("Hindered", "Executors that cannot run anything, or missed their last turn, by cause. The check `executor` says what helps.",
+        graph("Skip reasons", "Executors that cannot run workflows, or missed their last turn, by reason. The check `executor` reports the fix.",
               [(f"sum by (reason) (ditto_executor_hindered{{{O}}})", "{{reason}}")], width=24),
         row("Stages"),
         *[graph(stage.removeprefix("executor_"), f"Blocks that stage {stage} handled, by outcome.",
@@ -306,7 +306,7 @@ def sandbox():
     return [
         row("At a glance"),
         stat("Runs", "Finished runs.", runs, "ops"),
-        stat("Trouble", "Share of runs that failed because of this machine or its endpoint. The operator abstains from such tasks.",
+        stat("Local failures", "Share of runs that failed because of this machine or its endpoint. The operator abstains from such tasks.",
              per(trouble, runs), "percentunit", 3, [(None, "green"), (0.01, "yellow"), (0.1, "red")]),
         stat("Time of a run, p99", "Elapsed time in the sandbox.", p99("ditto_operator_simulation_seconds", O), "s"),
         stat("Load", "Share of the capacity of stage simulate that is in use, on the busiest instance.", load(stage_where("simulate")), "percentunit", 3, SHARE),
@@ -333,7 +333,7 @@ def sandbox():
               each("ditto_sandbox_templates", O) + [(rate("ditto_sandbox_templates_given_up_total", O), "given up")]),
         graph("Templates' memory", "Memory that they do not share, measured after compiling, and the limit.",
               each("ditto_sandbox_templates_bytes", O) + [(f"min(ditto_sandbox_templates_limit_bytes{{{O}}})", "limit")], "bytes"),
-        graph("Reads, by who answers", "Answered by the cache, by a request in flight, or by a new request; and failed reads.",
+        graph("Reads by source", "Answered by the cache, by a request in flight, or by a new request; and failed reads.",
               rates("ditto_reads_total", O, "cache") + [(f"sum by (reason) (rate(ditto_reads_failed_total{{{O}}}[$__rate_interval]))", "failed, {{reason}}")], "ops"),
         graph("Prefetched reads", "Reads made before the runs of a slot, and those of them that a run then needed.", [
             (rate("ditto_reads_prefetched_total", O), "prefetched"), (rate("ditto_reads_prefetch_used_total", O), "used")], "ops"),
@@ -372,18 +372,18 @@ def chain():
         graph("Time", "Time until a batch is answered.", quantiles("ditto_rpc_seconds", BOTH, "endpoint"), "s", 5),
         graph("Failures", "Failed batches by kind.", rates("ditto_rpc_failures_total", BOTH, "endpoint, kind"), "ops", 5),
         row("Calls at pins"),
-        graph("Calls, by who runs them", "The operator's own process, or the node and why.",
+        graph("Calls by EVM", "Calls run in the operator's own process, and calls run by the node, by reason.",
               [(rate("ditto_evm_calls_total", O), "process"), (rate("ditto_evm_repeated_total", O), "process, again with more state")]
               + [(f"sum by (reason) (rate(ditto_evm_node_calls_total{{{O}}}[$__rate_interval]))", "node, {{reason}}")], "ops", 8),
         graph("Requests for state", "State on which the process runs calls. Few per slot, however many calls there are.", rates("ditto_evm_state_requests_total", O, "instance, chain"), "reqps", 8),
         graph("Compared calls", "Calls that ran in the process and at the node. After a different result, the node runs all.", rates("ditto_evm_compared_total", O, "result"), "ops", 8),
         row("Read cache of the operators"),
-        graph("Reads, by who answers", "Answered by the cache, by a request in flight, or by a new request.", rates("ditto_reads_total", O, "cache"), "ops", 8),
+        graph("Reads by source", "Answered by the cache, by a request in flight, or by a new request.", rates("ditto_reads_total", O, "cache"), "ops", 8),
         graph("Cached answers", "Answers in the cache.", each("ditto_reads_cache_entries", O), "short", 8),
         graph("Memory of the cache", "Size of the cached answers.", each("ditto_reads_cache_bytes", O), "bytes", 8),
         row("Submissions"),
         graph("Submissions by state", "Sent, replaced with a higher fee, mined; or reverted, dropped, lost, cancelled, reorganised.", rates("ditto_aggregator_submissions_total", A, "outcome"), "ops"),
-        graph("Hindrances", "Submissions that could not be sent, by reason. Most are tried again.", rates("ditto_aggregator_hindrances_total", A, "hindrance"), "ops"),
+        graph("Submit errors", "Submissions that could not be sent, by reason. Most are tried again.", rates("ditto_aggregator_hindrances_total", A, "hindrance"), "ops"),
         graph("Nonce", "The last one used for a submission. If it does not change while batches are open, transactions are stuck.", each("ditto_aggregator_nonce", A), "none", min=None),
         graph("Open batches", "Batches with tasks that have no final state yet.", each("ditto_aggregator_open_batches", A)),
         row("Gas and money"),

@@ -9,7 +9,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} at {{ $labels.instance }} does not answer"
+          summary: "{{ $labels.job }} at {{ $labels.instance }} is not responding"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittodown"
 
       # The process starts repeatedly. DittoDown only notices one that stays down. `changes` counts the scraped starts.
@@ -36,7 +36,7 @@ groups:
           summary: "Stage {{ $labels.stage }} of {{ $labels.instance }} panicked"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittostagepanicked"
 
-      # Nothing is lost with the others, and they go on by themselves.
+      # Failures of the excluded stores lose nothing and recover automatically.
       - alert: DittoJournalFailure
         expr: increase(ditto_store_changes_total{outcome="failed",store!~"moments|executor_checks"}[15m]) > 0
         labels: { severity: critical }
@@ -71,7 +71,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value | humanize1024 }}B are free on the disk of {{ $labels.instance }}"
+          summary: "The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittodiskfull"
 
       - alert: DittoDiskFilling
@@ -79,7 +79,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "Going on like in the last six hours, the disk of {{ $labels.instance }} is full within a day"
+          summary: "At the rate of the last six hours, the disk of {{ $labels.instance }} will be full within a day"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittodiskfilling"
 
       # The process goes on with the old values. The next start may fail, or begin with the new ones.
@@ -88,7 +88,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} at {{ $labels.instance }} runs with other values than its configuration has"
+          summary: "{{ $labels.job }} at {{ $labels.instance }} did not fully apply its reloaded configuration"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoreloadrefused"
 
       # Messages that this node dropped because of a full queue, without those beyond a single peer's limits.
@@ -96,7 +96,7 @@ groups:
         expr: sum by (job, instance, what) (increase(ditto_p2p_dropped_total{reason="queue_full"}[10m])) > 10
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} dropped {{ printf \"%.0f\" $value }} of {{ $labels.what }} in 10 minutes"
+          summary: "{{ $labels.instance }} dropped {{ printf \"%.0f\" $value }} {{ $labels.what }} messages in 10 minutes"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittomessagesdropped"
 
   - name: ditto-pipeline
@@ -121,7 +121,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} begins slots {{ $value | humanizeDuration }} late"
+          summary: "{{ $labels.instance }} is starting slots {{ $value | humanizeDuration }} late"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoslotslate"
 
       # A burst may last some slots. A network that always has too much work needs faster operators, or higher prices.
@@ -132,7 +132,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has no time for much of what is due"
+          summary: "{{ $labels.instance }} is overloaded and defers over 10% of due occurrences"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittooverloaded"
 
       # The depth is only known at each scrape: a queue that is full at every scrape for two minutes is not a burst.
@@ -150,7 +150,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "Stage {{ $labels.stage }} of {{ $labels.instance }} drops items: {{ $labels.reason }}"
+          summary: "Stage {{ $labels.stage }} of {{ $labels.instance }} is dropping items: {{ $labels.reason }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittostagedrops"
 
   - name: ditto-chain
@@ -169,7 +169,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.endpoint }} (chain {{ $labels.chain }}) does not answer {{ $labels.instance }}"
+          summary: "Requests from {{ $labels.instance }} to {{ $labels.endpoint }} (chain {{ $labels.chain }}) are failing"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittonodefailing"
 
       - alert: DittoEndpointDown
@@ -187,7 +187,7 @@ groups:
           or sum by (job, instance, chain) (increase(ditto_rpc_set_aside_total{reason="contradicts"}[15m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "An endpoint of {{ $labels.instance }} has other blocks of chain {{ $labels.chain }} than most"
+          summary: "An endpoint of {{ $labels.instance }} disagrees with the majority on blocks of chain {{ $labels.chain }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittonodeonfork"
 
       # State is loaded from one endpoint, and some of it is proved against the header.
@@ -195,7 +195,7 @@ groups:
         expr: increase(ditto_evm_false_state_total[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.endpoint }} gave {{ $labels.instance }} state that chain {{ $labels.chain }} does not have"
+          summary: "{{ $labels.endpoint }} returned invalid state of chain {{ $labels.chain }} to {{ $labels.instance }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittofalsestate"
 
       # One difference is enough for the node to run all calls until the next start, so the count stays until then.
@@ -203,7 +203,7 @@ groups:
         expr: ditto_evm_compared_total{result="different"} > 0
         labels: { severity: warning }
         annotations:
-          summary: "A call on chain {{ $labels.chain }} gave {{ $labels.instance }} another result than its node"
+          summary: "A call on chain {{ $labels.chain }} returned different results in {{ $labels.instance }} and at its endpoint"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittocallsdiffer"
 
       - alert: DittoRulesUnknown
@@ -211,7 +211,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "Chain {{ $labels.chain }} has rules that the release of {{ $labels.instance }} does not know"
+          summary: "Chain {{ $labels.chain }} uses EVM rules unknown to the release on {{ $labels.instance }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittorulesunknown"
 
   - name: ditto-operator
@@ -226,7 +226,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} is connected to nobody"
+          summary: "{{ $labels.instance }} has no peers"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittopeerslost"
 
       # When the aggregator is down, every operator sees this, and its own operator is paged.
@@ -265,7 +265,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} proposes with another key than the operator set has"
+          summary: "The signer key of {{ $labels.instance }} does not match the operator set"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittowrongsigner"
 
       # It looks healthy, but its votes are lost: a rule, the release or an endpoint differs from all others'. Not before it has
@@ -275,7 +275,7 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} disagrees with all others, and its votes are lost"
+          summary: "{{ $labels.instance }} disagrees with all other operators, and its votes are lost"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittodisagrees"
 
       # It votes and looks healthy, and is not paid for proposals.
@@ -283,7 +283,7 @@ groups:
         expr: ditto_warning{check="turns"} == 1
         labels: { severity: warning }
         annotations:
-          summary: "Others perform in place of {{ $labels.instance }}, because a quorum rejected what it proposed"
+          summary: "{{ $labels.instance }} is suspended as a performer because a quorum rejected its proposals"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittolosesturns"
 
       # The journal protects an operator from slashing. If it had to, find out why.
@@ -298,7 +298,7 @@ groups:
         expr: sum by (job, instance, reason) (increase(ditto_operator_votes_missed_total{reason=~"no_plan|refused|undelivered"}[10m])) > 2
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has no vote on what it could vote on - {{ $labels.reason }}"
+          summary: "{{ $labels.instance }} is losing votes: {{ $labels.reason }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittovoteslost"
 
       - alert: DittoSandboxFailing
@@ -308,7 +308,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The sandbox of {{ $labels.instance }} loses its zygotes"
+          summary: "The sandbox zygotes of {{ $labels.instance }} are failing"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittosandboxfailing"
 
       - alert: DittoOtherEngine
@@ -316,7 +316,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} gets proposals of another engine"
+          summary: "{{ $labels.instance }} is receiving proposals from a different engine"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittootherengine"
 
       # Proposals that are too early by this clock show that it may be wrong, even if nothing else does.
@@ -325,7 +325,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} gets proposals at the wrong time by its clock"
+          summary: "{{ $labels.instance }} is receiving mistimed proposals, so its clock may be wrong"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoclocksuspect"
 
       # This does not affect its votes, and /health/ready does not include these checks.
@@ -334,7 +334,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} could not stand in for the aggregator: {{ $labels.check }}"
+          summary: "{{ $labels.instance }} cannot act as a standby for the aggregator: {{ $labels.check }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittonotstandingby"
 
       # A set that settles holds up the next one, and L1's blocks are read when they are final: up to an hour is usual. Some nodes
@@ -347,12 +347,12 @@ groups:
           summary: "Voting power has not followed the stake on L1 for {{ $value | humanizeDuration }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittostakenotfollowed"
 
-      # Who has no power in the set in force cannot certify, and needs no alert for it.
+      # An operator without power in the current set cannot certify, so it is excluded.
       - alert: DittoStakeAbstaining
         expr: increase(ditto_operator_stake_abstentions_total{reason!="no_power"}[1h]) > 5
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not help to certify operator sets: {{ $labels.reason }}"
+          summary: "{{ $labels.instance }} is abstaining from certifying operator sets: {{ $labels.reason }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittostakeabstaining"
 
       # Its votes count nothing, and its stake is at risk.
@@ -363,12 +363,12 @@ groups:
           summary: "{{ $labels.instance }} is convicted of contradicting itself, or barred on L1"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoconvicted"
 
-      # As long as governance can do something about it.
+      # Fires while governance can still refuse the conviction.
       - alert: DittoOperatorConvicted
         expr: max by (job) (ditto_operator_convictions{state="refusable"}) > 0
         labels: { severity: warning }
         annotations:
-          summary: "Operators were convicted of contradicting themselves, and governance can still refuse that: {{ $value }}"
+          summary: "Operator convictions that governance can still refuse: {{ $value }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittooperatorconvicted"
 
       # L1's finality takes 20 minutes, and the operators read it every five. Some nodes may be wrong, so the smallest number counts.
@@ -377,16 +377,16 @@ groups:
         for: 2h
         labels: { severity: warning }
         annotations:
-          summary: "L1 has not slashed for {{ $value }} final convictions"
+          summary: "Final convictions awaiting slashing on L1: {{ $value }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoslashingwaits"
 
-      # Of epochs in which others earned. Who has no power earns nothing, and needs no alert for it.
+      # Counts epochs in which others earned. An operator without power earns nothing, so it is excluded.
       - alert: DittoNotEarning
         expr: ditto_operator_unpaid_epochs > 1 and on (job, instance) ditto_operator_own_power > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has voting power, and earned nothing in {{ $value }} epochs"
+          summary: "{{ $labels.instance }} has voting power but earned nothing in {{ $value }} epochs"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittonotearning"
 
       # Nothing is lost: the next certified epoch contains the earlier ones.
@@ -395,7 +395,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "The operators have not certified what they earned in the last {{ $value }} epochs"
+          summary: "Operator earnings for the last {{ $value }} epochs are not certified"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoearningsnotcertified"
 
       - alert: DittoRewardsUnfunded
@@ -403,7 +403,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The contract Rewards has ether for {{ printf \"%.2f\" $value }} epochs"
+          summary: "The Rewards contract has ether for only {{ printf \"%.2f\" $value }} epochs"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittorewardsunfunded"
 
       # A payment a week on Ethereum: there is at least a week left.
@@ -412,7 +412,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "Governance's tokens suffice for {{ printf \"%.2f\" $value }} more payments to stakers"
+          summary: "Governance has tokens for only {{ printf \"%.2f\" $value }} more payments to stakers"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittostakerpayunfunded"
 
       # An honest operator stays silent when it must, so something is wrong with this one.
@@ -420,7 +420,7 @@ groups:
         expr: increase(ditto_operator_exposures_total[1h]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} signed a batch about which it had to stay silent, and loses an epoch's pay"
+          summary: "{{ $labels.instance }} signed a batch on which it had to stay silent, and loses its attester pay for the epoch"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoexposed"
 
       # In whole coins of the chain. Set it to the cost of some submissions. Only a standby operator pays for them, and only
@@ -451,17 +451,17 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} cannot run vaults' workflows with the signer {{ $labels.signer }}: {{ $labels.reason }}"
+          summary: "{{ $labels.instance }} cannot run vault workflows with signer {{ $labels.signer }}: {{ $labels.reason }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoexecutorhindered"
 
-      # Something was due in its turn, or it could not tell, and it sent nothing. Vaults waited for the next executor. Now it works.
+      # The executor sent nothing in a turn that had, or may have had, due workflows. It has since recovered.
       - alert: DittoExecutorTurnMissed
         expr: |
           sum by (job, instance) (increase(ditto_executor_turns_total{result="missed"}[1h])) > 0
             unless on (job, instance) ditto_executor_hindered == 1
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} sent nothing in {{ printf \"%.0f\" $value }} of its turns in an hour"
+          summary: "{{ $labels.instance }} missed {{ printf \"%.0f\" $value }} of its executor turns in the last hour"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoexecutorturnmissed"
 
       # The executors begin the next epoch within a slot or two. Until then, joiners wait and stake that left still counts.
@@ -470,7 +470,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The DittoEntryPoint of {{ $labels.instance }} has no new epoch"
+          summary: "The next epoch at the DittoEntryPoint of {{ $labels.instance }} has not started"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoepochnotarranged"
 
   # Standby operators have metrics with the same names, so the aggregator's alerts select its job.
@@ -483,7 +483,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Batches are proposed and none reaches quorum"
+          summary: "Batches are being proposed, but none reaches quorum"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittonoquorum"
 
       - alert: DittoTasksExpire
@@ -493,7 +493,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the proposed tasks expire"
+          summary: "{{ $value | humanizePercentage }} of proposed tasks are expiring"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittotasksexpire"
 
       # A quorum needs strictly more than two thirds of the power. This counts operators, because there is no metric of their power.
@@ -505,7 +505,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "A third or more of the operators connected in the last six hours is gone"
+          summary: "At least a third of the operators seen in the last six hours have disconnected"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittooperatorslost"
 
       # Honest operators cause these only briefly, when a set changes or a release is rolled out.
@@ -516,7 +516,7 @@ groups:
           > 0.01 * sum by (job, instance) (increase(ditto_aggregator_votes_total{job="ditto-aggregator",fate="received"}[10m]))
         labels: { severity: warning }
         annotations:
-          summary: "{{ printf \"%.0f\" $value }} bad votes in 10 minutes"
+          summary: "{{ printf \"%.0f\" $value }} invalid votes in 10 minutes"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittobadvotes"
 
       # The aggregator stores the evidence; an operator only sees second proposals.
@@ -542,23 +542,23 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "Batches are certified at {{ $labels.instance }} and none reaches the chain"
+          summary: "{{ $labels.instance }} is certifying batches, but none reaches the chain"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittonothingmined"
 
-      # Reasons that need action; the others pass by themselves.
+      # Selects the reasons that need action; the others clear automatically.
       - alert: DittoSubmissionsHindered
         expr: sum by (job, instance, hindrance) (increase(ditto_aggregator_hindrances_total{hindrance=~"funds|fees|key|nonce|behind|ledger"}[10m])) > 2
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "Submissions of {{ $labels.instance }} are hindered: {{ $labels.hindrance }}"
+          summary: "{{ $labels.instance }} cannot submit certificates: {{ $labels.hindrance }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittosubmissionshindered"
 
       - alert: DittoSubmissionsFail
         expr: sum by (job, instance, outcome) (increase(ditto_aggregator_submissions_total{job="ditto-aggregator",outcome=~"reverted|dropped|lost|cancelled"}[15m])) > 2
         labels: { severity: warning }
         annotations:
-          summary: "Submissions end as {{ $labels.outcome }}"
+          summary: "Submissions are failing: {{ $labels.outcome }}"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittosubmissionsfail"
 
       # In whole coins of the chain: the cost of transactions, and what their operations paid.
@@ -571,7 +571,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "In an hour {{ $labels.instance }} paid {{ printf \"%.6f\" $value }} coins more on chain {{ $labels.chain }} than operations brought back"
+          summary: "{{ $labels.instance }} lost {{ printf \"%.6f\" $value }} coins on submissions to chain {{ $labels.chain }} in the last hour"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittosubmittingloses"
 
       # In whole coins of the chain. Set it to about a day's fees.
@@ -597,5 +597,5 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "Going on like in the last six hours, the submitter has nothing left within a day"
+          summary: "At the rate of the last six hours, the submitter will run out of funds within a day"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittobalancefalling"

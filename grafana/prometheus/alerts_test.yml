@@ -25,7 +25,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: ditto-operator at bad does not answer
+              summary: "ditto-operator at bad is not responding"
               runbook: docs/runbook.md#dittodown
   - name: 'DittoRestarting: a process that comes up and ends, four times; one restart is none of that'
     interval: 1m
@@ -245,7 +245,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: bad has no time for much of what is due
+              summary: "bad is overloaded and defers over 10% of due occurrences"
               runbook: docs/runbook.md#dittooverloaded
   - name: 'DittoStageDrops: drops for lack of room or time, and not those of a stop'
     interval: 1m
@@ -271,7 +271,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: 'Stage judge of bad drops items: full'
+              summary: "Stage judge of bad is dropping items: full"
               runbook: docs/runbook.md#dittostagedrops
   - name: 'DittoChainHeadStale: a minute without a block, for another'
     interval: 1m
@@ -314,7 +314,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: node:8545 (chain 1) does not answer bad
+              summary: "Requests from bad to node:8545 (chain 1) are failing"
               runbook: docs/runbook.md#dittonodefailing
   - name: 'DittoPeersLost: a member of the set without any peer; who waits for governance, or only lacks the aggregator, is not woken'
     interval: 1m
@@ -351,7 +351,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: bad is connected to nobody
+              summary: "bad has no peers"
               runbook: docs/runbook.md#dittopeerslost
   - name: 'DittoAggregatorLost: an operator that only lacks the aggregator, which is the aggregator''s trouble'
     interval: 1m
@@ -401,7 +401,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: bad proposes with another key than the operator set has
+              summary: "The signer key of bad does not match the operator set"
               runbook: docs/runbook.md#dittowrongsigner
   - name: 'DittoDisagrees: an operator that all others contradict, and none that still starts'
     interval: 1m
@@ -430,7 +430,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: bad disagrees with all others, and its votes are lost
+              summary: "bad disagrees with all other operators, and its votes are lost"
               runbook: docs/runbook.md#dittodisagrees
   - name: 'DittoAbstaining: more than a fifth abstained'
     interval: 1m
@@ -474,7 +474,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: bad gets proposals at the wrong time by its clock
+              summary: "bad is receiving mistimed proposals, so its clock may be wrong"
               runbook: docs/runbook.md#dittoclocksuspect
   - name: 'DittoNoQuorum: batches and no certificate; a network at rest is fine, and so is one whose batches are refused'
     interval: 1m
@@ -511,7 +511,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: Batches are proposed and none reaches quorum
+              summary: "Batches are being proposed, but none reaches quorum"
               runbook: docs/runbook.md#dittonoquorum
   - name: 'DittoTasksExpire: more than one in twenty'
     interval: 1m
@@ -537,7 +537,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: 10% of the proposed tasks expire
+              summary: "10% of proposed tasks are expiring"
               runbook: docs/runbook.md#dittotasksexpire
   - name: 'DittoOperatorsLost: two thirds are not enough, one more is'
     interval: 1m
@@ -562,7 +562,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: A third or more of the operators connected in the last six hours is gone
+              summary: "At least a third of the operators seen in the last six hours have disconnected"
               runbook: docs/runbook.md#dittooperatorslost
   - name: 'DittoBadVotes: a surge, and neither a few nor a small share'
     interval: 1m
@@ -596,7 +596,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: 38 bad votes in 10 minutes
+              summary: "38 invalid votes in 10 minutes"
               runbook: docs/runbook.md#dittobadvotes
   - name: 'DittoSubmissionsFail: reverted ones; replaced ones were mined in the end'
     interval: 1m
@@ -617,7 +617,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: Submissions end as reverted
+              summary: "Submissions are failing: reverted"
               runbook: docs/runbook.md#dittosubmissionsfail
   - name: 'DittoNotStandingBy: a ledger that does not open; a start takes a moment'
     interval: 1m
@@ -640,7 +640,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: 'bad could not stand in for the aggregator: standby_ledger'
+              summary: "bad cannot act as a standby for the aggregator: standby_ledger"
               runbook: docs/runbook.md#dittonotstandingby
   - name: 'DittoStakeNotFollowed: a set that settles is no reason, and one node that stands still is none either'
     interval: 1m
@@ -684,7 +684,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: 'bad does not help to certify operator sets: l1'
+              summary: "bad is abstaining from certifying operator sets: l1"
               runbook: docs/runbook.md#dittostakeabstaining
   - name: 'DittoConvicted and DittoOperatorConvicted: everybody sees a conviction, and one operator that it is its own'
     interval: 1m
@@ -717,7 +717,7 @@ tests:
               severity: warning
               job: ditto-operator
             exp_annotations:
-              summary: 'Operators were convicted of contradicting themselves, and governance can still refuse that: 1'
+              summary: "Operator convictions that governance can still refuse: 1"
               runbook: docs/runbook.md#dittooperatorconvicted
   - name: 'DittoSlashingWaits: finality takes its time, and one node that is behind is no reason'
     interval: 5m
@@ -738,7 +738,7 @@ tests:
               severity: warning
               job: ditto-operator
             exp_annotations:
-              summary: 'L1 has not slashed for 1 final convictions'
+              summary: "Final convictions awaiting slashing on L1: 1"
               runbook: docs/runbook.md#dittoslashingwaits
   - name: 'DittoSignerBalanceLow: little left to stand by with; who does not stand by needs none'
     interval: 1m
@@ -812,7 +812,7 @@ tests:
               reason: no_funds
               signer: '0x01'
             exp_annotations:
-              summary: "bad cannot run vaults' workflows with the signer 0x01: no_funds"
+              summary: "bad cannot run vault workflows with signer 0x01: no_funds"
               runbook: docs/runbook.md#dittoexecutorhindered
   - name: 'DittoExecutorTurnMissed: a turn without a transaction although something was due'
     interval: 1m
@@ -834,7 +834,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: bad sent nothing in 1 of its turns in an hour
+              summary: "bad missed 1 of its executor turns in the last hour"
               runbook: docs/runbook.md#dittoexecutorturnmissed
   - name: 'DittoEpochNotArranged: an epoch that nobody ends, or that never was; the next one needs a slot or two'
     interval: 1m
@@ -860,14 +860,14 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: The DittoEntryPoint of bad has no new epoch
+              summary: "The next epoch at the DittoEntryPoint of bad has not started"
               runbook: docs/runbook.md#dittoepochnotarranged
           - exp_labels:
               severity: warning
               job: ditto-operator
               instance: first
             exp_annotations:
-              summary: The DittoEntryPoint of first has no new epoch
+              summary: "The next epoch at the DittoEntryPoint of first has not started"
               runbook: docs/runbook.md#dittoepochnotarranged
   - name: 'DittoBalanceLow: little left'
     interval: 1m
@@ -929,7 +929,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: Going on like in the last six hours, the submitter has nothing left within a day
+              summary: "At the rate of the last six hours, the submitter will run out of funds within a day"
               runbook: docs/runbook.md#dittobalancefalling
   - name: 'DittoSlotsLate: nine of ten slots begin within half a second, or not'
     interval: 1m
@@ -957,7 +957,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: bad begins slots 944.4ms late
+              summary: "bad is starting slots 944.4ms late"
               runbook: docs/runbook.md#dittoslotslate
   - name: 'DittoClockDrift: a clock ahead, one behind the chain, and those that are right'
     interval: 1m
@@ -1026,7 +1026,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: 128MiB are free on the disk of bad
+              summary: "The disk of bad has only 128MiB free"
               runbook: docs/runbook.md#dittodiskfull
   - name: 'DittoDiskFilling: a disk that is full tomorrow; one whose logs are rotated'
     interval: 10m
@@ -1046,7 +1046,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: 'Going on like in the last six hours, the disk of bad is full within a day'
+              summary: "At the rate of the last six hours, the disk of bad will be full within a day"
               runbook: docs/runbook.md#dittodiskfilling
   - name: 'DittoLosesTurns: while it rests, and not for another warning'
     interval: 1m
@@ -1067,7 +1067,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: 'Others perform in place of bad, because a quorum rejected what it proposed'
+              summary: "bad is suspended as a performer because a quorum rejected its proposals"
               runbook: docs/runbook.md#dittolosesturns
       - eval_time: 20m
         alertname: DittoLosesTurns
@@ -1092,7 +1092,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: 'ditto-operator at bad runs with other values than its configuration has'
+              summary: "ditto-operator at bad did not fully apply its reloaded configuration"
               runbook: docs/runbook.md#dittoreloadrefused
   - name: 'DittoNotEarning: others are paid; an operator without power expects nothing'
     interval: 5m
@@ -1122,7 +1122,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: 'bad has voting power, and earned nothing in 2 epochs'
+              summary: "bad has voting power but earned nothing in 2 epochs"
               runbook: docs/runbook.md#dittonotearning
   - name: 'DittoEarningsNotCertified: one node that is behind is no reason'
     interval: 5m
@@ -1143,7 +1143,7 @@ tests:
               severity: warning
               job: ditto-operator
             exp_annotations:
-              summary: 'The operators have not certified what they earned in the last 3 epochs'
+              summary: "Operator earnings for the last 3 epochs are not certified"
               runbook: docs/runbook.md#dittoearningsnotcertified
   - name: 'DittoRewardsUnfunded: less than what an epoch costs'
     interval: 5m
@@ -1164,7 +1164,7 @@ tests:
               severity: warning
               job: ditto-operator
             exp_annotations:
-              summary: 'The contract Rewards has ether for 0.50 epochs'
+              summary: "The Rewards contract has ether for only 0.50 epochs"
               runbook: docs/runbook.md#dittorewardsunfunded
   - name: 'DittoStakerPayUnfunded: one more payment; who stopped paying is left alone'
     interval: 5m
@@ -1185,7 +1185,7 @@ tests:
               severity: warning
               job: ditto-operator
             exp_annotations:
-              summary: 'Governance''s tokens suffice for 1.50 more payments to stakers'
+              summary: "Governance has tokens for only 1.50 more payments to stakers"
               runbook: docs/runbook.md#dittostakerpayunfunded
       - eval_time: 165m
         alertname: DittoStakerPayUnfunded
@@ -1207,7 +1207,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: 'bad signed a batch about which it had to stay silent, and loses an epoch''s pay'
+              summary: "bad signed a batch on which it had to stay silent, and loses its attester pay for the epoch"
               runbook: docs/runbook.md#dittoexposed
   - name: 'DittoDescriptorsLow: four fifths of what may be open'
     interval: 1m
@@ -1258,7 +1258,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: bad dropped 20 of vote in 10 minutes
+              summary: "bad dropped 20 vote messages in 10 minutes"
               runbook: docs/runbook.md#dittomessagesdropped
   - name: 'DittoEndpointDown: an endpoint that is down for five minutes, while another answers'
     interval: 1m
@@ -1309,7 +1309,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: An endpoint of bad has other blocks of chain 1 than most
+              summary: "An endpoint of bad disagrees with the majority on blocks of chain 1"
               runbook: docs/runbook.md#dittonodeonfork
           - exp_labels:
               severity: warning
@@ -1317,7 +1317,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: An endpoint of bad has other blocks of chain 1 than most
+              summary: "An endpoint of bad disagrees with the majority on blocks of chain 1"
               runbook: docs/runbook.md#dittonodeonfork
   - name: 'DittoFalseState: an endpoint whose state was disproved, and not one that never was'
     interval: 1m
@@ -1339,7 +1339,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: a:1 gave bad state that chain 1 does not have
+              summary: "a:1 returned invalid state of chain 1 to bad"
               runbook: docs/runbook.md#dittofalsestate
   - name: 'DittoCallsDiffer: from the first difference until the next start'
     interval: 1m
@@ -1363,7 +1363,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: A call on chain 1 gave bad another result than its node
+              summary: "A call on chain 1 returned different results in bad and at its endpoint"
               runbook: docs/runbook.md#dittocallsdiffer
       - eval_time: 310m
         alertname: DittoCallsDiffer
@@ -1384,7 +1384,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: Chain 8453 has rules that the release of bad does not know
+              summary: "Chain 8453 uses EVM rules unknown to the release on bad"
               runbook: docs/runbook.md#dittorulesunknown
       - eval_time: 30m
         alertname: DittoRulesUnknown
@@ -1449,7 +1449,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: bad has no vote on what it could vote on - undelivered
+              summary: "bad is losing votes: undelivered"
               runbook: docs/runbook.md#dittovoteslost
   - name: 'DittoSandboxFailing: zygotes that die again and again, or none at all; one that is replaced is fine'
     interval: 1m
@@ -1473,7 +1473,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: The sandbox of bad loses its zygotes
+              summary: "The sandbox zygotes of bad are failing"
               runbook: docs/runbook.md#dittosandboxfailing
   - name: 'DittoSandboxFailing: none ready'
     interval: 1m
@@ -1493,7 +1493,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: The sandbox of bad loses its zygotes
+              summary: "The sandbox zygotes of bad are failing"
               runbook: docs/runbook.md#dittosandboxfailing
   - name: 'DittoOtherEngine: for half an hour: longer than it takes to bring out a release'
     interval: 1m
@@ -1513,7 +1513,7 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: bad gets proposals of another engine
+              summary: "bad is receiving proposals from a different engine"
               runbook: docs/runbook.md#dittootherengine
   - name: 'DittoEquivocation: proven at the aggregator, seen at an operator'
     interval: 1m
@@ -1593,7 +1593,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: Batches are certified at bad and none reaches the chain
+              summary: "bad is certifying batches, but none reaches the chain"
               runbook: docs/runbook.md#dittonothingmined
   - name: 'DittoSubmittingLoses: over an hour, on each chain by itself'
     interval: 1m
@@ -1620,7 +1620,7 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: In an hour bad paid 0.600000 coins more on chain 1 than operations brought back
+              summary: "bad lost 0.600000 coins on submissions to chain 1 in the last hour"
               runbook: docs/runbook.md#dittosubmittingloses
   - name: 'DittoSubmissionsHindered: by what somebody has to mend; waiting for a turn is no hindrance to act on'
     interval: 1m
@@ -1643,5 +1643,5 @@ tests:
               job: ditto-aggregator
               instance: bad
             exp_annotations:
-              summary: 'Submissions of bad are hindered: funds'
+              summary: "bad cannot submit certificates: funds"
               runbook: docs/runbook.md#dittosubmissionshindered
