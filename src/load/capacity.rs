@@ -2,16 +2,17 @@
 
 use std::time::{Duration, Instant};
 
-/// How far an occurrence in work is on average.
-const DONE: f64 = 0.5;
-/// With fewer occurrences in work, time counts only in part: the operator waits for slow ones, and could do others meanwhile.
-const FEW: usize = 4;
-/// The weight of a slot's time with work in the capacity. Operations end in groups, so one slot's count is off by up to a fifth.
+/// The average progress of an occurrence that is in progress.
+const AVERAGE_PROGRESS: f64 = 0.5;
+/// With fewer occurrences in progress, time counts only in part: the operator waits for slow ones and could do more.
+const FULL_CONCURRENCY: usize = 4;
+/// The weight of a slot's busy time in the capacity. Operations end in groups, so a count is off by up to a fifth.
 const WEIGHT: f64 = 0.25;
-/// An operator that was busy for more than this part of the time, with at least so many occurrences, is near its limit. It has a quota
-/// before it is overloaded, because a burst would cost it several slots. With fewer, it may only have waited for a slow one.
+/// An operator that was busy for more than this part of the time, with at least [`MIN_OCCURRENCES`], is near its
+/// limit. It gets a quota before it is overloaded, because a burst would cost it several slots. With fewer
+/// occurrences, it may only have waited for a slow one.
 const BUSY: f64 = 0.6;
-const MANY: usize = 24;
+const MIN_OCCURRENCES: usize = 24;
 /// It stays near its limit down to this part of the time. Otherwise a burst could follow a slot that was a little faster.
 const STILL_BUSY: f64 = 0.4;
 /// The speed in a process's first slot with work may be only this part of that in later ones: it also compiles code and loads contracts.
@@ -22,19 +23,19 @@ const COLD: f64 = 0.6;
 pub(crate) struct Meter {
     /// Occurrences in the time of a slot. `None` while the operator is far from its limit.
     pub capacity: Option<f64>,
-    /// Up to when the time is counted.
+    /// The instant up to which time is counted.
     counted: Option<Instant>,
-    /// The plans in work.
+    /// The plans in progress.
     plans: usize,
-    /// The occurrences in work, now and at the last measurement.
-    in_work: usize,
-    was_in_work: usize,
-    /// The time with work, and the occurrences that ended, since the last measurement.
+    /// The occurrences in progress, now and at the last measurement.
+    in_progress: usize,
+    was_in_progress: usize,
+    /// The busy time, and the occurrences that ended, since the last measurement.
     busy: Duration,
     done: usize,
     /// Whether an occurrence had ended before the last measurement.
     is_warm: bool,
-    /// Whether the capacity rests on the first slot with work alone. The next measurement replaces it.
+    /// Whether the capacity is based on the first busy slot alone. The next measurement replaces it.
     is_guess: bool,
 }
 
@@ -47,7 +48,7 @@ pub(crate) struct Period {
     pub begun: usize,
     /// Whether it had more work than time.
     pub is_overloaded: bool,
-    /// The most occurrences of a recent slot before it that had time for all.
+    /// The most occurrences in a recent earlier slot that was not overloaded.
     pub most_before: usize,
 }
 
@@ -58,7 +59,7 @@ impl Meter {
         *self.count_of(is_occurrence) += 1;
     }
 
-    /// What has begun ends.
+    /// A plan or an occurrence ends.
     pub fn end(&mut self, is_occurrence: bool, now: Instant) {
         self.count_time(now);
         self.done += usize::from(is_occurrence);
@@ -68,20 +69,21 @@ impl Meter {
 
     /// The work that has begun and is not done, in occurrences.
     pub fn left(&self) -> f64 {
-        (1.0 - DONE) * self.in_work as f64
+        (1.0 - AVERAGE_PROGRESS) * self.in_progress as f64
     }
 
     /// Adapts the capacity to the work since the last measurement. `length` is that of a slot.
     pub fn measure(&mut self, period: Period, now: Instant, length: Duration) {
         self.count_time(now);
         let (busy, done) = (std::mem::take(&mut self.busy), std::mem::take(&mut self.done));
-        let more_in_work = self.in_work as f64 - std::mem::replace(&mut self.was_in_work, self.in_work) as f64;
+        let more_in_progress =
+            self.in_progress as f64 - std::mem::replace(&mut self.was_in_progress, self.in_progress) as f64;
         let cold = if self.is_warm || period.is_overloaded { 1.0 } else { COLD };
         let was_guess = std::mem::replace(&mut self.is_guess, !self.is_warm);
         self.is_warm |= done > 0;
         let used = if busy < period.passed { busy.div_duration_f64(period.passed) } else { 1.0 };
         let near = if self.capacity.is_some() { STILL_BUSY } else { BUSY };
-        let is_near_limit = used > near && period.begun >= MANY;
+        let is_near_limit = used > near && period.begun >= MIN_OCCURRENCES;
         // Without a capacity, earlier slots had time to spare.
         let before = period.most_before as f64 / BUSY;
         if !period.is_overloaded && !is_near_limit {
@@ -95,7 +97,7 @@ impl Meter {
         let busy = busy.div_duration_f64(length);
         // With time to spare, an operator waits less for its node, and its work does not compete with its votes. So at its limit it
         // may be slower than it seems: the capacity lies between two bounds, which are equal when it was busy all the time.
-        let most = (done as f64 + DONE * more_in_work).max(0.0) / busy / cold;
+        let most = (done as f64 + AVERAGE_PROGRESS * more_in_progress).max(0.0) / busy / cold;
         let least = most * used.sqrt().max(BUSY);
         let weight = WEIGHT * busy.min(2.0);
         self.capacity = Some(match self.capacity {
@@ -109,12 +111,13 @@ impl Meter {
     }
 
     fn count_of(&mut self, is_occurrence: bool) -> &mut usize {
-        if is_occurrence { &mut self.in_work } else { &mut self.plans }
+        if is_occurrence { &mut self.in_progress } else { &mut self.plans }
     }
 
     fn count_time(&mut self, now: Instant) {
         let since = self.counted.unwrap_or(now);
-        let part = if self.plans > 0 { 1.0 } else { self.in_work.min(FEW) as f64 / FEW as f64 };
+        let part =
+            if self.plans > 0 { 1.0 } else { self.in_progress.min(FULL_CONCURRENCY) as f64 / FULL_CONCURRENCY as f64 };
         self.busy += now.saturating_duration_since(since).mul_f64(part);
         self.counted = Some(since.max(now));
     }
@@ -128,20 +131,20 @@ mod tests {
     const SLOT: Duration = Duration::from_secs(2);
 
     impl Meter {
-        /// Does so many occurrences together, from one instant to another.
+        /// Runs `count` occurrences together, from one instant to another.
         pub(crate) fn work(&mut self, count: usize, from: Instant, to: Instant) {
             (0..count).for_each(|_| self.begin(true, from));
             (0..count).for_each(|_| self.end(true, to));
         }
 
-        /// The occurrences that ended since the last measurement, and the plans and occurrences in work.
+        /// The occurrences that ended since the last measurement, and the plans and occurrences in progress.
         pub(crate) fn counts(&self) -> (usize, usize) {
-            (self.done, self.plans + self.in_work)
+            (self.done, self.plans + self.in_progress)
         }
 
-        /// As if so many occurrences had been in work since before the last measurement.
+        /// Acts as if `count` occurrences had been in progress since before the last measurement.
         pub(crate) fn hold(&mut self, count: usize) {
-            (self.in_work, self.was_in_work) = (count, count);
+            (self.in_progress, self.was_in_progress) = (count, count);
         }
     }
 
@@ -149,7 +152,7 @@ mod tests {
         Period { passed: SLOT, begun, is_overloaded: true, most_before: 0 }
     }
 
-    /// The capacity after slots in each of which so many occurrences took this part of the time.
+    /// The capacity after slots in each of which `count` occurrences took this part of the time.
     fn after(capacity: f64, slots: u32, count: usize, part: f64) -> f64 {
         let (mut meter, zero) = (Meter { capacity: Some(capacity), is_warm: true, ..Meter::default() }, Instant::now());
         for start in (0..slots).map(|slot| zero + SLOT * slot) {
@@ -168,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn an_occurrence_that_is_in_work_at_a_measurement_counts_for_both_slots() {
+    fn an_occurrence_in_progress_at_a_measurement_counts_for_both_slots() {
         let (mut meter, zero) = (Meter { is_warm: true, ..Meter::default() }, Instant::now());
         (0..100).for_each(|_| meter.begin(true, zero));
         meter.measure(overloaded(100), zero + SLOT, SLOT);
@@ -180,7 +183,7 @@ mod tests {
 
     #[test]
     fn a_slow_workflow_does_not_bring_an_operator_near_its_limit() {
-        for (slow, is_near_limit) in [(1, false), (FEW, true)] {
+        for (slow, is_near_limit) in [(1, false), (FULL_CONCURRENCY, true)] {
             let (mut meter, zero) = (Meter::default(), Instant::now());
             meter.work(30, zero, zero + SLOT / 10);
             meter.work(slow, zero + SLOT / 10, zero + SLOT);

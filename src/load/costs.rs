@@ -14,15 +14,15 @@ use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.
-const MUCH: Duration = Duration::from_millis(100);
+const EXPENSIVE_CPU_TIME: Duration = Duration::from_millis(100);
 /// Most expensive workflows that are remembered; when exceeded, the memory is cleared.
-const REMEMBERED: usize = 65_536;
+const MAX_WORKFLOWS: usize = 65_536;
 
 /// The expensive workflows, and the permits that they share.
 #[derive(Debug)]
 pub struct Costs {
     costly: Mutex<HashSet<WorkflowId>>,
-    places: Semaphore,
+    permits: Semaphore,
 }
 
 /// Permission to run; holds the permit of an expensive workflow.
@@ -32,20 +32,20 @@ impl Costs {
     /// For a sandbox with this many workers, one per processor.
     #[must_use]
     pub fn new(workers: usize) -> Self {
-        Self { costly: Mutex::default(), places: Semaphore::new(workers.div_ceil(2).max(1)) }
+        Self { costly: Mutex::default(), permits: Semaphore::new(workers.div_ceil(2).max(1)) }
     }
 
     /// Records the CPU time of a run. Ignores runs that did not finish: they may have been stopped early, or never
     /// started.
     pub fn note(&self, workflow: WorkflowId, took: Duration, to_its_end: bool) {
         let mut costly = self.lock();
-        if took < MUCH {
+        if took < EXPENSIVE_CPU_TIME {
             if to_its_end {
                 costly.remove(&workflow);
             }
             return;
         }
-        if costly.len() >= REMEMBERED {
+        if costly.len() >= MAX_WORKFLOWS {
             costly.clear();
         }
         costly.insert(workflow);
@@ -62,9 +62,9 @@ impl Costs {
         if !self.are_high(workflow) {
             return Some(None);
         }
-        let place = until.within(self.places.acquire()).await?;
+        let permit = until.within(self.permits.acquire()).await?;
         // The semaphore is never closed.
-        place.ok().map(Some)
+        permit.ok().map(Some)
     }
 
     fn lock(&self) -> MutexGuard<'_, HashSet<WorkflowId>> {
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn who_takes_much_waits_for_its_like_and_nobody_else_does() {
+    async fn only_expensive_workflows_wait_for_each_other() {
         let costs = Costs::new(2);
         let now = || Deadline::after(Duration::ZERO);
         for spinning in [1, 2] {

@@ -1,8 +1,8 @@
 //! Lets overloaded operators agree on one [quota](crate::load::quota), so that their votes are equal and no work lacks a quorum.
 //!
-//! An operator that puts work off tells its peers how much it can do in the next slot. The agreed quota is the number beyond which
-//! no quorum is left, by the operators' own word. Who says nothing has no limit. So only operators that could prevent a quorum anyway
-//! can lower it.
+//! An operator that defers work sends its peers an offer: how much it can do in the next slot. The agreed quota is
+//! the largest number that a quorum can do, according to the offers. An operator without an offer counts as
+//! unlimited. So only operators that could prevent a quorum anyway can lower the quota.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::wire::Offer;
 use parking_lot::{Mutex, MutexGuard};
 
-/// Offers are for so many slots after the present one at most: one for working ahead, the next one, and one for another clock.
+/// How many slots ahead an offer may be: one for working ahead, one for the next slot, and one for clock skew.
 const AHEAD: Slot = 3;
 
 /// The offers of all operators for the slots around the present one.
@@ -35,7 +35,7 @@ impl Offers {
         Arc::new(Self { transport, sets, clock, quotas: Mutex::default() })
     }
 
-    /// Tells the peers this member's quota for a slot. `None` is told once, after a quota.
+    /// Sends this member's quota for a slot to the peers. `None` is sent once, to withdraw a quota.
     pub async fn make(&self, slot: Slot, set: &OperatorSet, member: usize, quota: Option<usize>) {
         let (Some(own), Ok(member)) = (set.members.get(member), u32::try_from(member)) else { return };
         let quota = quota.and_then(|quota| u32::try_from(quota).ok()).unwrap_or(Offer::UNLIMITED);
@@ -49,7 +49,7 @@ impl Offers {
         }
     }
 
-    /// Takes a peer's message. It is never accepted, because then it would be forwarded.
+    /// Handles a peer's message. It is never accepted, because then it would be forwarded.
     pub fn hear(&self, bytes: &[u8], from: Role) -> Acceptance {
         let Ok(offer) = Offer::decode(bytes) else {
             metrics::counter!("ditto_operator_undecodable_total").increment(1);
@@ -85,7 +85,7 @@ impl Offers {
         usize::try_from(quota).ok()
     }
 
-    /// An operator's limit in a slot. One that is behind makes its offer late, so that of the slot before counts until then.
+    /// An operator's limit in a slot. An operator that is behind offers late, so its previous offer counts until then.
     fn of(&self, controller: Address, slot: Slot) -> Option<u32> {
         let quotas = self.quotas();
         let last = quotas.range(slot.saturating_sub(1)..=slot).rev().find_map(|(_, quotas)| quotas.get(&controller));

@@ -1,9 +1,9 @@
 //! Decides how many of a slot's occurrences a busy operator attempts, before it begins any.
 //!
-//! The quota is what the operator [can do](crate::load::capacity) in the time of a slot. It is a little less while the operator is behind, and more
-//! while it is ahead. So an overloaded operator works like one that has just enough to do: early, in large groups, and to the end.
-//! All operators take the same [order](crate::pipeline::plan::due::Position) from its beginning. Overloaded ones also [agree](crate::load::offers)
-//! on the number.
+//! The quota is the operator's [capacity](crate::load::capacity) for one slot. It is a little less while the operator
+//! is behind, and more while it is ahead. So an overloaded operator works like one that has just enough to do: it
+//! starts early, works in large groups, and finishes its work. All operators take occurrences from the start of the
+//! same [order](crate::pipeline::plan::due::Position). Overloaded ones also [agree](crate::load::offers) on the number.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,33 +15,33 @@ use tokio::sync::Notify;
 
 use crate::load::capacity::{Meter, Period};
 
-/// How long before the next slot's pins are known the last occurrence should begin, in slots. A longer lead would leave the processors
-/// idle. With a shorter one, a slow moment would make the work miss the performer's cut-off.
+/// How long before the next slot's pins are known the last occurrence should begin, in slots. A longer lead would
+/// leave the processors idle. With a shorter one, a brief delay would make the work miss the performer's cut-off.
 const LEAD: f64 = 0.15;
-/// The same for an operator that works ahead. It has more occurrences in work at once, and the last ones take longer.
+/// The same for an operator that works ahead. It has more occurrences in progress, and the last ones take longer.
 const EARLY_LEAD: f64 = 0.35;
-/// The part of a difference from that lead that one slot makes up for. More would let the quotas of equal machines jump apart.
+/// The part of a deviation from that lead that one slot corrects. More would make equal machines' quotas diverge.
 const GAIN: f64 = 0.5;
 /// A longer lead counts up to this much. The operations of a much larger quota would reach the chain late.
 const MOST_GAINED: f64 = 0.3;
-/// So much work may be left when the next pins are known, in slots. More counts against the lead, although it has begun.
+/// The work that may be left when the next pins are known, in slots. More counts against the lead, even if begun.
 const OVERLAP: f64 = 0.3;
-/// While an operator does all that is due, it has room for so many times that, or its capacity, if it can do it in time.
-const ROOM: f64 = 1.3;
-/// In time means by this part of the slot, if it works ahead. To use up a lead costs nothing, but what is put off waits for slots. Later, the
-/// performer's cut-off would divide the work between ranks.
+/// An operator that keeps up may attempt this multiple of its recent load or its capacity, if it can finish in time.
+const HEADROOM: f64 = 1.3;
+/// The part of the slot by which an operator that works ahead must finish. Using up a lead costs nothing, whereas
+/// deferred work waits for several slots. Any later, the performer's cut-off would divide the work between ranks.
 const IN_TIME: f64 = 0.7;
-/// The speed with workflows that an operator has not run lately, as a part of that with others: it must fetch their state first.
-const NEW: f64 = 0.7;
-/// An operator follows the agreed quota if that is at most so many times its own. Equal machines measure themselves that differently.
+/// The relative speed of workflows that an operator has not run recently: it must fetch their state first.
+const NEW_WORKFLOW_SPEED: f64 = 0.7;
+/// An operator follows an agreed quota up to this multiple of its own. Equal machines' measurements differ that much.
 const STRETCH: f64 = 1.4;
-/// The least quota: with fewer, a slot's fixed work would be all that is measured.
-const LEAST: usize = 8;
-/// An operator checks so many times the triggers that it needs, because some are not due: in the first slot with a quota, which may
-/// follow a single burst, and in later ones.
+/// The minimum quota: with less, only a slot's fixed overhead would be measured.
+const MIN_QUOTA: usize = 8;
+/// An operator checks this multiple of the triggers that it needs, because some are not due: in the first slot with a
+/// quota, which may follow a single burst, and in later ones.
 const FIRST_RESERVE: f64 = 2.0;
 const RESERVE: f64 = 1.15;
-/// For so many slots, a slot's counts say something about the load.
+/// The number of slots for which a slot's counts are relevant to the load.
 const SLOTS: u64 = 8;
 
 /// The quotas of an operator's slots.
@@ -60,23 +60,23 @@ struct State {
     meter: Meter,
 }
 
-/// What happened in a slot.
+/// The counts of one slot.
 #[derive(Clone, Copy, Debug, Default)]
 struct Counts {
     quota: Option<usize>,
-    /// If no more than so many are due, all are attempted in spite of the quota: that costs only lead.
+    /// If at most this many are due, all are attempted in spite of the quota: that costs only lead.
     room: usize,
     /// Whether operators have agreed on the quota.
     is_agreed: bool,
-    /// What the operator offered for the next slot.
+    /// The operator's offer for the next slot.
     offered: Option<usize>,
     planned: Option<Instant>,
     /// The operator's [lead](Timing::spare) when the slot was planned.
     spare: f64,
     /// Workflows whose triggers were checked, and those that were left out.
-    looked: usize,
+    checked: usize,
     left_out: usize,
-    /// Those that were due, those within the quota, and those that began.
+    /// Occurrences that were due, that were within the quota, and that began.
     due: usize,
     admitted: usize,
     begun: usize,
@@ -84,7 +84,7 @@ struct Counts {
 }
 
 impl Counts {
-    /// The most that are attempted, by what is known to be due.
+    /// The most occurrences to attempt, given the number known to be due.
     fn limit(&self) -> Option<usize> {
         let beyond = self.due.saturating_sub(self.room);
         let room = match beyond {
@@ -104,10 +104,10 @@ impl Counts {
     }
 
     /// How many triggers the next slot checks to fill its quota.
-    fn looks_for(&self, quota: usize) -> usize {
+    fn triggers_to_check(&self, quota: usize) -> usize {
         let reserve = if self.has_put_off() { RESERVE } else { FIRST_RESERVE };
         // Infinite if none was due.
-        (quota.saturating_add(LEAST) as f64 * reserve * self.looked.max(self.due).max(1) as f64 / self.due as f64)
+        (quota.saturating_add(MIN_QUOTA) as f64 * reserve * self.checked.max(self.due).max(1) as f64 / self.due as f64)
             as usize
     }
 
@@ -135,8 +135,8 @@ pub struct Timing {
 }
 
 impl Timing {
-    /// How much earlier than wanted the last slot's last occurrence began, in slots. Negative if the operator is behind. What has begun
-    /// still takes so many slots as are `left`.
+    /// How much earlier than wanted the last slot's last occurrence began, in slots. Negative if the operator is
+    /// behind. The work in progress still takes `left` slots.
     fn spare(&self, last: &Counts, left: f64, length: Duration) -> f64 {
         let ready = last.last_begun.filter(|_| last.have_all_begun()).unwrap_or(self.now);
         let lead = (self.now + self.until_start).saturating_duration_since(ready);
@@ -146,7 +146,7 @@ impl Timing {
         (lead.div_duration_f64(length) - wanted).min(at_most)
     }
 
-    /// The time for the slot's work, in slots, after what is `left` of the last one.
+    /// The time available for the slot's work, in slots, after the work `left` from the previous slot.
     fn time(&self, left: f64, length: Duration) -> f64 {
         let until = IN_TIME.max(1.0 - self.ahead.div_duration_f64(length));
         self.until_start.div_duration_f64(length) + until - left
@@ -155,10 +155,10 @@ impl Timing {
 
 /// The quota that makes up for a part of a [lead](Timing::spare).
 fn with_lead(capacity: f64, spare: f64) -> usize {
-    ((capacity * (1.0 + GAIN * spare.min(MOST_GAINED))) as usize).max(LEAST)
+    ((capacity * (1.0 + GAIN * spare.min(MOST_GAINED))) as usize).max(MIN_QUOTA)
 }
 
-/// Counts as time with work until it is dropped.
+/// A guard that counts as busy time until it is dropped.
 #[derive(Debug)]
 pub struct Work {
     quota: Arc<Quota>,
@@ -189,7 +189,7 @@ impl Quota {
         self.work(false)
     }
 
-    /// How many of so many more due occurrences are attempted.
+    /// Returns how many of `due` further due occurrences are attempted.
     pub fn admit(&self, slot: Slot, due: usize) -> usize {
         let mut state = self.state();
         let Some(counts) = state.slots.get_mut(&slot) else { return due };
@@ -198,7 +198,7 @@ impl Quota {
         admitted
     }
 
-    /// What this operator can do in the slot after a planned one, if that one puts work off. It will keep to that.
+    /// This operator's offer for the slot after a planned one, if that one defers work. The offer is binding.
     pub fn offer(&self, slot: Slot) -> Option<usize> {
         self.state().offer(slot)
     }
@@ -215,12 +215,12 @@ impl Quota {
         self.work(true)
     }
 
-    /// Whether a slot's quota leaves something out.
+    /// Whether a slot's quota defers work.
     pub fn has_put_off(&self, slot: Slot) -> bool {
         self.state().slots.get(&slot).is_some_and(Counts::has_put_off)
     }
 
-    /// Whether a recent slot's quota left something out.
+    /// Whether a recent slot's quota deferred work.
     pub fn has_lately_put_off(&self) -> bool {
         self.state().has_lately_put_off()
     }
@@ -264,35 +264,35 @@ impl State {
         // If the last slot only waited for an endpoint, this one can do what those before it did.
         let least = if self.meter.capacity.is_none() { most_done } else { 0 };
         let capacity = self.measure(&last, timing.now, length);
-        let left = capacity.map_or(0.0, |capacity| self.meter.left() / capacity.max(LEAST as f64));
-        // A slot in which the operator sat out gives it no lead.
+        let left = capacity.map_or(0.0, |capacity| self.meter.left() / capacity.max(MIN_QUOTA as f64));
+        // A slot that the operator skipped gives it no lead.
         let follows = self.slots.contains_key(&slot.saturating_sub(1));
         let spare = if follows { timing.spare(&last, left, length) } else { 0.0 };
         let own = capacity.map(|capacity| match last.is_overloaded() {
             true => with_lead(capacity, spare).max(least),
             // Then the capacity was measured with new work.
             false if self.has_lately_put_off() => with_lead(capacity, spare),
-            false => with_lead(capacity * NEW, spare),
+            false => with_lead(capacity * NEW_WORKFLOW_SPEED, spare),
         });
         let room = capacity.map_or(0, |capacity| {
-            let wanted = if last.is_overloaded() { capacity } else { ROOM * capacity.max(most_done as f64) };
+            let wanted = if last.is_overloaded() { capacity } else { HEADROOM * capacity.max(most_done as f64) };
             with_lead(capacity, spare).max(wanted.min(capacity * timing.time(left, length)) as usize)
         });
-        // Others count on an offer. Operators are often delayed together, and if they all did less, the rest would work in vain.
+        // Peers rely on an offer. Operators are often delayed together; if they all did less, the rest would waste work.
         let offered = last.offered.filter(|_| follows).unwrap_or_default();
         let is_in_reach =
             |agreed: &usize| *agreed <= offered || own.is_none_or(|own| *agreed as f64 <= STRETCH * own as f64);
         let agreed = agreed.filter(is_in_reach);
-        let quota = agreed.or(own).map(|quota| quota.max(LEAST));
-        let looked = quota.map_or(triggers, |quota| {
+        let quota = agreed.or(own).map(|quota| quota.max(MIN_QUOTA));
+        let checked = quota.map_or(triggers, |quota| {
             tracing::debug!(slot, quota, room, capacity, own, agreed, spare, "this operator has a quota");
-            triggers.min(last.looks_for(quota.max(room)))
+            triggers.min(last.triggers_to_check(quota.max(room)))
         });
-        let (planned, left_out) = (Some(timing.now), triggers - looked);
+        let (planned, left_out) = (Some(timing.now), triggers - checked);
         let is_agreed = agreed.is_some();
         self.slots
-            .insert(slot, Counts { quota, room, is_agreed, planned, spare, looked, left_out, ..Counts::default() });
-        looked
+            .insert(slot, Counts { quota, room, is_agreed, planned, spare, checked, left_out, ..Counts::default() });
+        checked
     }
 
     fn has_lately_put_off(&self) -> bool {
@@ -321,7 +321,7 @@ impl State {
     }
 }
 
-/// The most occurrences of a slot that had time for all.
+/// The most occurrences in any slot that was not overloaded.
 fn most_done<'a>(slots: impl Iterator<Item = &'a Counts>) -> usize {
     slots.filter(|counts| !counts.is_overloaded()).map(|counts| counts.begun).max().unwrap_or_default()
 }

@@ -15,7 +15,7 @@ pub struct Gate(Mutex<State>);
 enum State {
     #[default]
     Open,
-    /// These wait, in order: at most two for each occurrence of the slot.
+    /// The queued effects, in order: at most two for each occurrence of the slot.
     Shut(Vec<BoxFuture<'static, ()>>),
     /// The slot began with other pins, or not at all.
     Void,
@@ -34,7 +34,7 @@ impl Gate {
         Self(Mutex::new(State::Shut(Vec::new())))
     }
 
-    /// Carries an effect out: now, when the gate opens, or never.
+    /// Runs an effect: now, when the gate opens, or never.
     pub async fn pass(&self, effect: impl Future<Output = ()> + Send + 'static) {
         match &mut *self.state() {
             State::Open => {}
@@ -44,7 +44,7 @@ impl Gate {
         effect.await;
     }
 
-    /// Carries out what has waited, in the order in which it came. Later effects do not overtake it.
+    /// Runs the queued effects in order. Later effects do not overtake them.
     pub async fn open(&self) {
         loop {
             let waiting = {
@@ -62,7 +62,7 @@ impl Gate {
         }
     }
 
-    /// Drops what waits, and all that follows. A gate that is open stays so.
+    /// Drops the queued effects and all later ones. An open gate stays open.
     pub fn void(&self) {
         let mut state = self.state();
         if matches!(*state, State::Shut(_)) {
@@ -70,7 +70,7 @@ impl Gate {
         }
     }
 
-    /// Whether the work behind it is of no use.
+    /// Whether the slot's effects are dropped, which makes further work on it useless.
     #[must_use]
     pub fn is_void(&self) -> bool {
         matches!(*self.state(), State::Void)

@@ -54,7 +54,7 @@ pub async fn listen(
                 }
             },
             Some(Event::Gossip { topic: Topic::Votes, bytes, from, role, token }) => {
-                let (acceptance, batch) = worth_passing_on(&bytes, &sets);
+                let (acceptance, batch) = validate_vote(&bytes, &sets);
                 transport.report(token, acceptance);
                 if let (Acceptance::Accept, Some(batch)) = (acceptance, batch) {
                     standby.gossiped(batch, bytes, from, role);
@@ -96,7 +96,7 @@ pub async fn listen(
 
 /// Reject undecodable votes, which penalises the sender. Ignore votes of unknown members: another node may know
 /// their set. The aggregator checks signatures, in groups.
-fn worth_passing_on(bytes: &[u8], sets: &AcceptedSets) -> (Acceptance, Option<BatchId>) {
+fn validate_vote(bytes: &[u8], sets: &AcceptedSets) -> (Acceptance, Option<BatchId>) {
     let Ok(vote) = wire::Vote::decode(bytes) else { return (Acceptance::Reject, None) };
     let worth = sets.get().member(vote.set_id, vote.attester).is_some_and(|member| member.power > 0);
     (if worth { Acceptance::Accept } else { Acceptance::Ignore }, Some(vote.batch))
@@ -129,7 +129,7 @@ mod tests {
     use std::time::Duration;
 
     #[test]
-    fn who_has_lost_its_stake_is_still_heard_under_the_set_before() {
+    fn a_member_that_lost_its_stake_is_still_accepted_under_the_previous_set() {
         let set = |id, power| {
             let (somebody, key) = (Address::repeat_byte(1), SecretKey::derive(&[1; 32]).unwrap().public());
             let member = Member { controller: somebody, signer: somebody, power, key };
@@ -141,13 +141,13 @@ mod tests {
             let batch = BatchId { proposal: B256::repeat_byte(7), index: 0 };
             let verdicts = VerdictVector::from_bytes(&[0]).unwrap();
             let vote = wire::Vote { batch, set_id, attester: 0, verdicts, signature: [0; 96] };
-            worth_passing_on(&vote.encode().unwrap(), &sets).0
+            validate_vote(&vote.encode().unwrap(), &sets).0
         };
         assert_eq!([1, 2, 3].map(heard), [Acceptance::Ignore, Acceptance::Accept, Acceptance::Ignore]);
     }
 
     #[tokio::test]
-    async fn what_is_no_message_of_ours_is_rejected_and_counted() {
+    async fn an_undecodable_message_is_rejected_and_counted() {
         let undecodable = || measured("ditto_operator_undecodable_total", &[]);
         let before = undecodable();
         let (events, listening) = mpsc::channel(8);

@@ -1,15 +1,15 @@
-//! This operator's own knowledge about workflows with one operation in flight at a time.
+//! This operator's local records of serial workflows, which have one operation in flight at a time.
 //!
-//! The chain executes only one of several operations for the same state, because they share a nonce. The state here
-//! avoids useless work, and prevents late retries of moments at which there was nothing to do:
+//! The chain executes only one of several operations for the same state, because they share a nonce. These records
+//! avoid useless work, and prevent late retries of due times at which there was nothing to do:
 //!
-//! - **under way**: the slot of the last operation that this operator approved. Until its validity is over, or the
-//!   chain shows its outcome, the chain would refuse another one. An overloaded operator plans a slot before it has approved anything
-//!   of the last one, so all that it attempted there counts.
-//! - **came to nothing**: the last moment of a schedule at which there was nothing to do. It is stored on disk, so
+//! - **in flight**: the slot of the last operation that this operator approved. Until its validity is over, or the
+//!   chain shows its outcome, the chain would refuse another one. An overloaded operator plans a slot before it has
+//!   approved anything in the previous one, so every workflow that it attempted there counts as in flight.
+//! - **no operation**: the last due time of a schedule at which there was nothing to do. It is stored on disk, so
 //!   that after a restart "at noon, if the price is below 100" does not execute at one o'clock.
 //!
-//! An operator that was offline lacks this knowledge and follows the others. If there was nothing to do, more than
+//! An operator that was offline has no such record and follows the majority. If there was nothing to do, more than
 //! a third of the power knows that and prevents a quorum for a late operation; if only the quorum was missing, no
 //! operator objects to a retry.
 
@@ -23,27 +23,27 @@ use ditto_runtime::store::{
 };
 use parking_lot::Mutex;
 
-/// Workflow -> the slot of the last moment at which there was nothing to do.
+/// Workflow -> the slot of the last due time at which there was nothing to do.
 const NOTHING: TableDefinition<'static, u64, u64> = TableDefinition::new("nothing");
 /// The file name in the state directory.
 const FILE: &str = "moments.redb";
 const SCHEMA: u32 = 1;
 /// Slots for which an occurrence without result is remembered, for workflows with several operations in flight:
 /// longer than any occurrence is carried over.
-const REMEMBERED: Slot = 512;
+const RETENTION_SLOTS: Slot = 512;
 
-/// This operator's own knowledge of workflows.
+/// This operator's local records of workflows.
 #[derive(Default)]
 pub struct Turns {
-    known: Mutex<Known>,
+    known: Mutex<Records>,
     writer: Option<Writer>,
 }
 
 #[derive(Default)]
-struct Known {
-    /// The first and the last slot with an approved operation, since the chain last showed one. They all have the same nonce.
+struct Records {
+    /// The first and last slot with an approved operation since the chain last showed one. All have the same nonce.
     under_way: HashMap<WorkflowId, (Slot, Slot)>,
-    /// The last slot with more work than time, and the workflows that were attempted in it.
+    /// The last overloaded slot, and the workflows that were attempted in it.
     attempted: (Slot, HashSet<WorkflowId>),
     nothing: HashMap<WorkflowId, Slot>,
     /// Changes that are not on the disk yet.
@@ -61,7 +61,7 @@ impl Turns {
         let (network, key) = (network.to_owned(), key.to_owned());
         let identity = StoreIdentity { network, key, kind: "moments".into(), schema: SCHEMA };
         let path = state_dir.join(FILE);
-        // Nothing stops when its disk fails, so it has to go on by itself when the disk works again.
+        // A disk failure does not stop the operator, so the store must recover by itself when the disk works again.
         let open = move || Store::open(&path, &identity);
         let writer = Writer::reopening("moments", &WriterConfig::default(), open)?;
         let nothing = writer.store().read(|tx| match tx.open_table(NOTHING) {
@@ -72,7 +72,7 @@ impl Turns {
             Err(redb::TableError::TableDoesNotExist(_)) => Ok(HashMap::new()),
             Err(error) => Err(error.into()),
         });
-        let known = Known { nothing: nothing?, ..Known::default() };
+        let known = Records { nothing: nothing?, ..Records::default() };
         Ok(Self { known: Mutex::new(known), writer: Some(writer) })
     }
 
@@ -94,7 +94,7 @@ impl Turns {
         (*first, *last) = (slot.min(*first), slot.max(*last));
     }
 
-    /// Records the workflows that this operator attempts in a slot with more work than time.
+    /// Records the workflows that this operator attempts in an overloaded slot.
     pub fn attempts(&self, slot: Slot, workflows: impl IntoIterator<Item = WorkflowId>) {
         let attempted = &mut self.known().attempted;
         if attempted.0 != slot {
@@ -103,14 +103,14 @@ impl Turns {
         attempted.1.extend(workflows);
     }
 
-    /// Whether this slot or a later one had more work than time.
+    /// Whether this slot or a later one was overloaded.
     pub(super) fn was_overloaded(&self, since: Slot) -> bool {
         let (slot, attempted) = &self.known().attempted;
         *slot >= since && !attempted.is_empty()
     }
 
-    /// Whether the slot before this one had more work than time, and attempted a workflow. `executed` is the slot of its last operation
-    /// that the chain shows.
+    /// Whether the previous slot was overloaded and attempted a workflow. `executed` is the slot of the workflow's last
+    /// operation that the chain shows.
     pub(super) fn was_just_attempted(&self, workflow: WorkflowId, slot: Slot, executed: Option<Slot>) -> bool {
         let (before, attempted) = &self.known().attempted;
         before + 1 == slot && executed < Some(*before) && attempted.contains(&workflow)
@@ -125,7 +125,7 @@ impl Turns {
         known.under_way.get(&workflow).map(|(_, last)| *last)
     }
 
-    /// Records that there was nothing to do for a workflow at a moment.
+    /// Records that there was nothing to do for a workflow at a due time.
     pub fn came_to_nothing(&self, workflow: WorkflowId, moment: Slot) {
         let known = &mut *self.known();
         let last = known.nothing.entry(workflow).or_default();
@@ -137,7 +137,7 @@ impl Turns {
         }
     }
 
-    /// Whether there was nothing to do at this moment, or at a later one.
+    /// Whether there was nothing to do at this due time, or at a later one.
     pub(super) fn is_over(&self, workflow: WorkflowId, moment: Slot) -> bool {
         self.known().nothing.get(&workflow).is_some_and(|last| *last >= moment)
     }
@@ -146,7 +146,7 @@ impl Turns {
     pub fn occurrence_came_to_nothing(&self, occurrence: Occurrence) {
         let known = &mut *self.known();
         known.occurrences.insert((occurrence.slot, occurrence.workflow));
-        let oldest = occurrence.slot.saturating_sub(REMEMBERED);
+        let oldest = occurrence.slot.saturating_sub(RETENTION_SLOTS);
         known.occurrences = known.occurrences.split_off(&(oldest, 0));
     }
 
@@ -171,7 +171,7 @@ impl Turns {
             Ok(())
         });
         if let Err(error) = written.await {
-            tracing::warn!(%error, "cannot save at which moments workflows had nothing to do");
+            tracing::warn!(%error, "cannot save the due times that produced no operation");
             let mut known = self.known();
             for (workflow, slot) in news {
                 known.unsaved.entry(workflow).or_insert(slot);
@@ -179,7 +179,7 @@ impl Turns {
         }
     }
 
-    fn known(&self) -> parking_lot::MutexGuard<'_, Known> {
+    fn known(&self) -> parking_lot::MutexGuard<'_, Records> {
         self.known.lock()
     }
 }
@@ -190,7 +190,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn what_came_to_nothing_is_known_after_a_restart() {
+    async fn due_times_without_an_operation_survive_a_restart() {
         let state = tempfile::tempdir().unwrap();
         let open = || Turns::open(state.path(), "test/eip155:1", "key").unwrap();
         let turns = open();
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_file_is_put_aside() {
+    fn a_damaged_file_is_renamed() {
         let state = tempfile::tempdir().unwrap();
         std::fs::write(state.path().join(FILE), "not a database").unwrap();
         assert!(Turns::open(state.path(), "test/eip155:1", "key").is_err());
@@ -234,12 +234,12 @@ mod tests {
     }
 
     #[test]
-    fn occurrences_are_forgotten_when_none_is_carried_over_so_long() {
+    fn occurrences_are_forgotten_once_they_are_too_old_to_be_carried_over() {
         let turns = Turns::default();
         let at = |slot| Occurrence { workflow: 3, slot };
         turns.occurrence_came_to_nothing(at(10));
         assert!(turns.occurrence_is_over(at(10)) && !turns.occurrence_is_over(at(11)));
-        turns.occurrence_came_to_nothing(at(10 + REMEMBERED + 1));
+        turns.occurrence_came_to_nothing(at(10 + RETENTION_SLOTS + 1));
         assert!(!turns.occurrence_is_over(at(10)));
     }
 }

@@ -37,9 +37,9 @@ const STEP_PERCENT: u64 = 25;
 /// Attesters get no results after [`SlotContext::findings_until`], and need some time themselves.
 const LAST_PERCENT: u64 = 140;
 /// Pause before a proposal is gossiped again.
-const AGAIN: Duration = Duration::from_millis(10);
+const GOSSIP_RETRY_DELAY: Duration = Duration::from_millis(10);
 /// Longest pause between two checks of open slots, so that a changed clock is noticed.
-const LOOK: Duration = Duration::from_millis(100);
+const TICK_INTERVAL: Duration = Duration::from_millis(100);
 /// Most open slots.
 const SLOTS: usize = 4;
 /// Size of a message without call data, per task and in total: the encodings, rounded up.
@@ -52,7 +52,7 @@ pub struct Propose {
     pub network: Arc<NetworkConfig>,
     /// The slots' clock.
     pub clock: SlotClock,
-    /// Where consents are valid.
+    /// The domain of consents.
     pub domain: SigningDomain,
     /// This operator's engines.
     pub engines: Engines,
@@ -60,7 +60,7 @@ pub struct Propose {
     pub signer: PrivateKeySigner,
     /// Largest message on the network, in bytes.
     pub max_message_bytes: usize,
-    /// Sends messages to the others.
+    /// Sends messages to peers.
     pub transport: Arc<dyn Transport>,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
@@ -74,7 +74,7 @@ pub struct Propose {
 }
 
 /// A task of this operator, with its hashes.
-type Own = (Task, TaskHashes);
+type OwnTask = (Task, TaskHashes);
 
 /// State of a slot.
 pub struct OpenSlot {
@@ -131,7 +131,7 @@ impl Actor for Propose {
 
     fn next_tick(&self) -> Option<Instant> {
         let open = self.open.iter().filter(|(_, open)| !open.done);
-        open.map(|(slot, open)| self.opens_in(*slot, open)).min().map(|left| Instant::now() + left.min(LOOK))
+        open.map(|(slot, open)| self.opens_in(*slot, open)).min().map(|left| Instant::now() + left.min(TICK_INTERVAL))
     }
 
     async fn tick(&mut self) {
@@ -163,7 +163,7 @@ impl Propose {
                 continue;
             }
             // In the order of the work: attesters that are behind, or have a smaller quota, can vote on the first batches.
-            let tasks: Vec<Own> = open
+            let tasks: Vec<OwnTask> = open
                 .due
                 .iter()
                 .filter_map(|occurrence| {
@@ -183,9 +183,9 @@ impl Propose {
         }
     }
 
-    async fn propose(&self, context: &Arc<SlotContext>, rank: u64, tasks: Vec<Own>) {
+    async fn propose(&self, context: &Arc<SlotContext>, rank: u64, tasks: Vec<OwnTask>) {
         let batches = self.cut(tasks);
-        let hash = |tasks: &Vec<Own>| hash_tasks(tasks.iter().map(|(_, hashes)| *hashes));
+        let hash = |tasks: &Vec<OwnTask>| hash_tasks(tasks.iter().map(|(_, hashes)| *hashes));
         let batch_hashes: Vec<B256> = batches.iter().map(hash).collect();
         let proposal = Proposal {
             slot: context.slot,
@@ -250,7 +250,7 @@ impl Propose {
                 Ok(()) | Err(PublishError::Duplicate) => break,
                 Err(error @ (PublishError::NoPeers | PublishError::Busy)) if !context.findings_until.expired() => {
                     tracing::debug!(%error, "a proposal waits for peers");
-                    tokio::time::sleep(AGAIN).await;
+                    tokio::time::sleep(GOSSIP_RETRY_DELAY).await;
                 }
                 Err(error) => {
                     tracing::warn!(%error, "a proposal reached no peer");
@@ -273,11 +273,11 @@ impl Propose {
 
     /// Divides tasks into batches that one transaction can execute and one message can contain. Tasks beyond the
     /// last allowed batch are carried over.
-    fn cut(&self, tasks: Vec<Own>) -> Vec<Vec<Own>> {
+    fn cut(&self, tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
         let most = self.network.batch_tasks.clamp(1, MAX_TASKS);
         let room = self.max_message_bytes.saturating_sub(HEADER_BYTES);
         let count = tasks.len();
-        let mut batches: Vec<Vec<Own>> = Vec::new();
+        let mut batches: Vec<Vec<OwnTask>> = Vec::new();
         let (mut gas, mut submitted, mut bytes) = (0u64, 0usize, 0usize);
         for (task, hashes) in tasks {
             let (task_gas, task_submitted) = (NetworkConfig::task_gas(&task), NetworkConfig::task_bytes(&task));
@@ -286,7 +286,7 @@ impl Propose {
                 batch.len() >= most
                     || gas + task_gas > self.network.batch_gas
                     || submitted + task_submitted > NetworkConfig::TRANSACTION_BYTES
-                    || is_too_dear(gas + task_gas, &task)
+                    || exceeds_fee_cap(gas + task_gas, &task)
                     || bytes + task_bytes > room
             });
             if full {
@@ -316,14 +316,14 @@ impl Propose {
 
 /// Whether a transaction with this much gas would cost more than one coin, which endpoints refuse by default
 /// (`--rpc.txfeecap`). An operation offers twice the pin's base fee, and a rise by a quarter must remain possible.
-fn is_too_dear(gas: u64, task: &Task) -> bool {
+fn exceeds_fee_cap(gas: u64, task: &Task) -> bool {
     const COIN: u128 = 1_000_000_000_000_000_000;
     u128::from(gas).saturating_mul(task.op.max_fee / 8 * 5) > COIN
 }
 
-/// The tasks that their accounts or paymasters can pay for together, because each was tried as if it were alone. The others
-/// return in a later slot.
-fn covered(mut tasks: Vec<Own>, context: &SlotContext) -> Vec<Own> {
+/// The tasks that their accounts or paymasters can pay for together; each dry run checked only one task. The
+/// remaining tasks return in a later slot.
+fn covered(mut tasks: Vec<OwnTask>, context: &SlotContext) -> Vec<OwnTask> {
     let Some(funds) = context.funds.get() else { return tasks };
     let mut left = funds.clone();
     tasks.retain(|(task, _)| {

@@ -12,7 +12,7 @@ use super::*;
 
 const NOW: Slot = 10;
 
-/// What an operator knows in slot [`NOW`].
+/// An operator's view of the network in slot [`NOW`].
 struct Network {
     offers: Arc<Offers>,
     set: Arc<OperatorSet>,
@@ -82,7 +82,7 @@ proptest! {
 async fn an_offer_counts_for_one_more_slot_unless_it_is_withdrawn() {
     let network = Network::of(&[1]);
     network.offers.make(NOW, &network.set, 0, None).await;
-    assert!(network.offers.quotas().is_empty(), "an operator with time to spare says nothing");
+    assert!(network.offers.quotas().is_empty(), "an operator with time to spare makes no offer");
     network.offers.make(NOW, &network.set, 0, Some(50)).await;
     assert_eq!([NOW - 1, NOW, NOW + 1, NOW + 2].map(|slot| network.agreed(slot)), [None, Some(50), Some(50), None]);
     network.offers.make(NOW + 1, &network.set, 0, None).await;

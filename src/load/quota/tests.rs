@@ -7,7 +7,7 @@ use super::*;
 
 const SLOT: Duration = Duration::from_secs(2);
 /// How long before its end the last occurrence of early work begins, in slots.
-const IN_WORK: f64 = 0.2;
+const IN_PROGRESS: f64 = 0.2;
 
 impl Quota {
     /// As if the last slot had more work than this capacity.
@@ -35,7 +35,7 @@ impl Machine {
         Self { state: State::default(), zero: Instant::now(), slot: 10, pins, free: 0.0, agreed: None }
     }
 
-    /// The next slot, with so many triggers of which so many are due, at a speed in occurrences per slot. Returns its counts.
+    /// Runs the next slot with these numbers of triggers and due occurrences, at `speed` occurrences per slot.
     fn next(&mut self, (triggers, due): (usize, usize), speed: f64) -> Counts {
         self.slot += 1;
         let start = self.slot as f64;
@@ -45,14 +45,14 @@ impl Machine {
             until_start: SLOT.mul_f64(start - now),
             ahead: SLOT.mul_f64(self.pins),
         };
-        let looked = self.state.open(self.slot, timing, SLOT, triggers, self.agreed);
+        let checked = self.state.open(self.slot, timing, SLOT, triggers, self.agreed);
         let counts = self.state.slots.get_mut(&self.slot).unwrap();
-        let admitted = counts.admit(due * looked / triggers);
+        let admitted = counts.admit(due * checked / triggers);
         counts.begun = admitted.min(((start + 1.0 - now) * speed) as usize);
         let took = counts.begun as f64 / speed;
         self.free = if counts.begun < admitted { start + 1.0 } else { now + took };
-        let in_work = if self.pins > 0.0 { IN_WORK } else { 0.0 };
-        counts.last_begun = Some(self.zero + SLOT.mul_f64(self.free - in_work));
+        let in_progress = if self.pins > 0.0 { IN_PROGRESS } else { 0.0 };
+        counts.last_begun = Some(self.zero + SLOT.mul_f64(self.free - in_progress));
         self.state.meter.work(counts.begun, timing.now, timing.now + SLOT.mul_f64(took));
         *counts
     }
@@ -64,14 +64,14 @@ impl Machine {
 
 proptest! {
     #[test]
-    fn under_any_overload_an_operator_finishes_what_it_admits_and_that_is_nearly_all_it_can_do(
+    fn under_any_overload_an_operator_finishes_the_admitted_work_at_nearly_full_capacity(
         speed in 100usize..2_000, times in 2usize..20, checked in 1usize..5, pins in prop_oneof![Just(0.0), 0.6..1.0],
     ) {
         let load = (speed * times * checked, speed * times);
         let counts = Machine::new(pins).after(12, load, speed as f64);
         prop_assert_eq!(counts.begun, counts.admitted);
         prop_assert!(counts.begun * 100 >= speed * 94, "{counts:?}");
-        prop_assert!(counts.looked * 10 <= speed * checked * 13, "{counts:?}");
+        prop_assert!(counts.checked * 10 <= speed * checked * 13, "{counts:?}");
     }
 }
 
@@ -123,7 +123,7 @@ proptest! {
 }
 
 #[test]
-fn an_operator_offers_only_while_it_puts_work_off() {
+fn an_operator_offers_only_while_it_defers_work() {
     let mut machine = Machine::new(1.0);
     machine.after(3, (160, 160), 200.0);
     assert_eq!(machine.state.offer(machine.slot), None);
@@ -174,7 +174,7 @@ fn a_quiet_slot_under_overload_costs_the_next_one_nothing() {
 }
 
 #[test]
-fn an_operator_uses_up_its_lead_before_it_puts_anything_off() {
+fn an_operator_uses_up_its_lead_before_it_defers_work() {
     let (mut machine, load) = (Machine::new(1.0), (200, 200));
     machine.after(3, load, 400.0);
     let begun = [135.0, 400.0, 400.0].map(|speed| machine.next(load, speed).begun);
@@ -200,10 +200,10 @@ fn a_burst_finds_a_quota_also_after_a_faster_slot() {
 
 #[test]
 fn work_that_has_begun_and_is_far_from_done_is_no_lead() {
-    let admitted = [0, 300].map(|in_work| {
+    let admitted = [0, 300].map(|in_progress| {
         let mut machine = Machine::new(1.0);
         machine.after(20, (1_000, 1_000), 200.0);
-        machine.state.meter.hold(in_work);
+        machine.state.meter.hold(in_progress);
         machine.next((1_000, 1_000), 200.0).admitted
     });
     assert!(admitted[1] * 10 < admitted[0] * 9, "{admitted:?}");
@@ -222,7 +222,7 @@ fn one_more_due_occurrence_changes_little() {
 
 proptest! {
     #[test]
-    fn nothing_is_put_off_while_there_is_time_for_all(
+    fn nothing_is_deferred_while_there_is_time_for_all(
         loads in proptest::collection::vec(150usize..=195, 30), pins in prop_oneof![Just(0.0), 0.1..1.0],
     ) {
         let mut machine = Machine::new(pins);
@@ -274,23 +274,23 @@ async fn the_next_slot_may_be_planned_when_the_quota_has_begun() {
     assert_eq!((quota.open(7, timing, 50, None), quota.admit(7, 50)), (50, 50));
     assert!(quota.is_overloaded(7) && quota.used_up(7).now_or_never().is_none());
     quota.open(8, timing, 50, None);
-    assert_eq!([5, 5, 5].map(|due| quota.admit(8, due)), [5, LEAST - 5, 0]);
-    assert_eq!(shown(), LEAST);
+    assert_eq!([5, 5, 5].map(|due| quota.admit(8, due)), [5, MIN_QUOTA - 5, 0]);
+    assert_eq!(shown(), MIN_QUOTA);
     let mut used_up = std::pin::pin!(quota.used_up(8));
-    for _ in 0..LEAST {
+    for _ in 0..MIN_QUOTA {
         assert!(used_up.as_mut().now_or_never().is_none());
         drop(quota.begin(8));
     }
     used_up.await;
-    assert_eq!(quota.state().meter.counts(), (LEAST, 0));
-    let in_work = [quota.begin(8), quota.begin(8), quota.planning()];
+    assert_eq!(quota.state().meter.counts(), (MIN_QUOTA, 0));
+    let in_progress = [quota.begin(8), quota.begin(8), quota.planning()];
     assert_eq!(quota.state().meter.left() as usize, 1, "two are half done");
-    drop(in_work);
+    drop(in_progress);
     assert_eq!(quota.state().meter.left() as usize, 0);
 }
 
 #[test]
-fn a_slot_in_which_the_operator_sits_out_has_no_quota_and_changes_none() {
+fn a_skipped_slot_has_no_quota_and_changes_none() {
     let mut machine = Machine::new(0.0);
     let before = machine.after(12, (1_000, 1_000), 200.0).admitted;
     machine.slot += 3;

@@ -37,7 +37,7 @@ impl Handler for Cast {
 
     async fn handle(&self, ballot: Ballot, deadline: Deadline) -> Outcome {
         let (slot, batch) = (ballot.slot, ballot.id);
-        let outcome = self.bring(ballot, deadline).await;
+        let outcome = self.deliver(ballot, deadline).await;
         if matches!(outcome, "refused" | "undelivered") {
             missed(outcome);
         }
@@ -52,7 +52,7 @@ pub(super) fn missed(reason: &'static str) {
 }
 
 impl Cast {
-    async fn bring(&self, ballot: Ballot, deadline: Deadline) -> Outcome {
+    async fn deliver(&self, ballot: Ballot, deadline: Deadline) -> Outcome {
         let ballot = Arc::new(ballot);
         self.sent.note(ballot.clone(), deadline);
         self.standby.own(&ballot, deadline);
@@ -126,7 +126,7 @@ pub(super) mod tests {
     }
 
     /// Scripted results of direct sends and of gossip; the last one repeats.
-    struct Ways {
+    struct ScriptedTransport {
         direct: Mutex<Vec<Result<VoteReceipt, SendError>>>,
         gossip: Mutex<Vec<Result<(), PublishError>>>,
         gossiped: Mutex<usize>,
@@ -137,7 +137,7 @@ pub(super) mod tests {
         if answers.len() > 1 { answers.remove(0) } else { answers[0].clone() }
     }
 
-    impl Transport for Ways {
+    impl Transport for ScriptedTransport {
         fn publish(&self, topic: Topic, _: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
             assert_eq!(topic, Topic::Votes);
             *self.gossiped.lock().unwrap() += 1;
@@ -147,44 +147,46 @@ pub(super) mod tests {
             Box::pin(std::future::ready(next(&self.direct)))
         }
         fn send_vote_to(&self, _: [u8; 20], _: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
-            panic!("a vote goes to whoever collects")
+            panic!("a vote goes to the current collector")
         }
         fn report(&self, _: MessageToken, _: Acceptance) {}
         fn ban(&self, _: PeerId, _: Duration, _: &'static str) {}
     }
 
     /// Casts a vote with these results. Returns the outcome, the number of times it was gossiped, and whether
-    /// everybody has it.
-    async fn brought(
+    /// it is marked as gossiped.
+    async fn cast_with(
         direct: Vec<Result<VoteReceipt, SendError>>,
         gossip: Vec<Result<(), PublishError>>,
         deadline: Deadline,
     ) -> (Outcome, usize, bool) {
-        let ways = Arc::new(Ways { direct: direct.into(), gossip: gossip.into(), gossiped: Mutex::default() });
+        let scripted =
+            Arc::new(ScriptedTransport { direct: direct.into(), gossip: gossip.into(), gossiped: Mutex::default() });
         let sent = Sent::default();
-        let cast = Cast { transport: ways.clone(), sent: sent.clone(), standby: Feed::none(), stats: Arc::default() };
+        let cast =
+            Cast { transport: scripted.clone(), sent: sent.clone(), standby: Feed::none(), stats: Arc::default() };
         let outcome = cast.handle(Arc::into_inner(ballot(7, vec![1])).unwrap(), deadline).await;
         assert_eq!(cast.stats.last_vote().unwrap().outcome, outcome);
         let everybody = sent.open().iter().any(|vote| vote.gossiped.load(Ordering::Relaxed));
-        let gossiped = *ways.gossiped.lock().unwrap();
+        let gossiped = *scripted.gossiped.lock().unwrap();
         (outcome, gossiped, everybody)
     }
 
     #[tokio::test]
-    async fn a_vote_goes_straight_to_the_aggregator_and_by_gossip_when_it_is_gone_silent_or_busy() {
+    async fn a_vote_is_sent_directly_and_gossiped_if_the_aggregator_is_gone_silent_or_busy() {
         use SendError::{NotConnected, Refused, Silent};
         let (taken, soon) = (VoteReceipt::Accepted, Deadline::after(Duration::from_secs(600)));
         let nobody = || vec![Err(PublishError::NoPeers)];
         for receipt in [taken, VoteReceipt::Duplicate] {
-            assert_eq!(brought(vec![Ok(receipt)], nobody(), soon).await, ("direct", 0, false));
+            assert_eq!(cast_with(vec![Ok(receipt)], nobody(), soon).await, ("direct", 0, false));
         }
         for hindrance in [NotConnected, Silent, Refused(VoteRefusal::Busy), Refused(VoteRefusal::RateLimited)] {
-            assert_eq!(brought(vec![Err(hindrance)], vec![Ok(())], soon).await, ("gossiped", 1, true));
+            assert_eq!(cast_with(vec![Err(hindrance)], vec![Ok(())], soon).await, ("gossiped", 1, true));
         }
         let known = vec![Err(PublishError::Duplicate)];
-        assert_eq!(brought(vec![Err(NotConnected)], known, soon).await, ("gossiped", 1, true));
+        assert_eq!(cast_with(vec![Err(NotConnected)], known, soon).await, ("gossiped", 1, true));
         assert_eq!(
-            brought(vec![Err(NotConnected), Ok(taken)], nobody(), soon).await,
+            cast_with(vec![Err(NotConnected), Ok(taken)], nobody(), soon).await,
             ("direct", 1, false),
             "the vote is sent again"
         );
@@ -196,9 +198,9 @@ pub(super) mod tests {
         let before = [missed("refused"), missed("undelivered")];
         let refused = vec![Err(SendError::Refused(VoteRefusal::Unwanted))];
         let soon = Deadline::after(Duration::from_secs(600));
-        assert_eq!(brought(refused, vec![Ok(())], soon).await, ("refused", 0, false));
+        assert_eq!(cast_with(refused, vec![Ok(())], soon).await, ("refused", 0, false));
         let nobody = (vec![Err(SendError::NotConnected)], vec![Err(PublishError::NoPeers)]);
-        assert_eq!(brought(nobody.0, nobody.1, Deadline::at(Instant::now())).await, ("undelivered", 1, false));
+        assert_eq!(cast_with(nobody.0, nobody.1, Deadline::at(Instant::now())).await, ("undelivered", 1, false));
         assert!(missed("refused") > before[0] && missed("undelivered") > before[1]);
     }
 }

@@ -60,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_very_same_task_is_approved() {
+    fn only_an_identical_task_is_approved() {
         let hash = B256::repeat_byte(9);
         let own = LocalResult::Operation { task: Box::new(task()), hash };
         assert_eq!(verdict(&task(), hash, Some(&own), true), Verdict::Approve);
@@ -87,7 +87,7 @@ mod tests {
 
     /// A rejection would be binding, and the next performer's correct task could not be approved.
     #[test]
-    fn the_right_operation_in_a_wrong_wrapping_is_neither_approved_nor_spoilt() {
+    fn the_right_operation_in_a_wrong_task_is_neither_approved_nor_rejected() {
         let hash = B256::repeat_byte(9);
         let own = LocalResult::Operation { task: Box::new(task()), hash };
         let wrapped = |change: fn(&mut Task)| {
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn own_trouble_is_no_verdict_and_own_refusal_is() {
+    fn a_local_failure_abstains_and_a_local_refusal_rejects() {
         let hash = B256::ZERO;
         assert_eq!(verdict(&task(), hash, None, false), Verdict::Reject(Reason::NotDue));
         assert_eq!(verdict(&task(), hash, None, true), Verdict::Abstain);

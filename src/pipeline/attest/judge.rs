@@ -36,15 +36,15 @@ use crate::pipeline::messages::{FIRST_STANDBYS, JudgeInput, Judged, LocalResult,
 
 /// Open slots besides those with valid operations: one that other clocks reach earlier, and some in case a clock is
 /// set back.
-const MORE_SLOTS: usize = 5;
+const EXTRA_SLOTS: usize = 5;
 /// Proposals accepted per performer and slot: the regular one, and one more in case it equivocates.
 const PROPOSALS: usize = 2;
 /// Most requests for votes in parts that wait for their batch.
-const ASKED: usize = 64;
+const MAX_WAITING_REQUESTS: usize = 64;
 /// How early a rank's proposal may arrive: the tolerated difference between clocks.
 const SKEW_MS: u64 = 200;
 /// How often open slots are checked, so that they are closed.
-const LOOK: Duration = Duration::from_millis(250);
+const TICK_INTERVAL: Duration = Duration::from_millis(250);
 
 pub struct Judge {
     /// The network's rules.
@@ -58,15 +58,15 @@ pub struct Judge {
     pub transport: Arc<dyn Transport>,
     /// The workflows with an operation in flight.
     pub turns: Arc<Turns>,
-    /// Learns what is proposed, because it still needs votes when the slot is over.
+    /// Is notified of proposed occurrences, because they still need votes when the slot is over.
     pub load: Arc<LoadControl>,
-    /// Learns whether this operator agrees with others, and with whom not.
+    /// Records which operators this one agrees and disagrees with.
     pub stats: Arc<SlotStats>,
-    /// Keeps proofs of performers' faults; `None` when the disk has no place for them.
+    /// Stores proofs of performers' faults; `None` when they cannot be stored on disk.
     pub evidence: Option<Store>,
     /// Receives judged batches.
     pub sign: Outbox<Judged>,
-    /// Receives what is already proposed.
+    /// Is notified of the tasks that are already proposed.
     pub propose: Outbox<ProposeInput>,
     /// The open slots.
     pub open: BTreeMap<Slot, OpenSlot>,
@@ -80,7 +80,7 @@ pub struct OpenSlot {
     context: Option<Arc<SlotContext>>,
     due: HashSet<Occurrence>,
     findings: HashMap<Occurrence, Arc<LocalResult>>,
-    /// Those without a result, and those whose operation this operator has not approved yet.
+    /// Occurrences without a result, or whose operation this operator has not approved yet.
     unfinished: HashSet<Occurrence>,
     unplanned: Vec<(Checked, Option<MessageToken>)>,
     waiting: Vec<Checked>,
@@ -90,10 +90,10 @@ pub struct OpenSlot {
     /// Requests about batches that are not judged yet, with the requester's index.
     asked: Vec<(Split, usize)>,
     /// By performer: its proposals, by digest.
-    heard: HashMap<Address, HashMap<B256, Heard>>,
+    heard: HashMap<Address, HashMap<B256, ReceivedProposal>>,
 }
 
-/// A batch that is what its performer signed.
+/// A batch that matches its performer's signature.
 struct Checked {
     batch: ProposedBatch,
     id: BatchId,
@@ -102,7 +102,7 @@ struct Checked {
 }
 
 /// A proposal, and the indices of its accepted batches.
-struct Heard {
+struct ReceivedProposal {
     signed: SignedProposal,
     batches: HashSet<u16>,
 }
@@ -117,7 +117,8 @@ impl OpenSlot {
         }
         let other = proposals.values().next().filter(|_| others > 0).map(|heard| heard.signed.clone());
         let heard = proposals.entry(id.proposal);
-        let heard = heard.or_insert_with(|| Heard { signed: SignedProposal::from(batch), batches: HashSet::new() });
+        let heard =
+            heard.or_insert_with(|| ReceivedProposal { signed: SignedProposal::from(batch), batches: HashSet::new() });
         // A proposal has at most [`MAX_BATCHES`](ditto_protocol::proposal::MAX_BATCHES) batches: their indices are
         // already checked.
         if heard.batches.insert(id.index) { Ok(other) } else { Err("duplicate") }
@@ -182,7 +183,7 @@ impl Actor for Judge {
         // Batches wait for results, which are items, or until no more arrive.
         let waiting = self.open.values().filter(|open| !open.waiting.is_empty());
         let until = waiting.filter_map(|open| open.context.as_ref()?.findings_until.instant());
-        let look = (!self.open.is_empty()).then(|| Instant::now() + LOOK)?;
+        let look = (!self.open.is_empty()).then(|| Instant::now() + TICK_INTERVAL)?;
         Some(until.fold(look, Instant::min))
     }
 
@@ -245,7 +246,7 @@ impl Judge {
         if let Some(context) = open.context.clone() {
             return self.screen(&context, Checked { batch, id, hashes }, token, false);
         }
-        // Who may propose is known once the slot is planned; until then, only members' proposals may wait.
+        // The performers are known once the slot is planned; until then, only members' proposals may wait.
         let performer = batch.proposal.performer;
         let member = self.last_set.as_ref().is_some_and(|set| set.members.iter().any(|m| m.signer == performer));
         let heard = if !member {
@@ -269,7 +270,7 @@ impl Judge {
         }
     }
 
-    /// Checks a batch against the slot's plan, and notes whether others' proposals are refused.
+    /// Checks a batch against the slot's plan, and records the outcome of other operators' proposals.
     fn screen(
         &mut self,
         context: &SlotContext,
@@ -279,7 +280,7 @@ impl Judge {
     ) -> Outcome {
         let (performer, is_others) = (checked.batch.proposal.performer, token.is_some());
         let outcome = self.screened(context, checked, token, parked);
-        // Strangers' proposals show nothing.
+        // Proposals of non-members are not counted.
         if is_others && context.set.members.iter().any(|member| member.signer == performer) {
             self.stats.agreement.proposal(context.slot, performer, outcome);
         }
@@ -391,7 +392,7 @@ impl Judge {
         self.answer(token, Acceptance::Accept);
         let Some(open) = slot.and_then(|slot| self.open.get_mut(&slot)) else { return "asked_in_vain" };
         if !open.voted.contains_key(&id) {
-            if open.asked.len() >= ASKED {
+            if open.asked.len() >= MAX_WAITING_REQUESTS {
                 return "asked_in_vain";
             }
             open.asked.push((split, asker));
@@ -400,7 +401,7 @@ impl Judge {
         let parts = open.parts(&split, asker);
         let signed = !parts.is_empty();
         for judged in parts {
-            self.have_signed(judged).await;
+            self.send_to_sign(judged).await;
         }
         if signed { "asked" } else { "asked_in_vain" }
     }
@@ -465,7 +466,7 @@ impl Judge {
             }
         }
         for judged in judged {
-            self.have_signed(judged).await;
+            self.send_to_sign(judged).await;
         }
         let clock = &self.clock;
         let validity = self.network.validity_slots;
@@ -484,13 +485,13 @@ impl Judge {
     }
 
     /// From here on, log lines carry the batch as their context, not the result or proposal that triggered them.
-    async fn have_signed(&self, judged: Judged) {
+    async fn send_to_sign(&self, judged: Judged) {
         let (until, batch) = (judged.context.votes_until, spans::batch(judged.context.slot, judged.id));
         self.sign.offer(judged, until).instrument(batch).await;
     }
 
-    /// Tells the proposer which tasks are already proposed. Does not wait for it, because it may be waiting for
-    /// this stage.
+    /// Notifies the proposer of the tasks that are already proposed. Does not wait for it, because it may be waiting
+    /// for this stage.
     fn cover(&self, context: &SlotContext, checked: &Checked) {
         self.load.proposed(context.slot, checked.batch.tasks.iter().map(|task| task.occurrence));
         let covered = checked.hashes.iter().map(TaskHashes::id).collect();
@@ -500,7 +501,7 @@ impl Judge {
     /// The slot's state; opens the slot if there is room.
     fn slot(&mut self, slot: Slot) -> Option<&mut OpenSlot> {
         let most =
-            usize::try_from(self.network.validity_slots).map_or(usize::MAX, |valid| valid.saturating_add(MORE_SLOTS));
+            usize::try_from(self.network.validity_slots).map_or(usize::MAX, |valid| valid.saturating_add(EXTRA_SLOTS));
         if self.open.len() >= most && !self.open.contains_key(&slot) {
             let oldest = *self.open.first_key_value()?.0;
             if oldest >= slot {

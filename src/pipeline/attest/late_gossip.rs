@@ -1,13 +1,14 @@
 //! Prevents the aggregator from withholding votes: if it has not submitted what it received by the contract's
 //! deadline, this operator gossips its vote, so that others can submit.
 //!
-//! After the deadline, the chain shows what became of the batches that this operator voted on. A vote is finished
+//! After the deadline, the chain shows the outcome of the batches that this operator voted on. A vote is finished
 //! when all its approved operations are, whichever batch they were executed in. Any other vote is gossiped, and
-//! also sent to the operators that submit first. A gossiped vote names its author without proof, so somebody could
-//! flood the network with forged votes and keep the real ones out.
+//! also sent to the operators that submit first: a gossiped vote names its author without proof, so an attacker
+//! could flood the network with forged votes and keep the real ones out.
 //!
-//! Under overload, operators that are behind abstain, and operations stay open for lack of a quorum. Gossiping all votes on them would keep
-//! everybody behind. So then a vote with an abstention is not shown, and another one is not gossiped if one of the first standbys accepts it.
+//! Under overload, operators that are behind abstain, and operations stay open for lack of a quorum. Gossiping all
+//! votes on them would keep every operator behind. So an overloaded operator does not publish a vote with an
+//! abstention, and gossips other votes only if none of the first standbys accepts them.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
@@ -35,8 +36,8 @@ use crate::load::quota::Quota;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::messages::{Ballot, FIRST_STANDBYS};
 
-/// How long the first standbys may take to answer, before a vote is gossiped after all: a round trip on a busy machine.
-const ANSWER: Duration = Duration::from_secs(1);
+/// How long the first standbys may take to answer before a vote is gossiped: a round trip on a busy machine.
+const STANDBY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Dependencies.
 pub struct Reveal {
@@ -58,9 +59,9 @@ pub struct Reveal {
     pub own: Address,
     /// The time from which others may submit.
     pub deadline: ContractDeadline,
-    /// Records what the chain has.
+    /// Records which batches are certified on the chain.
     pub stats: Arc<SlotStats>,
-    /// Knows whether there is more work than time.
+    /// Reports whether the operator is overloaded.
     pub quota: Arc<Quota>,
 }
 
@@ -80,7 +81,7 @@ pub async fn follow(mut reveal: Reveal, stop: CancellationToken) {
         let Some(head) = reveal.heads.latest() else { continue };
         tokio::select! {
             () = stop.cancelled() => return,
-            looked = reveal.look(head) => if let Err(error) = looked {
+            checked = reveal.check_votes(head) => if let Err(error) = checked {
                 tracing::debug!(%error, "cannot read the state of our votes; trying again");
             }
         }
@@ -88,7 +89,7 @@ pub async fn follow(mut reveal: Reveal, stop: CancellationToken) {
 }
 
 impl Reveal {
-    async fn look(&self, head: Head) -> Result<(), RpcError> {
+    async fn check_votes(&self, head: Head) -> Result<(), RpcError> {
         let deadline = self.deadline.seconds(&self.rpc, self.attestation_center).await?;
         let passed = |slot| self.schedule.start_seconds(slot).saturating_add(deadline) <= head.timestamp;
         // Includes finished votes, because an operation may be executed as part of another batch of ours.
@@ -98,16 +99,16 @@ impl Reveal {
         }
         let ballots: Vec<&Arc<Ballot>> = past.iter().map(|(ballot, _)| ballot).collect();
         let over = self.over(&ballots, head).await?;
-        self.see_to(&past, &over).await;
+        self.handle_votes(&past, &over).await;
         Ok(())
     }
 
     /// Sends all at once, so that an operator that accepts a vote without answering does not delay the others.
-    async fn see_to(&self, past: &[(Arc<Ballot>, bool)], over: &HashSet<B256>) {
-        let each = past.iter().map(|(ballot, seen_to)| async move {
-            if is_over(ballot, over) {
+    async fn handle_votes(&self, past: &[(Arc<Ballot>, bool)], over: &HashSet<B256>) {
+        let each = past.iter().map(|(ballot, handled)| async move {
+            if is_finished(ballot, over) {
                 self.stats.certified(ballot.slot, ballot.id);
-            } else if *seen_to || !self.show(ballot).instrument(spans::batch(ballot.slot, ballot.id)).await {
+            } else if *handled || !self.publish_vote(ballot).instrument(spans::batch(ballot.slot, ballot.id)).await {
                 return;
             }
             self.sent.seen_to(ballot);
@@ -132,14 +133,14 @@ impl Reveal {
         Ok(settled(ballots, &done))
     }
 
-    /// Shows a vote to the other operators; `false` when that must be tried again.
-    async fn show(&self, ballot: &Ballot) -> bool {
+    /// Publishes a vote to the other operators; `false` when that must be tried again.
+    async fn publish_vote(&self, ballot: &Ballot) -> bool {
         let is_overloaded = self.quota.has_lately_put_off();
         if is_overloaded && ballot.verdicts.0.contains(&Verdict::Abstain) {
             return true;
         }
-        let shown = if is_overloaded {
-            let sent = tokio::time::timeout(ANSWER, self.send_to_standbys(ballot)).await;
+        let published = if is_overloaded {
+            let sent = tokio::time::timeout(STANDBY_TIMEOUT, self.send_to_standbys(ballot)).await;
             sent.unwrap_or_default() || self.gossip(ballot).await
         } else {
             let gossiped = self.gossip(ballot).await;
@@ -149,8 +150,8 @@ impl Reveal {
             }
             gossiped
         };
-        metrics::counter!("ditto_operator_votes_revealed_total").increment(u64::from(shown));
-        shown
+        metrics::counter!("ditto_operator_votes_revealed_total").increment(u64::from(published));
+        published
     }
 
     async fn gossip(&self, ballot: &Ballot) -> bool {
@@ -195,7 +196,7 @@ fn settled(ballots: &[&Arc<Ballot>], done: &BTreeMap<BatchId, U256>) -> HashSet<
 }
 
 /// Whether the chain has finished everything that this vote approves. Rejections are never submitted.
-fn is_over(ballot: &Ballot, over: &HashSet<B256>) -> bool {
+fn is_finished(ballot: &Ballot, over: &HashSet<B256>) -> bool {
     let approved = ballot.hashes.iter().zip(&ballot.verdicts.0).filter(|(_, verdict)| **verdict == Verdict::Approve);
     approved.into_iter().all(|(hash, _)| over.contains(hash))
 }
@@ -218,7 +219,7 @@ mod tests {
     use ditto_runtime::stage::Deadline;
     use futures::future::BoxFuture;
 
-    /// Keeps gossip. Peers answer a vote like this, or never.
+    /// Records gossip. Peers answer a vote with the given result, or never.
     #[derive(Default)]
     struct Peers(Mutex<Vec<Vec<u8>>>, Option<fn() -> Result<VoteReceipt, SendError>>);
 
@@ -267,7 +268,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_overloaded_operator_gossips_only_what_no_standby_accepts() {
+    async fn an_overloaded_operator_gossips_only_votes_that_no_standby_accepts() {
         let accepts = || Ok(VoteReceipt::Duplicate);
         let refuses = || Err(SendError::Refused(VoteRefusal::Unwanted));
         for (peers, is_overloaded, gossiped) in [
@@ -281,14 +282,14 @@ mod tests {
             if is_overloaded {
                 reveal.quota.overload(50);
             }
-            assert!(reveal.show(&ballot(7, vec![1])).await);
+            assert!(reveal.publish_vote(&ballot(7, vec![1])).await);
             assert_eq!(peers.0.lock().unwrap().len(), gossiped);
             stop.cancel();
         }
     }
 
     #[tokio::test]
-    async fn only_an_overloaded_operator_keeps_a_vote_with_an_abstention_to_itself() {
+    async fn only_an_overloaded_operator_withholds_a_vote_with_an_abstention() {
         for (is_overloaded, gossiped) in [(true, 0), (false, 1)] {
             let peers = Arc::new(Peers(Mutex::default(), Some(|| Err(SendError::Silent))));
             let stop = CancellationToken::new();
@@ -297,14 +298,14 @@ mod tests {
                 reveal.quota.overload(50);
             }
             let verdicts = VerdictVector(vec![Verdict::Approve, Verdict::Abstain]);
-            assert!(reveal.show(&Ballot { verdicts, ..Arc::into_inner(ballot(7, vec![1])).unwrap() }).await);
+            assert!(reveal.publish_vote(&Ballot { verdicts, ..Arc::into_inner(ballot(7, vec![1])).unwrap() }).await);
             assert_eq!(peers.0.lock().unwrap().len(), gossiped);
             stop.cancel();
         }
     }
 
     #[tokio::test]
-    async fn an_operator_that_never_answers_keeps_no_vote_from_the_others() {
+    async fn an_unresponsive_operator_does_not_delay_votes_to_other_operators() {
         let (mute, stop) = (Arc::new(Peers::default()), CancellationToken::new());
         let reveal = reveal(mute.clone(), &stop);
         let until = Deadline::at(Instant::now() + Duration::from_secs(600));
@@ -317,14 +318,14 @@ mod tests {
         });
         let votes: Vec<_> = votes.collect();
         let over = HashSet::new();
-        let seeing = std::pin::pin!(reveal.see_to(&votes, &over));
+        let seeing = std::pin::pin!(reveal.handle_votes(&votes, &over));
         assert!(futures::poll!(seeing).is_pending(), "the votes wait for the nodes' answers");
         assert_eq!(mute.0.lock().unwrap().len(), 4);
         stop.cancel();
     }
 
     #[test]
-    fn what_other_slots_decided_on_a_used_nonce_is_over_too() {
+    fn operations_of_other_slots_with_a_used_nonce_are_finished_too() {
         let operation = |nonce: u64, calls: u8| {
             let mut task = ditto_testing::task(1, 7);
             (task.op.nonce, task.op.call_data) = (U256::from(nonce), vec![calls].into());
@@ -346,12 +347,12 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_is_over_when_every_operation_that_it_approves_is() {
+    fn a_vote_is_finished_when_every_operation_that_it_approves_is() {
         let hash = B256::with_last_byte;
         let mut vote = Arc::into_inner(ballot(7, vec![1])).unwrap();
         vote.hashes = Arc::from([hash(1), hash(2), hash(3), hash(4)]);
         vote.verdicts = VerdictVector::from_bytes(&[0, 255, 0, 3]).unwrap();
-        let over = |hashes: &[u8]| is_over(&vote, &hashes.iter().map(|byte| hash(*byte)).collect());
+        let over = |hashes: &[u8]| is_finished(&vote, &hashes.iter().map(|byte| hash(*byte)).collect());
         assert!(!over(&[]) && !over(&[1, 2]) && !over(&[2, 3]));
         assert!(over(&[1, 3]) && over(&[1, 2, 3]), "operations that it does not approve do not matter");
     }

@@ -16,9 +16,9 @@ use ditto_protocol::wire::Split;
 use crate::pipeline::messages::FIRST_STANDBYS;
 
 /// Most further votes on one task per requester: it asks twice, and may restart in between.
-const AT_MOST: u8 = 4;
+const MAX_PARTIAL_VOTES: u8 = 4;
 /// The possible requesters: the aggregator, and the slot's first standbys.
-const ASKERS: usize = 1 + FIRST_STANDBYS;
+const REQUESTERS: usize = 1 + FIRST_STANDBYS;
 
 /// The index of the network's aggregator among the requesters; the standbys follow.
 pub const AGGREGATOR: usize = 0;
@@ -31,7 +31,7 @@ pub struct Voted {
     pub hashes: Arc<[B256]>,
     pub verdicts: VerdictVector,
     /// Number of further votes on each task, per requester.
-    again: [Vec<u8>; ASKERS],
+    again: [Vec<u8>; REQUESTERS],
 }
 
 impl Voted {
@@ -49,7 +49,7 @@ impl Voted {
             let decided = || vector.0.iter().enumerate().filter(|(_, verdict)| **verdict != Verdict::Abstain);
             let agrees = vector.0.len() == self.verdicts.0.len()
                 && decided().all(|(at, verdict)| self.verdicts.0[at] == *verdict)
-                && decided().all(|(at, _)| again[at] < AT_MOST);
+                && decided().all(|(at, _)| again[at] < MAX_PARTIAL_VOTES);
             if agrees {
                 decided().for_each(|(at, _)| again[at] += 1);
                 parts.push(vector.clone());
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_was_said_is_said_again() {
+    fn only_earlier_verdicts_are_signed_again() {
         let mut voted = voted(&[0, 3, 255, 0]);
         let asked =
             split(&[&[0, 255, 255, 255], &[255, 0, 255, 255], &[255, 255, 0, 255], &[255, 255, 255, 3], &[0, 0]]);
@@ -114,18 +114,18 @@ mod tests {
     }
 
     #[test]
-    fn whoever_asks_much_takes_nothing_from_another() {
+    fn a_requester_cannot_use_up_the_budget_of_another() {
         let (mut voted, question) = (voted(&[0, 0]), split(&[&[0, 255]]));
         let answered = |voted: &mut Voted, asker| (0..9).filter(|_| !voted.parts(&question, asker).is_empty()).count();
-        for asker in 0..ASKERS {
-            assert_eq!(answered(&mut voted, asker), usize::from(AT_MOST));
+        for asker in 0..REQUESTERS {
+            assert_eq!(answered(&mut voted, asker), usize::from(MAX_PARTIAL_VOTES));
         }
-        assert_eq!(answered(&mut voted, ASKERS), 0, "there is no room for one more asker");
+        assert_eq!(answered(&mut voted, REQUESTERS), 0, "an additional requester has no budget");
     }
 
     proptest! {
         #[test]
-        fn no_series_of_questions_makes_it_sign_much_or_anything_new(
+        fn requests_yield_a_bounded_number_of_signatures_and_no_new_verdict(
             own in proptest::collection::vec(prop_oneof![Just(0u8), Just(3u8), Just(255u8)], 1..6),
             asked in proptest::collection::vec(
                 proptest::collection::vec(proptest::collection::vec(prop_oneof![Just(0u8), Just(3u8), Just(255u8)], 1..6), 0..4),
@@ -143,7 +143,7 @@ mod tests {
                     }
                 }
             }
-            prop_assert!(signed.iter().all(|times| *times <= AT_MOST));
+            prop_assert!(signed.iter().all(|times| *times <= MAX_PARTIAL_VOTES));
         }
     }
 }

@@ -20,31 +20,31 @@ use tokio_util::sync::CancellationToken;
 use crate::pipeline::messages::Ballot;
 
 /// Most remembered votes: several slots of the largest proposals. A vote is under a kilobyte.
-const REMEMBERED: usize = 1_024;
+const MAX_VOTES: usize = 1_024;
 /// Most collectors that wait, or are served, at once; others get the votes at their next connection.
-const WAITING: usize = 32;
+const MAX_COLLECTORS: usize = 32;
 
 /// A vote with its deadline, and whether it was handled after the contract's deadline.
 #[derive(Debug)]
-struct Kept {
+struct SentVote {
     until: Deadline,
     ballot: Arc<Ballot>,
-    seen_to: bool,
+    handled: bool,
 }
 
 /// The votes of the open slots. Clones share them.
 #[derive(Clone, Debug, Default)]
-pub struct Sent(Arc<Mutex<VecDeque<Kept>>>);
+pub struct Sent(Arc<Mutex<VecDeque<SentVote>>>);
 
 impl Sent {
-    /// Remembers a vote until its deadline; the oldest makes room.
+    /// Remembers a vote until its deadline, evicting the oldest one if necessary.
     pub fn note(&self, ballot: Arc<Ballot>, until: Deadline) {
         let mut votes = self.lock();
         votes.retain(|kept| !kept.until.expired());
-        if votes.len() >= REMEMBERED {
+        if votes.len() >= MAX_VOTES {
             votes.pop_front();
         }
-        votes.push_back(Kept { until, ballot, seen_to: false });
+        votes.push_back(SentVote { until, ballot, handled: false });
     }
 
     /// The votes that still count, in the order in which they were cast.
@@ -58,18 +58,18 @@ impl Sent {
     pub fn past(&self, passed: impl Fn(Slot) -> bool) -> Vec<(Arc<Ballot>, bool)> {
         let votes = self.lock();
         let open = votes.iter().filter(|kept| !kept.until.expired() && passed(kept.ballot.slot));
-        let past: Vec<_> = open.map(|kept| (kept.ballot.clone(), kept.seen_to)).collect();
-        if past.iter().all(|(_, seen_to)| *seen_to) { Vec::new() } else { past }
+        let past: Vec<_> = open.map(|kept| (kept.ballot.clone(), kept.handled)).collect();
+        if past.iter().all(|(_, handled)| *handled) { Vec::new() } else { past }
     }
 
     /// Marks a vote as handled.
     pub fn seen_to(&self, ballot: &Arc<Ballot>) {
         if let Some(kept) = self.lock().iter_mut().find(|kept| Arc::ptr_eq(&kept.ballot, ballot)) {
-            kept.seen_to = true;
+            kept.handled = true;
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, VecDeque<Kept>> {
+    fn lock(&self) -> MutexGuard<'_, VecDeque<SentVote>> {
         self.0.lock()
     }
 }
@@ -77,7 +77,7 @@ impl Sent {
 /// The channel that announces connected collectors.
 #[must_use]
 pub fn arrivals() -> (mpsc::Sender<[u8; 20]>, mpsc::Receiver<[u8; 20]>) {
-    mpsc::channel(WAITING)
+    mpsc::channel(MAX_COLLECTORS)
 }
 
 /// Sends the votes that still count to every collector that connects, until `stop`. Each collector has its own
@@ -93,7 +93,7 @@ pub async fn resend(
     while more || !served.is_empty() {
         tokio::select! {
             () = stop.cancelled() => return,
-            collector = arrivals.recv(), if more && served.len() < WAITING => match collector {
+            collector = arrivals.recv(), if more && served.len() < MAX_COLLECTORS => match collector {
                 Some(collector) => served.push(Box::pin(serve(&sent, transport.as_ref(), collector))),
                 None => more = false,
             },
@@ -133,9 +133,9 @@ mod tests {
     const MUTE: [u8; 20] = [6; 20];
 
     #[derive(Default)]
-    struct Heard(Mutex<Vec<([u8; 20], Vec<u8>)>>);
+    struct RecordingTransport(Mutex<Vec<([u8; 20], Vec<u8>)>>);
 
-    impl Transport for Heard {
+    impl Transport for RecordingTransport {
         fn publish(&self, _: Topic, _: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
             Box::pin(async { Err(PublishError::NoPeers) })
         }
@@ -151,13 +151,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_collector_that_comes_gets_what_still_counts_and_no_more_than_is_remembered() {
+    async fn a_connecting_collector_gets_the_open_votes_up_to_the_limit() {
         let resent = || ditto_core::telemetry::measured("ditto_operator_votes_resent_total", &[]);
         let before = resent();
-        let (sent, heard) = (Sent::default(), Arc::new(Heard::default()));
+        let (sent, heard) = (Sent::default(), Arc::new(RecordingTransport::default()));
         let soon = Deadline::at(Instant::now() + Duration::from_secs(600));
         sent.note(ballot(7, vec![1]), Deadline::at(Instant::now()));
-        for number in 0..REMEMBERED + 3 {
+        for number in 0..MAX_VOTES + 3 {
             sent.note(ballot(8, number.to_be_bytes().to_vec()), soon);
         }
         let (arrived, arrivals) = arrivals();
@@ -165,15 +165,15 @@ mod tests {
         drop(arrived);
         resend(sent, heard.clone(), arrivals, CancellationToken::new()).await;
         let heard = heard.0.lock();
-        assert_eq!(heard.len(), REMEMBERED);
+        assert_eq!(heard.len(), MAX_VOTES);
         assert_eq!(heard[0], ([7; 20], 3usize.to_be_bytes().to_vec()));
         // Other tests of the process may resend some, too.
-        assert!(resent() - before >= REMEMBERED as f64);
+        assert!(resent() - before >= MAX_VOTES as f64);
     }
 
     #[tokio::test]
-    async fn a_collector_that_never_answers_keeps_no_vote_from_the_next() {
-        let (sent, heard, stop) = (Sent::default(), Arc::new(Heard::default()), CancellationToken::new());
+    async fn an_unresponsive_collector_does_not_delay_the_next() {
+        let (sent, heard, stop) = (Sent::default(), Arc::new(RecordingTransport::default()), CancellationToken::new());
         for byte in 0..3 {
             sent.note(ballot(8, vec![byte]), Deadline::at(Instant::now() + Duration::from_secs(600)));
         }
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slot_that_has_passed_is_looked_at_until_every_vote_of_it_is_seen_to() {
+    fn a_past_slot_is_checked_until_all_its_votes_are_handled() {
         let (sent, soon) = (Sent::default(), Deadline::at(Instant::now() + Duration::from_secs(600)));
         let (first, second, later) = (ballot(7, vec![1]), ballot(7, vec![2]), ballot(8, vec![3]));
         for vote in [&first, &second, &later] {
@@ -202,7 +202,7 @@ mod tests {
         assert_eq!(sent.past(|slot| slot < 8).len(), 2);
         sent.seen_to(&first);
         let past = sent.past(|slot| slot < 8);
-        assert_eq!(past.iter().map(|(_, seen_to)| *seen_to).collect::<Vec<_>>(), [true, false]);
+        assert_eq!(past.iter().map(|(_, handled)| *handled).collect::<Vec<_>>(), [true, false]);
         sent.seen_to(&second);
         assert!(sent.past(|slot| slot < 8).is_empty());
         assert_eq!(sent.open().len(), 3);

@@ -24,7 +24,7 @@ pub struct Sign {
     pub journal: Journal,
     /// The domain of consents.
     pub domain: SigningDomain,
-    /// Says when this operator has to stay silent.
+    /// Decides when the attention test requires this operator to stay silent.
     pub attention: Arc<Attention>,
     /// The statistics of recent slots.
     pub stats: Arc<SlotStats>,

@@ -22,11 +22,11 @@ const SLOT: Slot = 10;
 const START_MS: u64 = (1_000 + SLOT * 1_000) * 1_000;
 const DELAY_MS: u64 = 100_000;
 
-/// Keeps the gossiped messages.
+/// Records the gossiped messages.
 #[derive(Default)]
-struct Ear(Mutex<Vec<Vec<u8>>>);
+struct RecordingTransport(Mutex<Vec<Vec<u8>>>);
 
-impl Transport for Ear {
+impl Transport for RecordingTransport {
     fn publish(&self, topic: Topic, bytes: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
         assert_eq!(topic, Topic::Proposals);
         self.0.lock().unwrap().push(bytes);
@@ -46,7 +46,7 @@ impl Transport for Ear {
 struct Bench {
     propose: Propose,
     clock: Arc<ManualClock>,
-    heard: Arc<Ear>,
+    heard: Arc<RecordingTransport>,
     /// Its own proposals stay here.
     _judge: Inbox<crate::pipeline::messages::JudgeInput>,
     _state: tempfile::TempDir,
@@ -77,7 +77,7 @@ impl Bench {
         Journal::init(state.path(), &identity, 0).unwrap();
         let (judge, inbox) =
             Pipeline::new("test", Duration::from_secs(5)).queue("judge", &StageConfig::waiting(128, 1));
-        let heard = Arc::new(Ear::default());
+        let heard = Arc::new(RecordingTransport::default());
         let propose = Propose {
             clock: SlotClock::new(network.schedule(), clock.clone()),
             network: Arc::new(network),
@@ -177,7 +177,7 @@ async fn the_first_rank_proposes_once_and_as_soon_as_it_has_all_its_findings() {
 }
 
 #[tokio::test]
-async fn at_its_cut_off_the_first_rank_proposes_what_it_has() {
+async fn at_its_cut_off_the_first_rank_proposes_the_tasks_that_are_ready() {
     let mut bench = Bench::new(0, 3).await;
     bench.find(task(1)).await;
     bench.find(task(3)).await;
@@ -191,7 +191,7 @@ async fn at_its_cut_off_the_first_rank_proposes_what_it_has() {
 }
 
 #[tokio::test]
-async fn the_next_rank_proposes_what_the_first_had_not_ready() {
+async fn the_next_rank_proposes_the_tasks_that_the_first_left_out() {
     let mut bench = Bench::new(1, 4).await;
     for workflow in 1..=3 {
         bench.find(task(workflow)).await;
@@ -209,7 +209,7 @@ async fn the_next_rank_proposes_what_the_first_had_not_ready() {
 }
 
 #[tokio::test]
-async fn the_next_rank_gives_the_first_its_time() {
+async fn the_next_rank_waits_for_the_first() {
     let mut bench = Bench::new(1, 2).await;
     bench.find(task(1)).await;
     bench.find(task(2)).await;
@@ -224,7 +224,7 @@ async fn the_next_rank_gives_the_first_its_time() {
 }
 
 #[tokio::test]
-async fn what_is_proposed_already_is_not_proposed_again() {
+async fn a_proposed_task_is_not_proposed_again() {
     let mut bench = Bench::new(1, 2).await;
     // Received before its own result, and after it.
     bench.seen(&[task(1)]).await;
@@ -251,7 +251,7 @@ async fn nothing_is_proposed_when_findings_have_ended() {
 }
 
 #[tokio::test]
-async fn after_a_restart_it_says_the_same_or_nothing() {
+async fn a_restarted_performer_repeats_its_proposal_or_makes_none() {
     let mut bench = Bench::new(0, 1).await;
     bench.find(task(1)).await;
     let first = bench.batches();
@@ -265,7 +265,7 @@ async fn after_a_restart_it_says_the_same_or_nothing() {
 }
 
 #[tokio::test]
-async fn the_first_batch_has_what_attesters_do_first() {
+async fn the_first_batch_has_the_tasks_that_attesters_simulate_first() {
     let mut bench = Bench::new(0, 5).await;
     bench.propose.network = Arc::new(NetworkConfig { batch_tasks: 2, ..(*bench.propose.network).clone() });
     bench.propose.open.get_mut(&SLOT).unwrap().due = [4, 2, 5, 1, 3].map(|workflow| task(workflow).occurrence).into();
@@ -276,7 +276,7 @@ async fn the_first_batch_has_what_attesters_do_first() {
 }
 
 #[tokio::test]
-async fn who_has_no_rank_proposes_nothing() {
+async fn an_operator_without_a_rank_proposes_nothing() {
     let mut bench = Bench::new(0, 1).await;
     bench.propose.open.clear();
     assert_eq!(bench.plan(None, 1, Deadline::none()).await, "not_performer");

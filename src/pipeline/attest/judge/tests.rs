@@ -35,10 +35,10 @@ mod questions;
 const SLOT: Slot = 10;
 const ENGINE: B256 = B256::repeat_byte(0xee);
 
-/// Keeps what the next stage would receive.
-struct Keep<T>(Arc<Mutex<Vec<T>>>);
+/// Collects the items that the next stage would receive.
+struct Collector<T>(Arc<Mutex<Vec<T>>>);
 
-impl<T: Send + 'static> Actor for Keep<T> {
+impl<T: Send + 'static> Actor for Collector<T> {
     type Item = T;
     async fn handle(&mut self, item: T, _: Deadline) -> Outcome {
         self.0.lock().unwrap().push(item);
@@ -131,9 +131,9 @@ impl Bench {
         let (sign, to_sign) = pipeline.queue("sign", &StageConfig::waiting(16, 1));
         let (propose, to_propose) = pipeline.queue("propose", &StageConfig::waiting(16, 1));
         let judged = Arc::new(Mutex::new(Vec::new()));
-        pipeline.actor(to_sign, Keep(judged.clone()));
+        pipeline.actor(to_sign, Collector(judged.clone()));
         let told = Arc::new(Mutex::new(Vec::new()));
-        pipeline.actor(to_propose, Keep(told.clone()));
+        pipeline.actor(to_propose, Collector(told.clone()));
         let transport = Arc::new(NullTransport::default());
         let judge = Judge {
             network,
@@ -219,7 +219,7 @@ impl Bench {
 }
 
 #[tokio::test]
-async fn a_slot_is_finished_when_all_has_a_result_and_each_operation_is_approved() {
+async fn a_slot_is_finished_when_every_occurrence_has_a_result_and_each_operation_is_approved() {
     let mut bench = Bench::new().await;
     let finished = bench.judge.open[&SLOT].context.as_ref().unwrap().finished.clone();
     bench.find(task(1)).await;
@@ -228,13 +228,13 @@ async fn a_slot_is_finished_when_all_has_a_result_and_each_operation_is_approved
     let mut other = task(1);
     other.op.call_gas += 1;
     assert_eq!(bench.hear(bench.batch(0, vec![other], |_| {})).await, "taken");
-    assert!(!finished.is_cancelled(), "the next plan would not know that the operation is under way");
+    assert!(!finished.is_cancelled(), "the next plan would not know that the operation is in flight");
     assert_eq!(bench.hear(bench.batch(0, vec![task(1)], |_| {})).await, "taken");
     assert!(finished.is_cancelled());
 }
 
 #[tokio::test]
-async fn a_proposal_is_judged_when_everything_in_it_was_found() {
+async fn a_proposal_is_judged_when_all_its_tasks_have_results() {
     let mut bench = Bench::new().await;
     let batch = bench.batch(0, vec![task(1), task(2)], |_| {});
     bench.find(task(1)).await;
@@ -256,7 +256,7 @@ async fn an_occurrence_that_is_not_due_is_rejected_without_waiting() {
 }
 
 #[tokio::test]
-async fn who_was_not_elected_is_not_heard() {
+async fn a_performer_that_was_not_elected_is_ignored() {
     let mut bench = Bench::new().await;
     let stranger = bench.batch(2, vec![task(1)], |_| {});
     assert_eq!(bench.hear(stranger).await, "not_elected");
@@ -268,7 +268,7 @@ async fn who_was_not_elected_is_not_heard() {
 }
 
 #[tokio::test]
-async fn the_second_rank_is_heard_after_its_delay_and_not_before() {
+async fn the_second_rank_is_accepted_only_after_its_delay() {
     let mut bench = Bench::new().await;
     bench.find(task(1)).await;
     let fallback = bench.batch(1, vec![task(1)], |_| {});
@@ -292,7 +292,7 @@ async fn other_blocks_or_another_engine_get_no_verdict() {
 }
 
 #[tokio::test]
-async fn what_is_forged_is_malformed() {
+async fn a_forged_proposal_is_malformed() {
     let mut bench = Bench::new().await;
     let mut forged = bench.batch(0, vec![task(1)], |_| {});
     forged.tasks[0].op.call_gas = 9;
@@ -308,7 +308,7 @@ async fn what_is_forged_is_malformed() {
 }
 
 #[tokio::test]
-async fn a_flood_takes_its_authors_place_and_nobody_elses() {
+async fn a_flood_uses_up_only_its_authors_allowance() {
     let seen = || measured("ditto_operator_equivocations_total", &[]);
     let before = seen();
     let mut bench = Bench::new().await;
@@ -339,7 +339,7 @@ async fn a_flood_takes_its_authors_place_and_nobody_elses() {
 }
 
 #[tokio::test]
-async fn before_the_plan_only_members_wait_and_nobody_else_takes_their_place() {
+async fn before_the_plan_only_members_proposals_wait_and_none_is_displaced() {
     let mut bench = Bench::new().await;
     let next = SLOT + 1;
     for n in 0..70u64 {
@@ -377,7 +377,7 @@ async fn a_batch_beyond_the_limits_covers_nothing() {
 }
 
 #[tokio::test]
-async fn the_proposer_learns_what_is_proposed_before_it_is_judged() {
+async fn the_proposer_is_notified_of_proposed_tasks_before_they_are_judged() {
     let mut bench = Bench::new().await;
     let expected = bench.judge.domain.task_id(&task(1));
     let refused = bench.batch(2, vec![task(2)], |_| {});

@@ -15,10 +15,10 @@ use crate::pipeline::messages::SlotContext;
 
 const SLOT: u64 = 10;
 
-/// Keeps the votes.
-struct Keep(Arc<Mutex<Vec<Ballot>>>);
+/// Collects the votes.
+struct Collector(Arc<Mutex<Vec<Ballot>>>);
 
-impl Actor for Keep {
+impl Actor for Collector {
     type Item = Ballot;
     async fn handle(&mut self, ballot: Ballot, _: Deadline) -> Outcome {
         self.0.lock().unwrap().push(ballot);
@@ -50,7 +50,7 @@ fn judged(own_standing: Eligibility, operation: u8) -> Judged {
 /// An operator without a vote in a slot signs nothing and journals nothing, so it can still decide freely in a
 /// later attempt.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_does_not_count_signs_nothing_and_binds_itself_to_nothing() {
+async fn an_ineligible_operator_signs_nothing_and_journals_nothing() {
     let state = tempfile::tempdir().unwrap();
     let key = SecretKey::derive(&[1; 32]).unwrap();
     let identity = Journal::identity("test", 1, &key.public());
@@ -60,7 +60,7 @@ async fn who_does_not_count_signs_nothing_and_binds_itself_to_nothing() {
     let votes = Arc::new(Mutex::new(Vec::new()));
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
     let (cast, to_cast) = pipeline.queue("cast", &StageConfig::waiting(16, 1));
-    pipeline.actor(to_cast, Keep(votes.clone()));
+    pipeline.actor(to_cast, Collector(votes.clone()));
     let stats = Arc::new(SlotStats::new(History::default()));
     let sign = Arc::new(Sign { key, journal, domain, attention: Arc::default(), stats, cast });
     let work = |judged| {

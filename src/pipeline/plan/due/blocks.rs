@@ -18,7 +18,7 @@ use super::Unknown;
 use ditto_workflow::reads::ReadCache;
 
 /// Most remembered positions: more than a day's slots of a few chains.
-const PLACES: usize = 4_096;
+const MAX_CACHED_BLOCKS: usize = 4_096;
 
 #[derive(Clone, Copy, Deserialize)]
 struct Block {
@@ -29,8 +29,8 @@ struct Block {
     timestamp: u64,
 }
 
-/// Searches for the last ancestor of a block at or before `seconds`, or that block itself. Each question waits for the node,
-/// so it goes by the pace of the blocks: a few questions find any block of a chain whose pace is even.
+/// Searches for the last ancestor of a block at or before `seconds`, or that block itself. Each request is a round
+/// trip, so the search interpolates: a few requests find any block of a chain with an even block time.
 async fn last_at<F>(top: Block, seconds: u64, block: impl Fn(u64) -> F) -> Result<Option<Block>, Unknown>
 where
     F: Future<Output = Result<Block, Unknown>>,
@@ -44,7 +44,7 @@ where
         early = block(late.number.saturating_sub(step)).await?;
         let (blocks, passed) = (top.number - early.number, top.timestamp.saturating_sub(early.timestamp));
         let missing = early.timestamp.saturating_sub(seconds);
-        // After a pause of the chain the pace says little: at least twice as far as before.
+        // After a halt of the chain the block time is misleading: go back at least twice as far as before.
         step = step.saturating_mul(2).max(missing.saturating_mul(blocks).div_ceil(passed.max(1)));
     }
     let mut by_pace = true;
@@ -60,7 +60,7 @@ where
         } else {
             late = middle;
         }
-        // Where the pace changes, every second question halves the range.
+        // Every second request halves the range, in case the block time varies.
         by_pace = 2 * (late.number - early.number) <= blocks + 1;
     }
     Ok(Some(early))
@@ -69,11 +69,11 @@ where
 pub(super) struct Blocks {
     reads: Arc<ReadCache>,
     /// By time and chain: the last block at that time.
-    places: Mutex<BTreeMap<(u64, u64), Place>>,
+    cache: Mutex<BTreeMap<(u64, u64), CachedBlock>>,
 }
 
 #[derive(Clone, Copy)]
-struct Place {
+struct CachedBlock {
     block: Pin,
     /// The pin among whose ancestors it was found. For that one it need not be checked again.
     found_from: Option<B256>,
@@ -81,27 +81,27 @@ struct Place {
 
 impl Blocks {
     pub(super) fn new(reads: Arc<ReadCache>) -> Self {
-        Self { reads, places: Mutex::default() }
+        Self { reads, cache: Mutex::default() }
     }
 
     /// Remembers the position of the last block at a time.
     pub(super) fn note(&self, block: &Pin, seconds: u64) {
-        self.keep(Place { block: *block, found_from: None }, seconds);
+        self.keep(CachedBlock { block: *block, found_from: None }, seconds);
     }
 
-    fn keep(&self, place: Place, seconds: u64) {
-        let mut places = self.places.lock();
-        places.insert((seconds, place.block.chain_id), place);
-        while places.len() > PLACES {
-            places.pop_first();
+    fn keep(&self, place: CachedBlock, seconds: u64) {
+        let mut cache = self.cache.lock();
+        cache.insert((seconds, place.block.chain_id), place);
+        while cache.len() > MAX_CACHED_BLOCKS {
+            cache.pop_first();
         }
     }
 
     /// The last block at or before `seconds`; `None` when the chain did not exist yet.
     pub(super) async fn at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let place = {
-            let places = self.places.lock();
-            places.get(&(seconds, pin.chain_id)).copied()
+            let cache = self.cache.lock();
+            cache.get(&(seconds, pin.chain_id)).copied()
         };
         if let Some(place) = place.filter(|place| place.found_from == Some(pin.hash)) {
             return Ok(Some(place.block));
@@ -112,7 +112,7 @@ impl Blocks {
         };
         let found = found.map(|block| Pin { chain_id: pin.chain_id, number: block.number, hash: block.hash });
         if let Some(block) = found {
-            self.keep(Place { block, found_from: Some(pin.hash) }, seconds);
+            self.keep(CachedBlock { block, found_from: Some(pin.hash) }, seconds);
         }
         Ok(found)
     }
@@ -158,7 +158,7 @@ mod tests {
 
     use super::*;
 
-    /// The number of the last block at a time on a chain whose blocks have these times, and how many others were asked for.
+    /// The number of the last block at a time, on a chain with these block times, and the number of requests made.
     fn found(times: &[u64], seconds: u64) -> (Option<u64>, u32) {
         let asked = Cell::new(0);
         let block =
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_few_questions_find_any_block_of_an_even_chain() {
+    fn a_few_requests_find_any_block_of_a_chain_with_an_even_block_time() {
         for pace in [1, 2, 12] {
             let times: Vec<u64> = (0..50_000).map(|number| 1_000 + number * pace).collect();
             for number in [0, 1, 40_000, 49_990, 49_998, 49_999] {
@@ -184,7 +184,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_last_block_is_found_whatever_the_pace(
+        fn the_last_block_is_found_with_any_block_times(
             pauses in prop::collection::vec(prop_oneof![8 => 0u64..3, 1 => 0u64..5_000], 1..400),
             seconds in 0u64..50_000,
         ) {

@@ -1,5 +1,5 @@
-//! Reads from the module's bitmap of spent occurrences what has executed: which carried-over occurrences, and how
-//! often and when last a workflow.
+//! Reads executions from the module's bitmap of spent occurrences: which carried-over occurrences have executed,
+//! and how often and when a workflow last executed.
 //!
 //! An occurrence's bit is set when its operation is validated, so executions that reverted count too. Slots of long
 //! ago do not change any more, so their words are counted once.
@@ -27,7 +27,7 @@ const WORDS: u64 = 2_048;
 const SETTLED_SECONDS: u64 = 3_600;
 /// Most workflows whose final sums are kept: those of a large registry, in some 20 MB. All others are read again
 /// each time.
-const REMEMBERED: usize = 262_144;
+const MAX_CACHED_WORKFLOWS: usize = 262_144;
 
 /// Most executions whose slots are kept: more than workflows with a count usually have.
 const RECENT: usize = 256;
@@ -143,7 +143,7 @@ impl Executions {
             }
         }
         let mut all = self.settled.lock();
-        if all.len() >= REMEMBERED && !all.contains_key(&of) {
+        if all.len() >= MAX_CACHED_WORKFLOWS && !all.contains_key(&of) {
             all.clear();
         }
         all.insert(of, settled);

@@ -94,7 +94,7 @@ pub struct Occurrences {
 }
 
 impl Occurrences {
-    /// Reads through these; `node` is the target chain's.
+    /// `node` is the target chain's endpoint.
     #[must_use]
     pub fn new(
         network: Arc<NetworkConfig>,
@@ -126,7 +126,7 @@ impl Occurrences {
         self.turns.save().await;
     }
 
-    /// Records the occurrences that are attempted in a slot with more work than time.
+    /// Records the occurrences that are attempted in an overloaded slot.
     pub fn attempts(&self, slot: Slot, due: &[Candidate]) {
         self.turns.attempts(slot, due.iter().filter(|due| !due.under_way).map(|due| due.workflow.id));
     }
@@ -146,7 +146,7 @@ impl Occurrences {
         if look.workflow.takes_turns(context.edition) {
             return self.look_at_turn(look, context).await;
         }
-        if context.edition.rules().suspends_after_reverts && self.rests(&look.workflow, context).await {
+        if context.edition.rules().suspends_after_reverts && self.is_suspended(&look.workflow, context).await {
             return (look.occurrence, None);
         }
         let looked = match context.end.remaining() {
@@ -227,7 +227,7 @@ impl Occurrences {
         Ok(None)
     }
 
-    /// Whether a workflow's limit allows an execution for what fired in a span.
+    /// Whether a workflow's limit allows an execution for the triggers that fired in a span.
     async fn allowed(
         &self,
         workflow: &Workflow,

@@ -1,4 +1,4 @@
-//! Finds the moments at which a schedule makes a workflow due, and the slots in which a missed moment is retried.
+//! Finds the due times of a workflow's schedules, and the slots in which a missed due time is retried.
 
 use std::collections::HashMap;
 
@@ -8,23 +8,23 @@ use parking_lot::Mutex;
 
 use ditto_workflow::registry::Workflow;
 
-/// Most workflows whose last moment is remembered, in some 20 MB. When it is exceeded, the memory is cleared.
-const REMEMBERED: usize = 262_144;
-/// Retries of a moment become rarer, up to this many attempt periods between two: about ten minutes with two-second
+/// Most workflows whose last due time is cached, in some 20 MB. When it is exceeded, the cache is cleared.
+const MAX_CACHED_WORKFLOWS: usize = 262_144;
+/// Retries of a due time back off, up to this many attempt periods between two: about ten minutes with two-second
 /// slots, an hour with twelve-second ones.
-const SELDOM: u64 = 64;
+const MAX_BACKOFF_PERIODS: u64 = 64;
 
 #[derive(Clone, Copy)]
-struct Known {
+struct CacheEntry {
     /// The last slot that was checked.
     until: Slot,
-    /// The last moment up to that slot.
+    /// The last due time up to that slot.
     last: Option<Slot>,
 }
 
-/// The last moments of workflows: a cache of values that follow from the schedules.
+/// The last due times of workflows: a cache of values that follow from the schedules.
 #[derive(Default)]
-pub(super) struct Moments(Mutex<HashMap<WorkflowId, Known>>);
+pub(super) struct Moments(Mutex<HashMap<WorkflowId, CacheEntry>>);
 
 impl Moments {
     /// The last slot from `earliest` to `slot` that matches all of a workflow's schedules. Without a schedule every
@@ -45,20 +45,21 @@ impl Moments {
         let from = known.map_or(earliest, |known| earliest.max(known.until.saturating_add(1)));
         let fired = (from..=slot).rev().find(|slot| workflow.schedule_names(*slot, schedule));
         let last = fired.or(known.and_then(|known| known.last));
-        if all.len() >= REMEMBERED && !all.contains_key(&workflow.id) {
+        if all.len() >= MAX_CACHED_WORKFLOWS && !all.contains_key(&workflow.id) {
             all.clear();
         }
-        all.insert(workflow.id, Known { until: slot, last });
+        all.insert(workflow.id, CacheEntry { until: slot, last });
         last.filter(|last| *last >= earliest)
     }
 }
 
-/// Whether a moment is attempted in a slot: first in its own slot, then after 1, 2, 4, … periods of `every` slots.
+/// Whether a due time is attempted in a slot: first in its own slot, then after 1, 2, 4, … periods of `every` slots.
 /// All operators attempt it in the same slots, and hopeless attempts cost less and less.
 pub(super) fn is_attempt(moment: Slot, slot: Slot, every: u64) -> bool {
     let Some(behind) = slot.checked_sub(moment) else { return false };
     let periods = behind / every;
-    behind == 0 || (behind.is_multiple_of(every) && (periods.is_power_of_two() || periods.is_multiple_of(SELDOM)))
+    behind == 0
+        || (behind.is_multiple_of(every) && (periods.is_power_of_two() || periods.is_multiple_of(MAX_BACKOFF_PERIODS)))
 }
 
 #[cfg(test)]
@@ -72,22 +73,22 @@ mod tests {
     const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 2 };
 
     #[test]
-    fn attempts_come_ever_later_and_never_end() {
+    fn attempts_back_off_and_never_end() {
         let attempts: Vec<Slot> = (7..2_000).filter(|slot| is_attempt(7, *slot, 5)).map(|slot| slot - 7).collect();
         assert_eq!(attempts, [0, 5, 10, 20, 40, 80, 160, 320, 640, 960, 1_280, 1_600, 1_920]);
         assert!(!is_attempt(8, 7, 5));
     }
 
     #[test]
-    fn a_workflow_without_a_schedule_has_its_moment_in_every_slot() {
+    fn a_workflow_without_a_schedule_has_a_due_time_in_every_slot() {
         assert_eq!(Moments::default().last(&Workflow::bare(1), 0, 9, &SCHEDULE), Some(9));
     }
 
     proptest! {
-        /// The cache does not change results: an operator that followed every slot finds the same moment as one
+        /// The cache does not change results: an operator that followed every slot finds the same due time as one
         /// that just started.
         #[test]
-        fn a_restart_finds_the_same_moment(every in 1u64..40, phase in 0u64..40, slots in proptest::collection::vec(1u64..200, 1..20)) {
+        fn a_restart_finds_the_same_due_time(every in 1u64..40, phase in 0u64..40, slots in proptest::collection::vec(1u64..200, 1..20)) {
             let triggers = Ok(vec![Trigger::Interval { every, phase: phase % every }]);
             let workflow = Workflow { triggers, ..Workflow::bare(1) };
             let following = Moments::default();

@@ -1,4 +1,4 @@
-//! The order in which all operators work on a slot, so that those who cannot do everything do the same part.
+//! The order in which all operators work on a slot, so that overloaded operators do the same part of it.
 //!
 //! It follows from the slot, its pins and the published triggers. The part of a frequent workflow is known in advance, the order within
 //! a part only with the pins. Every workflow is in each part equally often.
@@ -15,10 +15,10 @@ use ditto_workflow::registry::Workflow;
 
 /// The order has this many parts. An operation shows at a pin up to this many slots after its own.
 const PARTS: u64 = 3;
-/// After so many slots the rotation skips a part, so that no schedule always meets the same ones.
+/// After this many slots the rotation skips a part, so that no schedule always falls into the same parts.
 const SKIP: u64 = 64;
 
-/// An occurrence's place in a slot's order. The least comes first.
+/// An occurrence's position in a slot's order. The smallest comes first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
     is_carried: bool,
@@ -34,8 +34,8 @@ impl Position {
             return Self::default();
         }
         let (slot, seed) = (context.slot, context.seed(workflow.id));
-        // Work on a workflow whose last operation is under way is in vain. So one that may have been due a moment ago is first in
-        // every third slot, and last in the slot after that.
+        // Work on a workflow whose last operation is in flight is wasted. So a workflow that may have been due
+        // recently is first in every third slot, and last in the slot after that.
         let part = if workflow.takes_turns(context.edition) && is_frequent(workflow, slot, schedule) {
             (part_of(keccak256(workflow.id.to_be_bytes())) + PARTS - (slot + slot / SKIP) % PARTS) % PARTS
         } else {
@@ -65,7 +65,7 @@ mod tests {
 
     const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 2 };
 
-    /// In this slot, of the occurrence of a slot.
+    /// The position, in `slot`, of an occurrence of slot `of`.
     fn position(id: u64, every: u64, slot: Slot, of: Slot) -> Position {
         let workflow = Workflow { triggers: Ok(vec![Trigger::Interval { every, phase: 0 }]), ..Workflow::bare(id) };
         let context = SlotContext { edition: Edition::Two, ..SlotContext::bare(slot) };
@@ -78,7 +78,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_carried_over_displaces_nothing_new(new in 1u64..10_000, old in 1u64..10_000, slot in 5u64..1_000) {
+        fn a_carried_over_occurrence_displaces_no_new_one(new in 1u64..10_000, old in 1u64..10_000, slot in 5u64..1_000) {
             prop_assert!(position(new, 1, slot, slot) < position(old, 1, slot, slot - 5));
         }
 
@@ -90,7 +90,7 @@ mod tests {
         }
 
         #[test]
-        fn every_rhythm_is_first_in_about_a_third_of_its_slots(id in 1u64..10_000, every in 1u64..13) {
+        fn every_schedule_is_first_in_about_a_third_of_its_slots(id in 1u64..10_000, every in 1u64..13) {
             let first = (1..=900).filter(|moment| part(id, every, moment * every) == 0).count();
             prop_assert!((220..380).contains(&first), "{first} of 900");
         }

@@ -23,7 +23,7 @@ use crate::pipeline::messages::SlotContext;
 use ditto_workflow::registry::Workflow;
 
 /// Most results that are kept, in some 10 MB.
-const REMEMBERED: usize = 262_144;
+const MAX_CACHED_OUTCOMES: usize = 262_144;
 /// Slots after which a result is read once more, because a reorganisation may have changed it.
 const RECENT: Slot = 64;
 
@@ -66,7 +66,7 @@ impl Outcomes {
 
     fn note(&self, occurrence: Occurrence, success: bool, slot: Slot) {
         let mut known = self.0.lock();
-        if known.len() >= REMEMBERED {
+        if known.len() >= MAX_CACHED_OUTCOMES {
             known.clear();
         }
         known.insert(occurrence, Outcome { success, read_in: slot });
@@ -140,9 +140,9 @@ impl Occurrences {
 
     /// Whether a workflow with several operations in flight is suspended because the last ones reverted. Checked
     /// once per period, because each check queries the chain; until then the last result applies.
-    pub(super) async fn rests(&self, workflow: &Workflow, context: &SlotContext) -> bool {
+    pub(super) async fn is_suspended(&self, workflow: &Workflow, context: &SlotContext) -> bool {
         if !workflow.has_period_until(context.slot, self.network.attempt_every()) {
-            return self.ended.rests(workflow.id);
+            return self.ended.is_suspended(workflow.id);
         }
         let past = pin!(self.past(workflow, context));
         let past = match context.end.remaining() {
@@ -150,9 +150,9 @@ impl Occurrences {
             None => past.await,
         };
         // An unknown result suspends nothing.
-        let rests = past.is_ok_and(|past| past.reverted >= REVERTS);
-        self.ended.set_resting(workflow.id, rests);
-        rests
+        let is_suspended = past.is_ok_and(|past| past.reverted >= REVERTS);
+        self.ended.set_suspended(workflow.id, is_suspended);
+        is_suspended
     }
 
     /// The result of an execution that the module shows at the slot's pin.
@@ -208,14 +208,14 @@ impl Occurrences {
 /// workflows with a count have used it up, and stay in the registry.
 #[derive(Default)]
 pub(super) struct Ended {
-    ended: Mutex<HashMap<WorkflowId, Why>>,
+    ended: Mutex<HashMap<WorkflowId, EndReason>>,
     /// Suspended workflows with several operations in flight, by their last check.
     resting: Mutex<HashSet<WorkflowId>>,
 }
 
 /// Why a workflow does not execute any more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Why {
+pub(super) enum EndReason {
     /// It succeeded as often as it may.
     Done,
     /// Its last operations reverted, so it is suspended until it is published again.
@@ -226,13 +226,13 @@ pub(super) enum Why {
 const SETTLED_SECONDS: u64 = 3_600;
 
 impl Ended {
-    fn rests(&self, workflow: WorkflowId) -> bool {
+    fn is_suspended(&self, workflow: WorkflowId) -> bool {
         self.resting.lock().contains(&workflow)
     }
 
-    fn set_resting(&self, workflow: WorkflowId, rests: bool) {
+    fn set_suspended(&self, workflow: WorkflowId, is_suspended: bool) {
         let mut resting = self.resting.lock();
-        if rests {
+        if is_suspended {
             resting.insert(workflow)
         } else {
             resting.remove(&workflow)
@@ -246,12 +246,12 @@ impl Ended {
 
     /// Records that a workflow does not execute any more, if its last execution (in Unix seconds) is long enough
     /// ago.
-    pub(super) fn note(&self, workflow: WorkflowId, why: Why, last: u64, now: u64) {
+    pub(super) fn note(&self, workflow: WorkflowId, why: EndReason, last: u64, now: u64) {
         if last.saturating_add(SETTLED_SECONDS) > now {
             return;
         }
         let mut ended = self.ended.lock();
-        if ended.len() >= REMEMBERED {
+        if ended.len() >= MAX_CACHED_OUTCOMES {
             ended.clear();
         }
         if ended.insert(workflow, why).is_none() {

@@ -24,7 +24,7 @@ const KEPT_BYTES: usize = 64 << 20;
 
 /// The known events after one block, up to another.
 #[derive(Clone, Debug, Default)]
-struct Known {
+struct CachedLogs {
     after: u64,
     to: u64,
     logs: Vec<Event>,
@@ -32,7 +32,7 @@ struct Known {
 
 /// Waiting events, by workflow and trigger.
 #[derive(Default)]
-pub(super) struct Pending(Mutex<HashMap<(WorkflowId, u8), Known>>);
+pub(super) struct Pending(Mutex<HashMap<(WorkflowId, u8), CachedLogs>>);
 
 impl Pending {
     /// The logs in a window that match a trigger, by block and index: all of them, or more than this many runs can
@@ -70,7 +70,7 @@ impl Pending {
         Ok(known.logs)
     }
 
-    fn known(&self, of: (WorkflowId, u8), after: u64, pin: Pin) -> Known {
+    fn known(&self, of: (WorkflowId, u8), after: u64, pin: Pin) -> CachedLogs {
         let known = self.0.lock().get(&of).cloned();
         match known.filter(|known| (known.after..=known.to).contains(&after) && known.to <= pin.number) {
             Some(mut known) => {
@@ -78,11 +78,11 @@ impl Pending {
                 known.logs.retain(|log| log.block_number > after);
                 known
             }
-            None => Known { after, to: after, logs: Vec::new() },
+            None => CachedLogs { after, to: after, logs: Vec::new() },
         }
     }
 
-    fn keep(&self, of: (WorkflowId, u8), known: Known) {
+    fn keep(&self, of: (WorkflowId, u8), known: CachedLogs) {
         let mut all = self.0.lock();
         all.insert(of, known);
         if all.values().flat_map(|known| &known.logs).map(Event::bytes).sum::<usize>() > KEPT_BYTES {

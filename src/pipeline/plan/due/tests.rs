@@ -181,7 +181,7 @@ struct Bench {
     batcher: Batcher,
 }
 
-/// Answers without a connection, because a test asks thousands of questions, one after the other.
+/// Answers without a connection, because a test makes thousands of requests, one after the other.
 #[derive(Debug)]
 struct Node(Arc<Mutex<Chain>>);
 
@@ -201,7 +201,7 @@ impl Bench {
         let chain = Arc::new(Mutex::new(Chain::default()));
         let config = ChainConfig::new(vec!["http://127.0.0.1:1".to_owned().into()]);
         let rpc = Rpc::playing(CHAIN, &config, Arc::new(Node(chain.clone()))).unwrap();
-        // Alone, a request waits for no others.
+        // A single request does not wait for a batch to fill.
         Self { chain, batcher: Batcher::start(Arc::new(rpc), 1) }
     }
 
@@ -345,7 +345,7 @@ async fn an_event_is_due_in_the_slot_in_whose_window_it_was_emitted() {
 }
 
 #[tokio::test]
-async fn what_was_missed_is_caught_up_on_within_the_bound_and_alike_by_all() {
+async fn all_operators_catch_up_on_the_same_missed_slots_within_the_bound() {
     let bench = Bench::new();
     let old = bench.operator();
     let [first, _] = window(50);
@@ -361,7 +361,7 @@ async fn what_was_missed_is_caught_up_on_within_the_bound_and_alike_by_all() {
 }
 
 #[tokio::test]
-async fn an_event_that_a_reorganisation_took_back_is_withdrawn() {
+async fn an_event_that_a_reorganisation_removed_is_withdrawn() {
     let bench = Bench::new();
     let operator = bench.operator();
     let [first, _] = window(50);
@@ -381,7 +381,7 @@ async fn an_event_that_a_reorganisation_took_back_is_withdrawn() {
 }
 
 #[tokio::test]
-async fn a_condition_holds_at_the_pin_and_in_a_later_attempt_still() {
+async fn a_condition_must_hold_at_the_pin_and_at_a_later_attempt() {
     let bench = Bench::new();
     let operator = bench.operator();
     let pin = |slot: Slot| window(slot)[1];
@@ -397,7 +397,7 @@ async fn a_condition_holds_at_the_pin_and_in_a_later_attempt_still() {
 }
 
 #[tokio::test]
-async fn what_a_node_does_not_tell_is_unknown_unless_something_says_no() {
+async fn an_unanswered_check_is_unknown_unless_another_trigger_did_not_fire() {
     let counted = || ditto_core::telemetry::measured("ditto_operator_triggers_unknown_total", &[]);
     let before = counted();
     let bench = Bench::new();
@@ -423,7 +423,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 6, ..ProptestConfig::default() })]
     /// Compares an operator that ran all the time, and others that have just started, with the blocks' content.
     #[test]
-    fn events_and_conditions_as_the_blocks_have_them(
+    fn events_and_conditions_match_the_blocks(
         logs in proptest::collection::btree_set(80u64..140, 0..12),
         oracle in proptest::collection::vec((80u64..140, 0u64..3), 0..6),
         forked in 90u64..130,

@@ -1,9 +1,9 @@
-//! Decides when a workflow with one operation in flight is due: the second edition's rule.
+//! Decides when a serial workflow (one operation in flight at a time) is due: the second edition's rule.
 //!
-//! A schedule defines *moments*; without one, every slot is a moment. At a moment the workflow acts if its events
-//! and conditions hold and its limit allows it. Missed moments are made up for: the latest one stays open until the
-//! workflow succeeds or has nothing to do, or until it is too old. It is attempted in slots that all operators can
-//! compute ([`moments::is_attempt`]).
+//! A schedule defines *due times*; without one, every slot is a due time. At a due time the workflow acts if its
+//! events and conditions hold and its limit allows it. Missed due times are caught up on: the latest one stays open
+//! until the workflow succeeds or has nothing to do, or until it is too old. It is attempted in slots that all
+//! operators can compute ([`moments::is_attempt`]).
 //!
 //! All operations of a workflow have an EntryPoint nonce that is read at the pin. So of the operations decided on
 //! the same state the chain accepts only one, whatever the operators remember: after a restart, with dishonest
@@ -17,26 +17,26 @@ use ditto_protocol::evidence::Observation;
 use ditto_protocol::task::Occurrence;
 
 use super::REVERTS;
-use super::past::{Past, Why};
+use super::past::{EndReason, Past};
 use super::{Candidate, Fired, Look, Looked, Occurrences, Unknown, all, moments, pin_of};
 use crate::pipeline::messages::{Events, SlotContext};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::triggers::Span;
 
-/// Result of checking a moment.
-enum Turn {
-    /// The workflow is due for this moment.
+/// Result of checking a due time.
+enum DueState {
+    /// The workflow is due, with this due time.
     Due(Slot, Vec<Observation>, Events),
     /// An earlier operation may still execute.
-    UnderWay,
+    InFlight,
     NotNow,
-    /// There is nothing to do for this moment, now or later.
+    /// There is nothing to do for this due time, now or later.
     Nothing,
 }
 
 impl Occurrences {
-    /// The occurrence to check in a slot for a workflow that takes turns: its last moment, if that is open and
+    /// The occurrence to check in a slot for a serial workflow: its last due time, if that is open and
     /// attempted now.
     pub(super) fn turn_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Option<Look> {
         let schedule = self.network.schedule();
@@ -60,11 +60,11 @@ impl Occurrences {
         Some(Look { occurrence, workflow: workflow.clone(), spans: vec![Span::of(moment)] })
     }
 
-    /// Checks whether a workflow that takes turns is due. Without an answer by the slot's end, this is unknown.
+    /// Checks whether a serial workflow is due. Without an answer by the slot's end, this is unknown.
     pub(super) async fn look_at_turn(&self, look: Look, context: &SlotContext) -> Looked {
         let moment = look.spans.first().map_or(context.slot, |span| span.last);
         let turn = {
-            // Pinned, because the whole look would have room for it once more for each place that it is moved to.
+            // Pinned, because each move of this future would add its size to the enclosing future.
             let turn = pin!(self.turn(&look.workflow, moment, context));
             match context.end.remaining() {
                 Some(left) => tokio::time::timeout(left, turn).await.unwrap_or(Err(Unknown)),
@@ -73,11 +73,11 @@ impl Occurrences {
         };
         let Look { occurrence, workflow, .. } = look;
         let (moment, evidence, events, under_way) = match turn {
-            Ok(Turn::Due(moment, evidence, events)) => (moment, Ok(evidence.into()), events, false),
-            Ok(Turn::UnderWay) => (moment, Err(Unknown), Events::default(), true),
-            Ok(Turn::NotNow) => return (occurrence, None),
-            Ok(Turn::Nothing) => {
-                // Without a schedule, the next slot is another moment.
+            Ok(DueState::Due(moment, evidence, events)) => (moment, Ok(evidence.into()), events, false),
+            Ok(DueState::InFlight) => (moment, Err(Unknown), Events::default(), true),
+            Ok(DueState::NotNow) => return (occurrence, None),
+            Ok(DueState::Nothing) => {
+                // Without a schedule, the next slot is another due time.
                 if workflow.is_scheduled() {
                     let turns = self.turns.clone();
                     context.gate.pass(async move { turns.came_to_nothing(occurrence.workflow, moment) }).await;
@@ -92,11 +92,11 @@ impl Occurrences {
         (occurrence, Some(Candidate { occurrence, workflow, moment, evidence, events, under_way }))
     }
 
-    async fn turn(&self, workflow: &Workflow, moment: Slot, context: &SlotContext) -> Result<Turn, Unknown> {
+    async fn turn(&self, workflow: &Workflow, moment: Slot, context: &SlotContext) -> Result<DueState, Unknown> {
         // A chain that no operator reads never triggers anything, for all operators alike. A chain without new
         // blocks does not trigger anything yet.
         if workflow.chains().any(|chain| !self.configs.contains_key(&chain)) {
-            return Ok(Turn::Nothing);
+            return Ok(DueState::Nothing);
         }
         if workflow.chains().any(|chain| pin_of(context, chain).is_none()) {
             return Err(Unknown);
@@ -105,23 +105,23 @@ impl Occurrences {
         if let Some(why) = ended(workflow, &past) {
             let last = self.network.schedule().start_seconds(past.last.unwrap_or_default());
             self.ended.note(workflow.id, why, last, context.start_seconds);
-            return Ok(Turn::NotNow);
+            return Ok(DueState::NotNow);
         }
         // This operator's last approved operation may execute until its validity is over or the chain shows it.
         let every = self.network.attempt_every();
         let sent = self.turns.under_way(workflow.id, past.last);
         let is_overloaded = self.turns.was_overloaded(context.slot.saturating_sub(every));
         if sent.is_some_and(|sent| waits(sent, context.slot, every, is_overloaded)) {
-            return Ok(Turn::UnderWay);
+            return Ok(DueState::InFlight);
         }
-        // In every period. Operators that alternate like this meet again as soon as a quota leaves the workflow out.
+        // This applies in every period. Operators that alternate get back in step once a quota leaves the workflow out.
         if self.turns.was_just_attempted(workflow.id, context.slot, past.last) {
-            return Ok(Turn::UnderWay);
+            return Ok(DueState::InFlight);
         }
         if !workflow.allows(moment, past.whole, past.success, &self.network.schedule()) {
-            return Ok(Turn::NotNow);
+            return Ok(DueState::NotNow);
         }
-        let Some((seen, events)) = self.waiting(workflow, &past, context).await? else { return Ok(Turn::Nothing) };
+        let Some((seen, events)) = self.waiting(workflow, &past, context).await? else { return Ok(DueState::Nothing) };
         let backlog = events.part || !past.parts.is_empty();
         let moment = match workflow.is_scheduled() {
             true => moment,
@@ -131,14 +131,14 @@ impl Occurrences {
         };
         let attempted = moments::is_attempt(moment, context.slot, self.network.attempt_every());
         if !attempted || self.turns.is_over(workflow.id, moment) {
-            return Ok(Turn::NotNow);
+            return Ok(DueState::NotNow);
         }
         let conditions = workflow
             .conditions()
             .map(|(at, condition)| async move { self.holds(condition, at, context.slot, context).await });
         let conditions = futures::future::join_all(conditions).await;
         let fired: Fired = all(std::iter::once(Ok(Some(seen))).chain(conditions))?;
-        Ok(fired.map_or(Turn::Nothing, |evidence| Turn::Due(moment, evidence, events)))
+        Ok(fired.map_or(DueState::Nothing, |evidence| DueState::Due(moment, evidence, events)))
     }
 
     /// The slot whose window contains the last of these events; without any, the present slot.
@@ -160,8 +160,8 @@ impl Occurrences {
 /// Whether an operator that approved an operation in slot `sent` leaves its workflow alone in a later slot.
 ///
 /// Operators may have approved in different slots, because some were late once. If all of them always waited, the
-/// others would never be a quorum. So in every second period, none of them waits, which also retries a failed attempt soon. An
-/// overloaded operator has better things to do, and still waits for an operation of the same period.
+/// rest would never be a quorum. So in every second period none of them waits, which also retries a failed attempt
+/// soon. An overloaded operator still waits for an operation of the same period, to save work.
 fn waits(sent: Slot, slot: Slot, every: u64, is_overloaded: bool) -> bool {
     let period = slot / every;
     sent < slot
@@ -170,19 +170,19 @@ fn waits(sent: Slot, slot: Slot, every: u64, is_overloaded: bool) -> bool {
 }
 
 /// Whether a workflow does not execute any more, and why.
-fn ended(workflow: &Workflow, past: &Past) -> Option<Why> {
+fn ended(workflow: &Workflow, past: &Past) -> Option<EndReason> {
     let count = workflow.limit().map_or(0, |limit| limit.count);
     if past.reverted >= REVERTS {
-        return Some(Why::Reverts);
+        return Some(EndReason::Reverts);
     }
-    (count != 0 && past.successes >= count).then_some(Why::Done)
+    (count != 0 && past.successes >= count).then_some(EndReason::Done)
 }
 #[cfg(test)]
 mod tests {
     use super::waits;
 
     #[test]
-    fn under_overload_at_most_one_operation_in_two_periods_is_made_while_another_is_under_way() {
+    fn under_overload_at_most_one_operation_in_two_periods_is_made_while_another_is_in_flight() {
         let mut sent = 0;
         let made: Vec<u64> = (1..=20)
             .filter(|slot| {
@@ -195,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn with_time_to_spare_nobody_waits_in_every_second_period() {
+    fn without_overload_no_operator_waits_in_every_second_period() {
         assert!((15..20).all(|slot| !waits(slot - 1, slot, 5, false)));
     }
 

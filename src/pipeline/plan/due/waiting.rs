@@ -30,7 +30,7 @@ const HOUR: u64 = 3_600;
 const PARTS: usize = 64;
 
 /// The start of the next run's events.
-struct Place<'a> {
+struct Cursor<'a> {
     /// The slot up to whose pin all events are handled.
     served: Option<Slot>,
     /// The successes since then, each of which left events.
@@ -50,17 +50,17 @@ impl Occurrences {
         if workflow.events().next().is_none() {
             return Ok(Some(Default::default()));
         }
-        let place = &self.place(workflow, past, context.slot);
+        let cursor = &self.cursor(workflow, past, context.slot);
         let triggers = workflow.events().map(|(at, event)| async move {
-            let window = self.since(workflow, event.chain_id, place, context).await?;
-            self.pending.since(&self.reads, workflow.id, (at, event), window, place.parts.len() + 1).await
+            let window = self.since(workflow, event.chain_id, cursor, context).await?;
+            self.pending.since(&self.reads, workflow.id, (at, event), window, cursor.parts.len() + 1).await
         });
         let waiting = futures::future::try_join_all(triggers).await?;
         let any = workflow.options.as_ref().is_ok_and(|options| options.any_event);
         if waiting.iter().any(Vec::is_empty) && !any {
             return Ok(None);
         }
-        let events = self.next_share(waiting.concat(), place, context).await?;
+        let events = self.next_share(waiting.concat(), cursor, context).await?;
         if events.logs.is_empty() {
             return Ok(None);
         }
@@ -72,13 +72,13 @@ impl Occurrences {
         Ok(Some((evidence, events)))
     }
 
-    fn place<'a>(&self, workflow: &Workflow, past: &'a Past, slot: Slot) -> Place<'a> {
+    fn cursor<'a>(&self, workflow: &Workflow, past: &'a Past, slot: Slot) -> Cursor<'a> {
         let oldest = self.oldest(workflow, slot);
         match past.parts.last() {
             Some(last) if past.parts.len() >= PARTS || self.network.schedule().start_seconds(*last) < oldest => {
-                Place { served: Some(*last), parts: &[], gives_up: true }
+                Cursor { served: Some(*last), parts: &[], gives_up: true }
             }
-            _ => Place { served: past.whole, parts: &past.parts, gives_up: false },
+            _ => Cursor { served: past.whole, parts: &past.parts, gives_up: false },
         }
     }
 
@@ -88,12 +88,12 @@ impl Occurrences {
         &self,
         workflow: &Workflow,
         chain_id: u64,
-        place: &Place<'_>,
+        cursor: &Cursor<'_>,
         context: &SlotContext,
     ) -> Result<Window, Unknown> {
         let Some(pin) = pin_of(context, chain_id) else { return Err(Unknown) };
-        let oldest = self.oldest(workflow, place.parts.first().copied().unwrap_or(context.slot));
-        let seen = place.served.map(|slot| self.pinned_at(&self.network.schedule(), chain_id, slot));
+        let oldest = self.oldest(workflow, cursor.parts.first().copied().unwrap_or(context.slot));
+        let seen = cursor.served.map(|slot| self.pinned_at(&self.network.schedule(), chain_id, slot));
         let after = self.blocks.at(pin, oldest.max(seen.unwrap_or(workflow.published_at))).await?;
         Ok(Window { after: after.map(|block| block.number), to: Some(pin) })
     }
@@ -109,14 +109,14 @@ impl Occurrences {
     async fn next_share(
         &self,
         mut logs: Vec<Event>,
-        place: &Place<'_>,
+        cursor: &Cursor<'_>,
         context: &SlotContext,
     ) -> Result<Events, Unknown> {
-        logs.sort_by_key(place_of);
+        logs.sort_by_key(position_of);
         // Two triggers may match the same log.
-        logs.dedup_by_key(|log| place_of(log));
+        logs.dedup_by_key(|log| position_of(log));
         let mut part = 0;
-        while let Some(opener) = place.parts.get(part) {
+        while let Some(opener) = cursor.parts.get(part) {
             let (window, later) = self.up_to(logs, *opener, context).await?;
             logs = later;
             if window.is_empty() {
@@ -126,7 +126,7 @@ impl Occurrences {
             let mut left = window.as_slice();
             while !left.is_empty() {
                 let (run, rest) = next_run(left);
-                if part == place.parts.len() {
+                if part == cursor.parts.len() {
                     return Ok(Events { logs: run.into(), more: !rest.is_empty() || !logs.is_empty(), part: true });
                 }
                 (left, part) = (rest, part + 1);
@@ -134,13 +134,13 @@ impl Occurrences {
         }
         let (run, rest) = next_run(&logs);
         let more = !rest.is_empty();
-        if more && place.gives_up {
+        if more && cursor.gives_up {
             tracing::warn!(
                 slot = context.slot,
                 "too many events wait for a workflow: the events after this run are dropped"
             );
         }
-        Ok(Events { logs: run.into(), more, part: more && !place.gives_up })
+        Ok(Events { logs: run.into(), more, part: more && !cursor.gives_up })
     }
 
     /// Splits events at the pins of a slot.
@@ -163,7 +163,7 @@ impl Occurrences {
     }
 }
 
-fn place_of(log: &Event) -> (u64, u64, u64) {
+fn position_of(log: &Event) -> (u64, u64, u64) {
     (log.chain_id, log.block_number, log.log_index)
 }
 

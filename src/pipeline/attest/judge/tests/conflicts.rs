@@ -4,7 +4,7 @@
 use super::*;
 
 /// A task's operation, proposed for another workflow's occurrence.
-fn lent(task: &Task, workflow: u64) -> Task {
+fn reassigned(task: &Task, workflow: u64) -> Task {
     Task { occurrence: Occurrence { workflow, slot: SLOT }, ..task.clone() }
 }
 
@@ -13,7 +13,7 @@ async fn an_operation_is_never_rejected_where_it_does_not_belong() {
     let mut bench = Bench::new().await;
     bench.find(task(2)).await;
     // One occurrence is due and has another operation, the other one is not due.
-    let strange = bench.batch(0, vec![lent(&task(1), 2), lent(&task(1), 99)], |_| {});
+    let strange = bench.batch(0, vec![reassigned(&task(1), 2), reassigned(&task(1), 99)], |_| {});
     assert_eq!(bench.hear(strange).await, "taken");
     bench.find(task(1)).await;
     let genuine = bench.batch(0, vec![task(1)], |_| {});
@@ -32,7 +32,7 @@ async fn of_two_occurrences_that_share_a_lane_one_has_the_verdict() {
     });
     let (one, other) = pair.unwrap();
     bench.find(task(one)).await;
-    for tasks in [vec![task(one)], vec![lent(&task(one), other)]] {
+    for tasks in [vec![task(one)], vec![reassigned(&task(one), other)]] {
         let batch = bench.batch(0, tasks, |_| {});
         assert_eq!(bench.hear(batch).await, "taken");
     }

@@ -15,7 +15,7 @@ impl Bench {
 }
 
 #[tokio::test]
-async fn every_finding_has_its_answer() {
+async fn every_outcome_has_its_gossip_verdict() {
     let mut bench = Bench::new().await;
     let batch = |signer, change: fn(&mut ProposedBatch)| bench.batch(signer, vec![task(1)], change);
     let strangers = |change: fn(&mut ProposedBatch)| bench.batch_of(&stranger(), vec![task(1)], change);
@@ -59,7 +59,7 @@ async fn every_finding_has_its_answer() {
 }
 
 #[tokio::test]
-async fn who_refuses_the_proposals_of_all_others_notices_it() {
+async fn an_operator_notices_that_it_refuses_all_other_operators_proposals() {
     let mut bench = Bench::new().await;
     let (slot_ms, delay_ms) = (2_000, bench.judge.network.fallback_delay_ms);
     bench.clock.advance(slot_ms);
@@ -82,7 +82,7 @@ async fn who_refuses_the_proposals_of_all_others_notices_it() {
 
 /// The performer does not sign its engine's id, so every forwarder can change it.
 #[tokio::test]
-async fn copies_with_another_engine_do_not_take_the_place_of_the_genuine_proposal() {
+async fn copies_with_another_engine_do_not_displace_the_genuine_proposal() {
     for slot in [SLOT, SLOT + 1] {
         let mut bench = Bench::new().await;
         // The task is not due, so it is judged immediately.
@@ -113,7 +113,7 @@ async fn copies_with_another_engine_do_not_take_the_place_of_the_genuine_proposa
 }
 
 #[tokio::test]
-async fn what_comes_before_the_plan_is_answered_with_it() {
+async fn an_early_proposal_gets_its_gossip_verdict_when_the_plan_arrives() {
     let mut bench = Bench::new().await;
     let next = SLOT + 1;
     for signer in [0, 2] {

@@ -1,4 +1,4 @@
-//! Requests for votes in parts: who may send them, what is signed, and the gossip verdicts.
+//! Requests for votes in parts: the permitted requesters, the parts that are signed, and the gossip verdicts.
 
 use super::*;
 
@@ -57,7 +57,7 @@ async fn a_part_that_agrees_is_voted_on_again_and_nothing_else() {
 }
 
 #[tokio::test]
-async fn who_is_asked_before_it_judged_answers_when_it_has() {
+async fn an_early_request_is_answered_once_the_batch_is_judged() {
     let (mut bench, batch) = disputed().await;
     bench.find(task(1)).await;
     assert_eq!(bench.hear(batch.clone()).await, "taken");
@@ -70,7 +70,7 @@ async fn who_is_asked_before_it_judged_answers_when_it_has() {
 }
 
 #[tokio::test]
-async fn the_first_standbys_of_the_slot_may_ask_and_nobody_else() {
+async fn only_the_first_standbys_of_the_slot_may_send_requests() {
     let (mut bench, batch) = disputed().await;
     bench.find(task(1)).await;
     bench.find(task(2)).await;
@@ -92,7 +92,7 @@ async fn the_first_standbys_of_the_slot_may_ask_and_nobody_else() {
 /// A forwarder is blamed only for requests that nobody can have signed, not for a requester that another set may
 /// know.
 #[tokio::test]
-async fn gossip_is_told_of_every_question() {
+async fn every_request_gets_a_gossip_verdict() {
     let (mut bench, batch) = disputed().await;
     assert_eq!(bench.hear(batch.clone()).await, "taken");
     let (first, late): (Vec<_>, Vec<_>) = bench.signers.iter().partition(|signer| {

@@ -16,17 +16,17 @@ fn carried(count: usize) -> Vec<Candidate> {
 }
 
 #[tokio::test]
-async fn a_workflow_with_a_count_executes_so_often_and_no_more() {
+async fn a_workflow_with_a_count_executes_exactly_that_often() {
     let bench = Bench::new();
     let operator = bench.operator();
-    // Its turns: every fifth slot; 9 is its id.
+    // It may execute in every fifth slot; 9 is its id.
     let turns: Vec<Slot> = (300..340).filter(|slot| (slot + ID).is_multiple_of(5)).collect();
     let mut executed = Vec::new();
     for slot in 300..340 {
         let due = operator.due(slot, vec![every(1), limit(3, 0)]).await;
         if turns.contains(&slot) && executed.len() < 3 {
             assert_eq!(due, [(slot, Ok(vec![]))], "slot {slot}");
-            // The second turn reaches no quorum, so nothing is spent.
+            // The second attempt reaches no quorum, so nothing is spent.
             if slot != turns[1] {
                 bench.chain().spent.push(slot);
                 executed.push(slot);
@@ -44,7 +44,7 @@ async fn a_workflow_with_a_count_executes_so_often_and_no_more() {
 }
 
 #[tokio::test]
-async fn a_workflow_that_is_done_costs_no_question_any_more() {
+async fn a_finished_workflow_causes_no_more_requests() {
     let bench = Bench::new();
     let operator = bench.operator();
     bench.chain().spent = vec![101];
@@ -57,7 +57,7 @@ async fn a_workflow_that_is_done_costs_no_question_any_more() {
 }
 
 #[tokio::test]
-async fn what_is_not_known_of_earlier_occurrences_is_unknown_of_these_alone() {
+async fn a_failed_read_of_earlier_occurrences_affects_only_those() {
     let bench = Bench::new();
     let operator = bench.operator();
     bench.chain().fails = vec!["eth_call"];
@@ -67,7 +67,7 @@ async fn what_is_not_known_of_earlier_occurrences_is_unknown_of_these_alone() {
 }
 
 #[tokio::test]
-async fn when_the_slot_is_over_no_node_is_asked_what_has_executed() {
+async fn executions_are_not_requested_once_the_slot_is_over() {
     let bench = Bench::new();
     let operator = bench.operator();
     let counted = || ditto_core::telemetry::measured("ditto_operator_triggers_unknown_total", &[]) as u64;
@@ -81,7 +81,7 @@ async fn when_the_slot_is_over_no_node_is_asked_what_has_executed() {
 }
 
 #[tokio::test]
-async fn executions_keep_their_distance() {
+async fn executions_keep_their_interval() {
     let bench = Bench::new();
     let operator = bench.operator();
     let mut executed = Vec::new();
@@ -91,12 +91,12 @@ async fn executions_keep_their_distance() {
             bench.chain().spent.push(found);
         }
     }
-    // 45 seconds are more than eleven slots, and every fifth slot is a turn.
+    // 45 seconds are more than eleven slots, and every fifth slot ends a period.
     assert_eq!(executed, [301, 316, 331, 346]);
 }
 
 #[tokio::test]
-async fn what_fires_between_turns_is_served_at_the_next_and_once() {
+async fn a_trigger_that_fires_within_a_period_is_served_once_at_its_end() {
     let bench = Bench::new();
     let operator = bench.operator();
     bench.chain().logs = vec![(window(303)[0], 1)];
@@ -109,7 +109,7 @@ async fn what_fires_between_turns_is_served_at_the_next_and_once() {
     assert_eq!(
         served,
         [306, 311, 316, 321, 326, 331, 336],
-        "the occurrence stays due at each turn within the bound until it executes"
+        "the occurrence stays due in each period within the bound until it executes"
     );
     assert!(due.iter().all(|(_, evidence)| *evidence == Ok(vec![(0, window(303)[0])])));
     bench.chain().spent.push(306);

@@ -25,7 +25,7 @@ struct Sent {
 }
 
 /// Settings of a simulation.
-struct Play<'a> {
+struct Simulation<'a> {
     bench: &'a Bench,
     lag: u64,
     /// Whether the operator restarts in every slot, and remembers nothing.
@@ -36,7 +36,7 @@ struct Play<'a> {
     acted_on: Vec<(u64, u64)>,
 }
 
-impl<'a> Play<'a> {
+impl<'a> Simulation<'a> {
     fn new(bench: &'a Bench, lag: u64, forgets: bool, seed: u64) -> Self {
         Self { bench, lag, forgets, random: StdRng::seed_from_u64(seed), sent: Vec::new(), acted_on: Vec::new() }
     }
@@ -113,17 +113,17 @@ fn limit(count: u64, interval_seconds: u64) -> (u8, Vec<u8>) {
 }
 
 /// Lags of less than a slot, more than one, and two, the first and the last also without memory; each with its own seed.
-fn plays() -> impl Iterator<Item = (u64, bool, u64)> {
+fn scenarios() -> impl Iterator<Item = (u64, bool, u64)> {
     [(1, false, 0), (1, true, 1), (6, false, 2), (8, true, 5)].into_iter()
 }
 
 #[tokio::test]
 async fn a_wallet_is_filled_once_each_time_it_runs_low() {
-    for (lag, forgets, seed) in plays() {
+    for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
         // The oracle's value is the missing amount: the wallet runs low at two blocks, and one payment fills it.
         bench.chain().oracle = vec![(0, 0), (610, 11), (700, 11)];
-        let mut play = Play::new(&bench, lag, forgets, seed);
+        let mut simulation = Simulation::new(&bench, lag, forgets, seed);
         let workflow = Arc::new(workflow(vec![above(10)]));
         let filled = |chain: &mut Chain, block: u64| {
             let at = chain.oracle.iter().position(|(from, _)| *from > block).unwrap_or(chain.oracle.len());
@@ -132,12 +132,12 @@ async fn a_wallet_is_filled_once_each_time_it_runs_low() {
             chain.oracle.insert(at, (block, 0));
             true
         };
-        play.run(FIRST..420, &workflow, filled).await;
-        assert_eq!(play.successes().len(), 2, "lag {lag}, forgets {forgets}, seed {seed}");
+        simulation.run(FIRST..420, &workflow, filled).await;
+        assert_eq!(simulation.successes().len(), 2, "lag {lag}, forgets {forgets}, seed {seed}");
     }
 }
 
-/// Authors are shown the slots in which operators then look at their workflow, also right after an edit.
+/// The slots predicted for authors are those in which operators evaluate the workflow, also right after an edit.
 #[tokio::test]
 async fn the_predicted_slots_are_those_of_operators() {
     let bench = Bench::new();
@@ -172,108 +172,112 @@ async fn the_predicted_slots_are_those_of_operators() {
 
 #[tokio::test]
 async fn a_count_is_of_successes_and_is_never_exceeded() {
-    for (lag, forgets, seed) in plays() {
+    for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
-        let mut play = Play::new(&bench, lag, forgets, seed);
+        let mut simulation = Simulation::new(&bench, lag, forgets, seed);
         let workflow = Arc::new(workflow(vec![every(1), limit(3, 0)]));
         let mut tries = 0;
         let every_other = |_: &mut Chain, _| {
             tries += 1;
             tries % 2 == 0
         };
-        play.run(FIRST..400, &workflow, every_other).await;
-        assert_eq!((play.successes().len(), tries), (3, 6), "lag {lag}, forgets {forgets}, seed {seed}");
+        simulation.run(FIRST..400, &workflow, every_other).await;
+        assert_eq!((simulation.successes().len(), tries), (3, 6), "lag {lag}, forgets {forgets}, seed {seed}");
     }
 }
 
 #[tokio::test]
 async fn successes_keep_their_interval() {
-    for (lag, forgets, seed) in plays() {
+    for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
-        let mut play = Play::new(&bench, lag, forgets, seed);
-        play.run(FIRST..420, &Arc::new(workflow(vec![every(1), limit(0, 60)])), |_, _| true).await;
-        let successes = play.successes();
+        let mut simulation = Simulation::new(&bench, lag, forgets, seed);
+        simulation.run(FIRST..420, &Arc::new(workflow(vec![every(1), limit(0, 60)])), |_, _| true).await;
+        let successes = simulation.successes();
         assert!(successes.len() >= 5, "{successes:?}");
         assert!(successes.windows(2).all(|two| two[1] - two[0] >= 15), "{successes:?}");
     }
 }
 
 #[tokio::test]
-async fn what_cannot_succeed_stops_after_a_few_reverts() {
-    for (lag, forgets, seed) in plays() {
+async fn a_failing_workflow_stops_after_a_few_reverts() {
+    for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
-        let mut play = Play::new(&bench, lag, forgets, seed);
-        play.run(FIRST..400, &Arc::new(workflow(vec![every(1)])), |_, _| false).await;
+        let mut simulation = Simulation::new(&bench, lag, forgets, seed);
+        simulation.run(FIRST..400, &Arc::new(workflow(vec![every(1)])), |_, _| false).await;
         assert_eq!(bench.chain().executed.len(), REVERTS, "lag {lag}, forgets {forgets}, seed {seed}");
     }
 }
 
 #[tokio::test]
-async fn what_was_due_while_nobody_acted_is_done_once_and_late() {
-    for (lag, forgets, seed) in plays() {
+async fn due_times_missed_in_an_outage_execute_once_and_late() {
+    for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
-        let mut play = Play::new(&bench, lag, forgets, seed);
+        let mut simulation = Simulation::new(&bench, lag, forgets, seed);
         // Due in slots 310, 320, …, 390; no slot is planned from 305 to 349.
         let workflow = Arc::new(workflow(vec![every(10)]));
         let slots = (FIRST..305).chain(350..352);
-        play.run(slots, &workflow, |_, _| true).await;
-        let done = play.successes().len();
-        assert!(done <= 2, "once for 300, and once for all that was missed: {:?}", play.successes());
-        // Monthly, while the network is unavailable at that moment.
+        simulation.run(slots, &workflow, |_, _| true).await;
+        let done = simulation.successes().len();
+        assert!(done <= 2, "once for 300, and once for all missed slots: {:?}", simulation.successes());
+        // Monthly, while the network is unavailable at the due time.
         let bench = Bench::new();
-        let mut play = Play::new(&bench, lag, forgets, seed);
+        let mut simulation = Simulation::new(&bench, lag, forgets, seed);
         let monthly = Arc::new(super::workflow(vec![(KIND_INTERVAL, (100_000u64, 310u64).abi_encode())]));
-        play.run((FIRST..305).chain(330..1_000), &monthly, |_, _| true).await;
-        assert_eq!(play.successes().len(), 1, "lag {lag}, forgets {forgets}, seed {seed}");
+        simulation.run((FIRST..305).chain(330..1_000), &monthly, |_, _| true).await;
+        assert_eq!(simulation.successes().len(), 1, "lag {lag}, forgets {forgets}, seed {seed}");
     }
 }
 
 #[tokio::test]
 async fn every_event_is_in_one_successful_run() {
-    for (lag, forgets, seed) in plays() {
+    for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
         let emitted: Vec<u64> = vec![605, 606, 607, 611, 640, 641, 655, 700, 701, 702, 703, 704];
         bench.chain().logs = emitted.iter().map(|block| (*block, 1)).collect();
-        let mut play = Play::new(&bench, lag, forgets, seed);
+        let mut simulation = Simulation::new(&bench, lag, forgets, seed);
         let mut tries = 0;
         let most = |_: &mut Chain, _| {
             tries += 1;
             tries % 3 != 0
         };
         // The network is also unavailable for some slots.
-        play.run((FIRST..325).chain(333..460), &Arc::new(workflow(vec![event(None)])), most).await;
+        simulation.run((FIRST..325).chain(333..460), &Arc::new(workflow(vec![event(None)])), most).await;
         let emitted: Vec<(u64, u64)> = emitted.into_iter().zip(0..).collect();
-        assert_eq!(play.acted_on, emitted, "lag {lag}, forgets {forgets}, seed {seed}");
+        assert_eq!(simulation.acted_on, emitted, "lag {lag}, forgets {forgets}, seed {seed}");
     }
 }
 
 #[tokio::test]
-async fn events_beyond_a_run_are_the_next_ones() {
-    for (lag, forgets, seed) in plays() {
+async fn events_that_exceed_a_run_go_to_the_next() {
+    for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
         // More events in one block than a run can get, and more while the first ones are handled.
         let emitted: Vec<u64> = [vec![605; 3], vec![611; 1_130], vec![625; 290], (640..700).collect()].concat();
         bench.chain().logs = emitted.iter().map(|block| (*block, 1)).collect();
-        let mut play = Play::new(&bench, lag, forgets, seed);
+        let mut simulation = Simulation::new(&bench, lag, forgets, seed);
         let mut tries = 0;
         let most = |_: &mut Chain, _| {
             tries += 1;
             tries % 4 != 0
         };
-        play.run((FIRST..325).chain(333..420), &Arc::new(workflow(vec![event(None)])), most).await;
+        simulation.run((FIRST..325).chain(333..420), &Arc::new(workflow(vec![event(None)])), most).await;
         let emitted: Vec<(u64, u64)> = emitted.into_iter().zip(0..).collect();
-        assert!(play.acted_on == emitted, "lag {lag}, forgets {forgets}, seed {seed}: {:?}", play.acted_on.len());
+        assert!(
+            simulation.acted_on == emitted,
+            "lag {lag}, forgets {forgets}, seed {seed}: {:?}",
+            simulation.acted_on.len()
+        );
         let parts = bench.chain().shares.values().filter(|share| **share != Share::Whole).count();
         assert!(parts >= 2, "{parts}");
     }
 }
 
 #[tokio::test]
-async fn a_backlog_that_is_too_old_is_given_up_and_nothing_is_dealt_with_twice() {
+async fn an_old_backlog_is_dropped_and_no_event_is_handled_twice() {
     let bench = Bench::new();
     bench.chain().logs = vec![(605, 1); 1_200];
     let workflow = Arc::new(workflow(vec![event(None)]));
-    let operator = Play::new(&bench, 1, false, 0).operator();
+    let operator = Simulation::new(&bench, 1, false, 0).operator();
     let first = operator.candidates(303, &workflow).await;
     assert_eq!((first[0].events.logs.len(), first[0].events.part), (500, true));
     bench.chain().shares.insert(303, Share::Part);
@@ -282,7 +286,7 @@ async fn a_backlog_that_is_too_old_is_given_up_and_nothing_is_dealt_with_twice()
     assert_eq!(second[0].events.logs[0].log_index, 500);
     // A day and an hour later.
     let later = 303 + 25 * 3_600 / SLOT_SECONDS;
-    assert!(operator.candidates(later, &workflow).await.is_empty(), "what was left is too old");
+    assert!(operator.candidates(later, &workflow).await.is_empty(), "the remaining events are too old");
     bench.chain().logs.extend([(later * 2, 1); 2]);
     let fresh = operator.candidates(later + 1, &workflow).await;
     assert_eq!((fresh[0].events.logs.len(), fresh[0].events.part), (2, false));
@@ -293,7 +297,7 @@ async fn operators_that_approved_in_different_slots_come_together_again() {
     let bench = Bench::new();
     bench.chain().oracle = vec![(0, 11)];
     let workflow = Arc::new(workflow(vec![above(10)]));
-    let halves = [0, 1].map(|_| Play::new(&bench, 6, false, 0).operator());
+    let halves = [0, 1].map(|_| Simulation::new(&bench, 6, false, 0).operator());
     // Half of the operators were late once, and neither half is a quorum.
     halves[0].occurrences.turns.approved(ID, FIRST);
     let mut together = false;
@@ -315,7 +319,7 @@ async fn an_edited_workflow_goes_on_counting() {
     let bench = Bench::new();
     // The replaced publication has another number. This chain knows only one, so it continues itself.
     bench.chain().executed = vec![(200, 402, true)];
-    let operator = Play::new(&bench, 1, false, 0).operator();
+    let operator = Simulation::new(&bench, 1, false, 0).operator();
     let options = Ok(Options { replaces: vec![ID], ..Options::default() });
     let successor = Workflow { id: ID + 1, options, ..workflow(vec![every(1), limit(1, 0)]) };
     assert!(operator.candidates(FIRST, &Arc::new(successor)).await.is_empty(), "the workflow executed before the edit");
@@ -331,9 +335,9 @@ async fn an_edited_workflow_goes_on_counting() {
 }
 
 #[tokio::test]
-async fn nothing_to_do_at_a_moment_is_the_end_of_it() {
+async fn a_due_time_without_an_operation_is_not_retried() {
     let bench = Bench::new();
-    let operator = Play::new(&bench, 1, false, 0).operator();
+    let operator = Simulation::new(&bench, 1, false, 0).operator();
     let workflow = Arc::new(workflow(vec![(KIND_INTERVAL, (1_000u64, 300u64).abi_encode())]));
     assert_eq!(operator.candidates(300, &workflow).await.len(), 1);
     operator.occurrences.turns.came_to_nothing(ID, 300);
