@@ -15,7 +15,7 @@ export RUSTC_WRAPPER ?= $(CURDIR)/scripts/compile.sh
 help:
 	@echo "make demo     a whole network on this machine: 4 operators, 24 workflows, 8 vaults, 10 slots"
 	@echo "make test     everything that CI checks"
-	@echo "make lint     only the linter, on all our Rust code"
+	@echo "make lint     only the linters: Rust, Python, shell, TypeScript and JavaScript"
 	@echo "make e2e      only the end-to-end tests, in a debug build"
 	@echo "make sim      simulated networks from 200 seeds, in two minutes"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
@@ -101,8 +101,14 @@ audit:
 
 # The same lints as `cargo clippy --workspace --all-targets -- -D warnings`, without compiling all dependencies again.
 .PHONY: lint
-lint: setup
+lint: lint-scripts
 	scripts/lint.sh
+
+# Python, shell, TypeScript and JavaScript, except the files in scripts/lint-exempt.txt.
+.PHONY: lint-scripts
+lint-scripts:
+	@scripts/setup.sh lint
+	scripts/lint_scripts.py
 
 .PHONY: fmt
 fmt:

@@ -3,7 +3,8 @@
 # cryptography), node and npm (for Solidity dependencies, forge, anvil, TypeScript), and the tools with which `make
 # test` checks units and documentation (systemd's tools, python). Does nothing, silently, if everything is installed.
 #
-#   scripts/setup.sh [build]      build: only what compiling needs, as in packaging/Dockerfile
+#   scripts/setup.sh [build|lint]     build: only what compiling needs, as in packaging/Dockerfile
+#                                     lint: also shellcheck, ruff and mypy
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
 
@@ -20,6 +21,10 @@ if [ "${1:-}" != build ]; then
   command -v python3 >/dev/null || packages+=(python3)
   # The end-to-end tests ask the chain with it.
   command -v curl >/dev/null || packages+=(curl ca-certificates)
+fi
+if [ "${1:-}" = lint ]; then
+  command -v shellcheck >/dev/null || packages+=(shellcheck)
+  python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 fi
 
 if [ "${#packages[@]}" -gt 0 ]; then
@@ -52,6 +57,15 @@ command -v cargo >/dev/null || {
 }
 
 [ "${1:-}" != build ] || exit 0
+
+venv="$root/target/venv"
+requirements="$root/scripts/lint-requirements.txt"
+if [ "${1:-}" = lint ] && ! { cmp -s "$requirements" "$venv/.installed" && [ -x "$venv/bin/python" ]; }; then
+  echo "installing ruff and mypy into target/venv"
+  python3 -m venv --clear "$venv"
+  "$venv/bin/python" -m pip install --quiet --disable-pip-version-check --requirement "$requirements" </dev/null
+  cp "$requirements" "$venv/.installed"
+fi
 
 # npm ci first deletes node_modules, so it runs only if the lock file differs from the installed one.
 stamp="$root/node_modules/.installed-lock"
