@@ -3,24 +3,34 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 bin="${CARGO_TARGET_DIR:-target}/debug"
-made=$(mktemp)
-trap 'rm -f "$made"' EXIT
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+made="$work/metrics.md"
+"$bin/ditto-operator" metrics >"$work/operator"
+"$bin/ditto-aggregator" metrics >"$work/aggregator"
+
+# section TITLE TABLE OTHER SHARED: prints the rows of TABLE that OTHER has too (SHARED is 1) or does not have (0), if there are any.
+section() {
+  awk -v title="$1" -v shared="$4" '
+    NR == FNR { other[$0]; next }
+    FNR <= 2 { header = header "\n" $0; next }
+    ($0 in other) == shared { if (!rows++) print "\n## " title "\n" header; print }
+  ' "$work/$3" "$work/$2"
+}
+
 {
   cat <<'HEAD'
 # Metrics
 
-What the binaries export at `/metrics`, in base units, with Prometheus' own names where there are some. `scripts/metrics.sh` writes this
-file from the code's own descriptions, and `make e2e` fails when it is stale. Labels have a limited set of values: stages, outcomes, chains,
-endpoints by host and port. Every stage has the `ditto_stage_*` metrics under its name.
+The binaries export these metrics at `/metrics`, in base units and under Prometheus' standard names where those exist. Labels have a
+bounded set of values: stages, outcomes, chains, and endpoints by host and port. Every stage has the `ditto_stage_*` metrics under its name.
+An operator exports the `ditto_aggregator_*` metrics because it is also a standby for the aggregator.
 
+`scripts/metrics.sh` writes this page from the descriptions in the code, and `make e2e` fails if it is stale.
 HEAD
-  echo "## ditto-operator"
-  echo
-  "$bin/ditto-operator" metrics
-  echo
-  echo "## ditto-aggregator"
-  echo
-  "$bin/ditto-aggregator" metrics
+  section "Both binaries" operator aggregator 1
+  section "Only ditto-operator" operator aggregator 0
+  section "Only ditto-aggregator" aggregator operator 0
 } >"$made"
 if [ "${1:-}" = --check ]; then
   diff -u docs/metrics.md "$made" >&2 || {
