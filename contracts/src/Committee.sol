@@ -6,9 +6,9 @@ import {Electorate, IOBLS} from "./interfaces/IOBLS.sol";
 /// @title Decides which members of a set count, and with which weight, if a task definition limits its attesters.
 /// @notice A member counts if its power at the snapshot is at least the definition's minimum. If more members are
 ///         eligible than the definition has seats, the seats are drawn for the slot, by power: the line of all
-///         eligible power is cut into as many equal stretches as there are seats, and one point is drawn on each;
-///         the member whose share contains the point gets the seat. So nobody's seats differ from its share by two
-///         or more, and one pass along the line finds all owners.
+///         eligible power is cut into as many equal segments as there are seats, and one point is drawn in each;
+///         the member whose share contains the point gets the seat. So no member's seats differ from its share by
+///         two or more, and one pass along the line finds all owners.
 /// @dev Works on a roster in memory: one word per member, whose low 96 bits are the power. crates/protocol/src/committee.rs
 ///      computes the same.
 library Committee {
@@ -53,7 +53,7 @@ library Committee {
     function draw(Roster memory roster, bytes32 seed, uint256 seats, uint256 power, uint256 to) internal pure {
         (uint256 at, uint256 minimum) = (roster.at, roster.minimum);
         assembly ("memory-safe") {
-            // Counted in units of power divided by the number of seats, so that the stretches have equal, whole
+            // Counted in units of power divided by the number of seats, so that the segments have equal, whole
             // lengths.
             let member := 0
             let upTo := and(mload(at), POWER)

@@ -5,8 +5,8 @@ import {ICurators, Version} from "./interfaces/ICurators.sol";
 import {IWorkflowRegistry} from "./interfaces/IWorkflowRegistry.sol";
 
 /// @title Names under which curators keep workflows up to date for the accounts that follow them.
-/// @dev No owner and no constructor arguments: everybody can deploy it, at the same address on every chain (CREATE2), and operators read it
-///      there. So this contract's bytecode is part of the protocol.
+/// @dev No owner and no constructor arguments: anyone can deploy it, at the same address on every chain (CREATE2), and
+///      operators read it there. So this contract's bytecode is part of the protocol.
 contract Curators is ICurators {
     /// @notice Most versions of a name within `PERIOD`: limits how far `inForce` looks back.
     uint256 public constant MOST_VERSIONS = 64;
@@ -37,7 +37,7 @@ contract Curators is ICurators {
     }
 
     /// @inheritdoc ICurators
-    /// @dev The first version stays: it is in force at once, for nobody can have followed the name before it.
+    /// @dev The first version cannot be withdrawn: it is in force at once, because the name had no followers before.
     function withdraw(IWorkflowRegistry registry, bytes32 name, uint256 number) external {
         Version[] storage all = _versionsOf(registry, msg.sender, name);
         require(number > 1 && number <= all.length && all[number - 1].withdrawnAt == 0, NothingToWithdraw(number));
@@ -64,7 +64,8 @@ contract Curators is ICurators {
         for (number = all.length; number > 1; --number) {
             version = all[number - 1];
             uint256 from = uint256(version.announcedAt) + notice;
-            // Withdrawn in time: it was never in force for these followers. Later, it stays, because going back would come without notice.
+            // Withdrawn in time: it was never in force for these followers. A later withdrawal does not affect them,
+            // because a rollback would come without notice.
             bool withdrawn = version.withdrawnAt != 0 && version.withdrawnAt < from;
             if (from <= time && !withdrawn) return (number, version);
         }

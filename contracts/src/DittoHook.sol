@@ -171,7 +171,7 @@ contract DittoHook is IDittoHook {
             else if (_handleOne(all, i, consents[i])) done |= 1 << i;
             --all.left;
         }
-        // A simulation learns the reason, and nobody pays for a transaction that executes nothing.
+        // The revert gives a simulation the reason, and avoids paying for a transaction that executes nothing.
         require(gone | done != 0 || all.failed == 0, IAttestationCenter.NothingExecuted(all.failed, all.reason));
     }
 

@@ -15,7 +15,7 @@ import {IDittoHook} from "./interfaces/IDittoHook.sol";
 import {IDittoValidatorModule, Session, Limits} from "./interfaces/IDittoValidatorModule.sol";
 import {USEROP_CONSENT_TYPEHASH} from "./TypeHashes.sol";
 
-/// The functions by which a Safe is known.
+/// The functions that identify a Safe.
 interface ISafe {
     function masterCopy() external view returns (address);
     function isModuleEnabled(address module) external view returns (bool);
@@ -174,8 +174,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         }
     }
 
-    /// Whoever controls an account's modules, its deposit at the EntryPoint or the account itself controls all of
-    /// it, beyond any policy.
+    /// Refuses targets that give full control of the account, beyond any policy: its modules, its deposit at the
+    /// EntryPoint, and the account itself.
     function _checkTargets(bytes calldata callData, uint256 approval) private view {
         (bool single, address target) = CallReader.readSingle(callData);
         if (single) return _checkTarget(target, approval);
@@ -203,15 +203,15 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         require(!refused && !isModule(target), TargetRefused(target));
     }
 
-    /// Whether the caller is a Safe: it knows Safe's modules, or is Safe's proxy, which answers for itself while the
-    /// account is being created.
+    /// Whether the caller is a Safe: it answers isModuleEnabled, or it is Safe's proxy, which answers masterCopy
+    /// while the account is being created.
     function _callerIsSafe() private view returns (bool is_) {
         (is_,) = _ask(msg.sender, ISafe.isModuleEnabled.selector, address(this));
         if (!is_) (is_,) = _ask(msg.sender, ISafe.masterCopy.selector, address(0));
     }
 
-    /// A Safe's own modules control it, too. One of them is the adapter that makes it an ERC-7579 account, and believes it
-    /// about whom a call is from.
+    /// A Safe's own modules control it, too. One of them is the adapter that makes it an ERC-7579 account, which
+    /// trusts the sender that the Safe reports.
     function _checkTargetsOfSafe(bytes calldata callData) private view {
         CallReader.Call[] memory calls = CallReader.read(callData);
         for (uint256 i = 0; i < calls.length; ++i) {

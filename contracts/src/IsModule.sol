@@ -6,7 +6,7 @@ import {IERC7579Module} from "@openzeppelin/contracts/interfaces/draft-IERC7579.
 // Gas for asking a target whether it is a module. Old contracts burn all of it.
 uint256 constant MODULE_ANSWER_GAS = 15_000;
 
-// Whether a contract is an ERC-7579 module of any type, installed or not: a module must say so to be
+// Whether a contract is an ERC-7579 module of any type, installed or not: a module must report its type to be
 // installable.
 // The target will be called anyway, so this call costs little more than reading the account's own cold
 // storage for each module type. It happens only for approved operations, so no bundler traces it.

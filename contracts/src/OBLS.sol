@@ -78,7 +78,7 @@ contract OBLS is IOBLS, OperatorSets, Ownable {
         if (operator.key == address(0)) {
             operator.key = _newKey(key, possession);
         } else {
-            // A returning operator must use its old key, by which its faults are known.
+            // A returning operator must use its old key, which identifies its faults.
             require(keccak256(key) == keccak256(_keyAt(operator.key)), KeyExchanged(msg.sender));
         }
         _takeSigner(signer);
@@ -268,7 +268,7 @@ contract OBLS is IOBLS, OperatorSets, Ownable {
     function _setGrace(uint64 graceSeconds_) private {
         require(graceSeconds_ <= MAX_GRACE, GraceTooLong(graceSeconds_));
         uint64 now_ = graceSeconds();
-        // A longer one can take a set back into office. So it waits like a new set.
+        // A longer grace time can make an old set accepted again, so it waits like a new set.
         uint256 until = graceSeconds_ > now_ ? block.timestamp + settleSeconds() : 0;
         _formerGrace = FormerGrace(uint32(now_), uint40(until));
         _state.graceSeconds = uint32(graceSeconds_);

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 import {IAVSDirectory} from "./interfaces/IRestaking.sol";
 
-/// @title What an operator signs to register for an AVS, as EigenLayer's AVSDirectory has it.
+/// @title The digest that an operator signs to register for an AVS, as in EigenLayer's AVSDirectory.
 /// @notice Contracts that stand in for the directory differ in the name of their EIP-712 domain only.
 abstract contract RegistrationDigest is IAVSDirectory, EIP712 {
     bytes32 internal constant REGISTRATION_TYPEHASH =

@@ -47,7 +47,7 @@ library SessionLimits {
 
     /// @notice Checks the most that the account may pay for the operation's gas against the rule for the zero address,
     ///         which no call can have as its target. Without such a rule, any fee is allowed.
-    /// @dev Whoever submits an operation receives its fee. So without this limit, a dishonest quorum could take all
+    /// @dev The submitter of an operation receives its fee. So without this limit, a dishonest quorum could take all
     ///      of an account's ether by one operation with a very high price of gas. A paymaster's operations count, too,
     ///      because some paymasters take the account's tokens for the fee.
     function addFee(Limits memory limits, PackedUserOperation calldata userOp, uint256[] memory amounts)

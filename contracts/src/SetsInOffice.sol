@@ -51,7 +51,7 @@ abstract contract SetsInOffice is IOBLS {
         mapping(uint256 word => uint256) jailed;
     }
 
-    /// The grace time before a longer one was set, and until when it still counts.
+    /// The grace time before a longer one was set, and the time until which it still applies.
     struct FormerGrace {
         uint32 seconds_;
         uint40 until;

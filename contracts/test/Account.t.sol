@@ -11,7 +11,7 @@ interface IDittoAccount is IExecute {
     function revokeAllSessions(address module) external;
 }
 
-/// An owner with code: it accepts what one key signed, and passes calls on.
+/// An owner with code: it accepts one key's signatures, and forwards calls.
 contract Treasury {
     address private immutable _signer;
 
@@ -30,7 +30,7 @@ contract Treasury {
     }
 }
 
-/// What the owner of a DittoAccount can do, as a key or as a contract, and nobody else.
+/// The rights of a DittoAccount's owner, whether a key or a contract.
 contract AccountTest is Network {
     uint256 constant SAFE_KEY = 0x5afe;
     address constant STRANGER = address(0x57a6);

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
 import "./Network.sol";
 
-/// Attacks on certificates: tampers with every part of a submission, with every kind of stranger as the sender.
+/// Attacks on certificates: tampers with every part of a submission, with every kind of outsider as the sender.
 contract CertificateTest is Network {
     function setUp() public {
         deployNetwork(4);
@@ -81,7 +81,7 @@ contract CertificateTest is Network {
         submitReverts(s, IOBLS.SignatureInvalid.selector);
     }
 
-    function test_performer_who_is_no_member() public {
+    function test_performer_that_is_not_a_member() public {
         Submission memory s = good();
         s.proposal.performer = vm.addr(77);
         seal(s, firstOf(3));

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import "./Challenging.sol";
 
-/// What convicts an operator, what does not, and what follows.
+/// Valid and invalid proofs against operators, and the consequences of a conviction.
 contract ChallengesTest is ChallengedNetwork {
     address payable constant GUEST = payable(address(0x90e57));
 
@@ -49,7 +49,7 @@ contract ChallengesTest is ChallengedNetwork {
         check(obls.isMember(1, operators[1].signer), "nobody else");
     }
 
-    /// The one handles all events that wait, the other some of them. They spend different numbers.
+    /// One operation handles all waiting events, the other some of them. They spend different numbers.
     function test_two_shares_of_one_occurrence() public {
         uint256 all = 9 << 64 | SLOT;
         uint256 some = 9 << 64 | 1 << 63 | uint256(SLOT) << 1 | 1;
@@ -61,7 +61,7 @@ contract ChallengesTest is ChallengedNetwork {
     }
 
     /// Honest operators sign all of these pairs.
-    function test_what_is_no_contradiction() public {
+    function test_honest_vote_pairs_are_no_contradiction() public {
         SignedVote memory first = approve(2, proposalIn(SLOT, 1), 7, 1);
         bytes memory none = abi.encodeWithSelector(IChallengeManager.NoContradiction.selector);
         votesRevert(2, first, first, none);
@@ -125,8 +125,8 @@ contract ChallengesTest is ChallengedNetwork {
         check(challenges.convictionOf(1).fault == Fault.Proposals && isJailed(3), "jailed");
     }
 
-    /// Whoever finds an operator's old signer can do it no harm when the set with that signer is out of office.
-    function test_a_signer_of_the_past() public {
+    /// An operator's leaked old signer is harmless once the set with that signer is no longer accepted.
+    function test_a_former_signer() public {
         uint256 old = operators[3].signerKey;
         vm.prank(operators[3].controller);
         obls.setSigner(address(0x5157));
@@ -138,13 +138,13 @@ contract ChallengesTest is ChallengedNetwork {
         challenges.challengeProposals(1, 3, first, second);
         vm.expectRevert(IChallengeManager.SignatureInvalid.selector);
         challenges.challengeProposals(2, 3, first, second);
-        // What it signed while the old one was right still counts.
+        // Signatures from the time when the old signer was valid still count.
         challenges.challengeProposals(1, 3, propose(old, proposalIn(SLOT, 1)), propose(old, proposalIn(SLOT, 2)));
     }
 
     // ---------------------------------------------------------------- time
 
-    function test_sets_out_of_office_and_old_faults() public {
+    function test_expired_sets_and_old_faults() public {
         SignedVote memory first = approve(4, proposalIn(SLOT, 1), 7, 1);
         SignedVote memory second = approve(4, proposalIn(SLOT, 2), 7, 2);
         vm.prank(operators[4].controller);
@@ -239,7 +239,7 @@ contract ChallengesTest is ChallengedNetwork {
         votesRevert(2, first, second, abi.encodeWithSelector(IChallengeManager.AlreadyConvicted.selector, id));
     }
 
-    function test_who_may_jail() public {
+    function test_only_the_challenge_manager_may_jail() public {
         vm.expectRevert(abi.encodeWithSelector(IInternalTaskHandler.OnlyChallenges.selector, address(this)));
         handler.convict(operators[1].controller);
         vm.expectRevert(abi.encodeWithSelector(IInternalTaskHandler.OnlyChallenges.selector, address(this)));
@@ -307,7 +307,7 @@ contract ChallengesTest is ChallengedNetwork {
         challenges.setPenalty(Fault.Dissent, 0.1e18);
         pass(18 days - SLOT_SECONDS);
         dissentReverts(own, quorum, abi.encodeWithSelector(IChallengeManager.TooOld.selector, SLOT));
-        // Whoever left at the announcement is gone after 14 days.
+        // Stake that left at the announcement is gone after 14 days.
         uint64 slot = slotNow();
         bytes memory early = abi.encodeWithSelector(IChallengeManager.NotPunished.selector, Fault.Dissent, slot);
         own = approve(2, proposalIn(slot, 1), 7, 1);
@@ -326,7 +326,7 @@ contract ChallengesTest is ChallengedNetwork {
             quorumOf(reject(0, proposalIn(slot, 1), 1), firstOf(3)),
             abi.encodeWithSelector(IChallengeManager.QuorumNotReached.selector, 300, 500)
         );
-        // It approved what they rejected, or another operation, or rejected what they approved.
+        // It approved a rejected operation or another operation, or rejected an approved one.
         uint256 state = vm.snapshotState();
         challenges.challengeDissent(1, 2, own, quorumOf(reject(0, proposalIn(slot, 1), 1), firstOf(4)));
         eq(challenges.convictionOf(1).wad, 0.1e18, "penalty");
@@ -365,8 +365,8 @@ contract ChallengesTest is ChallengedNetwork {
         check(challenges.convictionOf(1).fault == Fault.Rejected && isJailed(3), "convicted");
     }
 
-    /// Two thirds of a set that is out of office may have no stake any more.
-    function test_a_quorum_of_the_past() public {
+    /// Two thirds of a set that is no longer accepted may have no stake any more.
+    function test_a_quorum_of_an_expired_set() public {
         challenges.setPenalty(Fault.Dissent, 1e18);
         commit(nextSet(four(0, 0, 100, 100), 10), firstOf(4));
         pass(18 days);
@@ -378,7 +378,7 @@ contract ChallengesTest is ChallengedNetwork {
         dissentReverts(own, quorum, abi.encodeWithSelector(IChallengeManager.SetNotInOffice.selector, 1, slot));
     }
 
-    function test_what_governance_may_set() public {
+    function test_limits_of_governance_settings() public {
         for (uint8 fault = 0; fault < 2; ++fault) {
             vm.expectRevert(abi.encodeWithSelector(IChallengeManager.PenaltyFixed.selector, fault));
             challenges.setPenalty(Fault(fault), 0);

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {Electorate} from "../src/interfaces/IOBLS.sol";
 import "./Challenging.sol";
 
-/// Opinions against a quorum, where a committee decides in each slot.
+/// Votes against a quorum, where a committee decides in each slot.
 contract ChallengesCommitteeTest is ChallengedNetwork {
     uint16 constant SEATS = 6;
 
@@ -14,7 +14,7 @@ contract ChallengesCommitteeTest is ChallengedNetwork {
     uint256 unseated;
 
     function setUp() public {
-        deployChallenged(12); // of 100 each: two on every stretch of six seats, so every owner has one
+        deployChallenged(12); // of 100 each: two on every segment of six seats, so every owner has one
         challenges.setPenalty(Fault.Dissent, 0.1e18);
         challenges.setPenalty(Fault.Rejected, 0.1e18);
         rule(TASK, true);
@@ -24,7 +24,7 @@ contract ChallengesCommitteeTest is ChallengedNetwork {
         for (uint256 i = 0; i < SEATS; ++i) {
             seated.push(owners[i]);
         }
-        unseated = seated[0] ^ 1; // its neighbour on the stretch
+        unseated = seated[0] ^ 1; // its neighbour in the segment
     }
 
     function rule(uint16 id, bool active) internal {

@@ -4,10 +4,10 @@ pragma solidity 0.8.37;
 import "./Challenging.sol";
 import "./Dice.sol";
 
-/// Operators under a performer that proposes anything, and a challenger that tries everything that was ever signed. Each
-/// honest operator has a trouble of its own. What they have in common is what makes them honest: they approve at most one
-/// operation for an occurrence in a slot, and do not approve what they rejected for it, or the other way round; and they sign
-/// at most one proposal for a slot. Nobody else's node is modelled more strictly than that.
+/// Operators under a performer that proposes anything, and a challenger that tries everything that was ever signed.
+/// Each honest operator has a different failure. All of them follow the rules that define honesty: they approve at most
+/// one operation for an occurrence in a slot, never both approve and reject an operation for it, and sign at most one
+/// proposal for a slot. The model assumes nothing else about their nodes.
 contract ChallengesInvariantTest is ChallengedNetwork {
     uint256 constant STEADY = 0;
     uint256 constant CRASHED = 1; // has forgotten everything but its journal
@@ -22,7 +22,7 @@ contract ChallengesInvariantTest is ChallengedNetwork {
         mapping(uint256 operation => bool) rejected;
     }
 
-    /// What an operator may remember, by the number of journals that it has lost, the domain's chain, slot and occurrence.
+    /// An operator's journal, by the number of journals that it has lost, the domain's chain, slot and occurrence.
     mapping(bytes32 place => Entry) journal;
     mapping(bytes32 place => uint256) proposed;
     uint64 first; // slot from which the restored operator signs

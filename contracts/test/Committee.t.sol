@@ -39,7 +39,7 @@ contract CommitteeTest is Network {
     uint16 constant SEATS = 6;
 
     function setUp() public {
-        deployNetwork(12); // of 100 each: two on every stretch of six seats, so every owner has one
+        deployNetwork(12); // of 100 each: two on every segment of six seats, so every owner has one
         addAccounts(2);
     }
 
@@ -123,7 +123,7 @@ contract CommitteeTest is Network {
     }
 
     /// Seats follow power: a member with nearly all power has nearly all seats, and each of them counts.
-    function test_a_seat_each_counts() public {
+    function test_every_seat_of_a_member_counts() public {
         setPower(operators[4].controller, 11_900); // of 13,000: at least 5 seats of 7
         obls.commitSet();
         rule(7, 0);
@@ -139,14 +139,14 @@ contract CommitteeTest is Network {
         eq(counter.total(), 2, "executed");
     }
 
-    function test_who_has_no_seat_signs_nothing() public {
+    function test_a_member_without_a_seat_cannot_sign() public {
         rule(SEATS, 0);
         uint16[] memory owners = committee(SEATS);
         uint256[] memory signers = new uint256[](6);
         for (uint256 i = 0; i < 5; ++i) {
             signers[i] = owners[i];
         }
-        signers[5] = owners[5] ^ 1; // its neighbour on the stretch
+        signers[5] = owners[5] ^ 1; // its neighbour in the segment
         submitReverts(approving(signers), abi.encodeWithSelector(IOBLS.SignersNotEntitled.selector, 6, 5));
         // not even with everybody else's seats added
         submitReverts(approving(firstOf(12)), abi.encodeWithSelector(IOBLS.SignersNotEntitled.selector, 12, 6));
@@ -194,7 +194,7 @@ contract CommitteeTest is Network {
 
     // ---------------------------------------------------------------- minimum power per attester
 
-    function test_who_is_below_the_minimum_does_not_count() public {
+    function test_a_member_below_the_minimum_does_not_count() public {
         for (uint256 i = 6; i < 12; ++i) {
             setPower(operators[i].controller, 99);
         }
@@ -220,7 +220,7 @@ contract CommitteeTest is Network {
     }
 
     /// Both rules: seats are drawn among the members that have the minimum.
-    function test_who_is_below_the_minimum_never_sits() public {
+    function test_a_member_below_the_minimum_gets_no_seat() public {
         for (uint256 i = 0; i < 3; ++i) {
             setPower(operators[i].controller, 99);
         }
@@ -296,7 +296,7 @@ contract CommitteeTest is Network {
         submitReverts(s, refusal);
         uint256 state = vm.snapshotState();
         vm.warp(start + 1 hours);
-        submitReverts(s, IAttestationCenter.NothingExecuted.selector); // its operations are over, which is the EntryPoint's to say
+        submitReverts(s, IAttestationCenter.NothingExecuted.selector); // the EntryPoint finds its operations expired
         vm.revertToState(state);
         vm.warp(start - 30);
         submit(s);
@@ -319,7 +319,7 @@ contract CommitteeTest is Network {
 
     // ---------------------------------------------------------------- governance
 
-    function test_rules_are_governances_and_make_sense() public {
+    function test_only_governance_sets_rules_and_they_must_be_valid() public {
         vm.prank(address(0xbad));
         vm.expectRevert();
         center.setTaskDefinition(TASK, TaskDefinition(2, 3, 1, 3, 0, true, SEATS, 0));

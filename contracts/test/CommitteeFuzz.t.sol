@@ -66,7 +66,7 @@ contract CommitteeFuzzTest {
         eq(got.entitled, want.entitled, string.concat(what, ": entitled"));
     }
 
-    /// jailedSeats and jailedPower do not say how many of the jailed signed.
+    /// jailedSeats and jailedPower do not return how many of the jailed members signed.
     function sameWithoutEntitled(References.Count memory got, References.Count memory want, string memory what)
         internal
         pure

@@ -5,7 +5,7 @@ import {ICurators, Version} from "../src/interfaces/ICurators.sol";
 import {IWorkflowRegistry, Policy} from "../src/interfaces/IWorkflowRegistry.sol";
 import "./Vm.sol";
 
-/// Which version is in force for whom, against a plain reading of the rule.
+/// Compares the version in force for each follower with a plain reading of the rule.
 contract CuratorsTest {
     bytes32 constant NAME = "rebalance";
     address constant CURATOR = address(0xc0);
@@ -51,7 +51,7 @@ contract CuratorsTest {
         check(version.codeHash == codeOf(2) && version.policyHash == policy, "code and policy");
     }
 
-    function test_a_withdrawn_version_never_comes_and_never_goes_back() public {
+    function test_a_withdrawal_stops_a_pending_version_but_rolls_nothing_back() public {
         announce(1);
         announce(2);
         vm.warp(START + 2 days);
@@ -64,7 +64,7 @@ contract CuratorsTest {
         eq(inForce(3 days, START + 5 days), 3, "the next one");
     }
 
-    /// Who announced a mistake announces the correction first, and then takes back the mistake.
+    /// A curator that announced a mistake announces the correction first, and then withdraws the mistake.
     function test_a_version_before_the_last_can_be_withdrawn() public {
         announce(1);
         announce(2);
@@ -89,7 +89,7 @@ contract CuratorsTest {
         curators.withdraw(registry, NAME, number);
     }
 
-    function test_what_is_announced_can_be_read() public {
+    function test_an_announced_version_can_be_read() public {
         bytes32 code = codeOf(1);
         bytes32 missing = keccak256("missing");
         vm.expectRevert(abi.encodeWithSelector(IWorkflowRegistry.UnknownContent.selector, missing));
@@ -105,7 +105,7 @@ contract CuratorsTest {
         check(vm.lastCallGas().gasTotalUsed < 600_000, "the largest code can be announced");
     }
 
-    function test_a_name_belongs_to_who_announces_under_it() public {
+    function test_a_name_belongs_to_its_announcer() public {
         announce(1);
         bytes32 other = codeOf(9);
         vm.prank(address(0xbad));
@@ -128,8 +128,8 @@ contract CuratorsTest {
         announce(65);
     }
 
-    /// Any history of announcements and withdrawals, for any notice period: the newest version whose notice period ended before it was
-    /// withdrawn. And what is in force never goes back.
+    /// Any history of announcements and withdrawals, for any notice period: the newest version whose notice period
+    /// ended before it was withdrawn is in force. The version in force is never rolled back.
     function testFuzz_history(uint256 seed, uint64 notice) public {
         notice %= 10 days;
         uint256[] memory announced = new uint256[](12);

@@ -12,7 +12,7 @@ struct Allocation {
     uint32 effectBlock;
 }
 
-/// What stakers call of EigenLayer, by its own signatures.
+/// The EigenLayer functions that stakers call, by their own signatures.
 interface IStakers {
     error WithdrawalDelayNotElapsed();
     error WithdrawalNotQueued();
@@ -42,7 +42,7 @@ interface IMintable is IERC20 {
     function mint(address to, uint256 amount) external;
 }
 
-/// What somebody can lose and gets back who delegates stake to an operator, with EigenLayer's delays on Ethereum.
+/// A delegator's possible losses and withdrawals, with EigenLayer's delays on Ethereum.
 contract DelegatingTest is Restaking {
     address constant ALICE = address(0xa11ce);
     address constant BOB = address(0xb0b);
@@ -120,7 +120,7 @@ contract DelegatingTest is Restaking {
     }
 
     /// The delegators' guide says how much that is, before it happens.
-    function test_who_leaves_can_be_slashed_up_to_the_last_block() public {
+    function test_a_leaving_staker_can_be_slashed_up_to_the_last_block() public {
         Allocation memory allocation = stakers_().getAllocation(ALICE, OperatorSet(address(avs), 0), strategy);
         uint256 part = uint256(allocation.currentMagnitude) * WHOLE / stakers_().getMaxMagnitude(ALICE, strategy);
         Withdrawal memory withdrawal = undelegate(STAKER);
@@ -173,14 +173,14 @@ contract DelegatingTest is Restaking {
         complete(rest, false);
         eq(sharesOf(BOB, strategy), 30 ether, "the rest belongs to the other one's stake now");
         eq(sharesOf(ALICE, strategy), 0, "and no more to the first one's");
-        // A newcomer bears nothing of what was before.
+        // A new staker is not affected by earlier slashings.
         deposit(address(0xca401), 10 ether);
         delegate(address(0xca401), ALICE);
         (worth,) = stakers.getWithdrawableShares(address(0xca401), only(strategy));
         eq(worth[0], 10 ether, "all of it");
     }
 
-    function test_who_may_undelegate() public {
+    function test_permission_to_undelegate() public {
         vm.expectRevert(IStakers.CallerCannotUndelegate.selector);
         stakers.undelegate(STAKER);
         vm.expectRevert(IStakers.NotActivelyDelegated.selector);
@@ -193,7 +193,7 @@ contract DelegatingTest is Restaking {
         eq(sharesOf(ALICE, strategy), 0, "an operator can send stakers away");
     }
 
-    /// Whatever stakers and slashings do: an operator has what its stakers can withdraw, and nobody gets more than was deposited.
+    /// In any history, an operator's shares match its stakers', and no staker gets more than was deposited.
     function testFuzz_nothing_is_created(uint256 seed) public {
         Dice memory dice = Dice(seed);
         uint256 minted = 100 ether;

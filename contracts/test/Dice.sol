@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// Numbers that all follow from one seed, which is what forge prints of a test that failed.
+/// Random numbers from one seed, which forge prints when a test fails.
 struct Dice {
     uint256 state;
 }

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {IExecutorVerdicts, IdleExecutor} from "../src/stake/IExecutorVerdicts.sol";
 import "./TaskHandler.t.sol";
 
-/// What operators say about executors is recorded, if a quorum says it.
+/// Verdicts on executors are recorded if a quorum signs them.
 contract ExecutorVerdictsTest is StakedNetwork {
     address constant VAULTS = address(0xde9);
     address constant IDLE = address(0x1d1e);

@@ -65,9 +65,9 @@ contract ForksTest is Network {
         this.add(state, 4, slot, 300_000, 2);
     }
 
-    /// The chains: nothing has executed yet; every workflow has, and its occurrences have a slot of storage; they need another one; and the
-    /// same with gas terms for dear storage.
-    /// @dev Deployed here and not in setUp: what is written down is what this test did.
+    /// The chains: nothing has executed yet; every workflow has, and its occurrences have a slot of storage; they need
+    /// another one; and the same with gas terms for expensive storage.
+    /// @dev Deployed here and not in setUp: only the state that this test changes is written out.
     function test_write_submissions() public {
         files.createDir(FOLDER, true);
         files.writeFile(SUBMISSIONS, "");

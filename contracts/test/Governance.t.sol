@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import "./Restaking.sol";
 
-/// A wallet with one owner that signs as ERC-1271 wants it, as a Safe does.
+/// A wallet with one owner that signs according to ERC-1271, as a Safe does.
 contract Wallet {
     address immutable owner = msg.sender;
     bytes32 approved;
@@ -28,7 +28,7 @@ contract Wallet {
     }
 }
 
-/// Who may be an operator, with which power, and what it can lose.
+/// Operators' admission, power and slashing.
 contract GovernanceTest is Restaking {
     address constant ALICE = address(0xa11ce);
     address constant BOB = address(0xb0b);
@@ -57,7 +57,7 @@ contract GovernanceTest is Restaking {
         eq(powerOf(ALICE), 0, "nothing below the minimum");
     }
 
-    function test_who_may_register() public {
+    function test_conditions_for_registering() public {
         address carol = address(0xca401);
         vm.prank(carol);
         delegation.registerAsOperator(address(0), 0, "");
@@ -80,7 +80,7 @@ contract GovernanceTest is Restaking {
         check(avs.operators().length == 2, "two operators");
     }
 
-    /// Only EigenLayer may say who registered.
+    /// Only EigenLayer may report a registration.
     function test_only_the_allocation_manager_registers() public {
         vm.startPrank(ALICE);
         vm.expectRevert(abi.encodeWithSelector(IAvsGovernance.OnlyAllocationManager.selector, ALICE));
@@ -121,13 +121,13 @@ contract GovernanceTest is Restaking {
         check(avs.standingOf(BOB) == Standing.Barred, "but cannot come back");
     }
 
-    /// Names somebody who may slash, and goes to the block from which it may.
+    /// Names a slasher, and advances to the block from which it may slash.
     function nameJudge() internal {
         avs.proposeSlasher(JUDGE);
         vm.roll(block.number + SLASHER_WAITS);
     }
 
-    function test_who_may_slash() public {
+    function test_only_the_slasher_may_slash() public {
         join(ALICE);
         check(avs.slasher() == address(0), "nobody at first");
         vm.expectRevert(abi.encodeWithSelector(IAvsGovernance.OnlySlasher.selector, address(this)));

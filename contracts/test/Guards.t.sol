@@ -36,7 +36,7 @@ contract OwnableExecutor {
     }
 }
 
-/// A paymaster that has accounts pay in a token, a unit for each wei, as those do that wallets allow to take their dollars.
+/// A paymaster that charges accounts in a token, one unit per wei, like wallets' stablecoin paymasters.
 contract TokenPaymaster {
     IToken immutable token;
 
@@ -123,7 +123,7 @@ contract GuardsTest is Network {
 
     // ---------------------------------------------------------------- forbidden targets
 
-    function test_no_session_calls_what_holds_the_account() public {
+    function test_no_session_calls_a_contract_that_controls_the_account() public {
         OwnableExecutor executor = new OwnableExecutor();
         vm.prank(accounts[0]);
         IOwned(accounts[0]).installModule(2, address(executor), "");
@@ -283,7 +283,7 @@ contract GuardsTest is Network {
 
     /// The certificate's signers also choose the operation's validity: they must not be able to use an earlier
     /// day's budget.
-    function test_no_budget_of_days_gone_by() public {
+    function test_budgets_of_past_days_cannot_be_used() public {
         limit();
         PackedUserOperation memory op = withCallData(transfer(FRIEND, 100));
         uint256 occurrence_ = occurrence(next + 100);
@@ -376,7 +376,7 @@ contract GuardsTest is Network {
         eq(before - token.balanceOf(accounts[0]), gas_ * 2 gwei + 1, "the fee, and the transfer");
     }
 
-    /// A quorum that sets a very high gas price would otherwise pay an account's ether to whoever submits.
+    /// A quorum that sets a very high gas price would otherwise pay an account's ether to the submitter.
     function test_a_limited_fee() public {
         limitFee((2 * uint256(LIMIT) + 50_000) * 2 gwei); // withCallData
         PackedUserOperation memory op = withCallData(transfer(FRIEND, 1));
@@ -458,7 +458,7 @@ contract GuardsTest is Network {
             submissionOf(ops, approvals(1), firstOf(4)),
             abi.encodeWithSelector(IDittoValidatorModule.OnlyHook.selector, other)
         );
-        // Accounts that came since the announcement may not know of it.
+        // Accounts created since the announcement may not know of it.
         state = vm.snapshotState();
         vm.warp(from + 7 days);
         vm.expectRevert(abi.encodeWithSelector(IDittoValidatorModule.HookNotDue.selector, address(0), 0));

@@ -170,7 +170,7 @@ contract HandoverTest is Network {
     }
 
     /// When the cause is gone, the same certificate executes the rest.
-    function test_resubmission_executes_what_was_left() public {
+    function test_resubmission_executes_the_remaining_operations() public {
         PackedUserOperation memory bad = recordOperation(2);
         vm.prank(accounts[2]);
         module.revokeSession(SESSION_KEY);

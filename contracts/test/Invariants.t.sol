@@ -84,7 +84,7 @@ contract HandoverInvariantTest is Witness {
         deliver(attempt(dice, rounds.length - 1), AMPLE);
     }
 
-    /// Submits again what was executed, partly executed, superseded or refused before.
+    /// Resubmits a batch that was executed, partly executed, superseded or refused before.
     function submitAgain(uint256 seed) public {
         if (rounds.length == 0) return;
         Dice memory dice = diceOf(seed);
@@ -103,7 +103,7 @@ contract HandoverInvariantTest is Witness {
         deliver(a, a.submitter == address(follower) ? AMPLE : gas_);
     }
 
-    /// A stranger tries to execute approved operations in every possible way.
+    /// An outsider tries to execute approved operations in every possible way.
     function trespass(uint256 seed) public {
         if (rounds.length == 0) return;
         Dice memory dice = diceOf(seed);

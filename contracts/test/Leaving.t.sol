@@ -37,7 +37,7 @@ contract LeavingTest is Network {
         }
     }
 
-    function test_who_pauses_is_in_no_new_set_until_it_goes_on() public {
+    function test_a_paused_operator_is_in_no_new_set_until_it_resumes() public {
         setActive(1, false);
         (Member memory member, bool jailed, bool active) = obls.operatorOf(operators[1].controller);
         check(!active && !jailed && member.power == 100, "the operator keeps its power");
@@ -55,7 +55,7 @@ contract LeavingTest is Network {
         eq(obls.membersOf(obls.commitSet()).length, 4, "members");
     }
 
-    function test_only_the_delegated_signer_says_whether_it_is_active() public {
+    function test_only_the_delegated_signer_pauses_and_resumes() public {
         address[3] memory others = [STRANGER, operators[0].controller, address(this)];
         for (uint256 i = 0; i < 3; ++i) {
             vm.prank(others[i]);
@@ -71,7 +71,7 @@ contract LeavingTest is Network {
         eq(obls.controllerOf(operators[0].signer), address(0), "the old signer belongs to no operator");
     }
 
-    function test_all_pausing_leaves_the_last_set_in_office() public {
+    function test_all_pausing_leaves_the_last_set_in_force() public {
         for (uint256 i = 0; i < 4; ++i) {
             setActive(i, false);
         }
@@ -81,7 +81,7 @@ contract LeavingTest is Network {
     }
 
     /// Each leaves from another position in the list: the first, the middle, the last.
-    function test_who_leaves_is_in_no_new_set() public {
+    function test_an_operator_that_left_is_in_no_new_set() public {
         for (uint256 i = 4; i < 7; ++i) {
             addOperator(i, 100);
         }
@@ -113,7 +113,7 @@ contract LeavingTest is Network {
     }
 
     /// Leaving does not prevent jailing: neither of a current member, nor of a returning one.
-    function test_who_leaves_can_still_be_jailed() public {
+    function test_an_operator_that_left_can_still_be_jailed() public {
         leave(2);
         bytes32 message = keccak256("m");
         bytes32[4] memory vote = Signing.vote(operators[2].secret, message);
@@ -131,7 +131,7 @@ contract LeavingTest is Network {
         eq(obls.membersOf(obls.commitSet()).length, 4, "pardoned");
     }
 
-    function test_who_comes_back_has_its_old_key_and_no_power() public {
+    function test_a_returning_operator_has_its_old_key_and_no_power() public {
         setActive(1, false);
         leave(1);
         bytes memory key = Signing.publicKey(operators[1].secret);

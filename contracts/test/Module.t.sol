@@ -320,7 +320,7 @@ contract ModuleTest is Network {
         check(tried.length > 0 && tried.length < 3 && tried[0].ok, "the trials stop when the gas runs out");
     }
 
-    function test_standing() public {
+    function test_session_state() public {
         IDryRun.Question[] memory questions = new IDryRun.Question[](2);
         PackedUserOperation memory o = recordOperation(0);
         questions[0] = IDryRun.Question(accounts[0], consentOf(o).sessionKey, uint192(o.nonce >> 64));
@@ -333,7 +333,7 @@ contract ModuleTest is Network {
         check(!standings[1].known, "the session does not exist");
     }
 
-    function test_a_dry_run_tells_what_accounts_can_pay() public {
+    function test_a_dry_run_returns_the_accounts_funds() public {
         address[] memory asked = new address[](3);
         (asked[0], asked[1], asked[2]) = (accounts[0], address(0xdead), accounts[1]);
         vm.deal(accounts[1], 7 wei);

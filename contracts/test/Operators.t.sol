@@ -182,7 +182,7 @@ contract OperatorsTest is Network {
         check(obls.setOf(obls.commitSet()).keys[0] == obls.setOf(id).keys[0], "and share them from then on");
     }
 
-    /// The controllers with power, and who has a key, as contracts can ask.
+    /// Contracts can query the controllers with power, and the owner of a key.
     function test_operators_can_be_listed() public {
         setPower(operators[1].controller, 0);
         eq(obls.operatorCount(), 4, "with power");
@@ -197,7 +197,7 @@ contract OperatorsTest is Network {
 
     /// Anybody may register. If sets were built by iterating over operators without power, some thousands would
     /// make every new set too expensive.
-    function test_who_only_registers_costs_the_next_set_nothing() public {
+    function test_an_operator_without_power_costs_the_next_set_nothing() public {
         obls.commitSet();
         uint256 before = vm.lastCallGas().gasTotalUsed;
         for (uint256 i = 5; i < 25; ++i) {

@@ -164,7 +164,7 @@ contract OperatorsFuzzTest is Network {
         if (dice.oneIn(8)) damage(dice, e, size);
     }
 
-    /// Who has a seat, or the minimum.
+    /// The members that have a seat, or the minimum.
     function countsOf(References.Election memory e) internal pure returns (bool[] memory counts) {
         counts = new bool[](e.powers.length);
         if (e.seats <= 256 && References.isDrawn(e)) {

@@ -114,8 +114,8 @@ contract OtherAccountsTest is OtherMakers {
         }
     }
 
-    /// A Safe's adapter takes the Safe's word for who calls, so a call to it could install any module.
-    function test_no_session_calls_what_holds_the_account() public {
+    /// A Safe's adapter trusts the sender that the Safe reports, so a call to it could install any module.
+    function test_no_session_calls_a_contract_that_controls_the_account() public {
         address door = address(new OpenDoor());
         bytes memory opens = abi.encodeCall(IModules.installModule, (1, door, ""));
         address safe = makers[1];
@@ -135,7 +135,7 @@ contract OtherAccountsTest is OtherMakers {
     }
 
     /// A Safe that installs the module while it is created is one afterwards, too: its proxy then still runs the launchpad.
-    function test_a_safe_is_known_while_it_is_created() public {
+    function test_a_safe_is_recognised_while_it_is_created() public {
         address safe = makers[1];
         bytes32 singleton = vm.load(safe, bytes32(0));
         Session memory later = Session(address(0x1a7e), 0, 0, keccak256("policy"));

@@ -23,7 +23,7 @@ abstract contract RestingNetwork is StakedNetwork {
     }
 }
 
-/// What a quorum can do to a performer, and nobody else can.
+/// Only a quorum can suspend a performer.
 contract PerformerRestsTest is RestingNetwork {
     function setUp() public {
         deployResting(4);
@@ -34,7 +34,7 @@ contract PerformerRestsTest is RestingNetwork {
         rests.certifyRest(rest, certificate);
     }
 
-    function test_a_quorum_lets_a_performer_rest_until_that_is_over() public {
+    function test_a_quorum_suspends_a_performer_until_the_given_time() public {
         PerformerRest memory rest = restOf(3, 1 hours);
         Certificate memory certificate = certified(rest, 3);
         rests.certifyRest(rest, certificate);
@@ -97,7 +97,7 @@ contract PerformerRestsInvariantTest is RestingNetwork {
     /// forge-config: default.invariant.depth = 60
     /// forge-config: default.invariant.fail-on-revert = true
     /// forge-config: default.invariant.shrink-run-limit = 50
-    function invariant_who_rests_is_whom_a_quorum_sent() public view {
+    function invariant_only_certified_suspensions_apply() public view {
         Resting[] memory now_ = rests.resting();
         uint256 expected;
         for (uint256 i = 0; i < OPERATORS; ++i) {

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import "./Dice.sol";
 import "./Restaking.sol";
 
-/// Powers from any stake, under any terms, and what backs them.
+/// Powers from any stake, under any terms, and the slashable stake behind them.
 contract PowerFuzzTest is Restaking {
     address constant ALICE = address(0xa11ce);
     address constant JUDGE = address(0x10d6e);
@@ -76,7 +76,7 @@ contract PowerFuzzTest is Restaking {
     }
 
     /// Whatever an operator does after its stake counted: all of it can be slashed for the whole delay.
-    function testFuzz_what_counts_can_be_slashed(uint256 seed) public {
+    function testFuzz_counted_stake_can_be_slashed(uint256 seed) public {
         Dice memory dice = Dice(seed);
         Terms memory terms = openTerms();
         (terms.minimumPower, terms.maximumPower) = (1, type(uint96).max / 512);

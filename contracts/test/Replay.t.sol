@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
 import "./Network.sol";
 
-/// Quorum rules, replay, abstentions, sets in their grace time, who may submit.
+/// Quorum rules, replay, abstentions, sets in their grace time, permitted submitters.
 contract ReplayTest is Network {
     event TaskRejected(bytes32 indexed proposal, bytes32 indexed userOpHash, uint8 reason);
 

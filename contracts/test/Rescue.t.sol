@@ -55,7 +55,7 @@ contract RescueTest is StakedNetwork {
         handler.refuseRescue(refusal, certificate);
     }
 
-    function test_whatever_a_quorum_certifies_refuses() public {
+    function test_any_certified_message_refuses_the_rescue() public {
         uint256 state = vm.snapshotState();
         commit(nextSet(four(100, 100, 100, 100), 10), firstOf(3));
         (, uint64 pending) = handler.pendingRescue();
@@ -67,7 +67,7 @@ contract RescueTest is StakedNetwork {
         eq(pending, 0, "a jail list");
     }
 
-    function test_only_what_was_announced() public {
+    function test_only_the_announced_rescue_applies() public {
         pass(7 days);
         next.powers[0] = 101;
         applyReverts(

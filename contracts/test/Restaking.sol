@@ -26,7 +26,7 @@ struct AllocateParams {
     uint64[] newMagnitudes;
 }
 
-/// What operators call of EigenLayer, by its own signatures.
+/// The EigenLayer functions that operators call, by their own signatures.
 interface IEigenLayer {
     function registerAsOperator(address approver, uint32 allocationDelay, string calldata uri) external;
     function modifyAllocations(address operator, AllocateParams[] calldata params) external;
@@ -48,7 +48,7 @@ interface IEigenLayer {
         returns (bytes32);
 }
 
-/// What only the devnet's stand-ins have.
+/// Functions that only the devnet's stand-ins have.
 interface IDevnetStake {
     function setAllocationManager(address allocations) external;
     function setShares(address operator, address strategy, uint256 shares) external;
@@ -173,7 +173,7 @@ abstract contract Restaking {
     }
 }
 
-/// Only what a strategy's token is asked for.
+/// Only the functions that are called on a strategy's token.
 contract Coin {
     uint8 public immutable decimals;
 

@@ -26,7 +26,7 @@ contract Greedy {
     }
 }
 
-/// Who is paid, by whom, and for what. This contract is governance, and the handler where no quorum is needed.
+/// Certification and payment of rewards. This contract is governance, and the handler where no quorum is needed.
 contract RewardsTest is StakedNetwork {
     uint32 constant EPOCH = 1 days;
     uint64 constant MOST = 1 ether;
@@ -90,7 +90,7 @@ contract RewardsTest is StakedNetwork {
         certificate = certifyNow(handler.rewardsRootDigest(next), firstOf(signers));
     }
 
-    function test_a_quorum_says_what_operators_earned() public {
+    function test_a_quorum_certifies_earnings() public {
         rewards = deploy(address(handler));
         fund(1 ether);
         pass(EPOCH);
@@ -100,7 +100,7 @@ contract RewardsTest is StakedNetwork {
         handler.certifyRewards(next, earned, certificate);
 
         (next, certificate) = signed(rewards, earned, 3);
-        // What was signed cannot be changed, and leaves that are not in the tree are refused.
+        // The signed root cannot be changed, and leaves that are not in the tree are refused.
         ++next.lastBlock;
         vm.expectRevert(IOBLS.SignatureInvalid.selector);
         handler.certifyRewards(next, earned, certificate);
@@ -131,7 +131,7 @@ contract RewardsTest is StakedNetwork {
         rewards.certify(1, 1_000, root, earned);
     }
 
-    function test_governance_says_where_operators_are_paid() public {
+    function test_governance_sets_the_rewards_contract() public {
         vm.prank(address(0xbad));
         vm.expectRevert(abi.encodeWithSelector(IInternalTaskHandler.OnlyGovernance.selector, address(0xbad)));
         handler.setRewards(address(0xbad));
@@ -148,7 +148,7 @@ contract RewardsTest is StakedNetwork {
         pass(EPOCH);
         vm.expectRevert(abi.encodeWithSelector(IRewards.BlockNotNewer.selector, 100, 100));
         rewards.certify(1, 100, root, earned);
-        // Nobody is in the tree twice: one of the two entries would be paid on top of the other.
+        // No account is in the tree twice: one of the two entries would be paid on top of the other.
         earned[1].account = earned[0].account;
         vm.expectRevert(abi.encodeWithSelector(IRewards.AccountsNotAscending.selector, 1));
         rewards.certify(1, 1_000, root, earned);
@@ -160,8 +160,8 @@ contract RewardsTest is StakedNetwork {
         rewards.certify(2, 1_001, EarningsProofs.root(earned), earned);
     }
 
-    /// A root that cannot be paid in full would pay whoever comes first.
-    function test_what_is_not_funded_is_not_certified() public {
+    /// A root that cannot be paid in full would pay only the first claimants.
+    function test_an_unfunded_root_is_not_certified() public {
         Earned[] memory earned = earnings(2, 100); // 601
         fund(600);
         pass(EPOCH);
@@ -293,7 +293,7 @@ contract RewardsTest is StakedNetwork {
         rewards.lapse(earned[0], proof);
         eq(rewards.free(), 1_699, "after");
         claimReverts(earned[0], proof, abi.encodeWithSelector(IRewards.NothingToClaim.selector, earned[0].account));
-        // What it earns from now on is its own again.
+        // Its earnings from now on can be claimed again.
         Earned[] memory later = earnings(2, 200);
         certify(later);
         eq(claim(later, 0), 300, "later earnings");
@@ -311,7 +311,7 @@ contract RewardsTest is StakedNetwork {
         ratesRevert(Rates(MOST + 1, 0, 0), 64, above);
         ratesRevert(Rates(0, MOST + 1, 0), 64, above);
         ratesRevert(Rates(0, 0, MOST + 1), 64, above);
-        // Signing is paid only where somebody who runs nothing is found out.
+        // Signing is paid only if the attention test can detect an attester that runs nothing.
         ratesRevert(Rates(0, 1, 0), 0, abi.encodeWithSelector(IRewards.AttentionNeeded.selector, 0));
         ratesRevert(Rates(0, 1, 0), 1, abi.encodeWithSelector(IRewards.AttentionNeeded.selector, 1));
         ratesRevert(Rates(0, 1, 0), 1_025, abi.encodeWithSelector(IRewards.AttentionNeeded.selector, 1_025));
@@ -349,7 +349,7 @@ contract RewardsTest is StakedNetwork {
         check(rates.performer == performer && seldom == attention, string.concat("epoch ", vm.toString(epoch)));
     }
 
-    /// What operators work for now is theirs, also while governance leaves.
+    /// Operators keep the pay for their current work, even while governance withdraws funds.
     function test_withdrawals() public {
         fund(1_000);
         vm.expectRevert(abi.encodeWithSelector(IRewards.NotFree.selector, 1_001, 1_000));

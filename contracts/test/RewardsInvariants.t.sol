@@ -6,8 +6,8 @@ import {EarningsProofs} from "./EarningsProofs.sol";
 import "./Dice.sol";
 import "./Vm.sol";
 
-/// The treasury under any sequence of epochs, claims with old and new proofs, forged claims, withdrawals and lapses. What
-/// each account got is compared with a plain model. This contract is governance and the handler.
+/// The treasury under any sequence of epochs, claims with old and new proofs, forged claims, withdrawals and lapses.
+/// Each account's payments are compared with a plain model. This contract is governance and the handler.
 contract RewardsInvariantTest {
     uint256 constant ACCOUNTS = 7;
     uint32 constant EPOCH = 1 days;

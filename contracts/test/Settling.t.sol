@@ -3,8 +3,8 @@ pragma solidity 0.8.37;
 
 import "./Network.sol";
 
-/// What the holder of the power source's or governance's key can do immediately, and what owners of accounts can
-/// see before.
+/// The immediate powers of the power source's and governance's keys, and the notice that owners of accounts
+/// get.
 contract SettlingTest is Network {
     uint64 constant SETTLE = 1 days;
 
@@ -35,7 +35,7 @@ contract SettlingTest is Network {
 
     /// A stolen key of the power source: the thief's set comes into force a day later, and governance can withdraw
     /// it until then.
-    function test_a_set_of_ones_own_waits_and_can_be_withdrawn() public {
+    function test_an_attackers_set_waits_and_can_be_withdrawn() public {
         for (uint256 i = 0; i < 4; ++i) {
             setPower(operators[i].controller, 0);
         }
@@ -76,7 +76,7 @@ contract SettlingTest is Network {
     }
 
     /// A network whose governance has not set the waiting time of sets.
-    function test_sets_wait_a_day_where_nobody_said_anything() public {
+    function test_sets_wait_a_day_by_default() public {
         IOBLS fresh = IOBLS(vm.deployCode("OBLS.sol:OBLS", abi.encode(address(this), GRACE)));
         fresh.setPowerSource(address(this));
         obls = fresh;
@@ -105,7 +105,7 @@ contract SettlingTest is Network {
         obls.setSettleSeconds(31 days);
     }
 
-    /// A longer grace time takes the last set back into office, and with it whoever had power then.
+    /// A longer grace time makes the previous set accepted again, with the powers that its members had then.
     function test_a_longer_grace_time_waits_like_a_set() public {
         uint32 id = obls.commitSet();
         pass(SETTLE + GRACE + 1);
@@ -145,7 +145,7 @@ contract SettlingTest is Network {
 
     /// After any sequence of commits, withdrawals and waits, one set is in force, at most two are accepted, and
     /// every accepted set has settled.
-    function testFuzz_sets_in_office(uint256 seed) public {
+    function testFuzz_sets_in_force(uint256 seed) public {
         for (uint256 step = 0; step < 24; ++step) {
             uint256 kind = seed & 7;
             uint256 wait = (seed >> 3) & 0x1f;
@@ -221,7 +221,7 @@ contract SettlingTest is Network {
         vm.warp(from);
         vm.expectRevert(abi.encodeWithSelector(IAttestationCenter.TaskDefinitionNotDue.selector, TASK, from));
         center.applyTaskDefinition(TASK, TaskDefinition(1, 2, 1, 2, 0, true, 2, 0)); // another one
-        // Who came since the announcement may not know of it.
+        // Users who joined since the announcement may not know of it.
         vm.warp(from + 7 days);
         vm.expectRevert(abi.encodeWithSelector(IAttestationCenter.TaskDefinitionNotDue.selector, TASK, from));
         center.applyTaskDefinition(TASK, easy);

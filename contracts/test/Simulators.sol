@@ -5,7 +5,7 @@ import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.s
 import {Session} from "../src/interfaces/IDittoValidatorModule.sol";
 import {Tried} from "../src/sim/Trial.sol";
 
-/// What tests call of src/sim/DryRun.sol.
+/// The functions of src/sim/DryRun.sol that tests call.
 interface IDryRun {
     struct Certified {
         PackedUserOperation op;
@@ -39,7 +39,7 @@ interface IDryRun {
         returns (Tried[] memory);
 }
 
-/// What tests call of src/sim/CallMeter.sol.
+/// The functions of src/sim/CallMeter.sol that tests call.
 interface ICallMeter {
     struct Execution {
         address account;

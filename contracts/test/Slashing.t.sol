@@ -31,7 +31,7 @@ contract Counter {
     }
 }
 
-/// L1's own set, whose powers follow stake, and what its members can do together: slash.
+/// L1's own set, whose powers follow stake, and slashing by its members.
 contract SlashingTest is Restaking {
     uint64 constant SETTLE = 18 days;
     address constant ALICE = address(0xa11ce);
@@ -239,7 +239,7 @@ contract SlashingTest is Restaking {
     }
 
     /// Its stake cannot be slashed any more: it is barred, and the message is not tried for ever.
-    function test_who_left_long_ago() public {
+    function test_an_operator_that_left_long_ago() public {
         leave(DAVE);
         vm.roll(block.number + LEAVING + 1);
         Message memory message = slashing(1, DAVE);
@@ -301,7 +301,7 @@ contract SlashingTest is Restaking {
         address erin = address(0xe417);
         addOperator(erin, 10 ether);
         join(erin);
-        // Who left OBLS gets no power, and holds up nobody.
+        // An operator that left OBLS gets no power, and does not block the others.
         vm.prank(CAROL);
         keys.deregister();
         vm.prank(address(0x5742a));

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import "./TaskHandler.t.sol";
 
-/// What the sync of powers costs whoever sends it, call data included.
+/// The sender's cost of a sync of powers, call data included.
 contract StakeGasTest is StakedNetwork {
     function setUp() public {
         deployStaked(4);

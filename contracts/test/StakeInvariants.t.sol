@@ -81,7 +81,7 @@ contract StakeInvariantTest is StakedNetwork {
         Certificate memory certificate = certifyUnder(signedUnder, handler.nextSetDigest(next), signers);
         bool forged = dice.oneIn(8);
         if (forged) next.l1BlockHash = bytes32(dice.any());
-        // Where the signers have the same places in both sets, it is a certificate of both.
+        // Where the signers have the same indices in both sets, it is a certificate of both.
         bool sound = !forged && allIn(signers, inForce())
             && keccak256(certificate.signers) == keccak256(bitmapOf(inForce(), signers));
         if (!forged) sent.push(abi.encode(next, certificate));
@@ -175,7 +175,7 @@ contract StakeInvariantTest is StakedNetwork {
         return true;
     }
 
-    /// More than two thirds of the set in force; who is jailed counts neither here nor there, up to a third.
+    /// More than two thirds of the set in force; jailed members do not sign, and leave the total, up to a third.
     function reaches(uint256[] memory signers) internal view returns (bool) {
         uint256[OPERATORS] memory powers = sets[inForce()].powers;
         (uint256 total, uint256 lost, uint256 signed) = (0, 0, 0);

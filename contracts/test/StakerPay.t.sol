@@ -5,7 +5,7 @@ import {StrategyAndMultiplier} from "../src/stake/EigenLayer.sol";
 import "./Dice.sol";
 import "./StakerPaying.sol";
 
-/// How those are paid whose stake the operators work with.
+/// Payments to the operators' stakers.
 contract StakerPayTest is StakerPaying {
     address constant ALICE = address(0xa11ce);
     address constant BOB = address(0xb0b);
@@ -30,7 +30,7 @@ contract StakerPayTest is StakerPaying {
         return abi.encodeWithSelector(IStakerPayments.NotDue.selector, SOURCE, from);
     }
 
-    /// Notes the first sums, and goes to a week's beginning.
+    /// Records the first sums, and advances to a week's beginning.
     function begin() internal returns (uint64 week) {
         switchOn();
         pay.pay(SOURCE, uint64(block.timestamp), sums(5 ether, 7 ether));
@@ -180,7 +180,7 @@ contract StakerPayTest is StakerPaying {
         pay.pay(SOURCE, week, sums(5 ether, 7 ether));
         eq(submitted(OF_SET).length, 0, "nothing to submit");
         eq(pay.dueFrom(SOURCE), week + WEEK, "and nothing to ask for again");
-        // What is less than the smallest unit of the token waits until it is more.
+        // An amount below the token's smallest unit waits until it is larger.
         pay.setRate(1e17);
         fund(100);
         vm.warp(week + 2 * WEEK + 1);
@@ -231,7 +231,7 @@ contract StakerPayTest is StakerPaying {
         pay.pay(SOURCE, week, sums(6 ether, 7 ether));
         eq(token.balanceOf(address(coordinator)), 2 ether, "a pause");
 
-        // Another contract begins anew, and the old one pays no more.
+        // Another contract starts from scratch, and the old one pays no more.
         IStakerPayments old = pay;
         pay = deployPay(RATE);
         switchOn();

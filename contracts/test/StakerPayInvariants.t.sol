@@ -4,12 +4,12 @@ pragma solidity 0.8.37;
 import "./Dice.sol";
 import "./StakerPaying.sol";
 
-/// Pay for stakers under any sequence of work, messages (new, old, repeated, with operators left out), funds that run out, and governance
-/// that pauses it. What EigenLayer was given for each operator is compared with a plain model.
+/// Pay for stakers under any sequence of work, messages (new, old, repeated, with operators left out), funds that run
+/// out, and governance that pauses it. EigenLayer's receipts for each operator are compared with a plain model.
 contract StakerPayInvariantTest is StakerPaying {
     uint256 constant OPERATORS = 5;
 
-    /// What operators could have signed at some time.
+    /// A message that operators could have signed at some time.
     struct Sums {
         uint64 until;
         uint96[OPERATORS] earned;

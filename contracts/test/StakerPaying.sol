@@ -10,7 +10,7 @@ interface ITestToken is IERC20 {
     function mint(address to, uint256 amount) external;
 }
 
-/// What only the stand-in has, and what EigenLayer's StrategyManager has.
+/// Functions of the stand-in only, and of EigenLayer's StrategyManager.
 interface IDevnetCoordinator {
     function addStrategiesToDepositWhitelist(address[] calldata strategies) external;
     function removeStrategiesFromDepositWhitelist(address[] calldata strategies) external;
@@ -68,7 +68,7 @@ abstract contract StakerPaying is Restaking {
         avs.setStakerPayments(address(pay));
     }
 
-    /// What was submitted to EigenLayer since vm.recordLogs, for the operator set or for AVSDirectory's operators.
+    /// The submissions to EigenLayer since vm.recordLogs, for the operator set or for AVSDirectory's operators.
     function submitted(bytes32 kind) internal returns (OperatorDirectedRewardsSubmission[] memory found) {
         Vm.Log[] memory logs = vm.getRecordedLogs();
         found = new OperatorDirectedRewardsSubmission[](logs.length);

@@ -48,7 +48,7 @@ abstract contract StakedNetwork is Network {
         return JailList(l1Block, keccak256(abi.encode(l1Block)), uint64(block.timestamp) + VALID, new address[](size));
     }
 
-    /// A certificate of a set by the operators with these numbers; strangers to the set sign without a bit.
+    /// A certificate of a set by the operators with these numbers; non-members sign without a bit.
     function certifyUnder(uint32 setId, bytes32 digest, uint256[] memory signers)
         internal
         view
@@ -91,7 +91,7 @@ abstract contract StakedNetwork is Network {
     }
 }
 
-/// What a quorum of operators can do to its successors, and nobody else can.
+/// Only a quorum of operators can choose its successors.
 contract TaskHandlerTest is StakedNetwork {
     function setUp() public {
         deployStaked(4);
@@ -114,7 +114,7 @@ contract TaskHandlerTest is StakedNetwork {
         return keccak256(abi.encode(a)) == keccak256(abi.encode(b));
     }
 
-    /// Stake came while nobody could lose any.
+    /// Stake was delegated while none could be slashed.
     function test_a_challenge_manager_that_comes_late_has_to_wait() public {
         uint256 state = vm.snapshotState();
         handler.setChallenges(address(0xc4));
@@ -218,7 +218,7 @@ contract TaskHandlerTest is StakedNetwork {
         commitReverts(third, ofThird, abi.encodeWithSelector(IInternalTaskHandler.BlockNotNewer.selector, 11, 12));
     }
 
-    /// Nobody can keep a certified message until it suits.
+    /// A certified message cannot be held back for later use.
     function test_messages_expire() public {
         NextSet memory next = nextSet(four(100, 100, 100, 1), 10);
         JailList memory list = jailList(10, 0);
@@ -258,7 +258,7 @@ contract TaskHandlerTest is StakedNetwork {
         signedReverts(next, abi.encodeWithSelector(IOBLS.EmptySet.selector));
     }
 
-    /// Even a quorum cannot have it.
+    /// Even a quorum cannot commit it.
     function signedReverts(NextSet memory next, bytes memory reason) internal {
         commitReverts(next, certifyNow(handler.nextSetDigest(next), firstOf(4)), reason);
     }

@@ -59,7 +59,7 @@ interface Vm {
 
 Vm constant vm = Vm(address(uint160(uint256(keccak256("hevm cheat code")))));
 
-/// Assertions that say what differs.
+/// Assertions that report the differing values.
 function eq(uint256 got, uint256 want, string memory what) pure {
     if (got != want) {
         revert(string.concat(what, ": got ", vm.toString(got), ", want ", vm.toString(want)));

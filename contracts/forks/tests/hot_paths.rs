@@ -34,7 +34,7 @@ fn needed(recorded: &Recorded, state: &str, fork: SpecId) -> u64 {
 }
 
 #[test]
-fn a_chain_shows_what_storage_costs() {
+fn the_storage_price_is_measured_on_the_chain() {
     let recorded = Recorded::read();
     assert!(!price(&recorded, PRAGUE).is_dear() && !price(&recorded, OSAKA).is_dear());
     assert_eq!(price(&recorded, AMSTERDAM), StoragePrice(110_028), "with the probe's own 8");
@@ -103,7 +103,7 @@ fn with_the_least(recorded: &Recorded, one: &Submission, fork: SpecId) -> (u64, 
 }
 
 #[test]
-fn whoever_submits_with_too_little_gas_starves_nobody_where_the_terms_fit_the_chain() {
+fn too_little_gas_starves_no_operation_where_the_terms_fit_the_chain() {
     let recorded = Recorded::read();
     for (fork, state) in [(OSAKA, "next-word"), (AMSTERDAM, "next-word"), (AMSTERDAM, "dear-terms")] {
         for one in recorded.submissions.iter().filter(|one| one.burners == 1 && one.state == state) {

@@ -61,7 +61,7 @@ contract DittoAccount is AccountERC7579, SignerECDSA, Initializable {
         return "ditto.account.1.1.0";
     }
 
-    /// @dev The owner may do all that its operations can do.
+    /// @dev The owner may do everything that the account's operations can do.
     function _checkEntryPointOrSelf() internal view override {
         if (msg.sender != signer()) super._checkEntryPointOrSelf();
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title A contract as Chainlink Automation keeps it going (AutomationCompatibleInterface); for demonstrations.
+/// @title A Chainlink Automation upkeep (AutomationCompatibleInterface); for demonstrations.
 contract DemoUpkeep {
     uint256 public asked;
     uint256 public done;
@@ -10,12 +10,12 @@ contract DemoUpkeep {
 
     error OnlySimulated();
 
-    /// @notice Gives it something to do.
+    /// @notice Adds work for the next upkeep.
     function ask(uint256 amount) external {
         asked += amount;
     }
 
-    /// @dev Only asked by nobody, as AutomationBase's `cannotExecute` wants it.
+    /// @dev Only callable in a simulation, like AutomationBase's `cannotExecute`.
     function checkUpkeep(bytes calldata) external view returns (bool upkeepNeeded, bytes memory performData) {
         require(tx.origin == address(0), OnlySimulated());
         return (asked != done, abi.encode(asked - done));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title Counts executions per account and occurrence: the devnet's independent witness of "exactly once".
+/// @title Counts executions per account and occurrence: the devnet's independent check of "exactly once".
 contract OccurrenceCounter {
     mapping(address account => mapping(uint256 occurrence => uint256)) public count;
     uint256 public total;

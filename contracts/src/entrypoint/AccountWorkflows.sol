@@ -14,11 +14,11 @@ import {RecurringCall} from "./RecurringCall.sol";
 
 /// @title Makes an ERC-7579 account a vault: recurring calls that the entry point runs, paid by the account.
 /// @notice Install it as executor (type 2), and as fallback handler (type 3) for `payPrefund(uint256)` and
-///         `runFromDEP(uint256)`. Then the account calls `schedule`. Cancel all workflows before uninstalling it; one that is
-///         left costs nothing, because nobody answers for it.
-/// @dev The entry point calls the account, and the account passes the call on with its sender at the end (ERC-2771). So
-///      here msg.sender is the account. Everything is stored by account, and whoever calls with a forged sender can reach
-///      only what belongs to itself.
+///         `runFromDEP(uint256)`. Then the account calls `schedule`. Cancel all workflows before uninstalling it; a
+///         remaining one costs nothing, because the account no longer answers the entry point.
+/// @dev The entry point calls the account, and the account forwards the call with its sender appended (ERC-2771). So
+///      here msg.sender is the account. Everything is stored by account, so a caller that forges the sender can reach
+///      only its own data.
 contract AccountWorkflows is IERC7579Module, IWorkflowVault {
     /// A single call whose revert is passed on (ERC-7579).
     bytes32 private constant SINGLE_CALL = 0;
@@ -84,7 +84,7 @@ contract AccountWorkflows is IERC7579Module, IWorkflowVault {
         require(item.call_.isDue(), NotDue(workflowId));
         (uint256 fixedFee, uint256 fixedGas) = IProtocolFees(_fees).getDEPFee();
         uint256 amount = tx.gasprice * (gasLimit + fixedGas) + fixedFee;
-        // Accounts do not say that they are short of ether.
+        // Accounts do not report a shortage of ether.
         require(msg.sender.balance >= amount, PrefundFailed(amount));
         _execute(dittoEntryPoint, amount, "");
     }

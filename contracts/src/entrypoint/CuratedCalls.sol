@@ -17,15 +17,15 @@ import {Budget, CallRule, IDittoValidatorModule, Limits} from "../interfaces/IDi
 import {IWorkflowRegistry, Policy} from "../interfaces/IWorkflowRegistry.sol";
 
 /// @title Lets accounts and vaults make the calls that a curator publishes.
-/// @notice A follower names a curator, a notice period and its own limits, and then calls `run` as often as it likes, for instance by a
-///         recurring call. `run` makes the calls of the version in force, which it reads in `Curators`. Who caused the run has no influence
-///         on them.
-/// @dev Everything is stored by follower, and a run acts for its caller only. No owner, and nothing that can be changed.
+/// @notice A follower names a curator, a notice period and its own limits, and then calls `run` as often as it likes,
+///         for instance by a recurring call. `run` makes the calls of the version in force, which it reads in
+///         `Curators`. The party that triggers the run has no influence on them.
+/// @dev Everything is stored by follower, and a run acts for its caller only. No owner and no settings.
 contract CuratedCalls is IERC7579Module, ICuratedCalls {
     /// Several calls, all of them or none (ERC-7579).
     bytes32 private constant BATCH = bytes32(uint256(1) << 248);
 
-    /// What published calls begin with, after a zero byte and before two. The rest is `abi.encode(Execution[])`, as accounts execute it.
+    /// The prefix of published calls, after one zero byte and before two. The rest is `abi.encode(Execution[])`.
     bytes16 private constant DECLARED = "\x00ditto/calls/1";
 
     ICurators public immutable curators;
@@ -79,7 +79,7 @@ contract CuratedCalls is IERC7579Module, ICuratedCalls {
         require(following.number != 0, NotFollowed(curator, name));
         Version memory version;
         (number, version) = curators.inForce(registry, curator, name, following.notice, time);
-        // What was withdrawn before the follower came stays in force only for those who ran it.
+        // A version that was withdrawn before the follower joined stays in force only for earlier followers.
         bool gone = version.withdrawnAt != 0 && version.withdrawnAt < following.since;
         if (number < following.number || gone) (number, version) = (following.number, following.first);
         bytes memory code = registry.codeOf(version.codeHash);
@@ -87,7 +87,7 @@ contract CuratedCalls is IERC7579Module, ICuratedCalls {
         calls = Bytes.splice(code, 16);
         bytes memory callData = abi.encodeCall(IERC7579Execution.execute, (BATCH, calls));
         this.check(following.limits, callData);
-        // Who reads only the policy of a version is not misled.
+        // The calls must also match the version's policy, so a follower that reads only the policy is not misled.
         this.check(_limitsOf(abi.decode(registry.policyOf(version.policyHash), (Policy))), callData);
     }
 

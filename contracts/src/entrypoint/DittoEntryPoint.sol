@@ -10,13 +10,13 @@ import {Executors} from "./Executors.sol";
 import {Governed} from "./Governed.sol";
 import {WorkflowList} from "./WorkflowList.sol";
 
-/// @title Runs vaults' workflows, and pays who runs them.
+/// @title Runs vaults' workflows, and pays their executors.
 /// @notice For every workflow: the vault sends the money for its whole limit, the workflow runs with exactly its gas limit,
 ///         the executor's pay is computed from the gas used, and the vault gets the rest back. The pay is never more than
 ///         the vault sent, so there is neither a deficit nor a common pool. Between transactions this contract holds only
-///         money that somebody did not accept.
-/// @dev No vault can harm its neighbours: every call to one has a gas limit, and nothing begins without the gas for what
-///      follows it. Deploy it without a proxy: whoever could replace this code could ask vaults for prefunds again and again.
+///         money that a recipient did not accept.
+/// @dev No vault can harm the others in a transaction: every call to one has a gas limit, and no step begins without
+///      the gas for the steps after it. Deploy it without a proxy: an upgrade could ask vaults for prefunds repeatedly.
 contract DittoEntryPoint is Epochs, WorkflowList {
     /// Gas of payPrefund.
     uint256 private constant PREFUND_GAS = 100_000;
@@ -30,20 +30,20 @@ contract DittoEntryPoint is Epochs, WorkflowList {
     /// Gas that is left when a call to a vault begins: for its refund or credit, and the executor's pay.
     uint256 private constant RESERVE = 120_000;
 
-    /// Gas that nothing measures: of a transaction, shared by its workflows, and of each of them. With these the pay is
-    /// what the transaction costs; a test fails when they drift.
+    /// Gas that cannot be measured: per transaction (shared by its workflows), and per workflow. With these the pay
+    /// equals the transaction's cost; a test fails when they drift.
     uint256 private constant BASE_GAS = 50_470;
     uint256 private constant ITEM_GAS = 9_050;
 
     /// Most bytes of a reason.
     uint256 private constant MAX_REASON = 256;
 
-    /// What holds for all workflows of a transaction.
-    /// @param price what a unit of gas of a success earns
-    /// @param burned what a unit of gas of a failure earns, before the share. Without the tip: whoever proposes the block
-    ///        gets that back, and could live on failures
+    /// Values that apply to all workflows of a transaction.
+    /// @param price pay per unit of gas for a success
+    /// @param burned pay per unit of gas for a failure, before the share. It excludes the tip: the block's proposer
+    ///        gets that back, and could profit from failures
     /// @param shared gas of the transaction that each workflow bears
-    /// @param explains whether somebody reads the reasons
+    /// @param explains whether the caller reads the reasons
     struct Round {
         ExecutionTerms terms;
         uint256 price;
@@ -52,7 +52,7 @@ contract DittoEntryPoint is Epochs, WorkflowList {
         bool explains;
     }
 
-    /// The vault that may send ether now, and what it has sent.
+    /// The vault that may send ether now, and the amount that it has sent.
     address private transient _payer;
     uint256 private transient _received;
     bool private transient _running;
@@ -118,7 +118,7 @@ contract DittoEntryPoint is Epochs, WorkflowList {
         round.explains = explains;
     }
 
-    /// Runs a workflow, and returns what the executor has earned with it.
+    /// Runs a workflow, and returns the executor's pay for it.
     function _run(Round memory round, address vault, uint256 workflowId)
         private
         returns (bool success, uint256 paid, bytes memory reason)
@@ -146,7 +146,7 @@ contract DittoEntryPoint is Epochs, WorkflowList {
         else _noteFailure(vault, workflowId, failures, _slotSize());
 
         uint256 used = start - gasleft() + round.shared + ITEM_GAS;
-        // More could be more than the vault has sent.
+        // A higher amount could exceed the vault's prefund.
         used = Math.min(used, gasLimit + round.terms.fixedGas);
         if (success) {
             paid = Math.saturatingSub(used, round.terms.uncompensatedGas) * round.price + round.terms.fixedFee;
@@ -179,7 +179,7 @@ contract DittoEntryPoint is Epochs, WorkflowList {
         }
         emit DittoEntryPointPrefundRefused(vault, workflowId, got, needed);
         _send(vault, got);
-        // Many vaults that are short of ether revert without a word.
+        // Many vaults that are short of ether revert without a reason.
         if (ok || reason.length == 0) reason = _why(round, DittoEntryPoint_PrefundTooLow.selector, got, needed);
         return (0, got, reason);
     }
@@ -209,7 +209,7 @@ contract DittoEntryPoint is Epochs, WorkflowList {
 
     // ---------------------------------------------------------------- money
 
-    /// Only the vault that is asked for its prefund: everybody else's ether would be lost here. Within 2,300 gas.
+    /// Only the vault that is asked for its prefund: any other sender's ether would be lost here. Within 2,300 gas.
     receive() external payable {
         require(msg.sender == _payer, DittoEntryPoint_UnexpectedEther(msg.sender));
         _received += msg.value;
@@ -221,7 +221,7 @@ contract DittoEntryPoint is Epochs, WorkflowList {
         _send(msg.sender, earned);
     }
 
-    /// Sends money, or keeps it as a credit: nobody can stop a run by refusing.
+    /// Sends money, or keeps it as a credit, so that a recipient cannot stop a run by refusing.
     function _send(address to, uint256 amount) private {
         if (amount == 0) return;
         bool ok;

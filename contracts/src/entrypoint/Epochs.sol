@@ -5,15 +5,15 @@ import {Epoch, IDittoEntryPoint} from "../interfaces/IDittoEntryPoint.sol";
 import {Executors} from "./Executors.sol";
 import {HeaderReader} from "./HeaderReader.sol";
 
-/// @title Who is on duty.
+/// @title Decides which executor is on duty.
 /// @notice An arrangement lays the executors' stakes end to end on a line. In every slot a point of the line is drawn,
 ///         and the executor that owns it is on duty. The draws follow from the RANDAO value of a block that comes after
 ///         the arrangement, so nobody can know them while stakes can still change, or choose among them.
 /// @dev An epoch begins in two calls: arrangeExecutors fixes the stakes and the block, beginEpoch brings that block's
-///      header. In between, and until somebody calls them, the old epoch goes on with new draws.
+///      header. Until both have been called, the old epoch continues with new draws.
 abstract contract Epochs is Executors {
-    /// Blocks between an arrangement and the block with its randomness. Whoever proposes the arrangement's block could
-    /// choose among two results only with the next three blocks in the same hands.
+    /// Blocks between an arrangement and the block with its randomness. The proposer of the arrangement's block could
+    /// choose between two results only if it also controlled the next three blocks.
     uint256 private constant SEED_DELAY = 4;
 
     /// How far back a contract can see a block's hash.
@@ -24,15 +24,15 @@ abstract contract Epochs is Executors {
 
     uint40 private constant NOT_BEGUN = type(uint40).max;
 
-    /// An executor's stretch of the line, `from` to `to - 1`.
-    /// @param seedBlock tells the arrangement that it belongs to; one that nobody began leaves its stretches behind
+    /// An executor's segment of the line, `from` to `to - 1`.
+    /// @param seedBlock identifies its arrangement; an arrangement that never began leaves stale segments behind
     struct Stretch {
         uint40 seedBlock;
         uint96 from;
         uint96 to;
     }
 
-    /// Two tables take turns, so that the next epoch can be arranged while one is in force.
+    /// Two tables alternate, so that the next epoch can be arranged while one is in force.
     Epoch[2] private _epochs;
     mapping(uint256 parity => mapping(address operator => Stretch)) private _stretches;
 
@@ -76,7 +76,7 @@ abstract contract Epochs is Executors {
         require(block.number >= end, DittoEntryPoint_EpochNotOver(end));
         uint32 number = settings.epoch + 1;
         Epoch storage next = _epochs[number & 1];
-        // Nobody brought the header in time: only then the order may change.
+        // The order may change only if the header was not supplied in time.
         require(
             next.number != number || block.number > uint256(next.seedBlock) + HASHES,
             DittoEntryPoint_AlreadyArranged(next.seedBlock)
@@ -84,13 +84,13 @@ abstract contract Epochs is Executors {
 
         uint40 seedBlock = uint40(block.number + SEED_DELAY);
         uint96 total = _layOut(_stretches[number & 1], seedBlock);
-        // The old epoch goes on, rather than nobody being on duty.
+        // The old epoch continues, so that there is still an executor on duty.
         require(total != 0, DittoEntryPoint_NoStake());
         _epochs[number & 1] = Epoch(number, NOT_BEGUN, settings.blockSlotSize, settings.epochSize, seedBlock, total, 0);
         emit DittoEntryPointEpochArranged(number, seedBlock, total);
     }
 
-    /// Gives every active executor its stretch of the line.
+    /// Gives every active executor its segment of the line.
     function _layOut(mapping(address => Stretch) storage stretches, uint40 seedBlock) private returns (uint96 total) {
         (address[] memory strategies, uint256[] memory multipliers) = _readStrategies();
         for (uint256 i = 0; i < _active.length; ++i) {
@@ -116,7 +116,7 @@ abstract contract Epochs is Executors {
         emit DittoEntryPointEpochBegun(number, next.startBlock);
     }
 
-    /// The next slot's first block: nobody loses the rest of a slot.
+    /// The next slot's first block, so that no executor loses the rest of a slot.
     function _nextSlot(Epoch storage epoch) private view returns (uint256) {
         uint256 next = block.number + 1;
         if (epoch.number == 0) return next;

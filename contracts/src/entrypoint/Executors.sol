@@ -11,7 +11,7 @@ abstract contract Executors is Stakes {
     /// An arrangement asks for the stake of every active executor, and has to fit a transaction.
     uint256 internal constant MAX_EXECUTORS = 128;
 
-    /// What a signer serves; one storage slot, which every run reads.
+    /// A signer's record; one storage slot, which every run reads.
     /// @param place in _active, from 1; 0: not active
     struct Duty {
         address operator;
@@ -138,7 +138,7 @@ abstract contract Executors is Stakes {
         emit DittoEntryPointExecuterUnregister(signer);
     }
 
-    /// Without this, 128 operators with little stake could keep everybody else out.
+    /// Without this, 128 operators with little stake could keep all others out.
     function _displaceWeakest(uint256 stake, address[] memory strategies, uint256[] memory multipliers) private {
         uint256 least = type(uint256).max;
         address weakest;

@@ -17,7 +17,7 @@ abstract contract Governed is IDittoEntryPoint {
         uint32 epoch;
     }
 
-    /// Who may call initialize, so that nobody can do it between the deployment and that call.
+    /// The only address that may call initialize, so that the call cannot be front-run.
     address private immutable _deployer;
 
     /// @inheritdoc IDittoEntryPoint

@@ -2,9 +2,9 @@
 pragma solidity 0.8.37;
 
 /// @title Reads a block's randomness from its header.
-/// @notice The field `mixHash` holds the RANDAO value since the merge (EIP-4399). Each validator adds to it what its key
-///         determines, so a proposer can only withhold its block. A block's hash, in contrast, can be tried as often as
-///         somebody can compute.
+/// @notice The field `mixHash` holds the RANDAO value since the merge (EIP-4399). Each validator's contribution is
+///         determined by its key, so a proposer can only withhold its block. A block's hash, in contrast, can be
+///         ground by brute force.
 library HeaderReader {
     uint256 private constant DIFFICULTY = 7;
     uint256 private constant MIX_HASH = 13;

@@ -7,7 +7,7 @@ import {RegistrationDigest} from "../RegistrationDigest.sol";
 import {IOBLS, Member} from "../interfaces/IOBLS.sol";
 import {IAVSDirectory, IDelegationShares, SignatureWithSaltAndExpiry} from "../interfaces/IRestaking.sol";
 
-/// @title Answers the entry point in EigenLayer's place, on a chain where EigenLayer is not.
+/// @title Stands in for EigenLayer towards the entry point, on chains without EigenLayer.
 /// @notice An operator's shares are its voting power in OBLS, which the power source brings from the restaking chain. There
 ///         is one strategy: the address of OBLS. Registrations follow the rules of EigenLayer's AVSDirectory.
 contract OblsRestaking is IDelegationShares, RegistrationDigest {

@@ -6,10 +6,10 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {ExecutionTerms, IProtocolFees} from "../interfaces/IProtocolFees.sol";
 import {NOTICE, hasLapsed} from "../Notice.sol";
 
-/// @title What executors are paid, within ceilings that are fixed when this contract is deployed.
+/// @title Executors' pay, within ceilings that are fixed when this contract is deployed.
 contract ProtocolFees is IProtocolFees, Ownable {
-    /// What vaults without the entry point pay. A dearer fee counts by itself when its time has come. Until then, one slot has all that
-    /// vaults need.
+    /// The fee of vaults that run without the entry point. A higher fee applies automatically when its time has come.
+    /// Until then, vaults read only one storage slot.
     /// @param ofGas part of the gas cost; 1e18 is all of it
     /// @param nextFrom unix seconds; 0: nothing is announced
     struct Fee {
@@ -60,7 +60,7 @@ contract ProtocolFees is IProtocolFees, Ownable {
     /// @inheritdoc IProtocolFees
     function setExecutionTerms(ExecutionTerms calldata terms) external onlyOwner {
         _checkTerms(terms);
-        // Of each term, what is better for vaults: the present one or the new one.
+        // Of each term, take the value that is better for vaults: the present one or the new one.
         ExecutionTerms memory best = ExecutionTerms({
             fixedFee: uint96(Math.min(_terms.fixedFee, terms.fixedFee)),
             fixedGas: uint32(Math.min(_terms.fixedGas, terms.fixedGas)),
@@ -147,7 +147,7 @@ contract ProtocolFees is IProtocolFees, Ownable {
 
     /// @inheritdoc IProtocolFees
     function setTreasury(address treasury) external onlyOwner {
-        // Without one, vaults pay no fee. So the first one makes them pay.
+        // Without a treasury, vaults pay no fee. So setting the first one is a fee increase.
         bool begins = treasury != address(0) && _treasuryAt(block.timestamp) == address(0);
         uint256 from = begins ? block.timestamp + NOTICE : 0;
         (_treasury, _treasuryFrom) = (treasury, uint40(from));
@@ -164,8 +164,8 @@ contract ProtocolFees is IProtocolFees, Ownable {
         return from == 0 || time < from ? (fee.ofGas, fee.fixedFee) : (fee.nextOfGas, fee.nextFixedFee);
     }
 
-    /// Sets a fee: what of it is less than now, at once, and all of it after the notice.
-    /// @return from when that is; 0: now
+    /// Sets a fee: decreases apply at once, increases after the notice period.
+    /// @return from the time from which the whole fee applies; 0: now
     function _set(Fee storage fee, uint64 ofGas, uint192 fixedFee) private returns (uint256 from) {
         require(ofGas <= 1e18 && fixedFee <= _ceilings.fixedFee, AboveCeiling());
         (uint256 ofGasNow, uint256 fixedFeeNow) = _at(fee, block.timestamp);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @notice A call that is made again and again.
+/// @notice A recurring call.
 /// @param next unix second from which it is due
 /// @param every seconds between two calls
 /// @param left how many are left; 0: none
@@ -20,7 +20,7 @@ function isDue(RecurringCall storage self) view returns (bool) {
     return self.left != 0 && block.timestamp >= self.next;
 }
 
-/// Notes one call, and when the next is due. Moments that were missed are not made up for.
+/// Records one call, and when the next is due. Missed due times are not caught up on.
 /// @return finished whether it was the last one
 function advance(RecurringCall storage self) returns (bool finished) {
     uint256 every = self.every;

@@ -97,7 +97,7 @@ abstract contract Stakes is Governed {
     function _addStrategy(address strategy) private {
         uint256 count = _strategies.length;
         require(count < MAX_STRATEGIES, DittoEntryPoint_TooManyStrategies(count + 1));
-        // One that is there twice would count twice.
+        // A duplicate would count twice.
         for (uint256 i = 0; i < count; ++i) {
             require(_strategies[i].at != strategy, DittoEntryPoint_StrategyInUse(strategy));
         }
@@ -122,7 +122,7 @@ abstract contract Stakes is Governed {
     {
         uint256[] memory shares = IDelegationShares(delegationManager).getOperatorShares(operator, strategies);
         for (uint256 i = 0; i < strategies.length; ++i) {
-            // An absurd number of one token's shares must not stop everybody's arrangement.
+            // An absurd number of one token's shares must not block the arrangement.
             uint256 counted = shares[i] > type(uint128).max ? type(uint128).max : shares[i];
             stake += (counted * multipliers[i]) / 1e18;
         }

@@ -5,9 +5,9 @@ import {IDittoEntryPoint} from "../interfaces/IDittoEntryPoint.sol";
 import {IProtocolFees} from "../interfaces/IProtocolFees.sol";
 import {IWorkflowVault, IWorkflowVaultViews} from "../interfaces/IWorkflowVault.sol";
 
-/// @title What a contract inherits to have workflows that the entry point runs.
+/// @title Base contract for vaults whose workflows the entry point runs.
 /// @notice Implement `_runWorkflow`, and `_isDue` if the workflow has a condition. Register with `_registerWorkflow`. The
-///         contract needs ether for the runs; what a run does not use comes back through `receive`.
+///         contract needs ether for the runs; unused ether comes back through `receive`.
 /// @dev The most that a run can cost is `maxGasPrice * (maxGasLimit + fixed gas) + fixed fee`. Both fixed parts are within
 ///      the ceilings of ProtocolFees.
 abstract contract VaultWorkflows is IWorkflowVault, IWorkflowVaultViews {
@@ -69,7 +69,7 @@ abstract contract VaultWorkflows is IWorkflowVault, IWorkflowVaultViews {
         return (_limits[workflowId].maxGasLimit, _limits[workflowId].maxGasPrice);
     }
 
-    /// Does the work. Must change what makes the workflow due, or it runs again in the next block.
+    /// Does the work. Must change the state that makes the workflow due, or it runs again in the next block.
     function _runWorkflow(uint256 workflowId) internal virtual;
 
     /// Whether the workflow may run now, within some 50,000 gas.

@@ -5,8 +5,8 @@ import {IDittoEntryPoint, Workflow} from "../interfaces/IDittoEntryPoint.sol";
 
 /// @title The active workflows, and when each may run.
 abstract contract WorkflowList is IDittoEntryPoint {
-    /// After ten failures in a row a workflow rests for 512 slots. It is not cancelled: an executor could make a swap fail
-    /// by its own trades around it.
+    /// After ten failures in a row a workflow is suspended for 512 slots. It is not cancelled: an executor could make
+    /// a swap fail by its own trades around it.
     uint256 private constant MAX_DOUBLINGS = 9;
 
     /// One storage slot.
@@ -79,7 +79,7 @@ abstract contract WorkflowList is IDittoEntryPoint {
         return entry.place != 0 && entry.lastRun != block.number && entry.restsUntil <= block.number;
     }
 
-    /// Notes the run before it begins, because the workflow may cancel itself.
+    /// Records the run before it begins, because the workflow may cancel itself.
     /// @return failures in a row until now
     function _noteRun(address vault, uint256 workflowId) internal returns (uint256 failures) {
         Entry memory entry = _entries[vault][workflowId];

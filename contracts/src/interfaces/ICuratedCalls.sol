@@ -4,9 +4,9 @@ pragma solidity 0.8.37;
 import {Version} from "./ICurators.sol";
 import {Limits} from "./IDittoValidatorModule.sol";
 
-/// How somebody follows a name.
+/// A follower's settings for a name.
 /// @param number the version to begin with
-/// @param since when the follower came, in unix seconds
+/// @param since when the follower joined, in unix seconds
 struct Following {
     uint256 number;
     Version first;
@@ -34,8 +34,8 @@ interface ICuratedCalls {
     error NoCalls(uint256 version);
 
     /// @notice The caller follows a name from now on, or changes how.
-    /// @param version the version to begin with, at once: one that the follower has read, usually the last one. Who follows again, for other
-    ///        limits, keeps the version that it runs
+    /// @param version the version to begin with, at once: one that the follower has read, usually the last one. A
+    ///        follower that only changes its limits keeps the version that it runs
     /// @param notice seconds between the announcement of a later version and its first run. The follower can leave meanwhile
     /// @param limits bounds every version's calls. Its budgets are per run; how often there is one, the follower decides
     function follow(address curator, bytes32 name, uint256 version, uint64 notice, Limits calldata limits) external;
@@ -46,8 +46,8 @@ interface ICuratedCalls {
     /// @notice Makes the calls that are in force, from the caller, which must accept `executeFromExecutor` from this contract.
     function run(address curator, bytes32 name) external;
 
-    /// @notice What a run at this time (unix seconds) does, unless something is announced or withdrawn before. Reverts like that run, if the
-    ///         version goes beyond the follower's limits or its own policy.
+    /// @notice The calls of a run at this time (unix seconds), unless a version is announced or withdrawn before.
+    ///         Reverts like that run, if the version exceeds the follower's limits or its own policy.
     /// @return number of the version
     /// @return calls `abi.encode(Execution[])`
     function callsAt(address follower, address curator, bytes32 name, uint256 time)
@@ -55,7 +55,7 @@ interface ICuratedCalls {
         view
         returns (uint256 number, bytes memory calls);
 
-    /// @notice How somebody follows a name; `number` is 0 if it does not.
+    /// @notice A follower's settings for a name; `number` is 0 if it does not follow it.
     function followingOf(address follower, address curator, bytes32 name)
         external
         view

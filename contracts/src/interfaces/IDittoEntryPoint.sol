@@ -15,7 +15,7 @@ struct Workflow {
 /// @param blockSlotSize blocks for which an executor is on duty
 /// @param epochSize blocks after which the next epoch can be arranged; until that one starts, this one goes on
 /// @param seedBlock the block whose randomness orders the slots, fixed by the arrangement
-/// @param totalStake length of the line on which every executor owns a stretch
+/// @param totalStake length of the line on which every executor owns a segment
 /// @param seed decides, with a slot's number, which point of that line is drawn
 struct Epoch {
     uint32 number;
@@ -28,8 +28,8 @@ struct Epoch {
 }
 
 /// @title The entry point for workflows of vaults (DEP).
-/// @notice Vaults register workflows. In every slot of blocks one executor is on duty: it runs what is due, and is paid
-///         from what each vault sends before its run. The vault sets the limits; this contract can take nothing.
+/// @notice Vaults register workflows. In every slot of blocks one executor is on duty: it runs the due workflows, and
+///         is paid from each vault's prefund. The vault sets the limits; this contract can take nothing.
 /// @dev Functions, events and errors that existing operators and vaults know keep their names, spelling included.
 interface IDittoEntryPoint {
     event DittoEntryPointRegisterWorkflow(address indexed vault, uint256 workflowId);
@@ -40,7 +40,7 @@ interface IDittoEntryPoint {
 
     /// @notice The run reverted. The vault paid `paid` wei, a part of the gas.
     event DittoEntryPointWorkflowFailed(address indexed vault, uint256 workflowId, uint256 gasUsed, uint256 paid);
-    /// @notice The vault did not send what its run needs, so it did not run, and has its money back. `needed` is 0 if
+    /// @notice The vault did not send enough for its run, so it did not run, and was refunded. `needed` is 0 if
     ///         the vault refused, or its gas limit is out of bounds.
     event DittoEntryPointPrefundRefused(address indexed vault, uint256 workflowId, uint256 got, uint256 needed);
     event DittoEntryPointExecutorPaid(address indexed executor, uint256 amount);
@@ -84,7 +84,7 @@ interface IDittoEntryPoint {
     error DittoEntryPoint_NoStake();
     error DittoEntryPoint_WrongHeader(uint256 seedBlock);
 
-    /// @notice Reasons that runWorkflowWithoutRevert returns: not registered, run in this block already, or resting
+    /// @notice Reasons that runWorkflowWithoutRevert returns: not registered, run in this block already, or suspended
     ///         after failures.
     error DittoEntryPoint_NotRunnable();
     /// @notice `needed` is 0 if the vault refused without a reason, as some do without ether, or if its gas limit is out of bounds.
@@ -107,11 +107,11 @@ interface IDittoEntryPoint {
 
     function getAmountActiveWorkflows() external view returns (uint256);
 
-    /// @notice Whether a run at this gas price may begin, as far as the contracts' state tells. Only a simulation shows
+    /// @notice Whether a run at this gas price may begin, according to the contracts' state. Only a simulation shows
     ///         whether it will succeed.
     function canExecWorkflowCheck(address vault, uint256 workflowId, uint256 gasPrice) external view returns (bool);
 
-    /// @notice What is known of a workflow's runs.
+    /// @notice The record of a workflow's runs.
     /// @param lastRun block of the last run, whatever its result
     /// @param restsUntil first block in which it may run again after failures; 0 after a success
     /// @param failures failures in a row
@@ -143,7 +143,7 @@ interface IDittoEntryPoint {
     /// @notice Sends the caller's credit to `to`.
     function withdrawCredit(address to) external;
 
-    /// @notice Where fees and rewards are set. It never changes.
+    /// @notice The contract that sets fees and rewards. It never changes.
     function protocolFees() external view returns (address);
 
     // ---------------------------------------------------------------- executors
@@ -199,7 +199,7 @@ interface IDittoEntryPoint {
     function arrangeExecutors() external;
 
     /// @notice Begins the arranged epoch, at the next slot. Anybody may call it, up to 256 blocks after `seedBlock`; then
-    ///         the epoch has to be arranged anew.
+    ///         the epoch has to be arranged again.
     /// @param header that block's header, RLP encoded
     function beginEpoch(bytes calldata header) external;
 
@@ -213,7 +213,7 @@ interface IDittoEntryPoint {
 
     // ---------------------------------------------------------------- governance
 
-    /// @notice Sets the owner and the fees' contract, once. Only whom the deployment names.
+    /// @notice Sets the owner and the fees' contract, once. Only the address that the deployment names.
     function initialize(address newOwner, address protocolFees) external;
 
     /// @notice Sets where stake is read, once. Only the owner.
@@ -239,14 +239,14 @@ interface IDittoEntryPoint {
     /// @notice Adds a strategy with multiplier 1. Only the owner.
     function addStrategy(address strategy) external;
 
-    /// @notice Sets what a share of a strategy counts, because shares are different tokens. Only the owner.
+    /// @notice Sets the weight of a strategy's shares, because shares are different tokens. Only the owner.
     /// @param multiplier 1e18 counts a share as 1
     function setMultiplier(address strategy, uint96 multiplier) external;
 
-    /// @notice Sets the least stake of an executor. Only the owner.
+    /// @notice Sets the minimum stake of an executor. Only the owner.
     function setMinimumStake(uint96 minimumStake) external;
 
-    /// @notice Tells EigenLayer where this service describes itself. Only the owner.
+    /// @notice Sets this service's metadata URI at EigenLayer. Only the owner.
     function updateAVSMetadataURI(string calldata metadataURI) external;
 
     function transferOwnership(address newOwner) external;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @notice What executors are paid; one storage slot.
+/// @notice The terms of executors' pay; one storage slot.
 /// @param fixedFee reward for a success, in wei
 /// @param fixedGas gas that a vault prefunds beyond its workflow's limit
 /// @param uncompensatedGas gas of a success that its executor bears, so that a lower price earns more
@@ -16,16 +16,16 @@ struct ExecutionTerms {
 }
 
 /// @title Fees and rewards.
-/// @notice A vault's owner limits only gas and price, so what governance can add to that has ceilings, and they never
+/// @notice A vault's owner limits only gas and price, so the fees that governance can add have ceilings, which never
 ///         change.
 interface IProtocolFees {
     event ExecutionTermsChanged(ExecutionTerms terms);
-    /// @notice From `from` on, anybody can put these terms in force, for a week. They are dearer for vaults than the present ones.
+    /// @notice From `from` on, anybody can put these terms in force, for a week. They raise the cost for vaults.
     event ExecutionTermsAnnounced(ExecutionTerms terms, uint256 from);
     event InstantFeesChanged(uint64 instantFeeGasBps, uint192 instantFeeFix);
     event AutomationFeesChanged(uint64 automationFeeGasBps, uint192 automationFeeFix);
     event TreasuryChanged(address treasury);
-    /// @notice From `from` on, these fees are in force. They are dearer than the present ones.
+    /// @notice From `from` on, these fees are in force. They are higher than the present ones.
     event InstantFeesAnnounced(uint64 instantFeeGasBps, uint192 instantFeeFix, uint256 from);
     event AutomationFeesAnnounced(uint64 automationFeeGasBps, uint192 automationFeeFix, uint256 from);
     /// @notice From `from` on, there is a treasury, and vaults pay the fees.
@@ -35,14 +35,14 @@ interface IProtocolFees {
     /// @notice The announced terms wait until `from`; 0: nothing is announced.
     error TermsNotDue(uint256 from);
 
-    /// @notice What a vault prefunds: `gas price * (its limit + depFixedGas) + depFixedFee`.
+    /// @notice A vault's prefund is `gas price * (its limit + depFixedGas) + depFixedFee`.
     function getDEPFee() external view returns (uint256 depFixedFee, uint256 depFixedGas);
 
     /// @notice The terms in force. A run uses those of its own block.
     function executionTerms() external view returns (ExecutionTerms memory);
 
-    /// @notice Sets the terms. What becomes cheaper for vaults does so at once; what becomes dearer is announced, in place of what was
-    ///         announced before. Only the owner.
+    /// @notice Sets the terms. Changes that lower vaults' costs apply at once; changes that raise them are announced,
+    ///         replacing any earlier announcement. Only the owner.
     function setExecutionTerms(ExecutionTerms calldata terms) external;
 
     /// @notice Puts the announced terms in force, in the second week after their announcement. Anybody. Then they lapse.
@@ -70,15 +70,15 @@ interface IProtocolFees {
         view
         returns (address treasury, uint256 instantFeeGasBps, uint256 instantFeeFix);
 
-    /// @notice What getAutomationFeesAndTreasury will return at a time (unix seconds, not before now), unless something is set before.
+    /// @notice The result of getAutomationFeesAndTreasury at a future time (unix seconds), if nothing changes before.
     function automationFeesAt(uint256 time) external view returns (address treasury, uint256 gasBps, uint256 fix);
     function instantFeesAt(uint256 time) external view returns (address treasury, uint256 gasBps, uint256 fix);
 
-    /// @notice Sets what vaults pay, at most all of the gas cost, and the ceiling of `fixedFee`. What is less than now counts at once, and
-    ///         what is more a week later. Only the owner.
+    /// @notice Sets the vaults' fees, at most all of the gas cost, and the ceiling of `fixedFee`. Decreases apply at
+    ///         once, increases a week later. Only the owner.
     function setAutomationFee(uint64 automationFeeGasBps, uint192 automationFeeFix) external;
     function setInstantFees(uint64 instantFeeGasBps, uint192 instantFeeFix) external;
 
-    /// @notice Sets who receives the fees. Only the owner. The first treasury, and one after a time without, counts a week later.
+    /// @notice Sets the recipient of the fees. Only the owner. If there was none, it applies a week later.
     function setTreasury(address treasury) external;
 }

@@ -8,7 +8,7 @@ struct SignatureWithSaltAndExpiry {
     uint256 expiry;
 }
 
-/// @title What the entry point asks of EigenLayer's DelegationManager.
+/// @title The part of EigenLayer's DelegationManager that the entry point uses.
 interface IDelegationShares {
     /// @notice The shares that are delegated to an operator, one number per strategy.
     function getOperatorShares(address operator, address[] calldata strategies)
@@ -17,13 +17,13 @@ interface IDelegationShares {
         returns (uint256[] memory shares);
 }
 
-/// @title What the entry point asks of EigenLayer's AVSDirectory. The caller is the service.
+/// @title The part of EigenLayer's AVSDirectory that the entry point uses. The caller is the service.
 interface IAVSDirectory {
     function registerOperatorToAVS(address operator, SignatureWithSaltAndExpiry calldata operatorSignature) external;
     function deregisterOperatorFromAVS(address operator) external;
     function updateAVSMetadataURI(string calldata metadataURI) external;
 
-    /// @notice What an operator signs. Ask for it, and do not compute it: its domain differs between versions.
+    /// @notice The digest that an operator signs. Query it rather than compute it: its domain differs between versions.
     function calculateOperatorAVSRegistrationDigestHash(address operator, address avs, bytes32 salt, uint256 expiry)
         external
         view

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title What the entry point asks of a vault. Both functions must refuse every other caller.
+/// @title The functions that the entry point calls on a vault. Both must refuse every other caller.
 interface IWorkflowVault {
     /// @notice Sends the money for one run to the caller, or reverts, when the workflow is not due or the gas price is too
     ///         high. 100,000 gas.
@@ -12,7 +12,7 @@ interface IWorkflowVault {
     function runFromDEP(uint256 workflowId) external;
 }
 
-/// @title What a vault may also answer. Without these, only a simulation shows whether it would run.
+/// @title Optional views of a vault. Without these, only a simulation shows whether it would run.
 interface IWorkflowVaultViews {
     /// @notice Whether the workflow is due; a reason otherwise.
     function canExecWorkflowCheck(uint256 workflowId) external view returns (bool due, bytes memory reason);

@@ -23,7 +23,7 @@ contract DryRun {
         bytes32 consent;
     }
 
-    /// The beginning of what a Nexus answers to `accountId`.
+    /// The prefix of a Nexus account's `accountId`.
     bytes15 private constant NEXUS = "biconomy.nexus.";
     /// Gas for that answer. A proxy's takes about 10,000.
     uint256 private constant ACCOUNT_ANSWER_GAS = 50_000;
@@ -45,7 +45,7 @@ contract DryRun {
 
     /// The funds that an account can prepay an operation with.
     /// @param deposit its deposit at the EntryPoint
-    /// @param balance its own ether, from which the EntryPoint takes what the deposit lacks
+    /// @param balance its own ether, from which the EntryPoint takes any shortfall of the deposit
     struct Funds {
         uint256 deposit;
         uint256 balance;

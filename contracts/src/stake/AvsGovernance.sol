@@ -20,8 +20,8 @@ import {IAvsGovernance, Stake, Standing, Terms} from "./IAvsGovernance.sol";
 import {IStakerPayments} from "./IStakerPayments.sol";
 import {StakeWeights} from "./StakeWeights.sol";
 
-/// @title Decides on L1 who may be an operator, and how much power its stake gives.
-/// @notice EigenLayer knows who is registered and with which stake, and this contract asks it: there is no second
+/// @title Decides on L1 which operators may register, and how much power their stake gives.
+/// @notice EigenLayer records the registrations and their stake, and this contract queries it: there is no second
 ///         record that could differ. Operators of the target chains read the powers here, and certify them there
 ///         (InternalTaskHandler). A key identifies an operator on all chains, so its controllers may be different
 ///         addresses, such as Safes that do not exist on every chain.
@@ -59,7 +59,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
 
     /// @param owner_ governance; a timelock, because operators need time to leave
     /// @param keys OBLS on this chain
-    /// @param recipient who gets slashed stake; zero: it is burnt. EigenLayer never changes it
+    /// @param recipient receives slashed stake; zero: it is burnt. EigenLayer never changes it
     constructor(
         address owner_,
         IAllocationManager allocations,
@@ -84,7 +84,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
         }
     }
 
-    // ---------------------------------------------------------------- coming and going
+    // ---------------------------------------------------------------- registration
 
     /// @inheritdoc IAVSRegistrar
     function registerOperator(address operator, address avs, uint32[] calldata, bytes calldata)
@@ -195,7 +195,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
             // Divided first, because the power may be the largest number.
             power = whole / WHOLE * terms_.unslashableShare + whole % WHOLE * terms_.unslashableShare / WHOLE;
         } else if (_inSet(operator)) {
-            // What its owner has taken back counts no more from the next block on, and can be slashed for the whole
+            // Deallocated stake stops counting from the next block on, and can be slashed for the whole
             // delay: so it stays slashable while sets that counted it are accepted.
             uint32 until = uint32(block.number) + _allocations.DEALLOCATION_DELAY();
             power = _weigh(_allocations.getMinimumSlashableStake(_set(), one, _strategies(), until)[0]);
@@ -217,7 +217,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
     /// @inheritdoc IAvsGovernance
     function slash(address operator, uint256 wad, string calldata evidence) external {
         require(msg.sender == slasher(), OnlySlasher(msg.sender));
-        // A new slasher does not know what the one before has done.
+        // A new slasher does not know which evidence the previous one has used.
         bytes32 case_ = keccak256(abi.encode(operator, evidence));
         if (_punished[case_]) return;
         _punished[case_] = true;
@@ -281,7 +281,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
         emit StakerPaymentsNamed(payments);
         if (payments == address(0)) return;
         IRewardsCoordinator coordinator = IStakerPayments(payments).coordinator();
-        // EigenLayer gives back what was meant for operators that were not registered.
+        // EigenLayer refunds rewards that were meant for operators that were not registered.
         coordinator.setClaimerFor(IStakerPayments(payments).payer());
         _appoint(payments, coordinator, IRewardsCoordinator.createOperatorDirectedOperatorSetRewardsSubmission.selector);
         _appoint(payments, coordinator, IRewardsCoordinator.createOperatorDirectedAVSRewardsSubmission.selector);

@@ -10,9 +10,10 @@ import {CertifiedVote, Fault, IChallengeManager, SignedProposal, SignedVote} fro
 import {IInternalTaskHandler} from "./IInternalTaskHandler.sol";
 
 /// @title Checks proofs against operators.
-/// @notice Votes and Proposals are what no honest operator signs, whatever its node was told, and however often it
-///         crashed: its signing journal refuses both. An approval and a rejection of one operation are no such fault. A
-///         rejection does not name its occurrence, and the operation may have been proposed for a wrong one, too.
+/// @notice An honest operator never commits the faults Votes and Proposals, whatever its node returns and however often
+///         it crashes: its signing journal refuses both. An approval and a rejection of one operation are no such
+///         fault: a rejection does not name its occurrence, and the operation may also have been proposed for a wrong
+///         one.
 contract ChallengeManager is Convictions {
     /// A verdict as its vote contains it. Only approvals name their occurrence.
     struct Verdict {
@@ -25,8 +26,8 @@ contract ChallengeManager is Convictions {
     /// @param handler_ the power source of the center's OBLS
     /// @param challengeableFor_ together with refusableFor_ and the time that L1 needs, it must be shorter than the time
     ///        for which stake that has left can be slashed (14 days)
-    /// @param wad_ what contradictory signatures cost, up to 1e18
-    /// @param bounty_ must be less than what the smallest operator loses, or it pays to convict oneself. So it must be 0
+    /// @param wad_ the penalty for contradictory signatures, up to 1e18
+    /// @param bounty_ must be less than the smallest operator's loss, or it pays to convict oneself. So it must be 0
     ///        where stake that cannot be slashed gives power
     constructor(
         address owner_,
@@ -144,8 +145,8 @@ contract ChallengeManager is Convictions {
         _obls.verify(setId, _digestOf(vote.proposal, vote.approved, vote.rejected), alone, vote.signature);
     }
 
-    /// Who counts, and with which weight, is as in the AttestationCenter: a slot's committee, if the definition draws one.
-    /// But there a third is enough to reject, and stake is only lost by two.
+    /// Signers count as in the AttestationCenter: a slot's committee, if the definition draws one. There a third is
+    /// enough to reject; here more than two thirds are required, because stake is at risk.
     function _checkQuorum(CertifiedVote calldata quorum) private view {
         Proposal calldata proposal = quorum.proposal;
         // Members of an old set may have no stake any more.
@@ -172,7 +173,7 @@ contract ChallengeManager is Convictions {
     }
 
     /// The member that signed a proposal. An operator can change its signer, and may have lost the old one, so the set
-    /// must have been in office in the proposal's slot.
+    /// must have been accepted in the proposal's slot.
     function _performerOf(uint32 setId, uint16 index, SignedProposal calldata signed)
         private
         view

@@ -9,7 +9,7 @@ import {STAKE_NOTICE} from "../Notice.sol";
 import {Conviction, Fault, IChallengeManager} from "./IChallengeManager.sol";
 import {IInternalTaskHandler} from "./IInternalTaskHandler.sol";
 
-/// @title What follows from a proof: the operator is jailed, governance may refuse, the challenger is paid.
+/// @title The consequences of a proof: the operator is jailed, governance may refuse, the challenger is paid.
 /// @notice Governance can only refuse. That protects honest operators from a fault of their software.
 abstract contract Convictions is IChallengeManager, Ownable {
     uint64 private constant WHOLE = 1e18;
@@ -21,7 +21,7 @@ abstract contract Convictions is IChallengeManager, Ownable {
     }
 
     /// @param last its last conviction
-    /// @param coveredUntil what it signed for slots up to this unix second is punished or forgiven
+    /// @param coveredUntil its signatures for slots up to this unix second are punished or forgiven
     struct Record {
         uint64 last;
         uint64 coveredUntil;
@@ -73,7 +73,7 @@ abstract contract Convictions is IChallengeManager, Ownable {
         require(penalty != 0, NotPunished(fault, slot));
         address operator = accused.controller;
         Record memory record = _records[operator];
-        // Its node may go on like this while nobody counts its votes: that is one fault, and is punished once.
+        // A jailed operator's node may keep signing: that is one fault, and is punished once.
         (, bool jailed,) = _obls.operatorOf(operator);
         require(!jailed && start > record.coveredUntil, AlreadyConvicted(record.last));
         uint96 promised = uint96(Math.min(bounty, free()));

@@ -18,7 +18,7 @@ library EarningsTree {
     }
 
     /// @notice The root and the sum of all earnings; zeros if there are none. Reverts unless accounts ascend, so that
-    ///         nobody is in it twice.
+    ///         no account appears twice.
     function read(Earned[] calldata earned) internal pure returns (bytes32 root, uint256 total) {
         uint256 size = earned.length;
         if (size == 0) return (0, 0);

@@ -106,7 +106,7 @@ interface IDelegationManager {
 /// @notice Takes tokens for operators and their stakers. Off the chain, EigenLayer divides them by the stake that each staker
 ///         had on each day, and posts roots under which they claim.
 interface IRewardsCoordinator {
-    /// @notice For operators that were in the set. What it cannot pay out goes back to the AVS.
+    /// @notice For operators that were in the set. Tokens that cannot be paid out go back to the AVS.
     function createOperatorDirectedOperatorSetRewardsSubmission(
         OperatorSet calldata operatorSet,
         OperatorDirectedRewardsSubmission[] calldata submissions
@@ -118,17 +118,17 @@ interface IRewardsCoordinator {
         OperatorDirectedRewardsSubmission[] calldata submissions
     ) external;
 
-    /// @notice Names who claims for the caller.
+    /// @notice Sets the address that claims for the caller.
     function setClaimerFor(address claimer) external;
 
-    /// @notice Says who else may submit for an AVS.
+    /// @notice The contract that decides which other addresses may submit for an AVS.
     function permissionController() external view returns (IPermissionController);
 
     function CALCULATION_INTERVAL_SECONDS() external view returns (uint32);
     function MAX_REWARDS_DURATION() external view returns (uint32);
 }
 
-/// @notice Who may call EigenLayer's contracts for others.
+/// @notice Decides which addresses may call EigenLayer's contracts for others.
 interface IPermissionController {
     /// @notice Reverts when that was set before.
     function setAppointee(address account, address appointee, address target, bytes4 selector) external;
@@ -146,7 +146,7 @@ interface IStrategy {
     function underlyingToken() external view returns (address);
 }
 
-/// @notice What the AllocationManager calls when operators come and go.
+/// @notice The callbacks of the AllocationManager when operators register and deregister.
 interface IAVSRegistrar {
     function registerOperator(address operator, address avs, uint32[] calldata operatorSetIds, bytes calldata data)
         external;

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {SignatureWithSaltAndExpiry} from "../interfaces/IRestaking.sol";
 import {IAVSRegistrar} from "./EigenLayer.sol";
 
-/// @notice What the network asks of its operators.
+/// @notice The network's requirements for operators.
 /// @param minimumPower stake that is worth less gives no power, and registers nobody
 /// @param maximumPower more stake gives no more power
 /// @param members most members of a set on the target chains; the ones with most power are chosen
@@ -19,7 +19,7 @@ struct Terms {
     bool permissionless;
 }
 
-/// @notice What a strategy's tokens are worth.
+/// @notice The weight of a strategy's tokens.
 /// @param perToken voting power of one whole token; 0: stake in it can be slashed, and gives no power
 /// @param decimals of the token
 struct Weight {
@@ -79,14 +79,15 @@ interface IAvsGovernance is IAVSRegistrar {
     function remove(address operator) external;
 
     /// @notice Slashes the same part of an operator's stake in every strategy, and bars it. Only the slasher. An
-    ///         operator whose stake cannot be slashed, or not any more, is only barred. The same evidence counts once, whoever the slasher is.
+    ///         operator whose stake cannot be slashed, or not any more, is only barred. The same evidence counts once,
+    ///         even under another slasher.
     /// @param wad the part; 1e18 is all that it allocated to this network
     function slash(address operator, uint256 wad, string calldata evidence) external;
 
     /// @notice Sets the terms. Only the owner.
     function setTerms(Terms calldata terms) external;
 
-    /// @notice Sets what a strategy's whole token is worth; adds the strategy if it is new. Only the owner.
+    /// @notice Sets the weight of a strategy's whole token; adds the strategy if it is new. Only the owner.
     function setWeight(address strategy, uint88 perToken) external;
 
     /// @notice Removes a strategy; from then on, stake in it cannot be slashed. Only the owner.
@@ -111,7 +112,7 @@ interface IAvsGovernance is IAVSRegistrar {
     /// @notice The strategies, in ascending order.
     function weights() external view returns (Weight[] memory);
 
-    /// @notice Who may slash; zero: nobody.
+    /// @notice The address that may slash; zero: none.
     function slasher() external view returns (address);
 
     /// @notice The contract that pays stakers; zero if they are not paid.
@@ -131,7 +132,7 @@ interface IAvsGovernance is IAVSRegistrar {
     /// @notice All barred operators with their keys, registered or not.
     function barred() external view returns (Stake[] memory);
 
-    // What EigenLayer's site asks.
+    // Views that EigenLayer's site calls.
     function avsDirectory() external view returns (address);
     function getRestakeableStrategies() external view returns (address[] memory);
     function getOperatorRestakedStrategies(address operator) external view returns (address[] memory);

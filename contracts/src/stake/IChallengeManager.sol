@@ -3,11 +3,11 @@ pragma solidity 0.8.37;
 
 import {Certificate, Proposal, UserOpConsent, UserOpRejection} from "../Protocol.sol";
 
-/// @notice What an operator was convicted of.
+/// @notice The fault that an operator was convicted of.
 /// @param Votes it approved two operations for one occurrence in one slot
 /// @param Proposals it signed two proposals for one slot
-/// @param Dissent it voted against a quorum; punished only where governance wants it
-/// @param Rejected a quorum rejected what it proposed; punished only where governance wants it
+/// @param Dissent it voted against a quorum; punished only if governance sets a penalty
+/// @param Rejected a quorum rejected its proposal; punished only if governance sets a penalty
 enum Fault {
     Votes,
     Proposals,
@@ -19,7 +19,7 @@ enum Fault {
 /// @param proposal the proposal that it judges
 /// @param approved the approved operations, in the batch's order
 /// @param rejected the rejected operations, in the batch's order
-/// @param index the verdict that contradicts the other vote: its place among the approved operations, or behind all of
+/// @param index the verdict that contradicts the other vote: its index among the approved operations, or after all of
 ///        them among the rejected ones
 /// @param signature BLS12-381 G1 point, EIP-2537 encoding
 struct SignedVote {
@@ -30,8 +30,8 @@ struct SignedVote {
     bytes32[4] signature;
 }
 
-/// @notice The same, signed by a quorum: more than two thirds of those whom the proposal's task definition lets vote in its
-///         slot, by power or by seats.
+/// @notice The same, signed by a quorum: more than two thirds, by power or by seats, of the members that the proposal's
+///         task definition lets vote in its slot.
 struct CertifiedVote {
     Proposal proposal;
     UserOpConsent[] approved;
@@ -54,8 +54,8 @@ struct SignedProposal {
 /// @param convictedAt unix seconds
 /// @param finalFrom unix second from which governance can refuse it no more, and operators ask L1 to slash
 /// @param refused whether governance refused it
-/// @param challenger who proved it
-/// @param bounty what the challenger still gets, in wei
+/// @param challenger the sender of the proof
+/// @param bounty the amount still owed to the challenger, in wei
 struct Conviction {
     address operator;
     bytes32 keyHash;
@@ -81,7 +81,7 @@ interface IChallengeManager {
     event Funded(address indexed from, uint256 amount);
     event Withdrawn(address indexed to, uint256 amount);
 
-    /// @notice Both say the same, or are about different slots or occurrences.
+    /// @notice Both have the same content, or are about different slots or occurrences.
     error NoContradiction();
     error SignatureInvalid();
     error QuorumNotReached(uint256 signedPower, uint256 totalPower);
@@ -118,8 +118,8 @@ interface IChallengeManager {
         SignedProposal calldata second
     ) external returns (uint64 conviction);
 
-    /// @notice Convicts an attester that voted against a quorum in the same slot: it approved what the quorum rejected, or
-    ///         another operation, or rejected what the quorum approved. Anybody, where it is punished.
+    /// @notice Convicts an attester that voted against a quorum in the same slot: it approved a rejected operation or
+    ///         another operation, or rejected an approved one. Anybody, where it is punished.
     function challengeDissent(uint32 setId, uint16 member, SignedVote calldata vote, CertifiedVote calldata quorum)
         external
         returns (uint64 conviction);
@@ -133,18 +133,18 @@ interface IChallengeManager {
         CertifiedVote calldata quorum
     ) external returns (uint64 conviction);
 
-    /// @notice Sets what Dissent or Rejected costs, for slots from 18 days on; 0 ends it at once. Only the owner. An honest
-    ///         operator can do both when its node lies to it, so neither is punished at first.
+    /// @notice Sets the penalty for Dissent or Rejected, for slots from 18 days on; 0 ends it at once. Only the owner.
+    ///         An honest operator can do both when its node lies to it, so neither is punished at first.
     function setPenalty(Fault fault, uint64 wad) external;
 
-    /// @notice Refuses a conviction before it is final, and releases the operator. Only the owner. What the operator
-    ///         signed until now is forgiven. Nobody can convict without a proof, not even the owner.
+    /// @notice Refuses a conviction before it is final, and releases the operator. Only the owner. The operator's
+    ///         signatures until now are forgiven. A conviction always needs a proof, even from the owner.
     function refuse(uint64 conviction) external;
 
     /// @notice Pays the bounty of a final conviction to its challenger. Anybody may call it.
     function payBounty(uint64 conviction) external;
 
-    /// @notice Takes out what no conviction needs. Only the owner.
+    /// @notice Withdraws ether that no conviction needs. Only the owner.
     function withdraw(address payable to) external;
 
     /// @notice Number of convictions. They are numbered from 1.
@@ -169,7 +169,7 @@ interface IChallengeManager {
     /// @notice The part that a fault in a slot costs; 0: it is not punished.
     function penaltyOf(Fault fault, uint64 slot) external view returns (uint64);
 
-    /// @notice What a challenger gets, as far as there is ether for it.
+    /// @notice The bounty for a challenger, as far as there is ether for it.
     function bounty() external view returns (uint96);
 
     /// @notice Ether that no conviction needs.

@@ -7,8 +7,8 @@ import {Certificate} from "../Protocol.sol";
 ///         operators, like every message to the InternalTaskHandler.
 /// @param entryPoint the DittoEntryPoint
 /// @param epoch the entry point's epoch with that turn
-/// @param operator who was on duty
-/// @param validUntil last unix second at which it is taken
+/// @param operator the executor that was on duty
+/// @param validUntil last unix second at which it is accepted
 struct IdleExecutor {
     address entryPoint;
     uint32 epoch;
@@ -16,9 +16,9 @@ struct IdleExecutor {
     uint64 validUntil;
 }
 
-/// @title What a quorum of operators says about the executors of vaults' workflows.
-/// @notice The operators judge from what they simulated themselves. That proves no fault, so whoever pays executors may
-///         ask for it, and nobody may slash for it.
+/// @title A quorum's verdicts on the executors of vaults' workflows.
+/// @notice The operators judge from their own simulations. That proves no fault, so a verdict may affect executors'
+///         pay, but must not be used for slashing.
 interface IExecutorVerdicts {
     event ExecutorIdle(address indexed entryPoint, uint256 indexed epoch, address indexed operator);
 

@@ -11,7 +11,7 @@ import {Earned} from "./IRewards.sol";
 /// @param setId the number that the set will have in OBLS, so that the message is valid once
 /// @param l1Block a finalized block of L1, later than the last set's
 /// @param l1BlockHash its hash; not interpreted on chain
-/// @param validUntil last unix second at which it is taken, so that nobody can keep it for later
+/// @param validUntil last unix second at which it is accepted, so that it cannot be held back for later
 /// @param controllers every operator that has power, ascending; all others lose theirs
 /// @param powers of these operators
 struct NextSet {
@@ -23,7 +23,7 @@ struct NextSet {
     uint96[] powers;
 }
 
-/// @notice Everybody who is barred on L1, as of one block.
+/// @notice All operators that are barred on L1, as of one block.
 /// @param l1Block a finalized block of L1, later than the last list's
 /// @param validUntil as in NextSet
 /// @param controllers ascending; all others are released
@@ -42,7 +42,7 @@ struct RescueRefusal {
     uint64 from;
 }
 
-/// @notice What operators have earned up to an epoch's end.
+/// @notice Operators' earnings up to an epoch's end.
 /// @param rewards the contract that pays them
 /// @param epoch the last epoch that counts; later than the last certified one
 /// @param lastBlock its last block on this chain
@@ -56,7 +56,7 @@ struct RewardsRoot {
     uint64 validUntil;
 }
 
-/// @title The power source of a chain's OBLS: takes what a quorum of its operators certified about L1.
+/// @title The power source of a chain's OBLS: accepts L1's state as certified by a quorum of its operators.
 interface IInternalTaskHandler {
     event SetCertified(uint32 indexed setId, uint64 l1Block, bytes32 l1BlockHash, uint32 signedBy);
     event JailListCertified(uint64 l1Block, bytes32 l1BlockHash, address[] controllers);
@@ -88,11 +88,11 @@ interface IInternalTaskHandler {
     function setJailed(JailList calldata list, Certificate calldata certificate) external;
 
     /// @notice Passes certified earnings on to the contract that pays them. Signed like a set.
-    /// @param earned the leaves of the tree: whoever wants to prove one finds them all in that contract's event
+    /// @param earned the leaves of the tree; that contract's event lists them all, so that proofs can be built
     function certifyRewards(RewardsRoot calldata next, Earned[] calldata earned, Certificate calldata certificate)
         external;
 
-    /// @notice Says where operators are paid, so that nobody has to configure it. Only the owner of OBLS. It gives that
+    /// @notice Sets the rewards contract, so that nodes need not configure it. Only the owner of OBLS. It gives that
     ///         contract no rights, and operators sign the address that they mean.
     function setRewards(address rewards) external;
 
@@ -118,16 +118,16 @@ interface IInternalTaskHandler {
 
     function obls() external view returns (address);
 
-    /// @notice Where operators are paid; zero if they are not.
+    /// @notice The contract that pays operators; zero if they are not paid.
     function rewards() external view returns (address);
 
-    /// @notice The ChallengeManager, on whose word operators are jailed; zero if there is none.
+    /// @notice The ChallengeManager, which may jail operators; zero if there is none.
     function challenges() external view returns (address);
 
     /// @notice Whether an operator is convicted, and no jail list has named it since.
     function isConvicted(address controller) external view returns (bool);
 
-    /// @notice Who may propose a rescue: governance on L1 as its bridge names it on this chain; zero: nobody.
+    /// @notice The address that may propose a rescue: L1's governance as its bridge names it on this chain; zero: none.
     function rescuer() external view returns (address);
     function rescueDelay() external view returns (uint64);
 
@@ -143,7 +143,7 @@ interface IInternalTaskHandler {
     /// @notice The set whose members certify now.
     function setInForce() external view returns (uint32 setId);
 
-    // What operators sign.
+    // The digests that operators sign.
     function nextSetDigest(NextSet calldata next) external view returns (bytes32);
     function jailListDigest(JailList calldata list) external view returns (bytes32);
     function rewardsRootDigest(RewardsRoot calldata next) external view returns (bytes32);

@@ -5,7 +5,7 @@ import {Certificate} from "../Protocol.sol";
 
 /// @notice A call that operators make on L1 together. Signed as an EIP-712 struct in the domain (name "Ditto", version
 ///         "1", L1's chainId, verifyingContract = MessageHandler).
-/// @param id what it is about; each id is delivered once. For a slashing: ChallengeManager.messageId
+/// @param id identifies the message; each id is delivered once. For a slashing: ChallengeManager.messageId
 /// @param to the contract that is called
 /// @param data the call. For a slashing: AvsGovernance.slash(operator, wad, evidence), with L1's
 ///        OBLS.controllerOfKey(keyHash) as the operator, and the id as 0x and 64 lower case digits as the evidence
@@ -15,7 +15,7 @@ struct Message {
     bytes data;
 }
 
-/// @title Carries out on L1 what operators found out on other chains.
+/// @title Executes on L1 the calls that operators certify about other chains.
 /// @notice Messages need no order and no balance, and anybody may send them. If the call fails, the transaction
 ///         reverts, and the message can be sent again.
 interface IMessageHandler {
@@ -33,7 +33,7 @@ interface IMessageHandler {
 
     function isDelivered(bytes32 id) external view returns (bool);
 
-    /// @notice What operators sign.
+    /// @notice The digest that operators sign.
     function messageDigest(Message calldata message) external view returns (bytes32);
 
     /// @notice L1's OBLS.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @notice What a task definition pays for every operation that a certificate executed, in wei.
-/// @param performer whose proposal it was
-/// @param attesters all of them together, if everybody signed: a signer gets its share of the whole set's power, so
-///        nobody gains by leaving out others
-/// @param aggregator who submitted the certificate
+/// @notice A task definition's pay for every operation that a certificate executed, in wei.
+/// @param performer for the proposal's performer
+/// @param attesters for all attesters together, if all signed: a signer gets its share of the whole set's power, so
+///        leaving out other signers gains nothing
+/// @param aggregator for the certificate's submitter
 struct Rates {
     uint64 performer;
     uint64 attesters;
@@ -21,7 +21,7 @@ struct Earned {
     uint96 asAggregator;
 }
 
-/// @title Pays operators what a quorum of them certified, out of what governance put in.
+/// @title Pays operators their certified earnings, from funds that governance provides.
 interface IRewards {
     event RatesSet(uint16 indexed taskDefinitionId, uint64 fromEpoch, Rates rates, uint16 attention, uint16 seats);
     event EpochCertified(uint64 indexed epoch, uint64 lastBlock, bytes32 root, Earned[] earned);
@@ -51,7 +51,7 @@ interface IRewards {
     error NothingAnnounced();
     error NotFree(uint256 amount, uint256 free);
 
-    /// @notice Pays an account what it has earned and not been paid yet. Anybody may call it for anybody.
+    /// @notice Pays an account its unpaid earnings. Anybody may call it for any account.
     /// @param earned as certified in this or any earlier epoch
     /// @param proof the siblings on the way to that epoch's root
     function claim(Earned calldata earned, bytes32[] calldata proof) external returns (uint256 amount);
@@ -61,25 +61,25 @@ interface IRewards {
         external
         returns (uint256 amount);
 
-    /// @notice Takes back what nobody claimed for `claimableFor` seconds after its certification, to pay later
-    ///         earnings with it. Anybody.
+    /// @notice Takes back earnings that are unclaimed `claimableFor` seconds after their certification, to pay later
+    ///         earnings with them. Anybody.
     function lapse(Earned calldata earned, bytes32[] calldata proof) external returns (uint256 amount);
 
-    /// @notice Takes what operators have earned up to an epoch's end. Only the handler, with a quorum's certificate.
+    /// @notice Records operators' earnings up to an epoch's end. Only the handler, with a quorum's certificate.
     /// @param lastBlock the epoch's last block on this chain; the next epoch begins after it
     /// @param earned every account that ever earned anything, ascending
     function certify(uint64 epoch, uint64 lastBlock, bytes32 root, Earned[] calldata earned) external;
 
-    /// @notice Shows what the runs behind a certificate read, and so who signed it without having run anything.
+    /// @notice Reveals the reads of the runs behind a certificate, and so the attesters that signed without running.
     /// @dev Emits an event. Operators check it, and count it in the epoch of its block, in which the certificate must
     ///      be, too.
     /// @param runs for every approved task of the certificate, in order, the 352 bytes that its proof of task is the
     ///        hash of
     function expose(bytes32 proposal, uint16 index, bytes calldata runs) external;
 
-    /// @notice Sets what a task definition pays, from the epoch after the next one on. Only the owner, within the ceilings. Notes the
-    ///         definition's cap on attesters, so call it again after a change of the cap.
-    /// @param attention how seldom an attester has to stay silent: in one of so many batches, 2 to 1,024. Without this
+    /// @notice Sets a task definition's rates, from the epoch after the next one on. Only the owner, within the
+    ///         ceilings. Records the definition's cap on attesters, so call it again after a change of the cap.
+    /// @param attention an attester has to stay silent in one of this many batches, 2 to 1,024. Without this
     ///        test attesters cannot be paid, because signing without running would be paid as well
     function setRates(uint16 taskDefinitionId, Rates calldata rates, uint16 attention) external;
 
@@ -88,7 +88,7 @@ interface IRewards {
     function announceWithdrawal(uint256 amount) external;
     function withdraw(address payable to) external;
 
-    /// @notice What a task definition pays in an epoch. It never changes for the running epoch and the next one.
+    /// @notice A task definition's rates in an epoch. They never change for the running epoch and the next one.
     /// @param seats the cap on attesters; where committees are drawn, each seat earns at least an equal part
     function ratesOf(uint16 taskDefinitionId, uint64 epoch)
         external
@@ -110,7 +110,7 @@ interface IRewards {
     /// @notice Unix second at which a root was certified first; 0 if it never was.
     function certifiedAt(bytes32 root) external view returns (uint64);
 
-    /// @notice What an account was paid or has lost, of all that it earned.
+    /// @notice The part of an account's earnings that was paid or has lapsed.
     function settledOf(address account) external view returns (uint256);
 
     /// @notice Ether that no certified earnings need.
@@ -120,6 +120,6 @@ interface IRewards {
     /// @notice The InternalTaskHandler of this chain.
     function handler() external view returns (address);
 
-    /// @notice Whose certificates are paid.
+    /// @notice The AttestationCenter whose certificates are paid.
     function attestationCenter() external view returns (address);
 }

@@ -9,7 +9,7 @@ struct Work {
     uint96 earned;
 }
 
-/// @title Pays stakers on L1, whose stake the operators work with, for what these earned on target chains.
+/// @title Pays stakers on L1 in proportion to their operators' earnings on target chains.
 /// @notice A source is the contract Rewards of a target chain: keccak256(abi.encode(chainId, address)).
 interface IStakerPayments {
     /// @param from the beginning of the time for which stakers are paid; `until` if they get nothing yet
@@ -21,13 +21,14 @@ interface IStakerPayments {
     error NotNamed();
     error NotDue(bytes32 source, uint64 from);
 
-    /// @notice Pays stakers for what their operators have earned since the last payment. Only the slasher of AvsGovernance, as long as
-    ///         that names this contract. The first call for a source only notes the sums: what was earned before is not paid.
+    /// @notice Pays stakers for their operators' earnings since the last payment. Only the slasher of AvsGovernance, as
+    ///         long as that names this contract. The first call for a source only records the sums: earlier earnings
+    ///         are not paid.
     /// @param until unix second up to which the sums count
-    /// @param work ascending by operator. Who is missing is paid when it is there again
+    /// @param work ascending by operator. A missing operator is paid when it is listed again
     function pay(bytes32 source, uint64 until, Work[] calldata work) external;
 
-    /// @notice Changes the rate, also for what is not paid yet. Only the owner of AvsGovernance.
+    /// @notice Changes the rate, also for earnings that are not paid yet. Only the owner of AvsGovernance.
     function setRate(uint96 perEther) external;
 
     /// @notice Unix second from which the next payment is due. Sums up to an earlier one are refused.
@@ -36,7 +37,7 @@ interface IStakerPayments {
     /// @notice Tokens that `pay` with these sums would take.
     function costOf(bytes32 source, Work[] calldata work) external view returns (uint256);
 
-    /// @notice Tokens that the payer can still give, and what the last payment for this source took.
+    /// @notice Tokens that the payer can still give, and the amount of the last payment for this source.
     function fundsFor(bytes32 source) external view returns (uint256 available, uint256 last);
 
     /// @notice Smallest units of the token for each ether that an operator earned.
@@ -45,7 +46,7 @@ interface IStakerPayments {
     /// @notice The ERC-20 token that stakers get.
     function token() external view returns (address);
 
-    /// @notice Who gives the tokens, up to its allowance for this contract, and gets back what nobody can claim.
+    /// @notice The address that provides the tokens, up to its allowance for this contract, and gets refunds.
     function payer() external view returns (address);
 
     /// @notice EigenLayer's contract, which takes the tokens.

@@ -21,9 +21,9 @@ bytes32 constant REWARDS_ROOT_TYPEHASH =
 bytes32 constant RESCUE_REFUSAL_TYPEHASH = keccak256("RescueRefusal(bytes32 rescue,uint64 from)");
 
 /// @title Gives operators the power that their stake on L1 has, without trusting a bridge.
-/// @notice The operators themselves read L1 and sign what follows from it. So each set is certified by the one before
-///         it, and nobody has a key that could change the powers. This contract has no owner. Its settings say where
-///         operators are paid, and whose proofs jail them.
+/// @notice The operators themselves read L1 and sign the resulting set. So each set is certified by the one before
+///         it, and nobody has a key that could change the powers. This contract has no owner. Its settings name the
+///         rewards contract and the ChallengeManager.
 contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, PerformerRests {
     /// @inheritdoc IInternalTaskHandler
     uint64 public constant rescueDelay = 7 days;
@@ -100,7 +100,7 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     {
         require(block.timestamp <= next.validUntil, Expired(next.validUntil));
         _checkQuorum(rewardsRootDigest(next), certificate);
-        // It takes each epoch once, so no certificate counts twice here either.
+        // Rewards accepts each epoch once, so no certificate counts twice here either.
         IRewards(next.rewards).certify(next.epoch, next.lastBlock, next.root, earned);
     }
 
@@ -187,7 +187,7 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     /// @inheritdoc IInternalTaskHandler
     function setChallenges(address challenges_) external onlyGovernance {
         uint64 from = uint64(block.timestamp);
-        // Without a ChallengeManager nobody loses anything. The first one comes with the network, before its sets follow stake.
+        // Without a ChallengeManager no stake can be lost. The first one is set before the sets follow stake.
         if (challenges_ != address(0) && (_from != 0 || _blocks.ofSet != 0)) from += STAKE_NOTICE;
         _formerChallenges = challenges();
         _challenges = challenges_;
@@ -251,7 +251,7 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     /// @inheritdoc IInternalTaskHandler
     function setInForce() public view returns (uint32 setId) {
         setId = _obls.currentSetId();
-        // A withdrawn set counts from the end of time.
+        // For a withdrawn set, countsFrom is the largest number.
         while (setId != 0 && _obls.countsFrom(setId) > block.timestamp) {
             --setId;
         }

@@ -10,8 +10,8 @@ import {IMessageHandler, Message} from "./IMessageHandler.sol";
 bytes32 constant MESSAGE_TYPEHASH = keccak256("Message(bytes32 id,address to,bytes data)");
 
 /// @title Makes the calls on L1 that operators sign together.
-/// @notice It has no rights of its own. Contracts on L1 decide what they do on its word: AvsGovernance slashes. So other
-///         kinds of messages need no other handler.
+/// @notice It has no rights of its own. Contracts on L1 decide which calls they accept from it: AvsGovernance slashes.
+///         So other kinds of messages need no other handler.
 contract MessageHandler is IMessageHandler, EIP712 {
     IOBLS private immutable _obls;
     /// @inheritdoc IMessageHandler
@@ -28,11 +28,12 @@ contract MessageHandler is IMessageHandler, EIP712 {
     /// @inheritdoc IMessageHandler
     function deliver(Message calldata message, uint32 setId, Certificate calldata certificate) external {
         require(!isDelivered[message.id], AlreadyDelivered(message.id));
-        // Governance decides whose stake counts, and who makes the sets, and a set's members can take all stake. A shorter wait has to
-        // wait itself, so nobody gets around this.
+        // Governance decides whose stake counts and who commits sets, and a set's members can slash all stake. So new
+        // sets must wait at least `notice`. This checks only the current setting, not how long the signing set waited:
+        // governance can shorten the wait (after the old one has passed), commit a set, and restore the wait at once.
         uint64 settles = _obls.settleSeconds();
         require(settles >= notice, SetsSettleTooFast(settles, notice));
-        // The previous set will do for some time, so that a new one makes no signature worthless.
+        // The previous set stays accepted for some time, so that a new one does not invalidate signatures.
         require(_obls.isAccepted(setId), SetNotAccepted(setId));
         (uint256 signed, uint256 total) =
             _obls.verify(setId, messageDigest(message), certificate.signers, certificate.signature);

@@ -8,12 +8,12 @@ import {IPerformerRests, PerformerRest, Resting} from "./IPerformerRests.sol";
 
 bytes32 constant PERFORMER_REST_TYPEHASH = keccak256("PerformerRest(address operator,uint64 until,uint64 validUntil)");
 
-/// @title The part of the InternalTaskHandler that records who rests from performing.
+/// @title The part of the InternalTaskHandler that records suspended performers.
 abstract contract PerformerRests is IPerformerRests, EIP712 {
     /// @inheritdoc IPerformerRests
     uint64 public constant longestRest = 7 days;
 
-    /// Rests that are over stay until the next one begins.
+    /// Expired suspensions stay until the next one begins.
     Resting[] private _resting;
 
     /// @inheritdoc IPerformerRests
@@ -22,7 +22,7 @@ abstract contract PerformerRests is IPerformerRests, EIP712 {
         require(
             rest.until > block.timestamp && rest.until <= block.timestamp + longestRest, RestOutOfBounds(rest.until)
         );
-        // Backwards, because the last one takes the place of one that is over.
+        // Backwards, because the last entry replaces an expired one.
         for (uint256 i = _resting.length; i != 0; --i) {
             Resting memory known = _resting[i - 1];
             if (known.until <= block.timestamp) {

@@ -5,9 +5,9 @@ import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
 import {IAttestationCenter} from "../interfaces/IAttestationCenter.sol";
 import {IRewards, Rates} from "./IRewards.sol";
 
-/// @title Epochs, and what governance pays in each.
-/// @notice A rate applies from the epoch after the next one on. So operators always know what the running epoch and the
-///         next one pay, and whoever computes the earnings of an epoch later finds the same rates.
+/// @title Epochs, and the reward rates of each.
+/// @notice A rate applies from the epoch after the next one on. So operators always know the rates of the running epoch
+///         and the next one, and a later computation of an epoch's earnings finds the same rates.
 abstract contract RewardRates is IRewards, Ownable {
     /// One storage slot.
     struct Setting {

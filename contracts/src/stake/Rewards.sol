@@ -8,9 +8,9 @@ import {RewardRates} from "./RewardRates.sol";
 
 /// @title Pays operators in ether.
 /// @notice Operators compute their earnings from the certificates on this chain, and certify them once per epoch. All
-///         amounts are sums since the beginning: an epoch that is never certified is part of the next one, and what was
-///         paid is subtracted, so nothing is paid twice. A root that this contract could not pay is refused, so no
-///         claim depends on who comes first.
+///         amounts are cumulative: an epoch that is never certified is part of the next one, and earlier payments are
+///         subtracted, so nothing is paid twice. A root that this contract could not pay is refused, so the order of
+///         claims does not matter.
 contract Rewards is RewardRates {
     /// @inheritdoc IRewards
     uint64 public constant claimableFor = 730 days;
@@ -128,7 +128,7 @@ contract Rewards is RewardRates {
         emit Lapsed(earned.account, amount);
     }
 
-    /// Marks everything in this leaf as settled, and returns what was not. Any certified root will do: sums only
+    /// Marks this leaf as settled, and returns the amount that was not yet. Any certified root will do: sums only
     /// grow, so an old one contains nothing that the newest does not, and claims need not hurry.
     function _settle(Earned calldata earned, bytes32[] calldata proof) private returns (uint256 amount, uint64 since) {
         bytes32 root = MerkleProof.processProofCalldata(proof, EarningsTree.leafOf(earned));

@@ -55,7 +55,7 @@ contract StakePowers is IStakePowers {
         uint256 empowered;
         for (uint256 i = 0; i < stakes.length; ++i) {
             (Member memory member,,) = _obls.operatorOf(stakes[i].operator);
-            // Who has left OBLS gets no power there.
+            // An operator that has left OBLS gets no power there.
             uint256 power = member.key.length == 0 ? 0 : stakes[i].power;
             uint256 change = power > member.power ? power - member.power : member.power - power;
             if (change * WORTH_A_SET > member.power) return true;

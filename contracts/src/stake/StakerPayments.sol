@@ -19,7 +19,7 @@ import {IAvsGovernance, Weight} from "./IAvsGovernance.sol";
 import {IStakerPayments, Work} from "./IStakerPayments.sol";
 
 /// @title Passes tokens on to EigenLayer, which divides them among operators and their stakers.
-/// @notice Sums are since the beginning, and what was paid for is subtracted: so messages can be lost, come late or in any order.
+/// @notice Sums are cumulative, and earlier payments are subtracted: so messages can be lost, late or reordered.
 ///         Times are rounded to EigenLayer's intervals. The tokens stay with their payer until they are due.
 contract StakerPayments is IStakerPayments {
     using SafeERC20 for IERC20;
@@ -31,7 +31,7 @@ contract StakerPayments is IStakerPayments {
 
     struct Source {
         uint64 until;
-        uint128 last; // what the last payment took
+        uint128 last; // the amount of the last payment
         mapping(address operator => uint256) paid; // wei that are paid for
     }
 
@@ -48,7 +48,7 @@ contract StakerPayments is IStakerPayments {
     uint96 public perEther;
     mapping(bytes32 source => Source) private _sources;
 
-    /// @param token_ takes no part of a transfer for itself
+    /// @param token_ must not charge a fee on transfers
     constructor(
         IAvsGovernance avs,
         IRewardsCoordinator coordinator_,
@@ -63,7 +63,7 @@ contract StakerPayments is IStakerPayments {
     // ---------------------------------------------------------------- paying
 
     /// @inheritdoc IStakerPayments
-    /// @dev Who may take stake may also say what it earned, so this needs no other trust.
+    /// @dev The slasher is already trusted with stake, so letting it report earnings needs no further trust.
     function pay(bytes32 source, uint64 until, Work[] calldata work) external {
         require(msg.sender == _avs.slasher(), OnlySlasher(msg.sender));
         require(_avs.stakerPayments() == address(this), NotNamed());
@@ -104,8 +104,8 @@ contract StakerPayments is IStakerPayments {
         }
     }
 
-    /// Notes what is paid for now, and returns the tokens for it: for members of the operator set, and for operators that registered
-    /// with a signature, whom EigenLayer keeps in another list.
+    /// Records the earnings that are paid for now, and returns the tokens for them: for members of the operator set,
+    /// and for operators that registered with a signature, which EigenLayer keeps in another list.
     function _settle(bytes32 source, Work[] calldata work)
         private
         returns (OperatorReward[] memory inSet, OperatorReward[] memory signed, uint256 total)
@@ -115,7 +115,7 @@ contract StakerPayments is IStakerPayments {
         IAVSRegistrations directory = IAVSRegistrations(_avs.avsDirectory());
         for (uint256 i = 0; i < work.length; ++i) {
             OperatorReward memory reward = OperatorReward(work[i].operator, _owed(source, work[i]));
-            // What is worth less than the token's smallest unit waits.
+            // Earnings worth less than the token's smallest unit wait.
             if (reward.amount == 0) continue;
             _sources[source].paid[reward.operator] = work[i].earned;
             total += reward.amount;
@@ -133,7 +133,7 @@ contract StakerPayments is IStakerPayments {
         return one.earned > paid ? (one.earned - paid) * perEther / 1 ether : 0;
     }
 
-    /// EigenLayer's whole intervals between two moments, or the last of them if they are more than it takes at once.
+    /// EigenLayer's whole intervals between two times, or the latest ones if there are more than it takes at once.
     function _intervals(uint64 from, uint64 until) private view returns (uint32 start, uint32 duration) {
         uint64 interval = coordinator.CALCULATION_INTERVAL_SECONDS();
         uint64 most = coordinator.MAX_REWARDS_DURATION() / interval;

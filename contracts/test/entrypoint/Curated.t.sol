@@ -117,7 +117,7 @@ contract CuratedTest is CuratedSetting {
         refuses(abi.encodeWithSelector(IDittoValidatorModule.CallsMalformed.selector), "shifted");
     }
 
-    function test_nobody_follows_what_could_take_over() public {
+    function test_limits_that_allow_a_takeover_are_refused() public {
         address[4] memory targets = [address(0), address(vault), address(curated), workflows];
         for (uint256 i = 0; i < targets.length; ++i) {
             Limits memory own = limits();
@@ -131,7 +131,7 @@ contract CuratedTest is CuratedSetting {
         vault.execute(address(curated), 0, following(1, NOTICE, daily_));
     }
 
-    /// Who comes later begins with what it has read, and not with what everybody has left.
+    /// A later follower begins with the version that it has read, not with one that was withdrawn.
     function test_a_new_follower_begins_with_a_version_that_it_has_read() public {
         announce(8);
         announce(9);
@@ -211,7 +211,7 @@ contract CuratedGasTest is CuratedSetting {
         RecurringCall memory call_ = daily();
         (call_.target, call_.data) = (address(fund), abi.encodeCall(Fund.bring, (7)));
         plain.schedule(call_, 400_000, uint128(2 * GWEI));
-        // First runs write new slots; later ones are what counts.
+        // First runs write new slots; only later ones are measured.
         check(run(address(vault)) && run(address(plain)), "the first runs");
         vm.warp(START + DAY);
     }

@@ -8,7 +8,7 @@ import "./Curating.sol";
 /// version in force, or none. forge calls the public functions in any order.
 /// forge-config: default.isolate = false
 contract CuratedInvariantTest is CuratedSetting {
-    /// @param amount tells the version by its call; above `MOST` it is beyond the owner's limits
+    /// @param amount identifies the version by its call; above `MOST` it is beyond the owner's limits
     struct Announced {
         uint256 amount;
         uint256 at;
@@ -19,7 +19,7 @@ contract CuratedInvariantTest is CuratedSetting {
     uint256 steps;
     uint256 latest;
 
-    // What must not happen, counted.
+    // Counts of violations.
     uint256 wrong;
     uint256 beyond;
     uint256 back;
@@ -39,7 +39,7 @@ contract CuratedInvariantTest is CuratedSetting {
     /// forge-config: default.invariant.runs = 40
     /// forge-config: default.invariant.depth = 50
     /// forge-config: default.invariant.fail-on-revert = true
-    function invariant_what_runs_is_in_force() public view {
+    function invariant_only_the_version_in_force_runs() public view {
         eq(wrong, 0, "another version than the one in force ran, or none");
         eq(beyond, 0, "a call beyond the owner's limits");
         eq(back, 0, "an earlier version came back");
@@ -85,7 +85,7 @@ contract CuratedInvariantTest is CuratedSetting {
         vm.warp(block.timestamp + 1 + Dice(seed).roll(2 days));
     }
 
-    /// As an executor does it, who may find the workflow resting or not due.
+    /// Runs as an executor, which may find the workflow suspended or not due.
     function runByExecutor() public {
         uint256 before = fund.sum();
         note(run(address(vault)), before);

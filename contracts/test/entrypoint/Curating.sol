@@ -2,7 +2,7 @@
 pragma solidity 0.8.37;
 
 import {Execution} from "@openzeppelin/contracts/interfaces/draft-IERC7579.sol";
-// Not `CuratedCalls`: who imports its code is compiled through the IR, too, which takes several times longer.
+// Not `CuratedCalls`: a file that imports its code is compiled through the IR, too, which takes several times longer.
 import {ICuratedCalls} from "../../src/interfaces/ICuratedCalls.sol";
 import {ICurators} from "../../src/interfaces/ICurators.sol";
 import {ArgumentRule, Budget, CallRule, Limits} from "../../src/interfaces/IDittoValidatorModule.sol";
@@ -14,7 +14,7 @@ interface ICuratedVault is IRecurringVault {
     function executeFromExecutor(bytes32, bytes calldata calls) external returns (bytes[] memory);
 }
 
-/// What a curator lets vaults do: bring an amount to a fund.
+/// The target of a curator's calls: vaults bring an amount to a fund.
 contract Fund {
     uint256 public last;
     uint256 public sum;

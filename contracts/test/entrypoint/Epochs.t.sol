@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import "../Dice.sol";
 import "./Setting.sol";
 
-/// Executors, their stakes, and who is on duty.
+/// Executors, their stakes, and the duty schedule.
 contract EpochsTest is Setting {
     function setUp() public {
         deployEntryPoint();
@@ -71,7 +71,7 @@ contract EpochsTest is Setting {
         dep.arrangeExecutors();
     }
 
-    /// Who begins the epoch, and when, changes nothing about its order.
+    /// The caller and the time of beginEpoch do not affect the epoch's order.
     function test_only_the_named_block_decides() public {
         add(3);
         vm.expectRevert(IDittoEntryPoint.DittoEntryPoint_NotArranged.selector);
@@ -95,7 +95,7 @@ contract EpochsTest is Setting {
         eq(seed, keccak256(abi.encode(keccak256("first"), uint32(1))), "is the RANDAO value's");
     }
 
-    function test_arranged_anew_when_nobody_brought_the_header() public {
+    function test_arranged_again_when_the_header_was_not_supplied() public {
         add(3);
         bytes memory header = arrange(keccak256("forgotten"));
         vm.roll(block.number + 300);

@@ -23,7 +23,7 @@ interface IAccountFactory {
         returns (address);
 }
 
-/// What the recurring calls call.
+/// The target of the recurring calls.
 contract Payee {
     uint256 public payments;
     address public payer;
@@ -39,7 +39,7 @@ contract Payee {
     }
 }
 
-/// An entry point with an executor, an ERC-7579 account that is a vault, and somebody to pay.
+/// An entry point with an executor, an ERC-7579 account that is a vault, and a payee.
 abstract contract ExampleSetting is Setting {
     uint256 constant DAY = 86_400;
     uint256 constant START = 1_800_000_000;

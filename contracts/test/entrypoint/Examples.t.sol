@@ -61,7 +61,7 @@ contract ExamplesTest is ExampleSetting {
         checkSalary(account);
     }
 
-    function test_a_vault_says_what_it_would_do() public {
+    function test_a_vault_reports_whether_it_would_run() public {
         vault.schedule(salary(), 150_000, uint128(2 * GWEI));
         check(!dep.canExecWorkflowCheck(address(vault), 1, GWEI), "not due");
         vm.warp(START + DAY);
@@ -75,8 +75,8 @@ contract ExamplesTest is ExampleSetting {
         check(!ok && bytes4(reason) == VaultWorkflows.GasPriceTooHigh.selector, "and does it");
     }
 
-    /// A vault says what it is short of, and so does an account.
-    function test_a_vault_without_money_says_so() public {
+    /// A vault reports a shortage of funds, and so does an account.
+    function test_a_vault_reports_missing_funds() public {
         vault.schedule(salary(), 150_000, uint128(2 * GWEI));
         fromAccount(
             abi.encodeWithSignature(
@@ -116,7 +116,7 @@ contract ExamplesTest is ExampleSetting {
         eq(address(0xcafe).balance, 1 ether, "everything is the owner's");
     }
 
-    /// Calls that claim to come from the entry point reach only what belongs to their sender.
+    /// Calls that claim to come from the entry point reach only their sender's own data.
     function test_a_forged_sender_reaches_nobody() public {
         fromAccount(
             abi.encodeWithSignature(
@@ -130,7 +130,7 @@ contract ExamplesTest is ExampleSetting {
         check(!ok && payee.payments() == 0, "directly");
     }
 
-    /// A failure leaves everything as it was: the payment is due again after the rest.
+    /// A failure leaves everything as it was: the payment is due again after the suspension.
     function test_a_failed_payment_is_tried_again() public {
         vault.schedule(salary(), 150_000, uint128(2 * GWEI));
         vm.warp(START + DAY);

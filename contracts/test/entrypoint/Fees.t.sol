@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import "../Dice.sol";
 import "./Setting.sol";
 
-/// What executors are paid, and when that may change.
+/// Executors' pay, and when it may change.
 contract FeesTest is Setting {
     uint256 constant START = 1_800_000_000;
 
@@ -57,8 +57,8 @@ contract FeesTest is Setting {
         fees.applyAnnouncedTerms();
     }
 
-    /// Who registers a vault a month later has not seen the announcement.
-    function test_what_nobody_put_in_force_lapses() public {
+    /// An owner that registers a vault a month later has not seen the announcement.
+    function test_terms_that_are_not_applied_lapse() public {
         ExecutionTerms memory dearer = fees.executionTerms();
         dearer.fixedFee *= 2;
         fees.setExecutionTerms(dearer);
@@ -72,7 +72,7 @@ contract FeesTest is Setting {
         fees.applyAnnouncedTerms();
     }
 
-    function test_what_becomes_cheaper_does_so_at_once() public {
+    function test_a_decrease_applies_at_once() public {
         ExecutionTerms memory mixed = fees.executionTerms();
         uint32 gas_ = mixed.fixedGas;
         (mixed.fixedFee, mixed.fixedGas) = (mixed.fixedFee / 2, gas_ + 1);
@@ -120,7 +120,7 @@ contract FeesTest is Setting {
         }
     }
 
-    function test_only_the_owner_sets_them() public {
+    function test_only_the_owner_sets_terms() public {
         ExecutionTerms memory terms = fees.executionTerms();
         vm.prank(address(0xbad));
         vm.expectRevert();
@@ -129,7 +129,7 @@ contract FeesTest is Setting {
 
     // ---------------------------------------------------------------- vaults without the entry point
 
-    /// What such a vault pays for a call that costs this much.
+    /// Such a vault's fee for a call that costs this much.
     function paysAt(uint256 time, bool instant, uint256 cost) private view returns (uint256) {
         (address treasury, uint256 share, uint256 fix) =
             instant ? fees.instantFeesAt(time) : fees.automationFeesAt(time);
@@ -142,7 +142,7 @@ contract FeesTest is Setting {
         return treasury == address(0) ? 0 : 100 * share / 1e18 + fix;
     }
 
-    function test_they_have_ceilings() public {
+    function test_vault_fees_have_ceilings() public {
         uint192 most = fees.ceilings().fixedFee;
         vm.expectRevert(IProtocolFees.AboveCeiling.selector);
         fees.setAutomationFee(1e18 + 1, 0);
@@ -158,7 +158,7 @@ contract FeesTest is Setting {
         fees.setTreasury(address(0));
     }
 
-    function test_their_fees_rise_after_a_week_and_fall_at_once() public {
+    function test_vault_fees_rise_after_a_week_and_fall_at_once() public {
         fees.setTreasury(address(7));
         fees.setAutomationFee(0.1e18, 5);
         eq(paysNow(false), 0, "nothing yet");
@@ -179,7 +179,7 @@ contract FeesTest is Setting {
         eq(paysAt(block.timestamp + 7 days, false, 100), 11, "taken back");
     }
 
-    function test_the_first_treasury_makes_them_pay() public {
+    function test_the_first_treasury_makes_vaults_pay() public {
         fees.setInstantFees(1e18, 0);
         vm.warp(START + 30 days);
         fees.setTreasury(address(7));
@@ -194,8 +194,8 @@ contract FeesTest is Setting {
         eq(paysNow(true), 0, "and no way around the notice");
     }
 
-    /// Whatever governance calls, what a vault pays now was to be seen a week ago, or it is less.
-    function testFuzz_they_never_pay_more_without_notice(uint256 seed) public {
+    /// Whatever governance calls, a vault's fee is at most the one that was visible a week ago.
+    function testFuzz_vaults_never_pay_more_without_notice(uint256 seed) public {
         Dice memory dice = Dice(seed);
         uint256 most = fees.ceilings().fixedFee;
         uint256[2][12] memory paid;
@@ -212,7 +212,7 @@ contract FeesTest is Setting {
             else if (call_ == 2) fees.setInstantFees(uint64(dice.roll(1e18 + 1)), uint192(dice.roll(most + 1)));
             vm.warp(block.timestamp + dice.roll(4 days));
             for (uint256 j = 0; j <= i; ++j) {
-                // Whoever looked at that time, and waited for no more than a week, pays no more than it saw.
+                // An owner that checked at that time, and waited at most a week, pays no more than the fee that it saw.
                 if (block.timestamp >= at[j] + 7 days) continue;
                 check(paysNow(false) <= paid[j][0] && paysNow(true) <= paid[j][1], "no surprise");
             }

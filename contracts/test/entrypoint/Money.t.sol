@@ -4,8 +4,8 @@ pragma solidity 0.8.37;
 import "../Dice.sol";
 import "./Setting.sol";
 
-/// Money under any sequence of runs, bad manners, cancellations, prices and fees. forge calls the public functions in any
-/// order, and `invariant_money` after each.
+/// Money under any sequence of runs, misbehaviour, cancellations, prices and fees. forge calls the public functions in
+/// any order, and `invariant_money` after each.
 /// forge-config: default.isolate = false
 contract MoneyInvariantTest is Setting {
     uint256 constant VAULTS = 12;
@@ -15,7 +15,7 @@ contract MoneyInvariantTest is Setting {
     TestVault[] vaults;
     uint256 steps;
 
-    // What must not happen, counted.
+    // Counts of violations.
     uint256 overcharged;
     uint256 unbalanced;
     uint256 paidFailures;

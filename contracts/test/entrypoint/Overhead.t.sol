@@ -37,13 +37,13 @@ contract EmptyAccount is IAccount {
     fallback() external {}
 }
 
-/// What recurring calls call: it does nothing, too.
+/// The target of recurring calls: it does nothing, too.
 contract Nothing {
     fallback() external {}
 }
 
-/// What a run costs besides its work, at the DittoEntryPoint, with ERC-4337, and sent by oneself. Each test is one transaction,
-/// so that it pays for what it touches first.
+/// A run's cost besides its work: at the DittoEntryPoint, with ERC-4337, and as a plain transaction. The figures are in
+/// contracts/README.md. Each test is one transaction, so that it pays for cold accesses.
 /// forge-config: default.isolate = false
 contract OverheadTest is Setting {
     address constant ENTRY_POINT = 0x0000000071727De22E5E9d8BAf0edAc6f37da032;
@@ -87,7 +87,7 @@ contract OverheadTest is Setting {
                 })
             );
         }
-        // First runs write new slots; later ones are what counts.
+        // First runs write new slots; only later ones are measured.
         perWorkflow(workflows, MOST);
         perWorkflow(recurring, MOST);
         perOperation(MOST);
@@ -113,7 +113,7 @@ contract OverheadTest is Setting {
         return gasOf(ENTRY_POINT, abi.encodeCall(IEntryPoint.handleOps, (some, signer))) / count;
     }
 
-    /// What the sender pays for: the base, the call data and the execution.
+    /// The gas that the sender pays for: the base, the call data and the execution.
     function gasOf(address to, bytes memory data) internal returns (uint256 gas) {
         vm.prank(signer);
         (bool ok,) = to.call(data);
@@ -131,8 +131,8 @@ contract OverheadTest is Setting {
     function checkWorkflow(uint256 count, uint256 most) internal {
         uint256 gas = perWorkflow(workflows, count);
         show("DittoEntryPoint", count, gas);
-        // The table there is rounded to hundreds.
-        check(gas < most + 50, "dearer than docs/entry-point.md says");
+        // The table in contracts/README.md is rounded to hundreds.
+        check(gas < most + 50, "more gas than contracts/README.md states");
     }
 
     function test_workflow_1() public {

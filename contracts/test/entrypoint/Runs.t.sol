@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import "./Setting.sol";
 
-/// What runs, and who pays how much. `isolate` would set the gas price to zero, so here a test is one transaction, and
+/// Runs and their payments. `isolate` would set the gas price to zero, so here a test is one transaction, and
 /// everything before the run happens in setUp.
 /// forge-config: default.isolate = false
 contract RunsTest is Setting {
@@ -16,7 +16,7 @@ contract RunsTest is Setting {
     address[] vaults; // by manner
     address[] others; // well-behaved
 
-    /// What a transaction brought. Gas is what its sender pays for: the base, the calldata and the execution.
+    /// A transaction's result. Gas is the amount that its sender pays for: the base, the calldata and the execution.
     struct Result {
         bool[] done;
         uint256 gas;
@@ -36,7 +36,7 @@ contract RunsTest is Setting {
         for (uint256 i = 0; i < 32; ++i) {
             others.push(newVault(Manner.Works));
         }
-        // A contract's first run writes a new slot; later ones are what counts.
+        // A contract's first run writes a new slot; only later ones are measured.
         run(all(others), AMPLE);
         run(all(vaults), AMPLE);
         vm.roll(block.number + 1);
@@ -284,7 +284,7 @@ contract RunsTest is Setting {
         check(run(only(vault), AMPLE).done[0], "and can run in the same block");
     }
 
-    function test_dear_bids_are_paid_at_the_capped_price() public {
+    function test_high_bids_are_paid_at_the_capped_price() public {
         vm.txGasPrice(9 * GWEI);
         Result memory r = run(only(others[0]), AMPLE);
         row("executor bids 9 gwei", r, r.earned);
@@ -345,8 +345,8 @@ contract RunsTest is Setting {
         check(run(only(others[0]), AMPLE).done[0], "the next block is another matter");
     }
 
-    /// Resting doubles with every failure, and a success ends it.
-    function test_rests_after_failures() public {
+    /// The suspension doubles with every failure, and a success ends it.
+    function test_suspension_after_failures() public {
         address vault = vaults[uint256(Manner.Reverts)];
         (,,, uint256 before) = dep.runsOf(vault, 0);
         for (uint256 i = before; i < 12; ++i) {
@@ -395,7 +395,7 @@ contract RunsTest is Setting {
         eq(sum, r.earned, "what vaults pay is what the executor gets");
     }
 
-    /// However little gas there is: the call succeeds, or fails as a whole; what is left out costs nobody anything.
+    /// However little gas there is, the call succeeds or fails as a whole; skipped workflows cost nothing.
     function testFuzz_gas(uint256 gas_) public {
         gas_ = 60_000 + gas_ % 3_000_000;
         Workflow[] memory workflows = new Workflow[](9);

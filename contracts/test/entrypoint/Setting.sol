@@ -7,7 +7,7 @@ import {SignatureWithSaltAndExpiry} from "../../src/interfaces/IRestaking.sol";
 import {Manner, TestVault} from "./Vaults.sol";
 import "../Vm.sol";
 
-/// Stands for EigenLayer: shares as a test sets them, and a directory that notes who asked.
+/// Stands in for EigenLayer: shares as a test sets them, and a directory that records its callers.
 contract TestRestaking {
     mapping(address operator => mapping(address strategy => uint256)) public shares;
     mapping(address avs => mapping(address operator => bool)) public registered;

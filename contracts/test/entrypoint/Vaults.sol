@@ -5,7 +5,7 @@ import {IDittoEntryPoint, Workflow} from "../../src/interfaces/IDittoEntryPoint.
 import {IProtocolFees} from "../../src/interfaces/IProtocolFees.sol";
 import {IWorkflowVault} from "../../src/interfaces/IWorkflowVault.sol";
 
-/// What a vault does when the entry point calls it.
+/// A vault's behaviour when the entry point calls it.
 enum Manner {
     Works,
     Reverts,
@@ -29,7 +29,7 @@ enum Manner {
     WithdrawsInPrefund
 }
 
-/// A vault written against nothing but the interface, as others write theirs, with every bad manner.
+/// A vault written only against the interface, as third parties write theirs, with every kind of misbehaviour.
 contract TestVault is IWorkflowVault {
     IDittoEntryPoint private immutable _dep;
     Manner public manner;

@@ -6,7 +6,7 @@ import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.s
 /// docs/protocol.md in Solidity, as simple as possible: no assembly, no shortcuts, and nothing from src. Fuzz tests
 /// compare the contracts with it. Numbers in brackets are sections of that document.
 library References {
-    // ---------------------------------------------------------------- who counts [11]
+    // ---------------------------------------------------------------- eligibility [11]
 
     /// The weight of a certificate's signers, in power or in seats.
     /// @param entitled how many of the signers have any weight

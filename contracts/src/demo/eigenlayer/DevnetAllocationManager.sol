@@ -25,8 +25,8 @@ struct AllocateParams {
     uint64[] newMagnitudes;
 }
 
-/// @notice An operator's allocation to a set, as EigenLayer tells it.
-/// @param pendingDiff what is added from effectBlock on
+/// @notice An operator's allocation to a set, as EigenLayer reports it.
+/// @param pendingDiff the change that applies from effectBlock on
 /// @param effectBlock 0: nothing is pending
 struct Allocation {
     uint64 currentMagnitude;
@@ -178,7 +178,7 @@ contract DevnetAllocationManager is IAllocationManager {
         Allocated storage allocation = _settle(set, operator, strategy);
         before = getMaxMagnitude(operator, strategy);
         uint64 lost = uint64((uint256(allocation.magnitude) * wad + WHOLE - 1) / WHOLE);
-        // What waits to be allocated is not slashed, what waits to be free is.
+        // A pending allocation is not slashed; a pending deallocation is.
         if (allocation.next > allocation.magnitude) allocation.next -= lost;
         else allocation.next = uint64(uint256(allocation.next) * (WHOLE - wad) / WHOLE);
         allocation.magnitude -= lost;
@@ -222,7 +222,7 @@ contract DevnetAllocationManager is IAllocationManager {
             require(_allocated[operator][strategy] <= getMaxMagnitude(operator, strategy), InsufficientMagnitude());
         }
         uint32 delay = more ? _delays[operator] : DEALLOCATION_DELAY + 1;
-        // What cannot be slashed is free at once.
+        // Stake that cannot be slashed is free at once.
         if (!more && !isOperatorSlashable(operator, operatorSet)) delay = 0;
         (allocation.next, allocation.effectBlock) = (magnitude, uint32(block.number) + delay);
         emit AllocationUpdated(operator, operatorSet, strategy, magnitude, allocation.effectBlock);
@@ -314,7 +314,7 @@ contract DevnetAllocationManager is IAllocationManager {
         return Allocation(allocation.magnitude, change, allocation.effectBlock);
     }
 
-    /// @notice What slashing left of an operator's magnitude in a strategy.
+    /// @notice An operator's magnitude in a strategy after slashings.
     function getMaxMagnitude(address operator, address strategy) public view returns (uint64) {
         return WHOLE - uint64(_lost[operator][strategy].latest());
     }

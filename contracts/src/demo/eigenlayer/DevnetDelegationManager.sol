@@ -5,11 +5,11 @@ import {IDelegationManager, OperatorSet} from "../../stake/EigenLayer.sol";
 import {DevnetStakers, IMagnitudes} from "./DevnetStakers.sol";
 
 /// @title Stands in for EigenLayer's DelegationManager on devnets, and for its StrategyManager, which takes deposits.
-/// @notice Has EigenLayer's signatures. It has no pausing, and operators need not approve who delegates to them.
+/// @notice Has EigenLayer's signatures. It has no pausing, and operators need not approve their delegators.
 contract DevnetDelegationManager is IDelegationManager, DevnetStakers {
     error OnlyAllocationManager();
 
-    /// @param withdrawalDelay blocks for which a staker who leaves waits, and can be slashed; 100,800 on Ethereum
+    /// @param withdrawalDelay blocks for which a withdrawal waits, and can be slashed; 100,800 on Ethereum
     constructor(uint32 withdrawalDelay) DevnetStakers(withdrawalDelay) {}
 
     function setAllocationManager(IMagnitudes allocationManager_) external {
@@ -27,7 +27,7 @@ contract DevnetDelegationManager is IDelegationManager, DevnetStakers {
         _delegate(msg.sender, msg.sender);
     }
 
-    /// @notice Where stakers deposit.
+    /// @notice The contract in which stakers deposit.
     function strategyManager() external view returns (address) {
         return address(this);
     }
@@ -46,7 +46,7 @@ contract DevnetDelegationManager is IDelegationManager, DevnetStakers {
         }
     }
 
-    /// @notice Removes the part of the shares that the magnitude lost. Withdrawals that wait lose theirs when they are completed.
+    /// @notice Removes the part of the shares that the magnitude lost. Queued withdrawals lose theirs on completion.
     function slashOperatorShares(
         address operator,
         OperatorSet calldata,

@@ -14,9 +14,9 @@ import {
 import {DevnetAllocationManager} from "./DevnetAllocationManager.sol";
 
 /// @title Stands in for EigenLayer's RewardsCoordinator on devnets.
-/// @notice Has EigenLayer's signatures, and its checks of what an AVS submits. Its intervals can be short. It has no pausing, no
-///         protocol fee and no claims: on a real chain, EigenLayer's own server divides the tokens. It also plays the
-///         PermissionController, and the part of the StrategyManager that decides on strategies.
+/// @notice Has EigenLayer's signatures, and its checks of an AVS's submissions. Its intervals can be short. It has no
+///         pausing, no protocol fee and no claims: on a real chain, EigenLayer's own server divides the tokens. It also
+///         stands in for the PermissionController, and for the StrategyManager's whitelist of strategies.
 contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController {
     using SafeERC20 for IERC20;
 

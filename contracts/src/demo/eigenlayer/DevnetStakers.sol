@@ -7,7 +7,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {EnumerableSet} from "@openzeppelin/contracts/utils/structs/EnumerableSet.sol";
 import {IStrategy} from "../../stake/EigenLayer.sol";
 
-/// @notice What stakers need of the AllocationManager.
+/// @notice The part of the AllocationManager that stakers need.
 interface IMagnitudes {
     function setAllocationDelay(address operator, uint32 delay) external;
     function getMaxMagnitudesAtBlock(address operator, address[] calldata strategies, uint32 blockNumber)
@@ -16,7 +16,7 @@ interface IMagnitudes {
         returns (uint64[] memory);
 }
 
-/// @param scaledShares what the shares are worth while nothing of the operator's magnitude is lost
+/// @param scaledShares the shares' value while none of the operator's magnitude is lost
 struct Withdrawal {
     address staker;
     address delegatedTo;
@@ -39,9 +39,9 @@ struct SignatureWithExpiry {
     uint256 expiry;
 }
 
-/// @title Stakers of a devnet: what they deposit, to whom they delegate it, and how they leave.
-/// @notice As on EigenLayer, a slashing takes the same part from everybody who is delegated to the operator, and from withdrawals until
-///         their delay is over. Deposited tokens stay in this contract.
+/// @title Stakers of a devnet: deposits, delegation and withdrawals.
+/// @notice As on EigenLayer, a slashing takes the same part from all of the operator's delegators, and from
+///         withdrawals until their delay is over. Deposited tokens stay in this contract.
 abstract contract DevnetStakers {
     using EnumerableSet for EnumerableSet.AddressSet;
     using EnumerableSet for EnumerableSet.Bytes32Set;
@@ -50,7 +50,7 @@ abstract contract DevnetStakers {
     uint256 private constant WHOLE = 1e18;
 
     /// @param shares as they were deposited
-    /// @param scaled times the operator's magnitude, it is what can be withdrawn of them
+    /// @param scaled multiplied by the operator's magnitude, this gives the withdrawable shares
     struct Deposit {
         uint256 shares;
         uint256 scaled;
@@ -87,7 +87,7 @@ abstract contract DevnetStakers {
         minWithdrawalDelayBlocks = withdrawalDelay;
     }
 
-    // ---------------------------------------------------------------- coming
+    // ---------------------------------------------------------------- deposits and delegation
 
     function depositIntoStrategy(address strategy, IERC20 token, uint256 amount) external returns (uint256 shares) {
         require(IStrategy(strategy).underlyingToken() == address(token), OnlyUnderlyingToken());
@@ -102,7 +102,7 @@ abstract contract DevnetStakers {
         _delegate(msg.sender, operator);
     }
 
-    /// Gives an operator the shares of a staker who has delegated to nobody.
+    /// Delegates the shares of an undelegated staker to an operator.
     function _delegate(address staker, address operator) internal {
         delegatedTo[staker] = operator;
         emit StakerDelegated(staker, operator);
@@ -120,13 +120,13 @@ abstract contract DevnetStakers {
         require(magnitude != 0, FullySlashed());
         _strategies[staker].add(strategy);
         Deposit storage deposit = _deposits[staker][strategy];
-        // Who comes after a slashing bears nothing of it.
+        // A staker that joins after a slashing is not affected by it.
         (deposit.shares, deposit.scaled) =
             (deposit.shares + shares, deposit.scaled + Math.mulDiv(shares, WHOLE, magnitude));
         if (operator != address(0)) _shares[operator][strategy] += shares;
     }
 
-    // ---------------------------------------------------------------- leaving
+    // ---------------------------------------------------------------- withdrawals
 
     /// @notice Ends the delegation, and queues a withdrawal for each strategy.
     function undelegate(address staker) external returns (bytes32[] memory withdrawalRoots) {
@@ -173,7 +173,7 @@ abstract contract DevnetStakers {
         emit SlashingWithdrawalQueued(root, withdrawal, _worthOf(withdrawal));
     }
 
-    /// Takes shares from a staker, and what they are worth from its operator.
+    /// Takes shares from a staker, and their value from its operator.
     function _remove(address staker, address strategy, uint256 shares) private returns (uint256 scaled) {
         Deposit storage deposit = _deposits[staker][strategy];
         scaled = Math.mulDiv(deposit.scaled, shares, deposit.shares);
@@ -196,7 +196,7 @@ abstract contract DevnetStakers {
         }
     }
 
-    /// @param receiveAsTokens false: the shares stay, and belong to whom the staker delegates to now
+    /// @param receiveAsTokens false: the shares stay, and are delegated to the staker's current operator
     function completeQueuedWithdrawal(Withdrawal calldata withdrawal, IERC20[] calldata tokens, bool receiveAsTokens)
         public
     {
@@ -220,7 +220,7 @@ abstract contract DevnetStakers {
         }
     }
 
-    /// The shares that slashings up to the end of its delay leave of a withdrawal.
+    /// A withdrawal's remaining shares after the slashings up to the end of its delay.
     function _worthOf(Withdrawal memory withdrawal) private view returns (uint256[] memory shares) {
         uint256 last = Math.min(block.number, withdrawal.startBlock + minWithdrawalDelayBlocks);
         uint64[] memory magnitudes = _magnitudes(withdrawal.delegatedTo, withdrawal.strategies, last);
@@ -263,7 +263,7 @@ abstract contract DevnetStakers {
         }
     }
 
-    /// @notice The withdrawals that wait, with the shares that each would bring now.
+    /// @notice The queued withdrawals, with the shares that each would yield now.
     function getQueuedWithdrawals(address staker)
         external
         view
