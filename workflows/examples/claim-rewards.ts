@@ -1,4 +1,4 @@
-// Claims rewards when enough have come together: a Gelato Web3 Function, ported (docs/porting.md shows both).
+// Claims rewards once enough have accumulated. Ported from a Gelato Web3 Function.
 //
 // args: chainId, vault, to, amount (decimal string, in the token's smallest unit)
 import { defineWorkflow } from "@ditto/workflow";
