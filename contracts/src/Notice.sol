@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-// Notice periods for governance changes that can cost users money. docs/decisions/0027 lists all such changes.
+// Notice periods for governance changes that can cost users money. docs/contracts.md lists all such changes.
 
 // For owners of accounts and vaults, who can leave within a block.
 uint64 constant NOTICE = 7 days;

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {Earned} from "../src/stake/IRewards.sol";
 
-/// The Merkle tree over earnings, written from docs/decisions/0019 and not from the contract: every level as a list.
+/// The Merkle tree over earnings, written independently of the contract: every level as a list.
 library EarningsProofs {
     function leaf(Earned memory one) internal pure returns (bytes32) {
         return
