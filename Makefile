@@ -25,6 +25,7 @@ help:
 	@echo "make deb      Debian packages of both binaries, in target/debian"
 	@echo "make packages-test   installs, upgrades and purges these packages in a clean Debian root, and builds the image"
 	@echo "make audit    licences, sources and security advisories of dependencies, by deny.toml"
+	@echo "make book     the manual as a web site, in target/book"
 	@echo "make fmt      format the Rust code"
 
 .PHONY: demo
@@ -51,7 +52,7 @@ test: setup
 e2e: setup
 	cargo build --workspace --bins
 	scripts/metrics.sh --check
-	scripts/monitoring.sh cargo $(TEST) -p ditto-devnet --test end_to_end --test town $(IGNORED)
+	scripts/monitoring.sh cargo $(TEST) -p ditto-devnet --test end_to_end --test shared_devnet $(IGNORED)
 	scripts/monitoring.sh --faults
 
 # Whole networks in one thread each, made from seeds: docs/contributing.md.
@@ -109,6 +110,12 @@ lint: lint-scripts
 lint-scripts:
 	@scripts/setup.sh lint
 	scripts/lint_scripts.py
+
+# Uses the mdBook in PATH, or builds a pinned one.
+.PHONY: book
+book:
+	@command -v mdbook >/dev/null || { scripts/setup.sh build && scripts/tools.sh mdbook; }
+	PATH="$$PATH:$(CURDIR)/target/tools/bin" mdbook build
 
 .PHONY: fmt
 fmt:

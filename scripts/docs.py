@@ -2,6 +2,7 @@
 """Tests the documentation: runs its commands and checks its links.
 
     scripts/docs.py [DIRECTORY OF THE BINARIES]        default: target/debug
+    scripts/docs.py --links                            only links and the book's table of contents; needs no binaries
 
 Every block of commands (```sh, or ```console with `$ ` before each command and what it prints below) has a hidden mark in the line
 before it:
@@ -27,6 +28,7 @@ from pathlib import Path
 from urllib.parse import unquote
 
 ROOT = Path(__file__).resolve().parent.parent
+BOOK = ROOT / "docs"
 # Longer than any command takes on a busy machine.
 PATIENCE_SECONDS = 180
 SHELL = ("sh", "console")
@@ -231,25 +233,38 @@ def follow(page, prose, anchors):
             there = (page.parent / unquote(path)).resolve() if path else page
             if not there.exists():
                 problem(page, line, f"{target}: there is no such file")
+            elif page.is_relative_to(BOOK) and (not there.is_relative_to(BOOK) or there.is_dir()):
+                problem(page, line, f"{target}: the book can link only to files in docs/; write the path as code")
             elif anchor and there.suffix == ".md" and there in anchors and unquote(anchor) not in anchors[there]:
                 problem(page, line, f"{target}: there is no such heading")
     return count
 
 
+def check_summary(all_pages):
+    """Checks that SUMMARY.md lists every page of docs/, because mdBook omits the others."""
+    summary = BOOK / "SUMMARY.md"
+    listed = {summary} | {BOOK / target for target in re.findall(r"\]\(([^)]+)\)", summary.read_text())}
+    for page in all_pages:
+        if page.is_relative_to(BOOK) and page not in listed:
+            problem(page, 1, "the page is missing from docs/SUMMARY.md")
+
+
 def main():
+    only_links = sys.argv[1:] == ["--links"]
     binaries = Path(sys.argv[1] if len(sys.argv) > 1 else ROOT / "target/debug").resolve()
     for name in ("ditto-operator", "ditto-aggregator"):
-        if not os.access(binaries / name, os.X_OK):
+        if not only_links and not os.access(binaries / name, os.X_OK):
             sys.exit(f"scripts/docs.py: {binaries / name} is not there: cargo build --workspace --bins")
     read = {page: parsed(page) for page in pages()}
     anchors = {page: slugs(prose) for page, (_, prose) in read.items()}
     links = sum(follow(page, prose, anchors) for page, (_, prose) in read.items())
-    blocks = sum(try_page(page, parts, binaries) for page, (parts, _) in read.items())
+    check_summary(read)
+    blocks = 0 if only_links else sum(try_page(page, parts, binaries) for page, (parts, _) in read.items())
     for text in problems:
         print(text, file=sys.stderr)
     if problems:
         sys.exit(1)
-    print(f"{len(read)} pages: {blocks} blocks do what they say, {links} links lead somewhere")
+    print(f"{len(read)} pages: {blocks} command blocks and {links} links checked")
 
 
 main()
