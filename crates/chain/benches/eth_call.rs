@@ -1,5 +1,5 @@
 //! Measures calls on one core in this process, beside an anvil that gets them in batches, as operators send them: the
-//! balance of a token, and the trial of 40 operations. Writes `target/bench/eth_call.json`.
+//! balance of a token, and a dry run of 40 operations. Writes `target/bench/eth_call.json`.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
 #[path = "../tests/all/eth_call/node.rs"]

@@ -1,15 +1,15 @@
 //! Combines concurrent requests to a chain into JSON-RPC batches.
 //!
 //! A request means the same in a batch as alone. The queue and the number of batches in flight are bounded; callers
-//! wait for room. Requests whose caller is gone, or that waited too long, are not sent. Requests that are slow for
-//! an endpoint are separated from the others (see `lanes`), and dry-runs never share a batch.
+//! wait for capacity. Requests whose caller is gone, or that waited too long, are not sent. Slow requests are
+//! separated from the others (see `priority_queues`), and dry runs never share a batch.
 
 use std::sync::Arc;
 use std::time::Instant;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256, address};
 use alloy::sol_types::SolCall;
-use ditto_evm::Course;
+use ditto_evm::GasProfile;
 use tokio::sync::{mpsc, oneshot};
 
 use super::priority_queues::{self, Waiting};
@@ -20,7 +20,7 @@ use super::{Anchor, Answer, Request, Rpc, RpcError};
 /// The gas limit of every call: one block's worth, below the limit of common nodes.
 pub const CALL_GAS: &str = "0x1c9c380";
 
-/// An unused address, where calls place code for a trial.
+/// An unused address, where calls place code by state override.
 const NOWHERE: Address = address!("d177000000000000000000000000000000000001");
 
 /// A chain's batcher. Cheap to clone; it ends when its last clone is dropped.
@@ -97,7 +97,7 @@ impl Batcher {
             .map_err(|error| shape(format!("{} of {to} returned {} bytes: {error}", C::SIGNATURE, returned.len())))
     }
 
-    /// Whether this process runs calls itself, unless it lacks something for one.
+    /// Whether this process runs calls locally when it can.
     #[must_use]
     pub fn runs_calls(&self) -> bool {
         self.rpc.runs_calls()
@@ -111,11 +111,12 @@ impl Batcher {
         calls: &[C],
         block: B256,
         gas: u64,
-    ) -> Vec<Option<(C::Return, Course)>> {
+    ) -> Vec<Option<(C::Return, GasProfile)>> {
         let data = calls.iter().map(|call| call.abi_encode().into()).collect();
         let alone = |data: &[u8]| request(to, data, block, Some(code), &format!("{gas:#x}"));
         let returned = self.rpc.run_each((to, code), data, block, gas, alone).await;
-        let decoded = |(returned, course): (Bytes, Course)| Some((C::abi_decode_returns(&returned).ok()?, course));
+        let decoded =
+            |(returned, gas_profile): (Bytes, GasProfile)| Some((C::abi_decode_returns(&returned).ok()?, gas_profile));
         returned.into_iter().map(|returned| decoded(returned?)).collect()
     }
 

@@ -1,4 +1,4 @@
-//! Handles an endpoint that answers but lacks recent blocks.
+//! Handles an endpoint that answers but is missing recent blocks.
 
 use std::time::Instant;
 
@@ -13,13 +13,13 @@ impl Rpc {
     pub fn ask_another_first(&self) -> bool {
         let endpoints = self.endpoints();
         let now = Instant::now();
-        let here = || endpoints.iter().filter(|endpoint| !endpoint.whereabouts.is_left_out(now));
+        let here = || endpoints.iter().filter(|endpoint| !endpoint.chain_id_check.is_left_out(now));
         if here().count() < 2 {
             return false;
         }
         let asked = here().find(|endpoint| {
             let health = endpoint.health();
-            health.rests(now).is_none() && !health.is_aside(None, now)
+            health.paused(now).is_none() && !health.is_aside(None, now)
         });
         // No block has this hash: it stands for the latest block.
         asked.inspect(|endpoint| endpoint.set_aside(B256::ZERO, Aside::Contradicts)).is_some()

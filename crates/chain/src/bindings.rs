@@ -73,7 +73,7 @@ pub mod curators {
         "../../abi/Curators.json"
     );
 
-    /// Where this contract is on every chain: [`DEPLOYER`] puts it there, whoever asks for it.
+    /// The contract's address on every chain. Any account can deploy it there through [`DEPLOYER`].
     pub const ADDRESS: Address = address!("4470603A3D09cc411F338bebE5B556621596B815");
     /// The deterministic deployer. It takes a salt, which is zero here, and the bytecode.
     pub const DEPLOYER: Address = address!("4e59b44847b379578588920cA78FbF26c0B4956C");

@@ -29,7 +29,7 @@ pub struct ChainConfig {
     /// Rate limits, sizes and retries.
     #[serde(default)]
     pub limits: RpcLimits,
-    /// Who runs the calls at pins.
+    /// Where calls at pins run: locally or at the node.
     #[serde(default)]
     pub evm: EvmConfig,
     /// Ditto's contracts, on a chain where workflows execute. Workflows can only read a chain without them.
@@ -80,7 +80,7 @@ pub struct RpcLimits {
     pub batch_bytes: usize,
     /// Microseconds that the first request of a batch waits for others. Far below a node's own latency.
     pub batch_wait_us: u64,
-    /// Most requests that wait for a batch; further callers wait for room.
+    /// Most requests that wait for a batch; further callers wait for capacity.
     pub queue: usize,
     /// Milliseconds after which a request that still waits for its batch fails.
     pub patience_ms: u64,

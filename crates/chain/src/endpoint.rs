@@ -11,14 +11,14 @@ use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
-use super::health::{Aside, Health, Rest};
+use super::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
+use super::health::{Aside, Health, PauseReason};
 use super::jsonrpc::{self, Refusal, Reply};
 use super::meters::Meters;
-use super::played::Played;
+use super::mock_transport::MockTransport;
 use super::refused::InParts;
 use super::request::is_rate_limit;
 use super::slow::Slow;
-use super::whereabouts::{BELIEVED, Whereabouts};
 use super::{Anchor, Request, RpcConfigError, RpcLimits, RpcUrl, at, unreachable};
 
 /// After this time, a request in the batch may be slow by itself. It is many times what an honest endpoint takes,
@@ -31,7 +31,7 @@ const PROMPT: Duration = Duration::from_millis(250);
 /// For this long, a wait for the configured rate may explain a delay: about a slot on Ethereum.
 const THROTTLED: Duration = Duration::from_secs(12);
 /// The address whose balance is requested then.
-const ANYBODY: Address = Address::repeat_byte(0xff);
+const PROBE_ADDRESS: Address = Address::repeat_byte(0xff);
 
 /// Follows the error of an endpoint that is on another chain while others work.
 pub(super) const LEFT_OUT: &str = "Until then it is left out: nothing is read from it or sent to it";
@@ -95,10 +95,10 @@ impl Fault {
 }
 
 /// The connection to an endpoint.
-enum Way {
+enum Transport {
     Http(reqwest::Client),
     /// A simulation answers instead.
-    Played(Arc<dyn Played>),
+    Mock(Arc<dyn MockTransport>),
 }
 
 pub(super) struct Endpoint {
@@ -106,11 +106,10 @@ pub(super) struct Endpoint {
     /// Host and port, for display. The URL may contain credentials.
     pub(super) name: String,
     url: reqwest::Url,
-    way: Way,
+    transport: Transport,
     response_bytes: usize,
     permits: Semaphore,
-    /// One permit less, for requests about a block: strangers' calls may take long, and must not delay requests for
-    /// the head.
+    /// One permit fewer, for requests about a block: untrusted calls may be slow, and must not delay head requests.
     of_blocks: Semaphore,
     /// Most requests per second, and the limiter that counts them.
     pace: Option<(NonZeroU32, DefaultDirectRateLimiter)>,
@@ -122,9 +121,9 @@ pub(super) struct Endpoint {
     /// Most requests in a batch: the configured number, or less if the endpoint refused that.
     most: AtomicUsize,
     pub(super) slow: Slow,
-    /// It gave state that contradicts the block's header, so no more is taken from it.
+    /// The endpoint returned state that contradicts the block's header, so it is no longer used for state.
     false_state: AtomicBool,
-    pub(super) whereabouts: Whereabouts,
+    pub(super) chain_id_check: ChainIdCheck,
     ids: AtomicU64,
     meters: Meters,
 }
@@ -151,12 +150,12 @@ impl Endpoint {
         timeout: Duration,
         limits: &RpcLimits,
         batch: usize,
-        played: Option<&Arc<dyn Played>>,
+        mock_transport: Option<&Arc<dyn MockTransport>>,
     ) -> Result<Arc<[Self]>, RpcConfigError> {
         if urls.is_empty() {
             return Err(RpcConfigError::NoEndpoint { chain });
         }
-        let new = |(index, url)| Self::new(chain, index, url, urls, timeout, limits, batch, played);
+        let new = |(index, url)| Self::new(chain, index, url, urls, timeout, limits, batch, mock_transport);
         urls.iter().enumerate().map(new).collect()
     }
 
@@ -169,7 +168,7 @@ impl Endpoint {
         timeout: Duration,
         limits: &RpcLimits,
         batch: usize,
-        played: Option<&Arc<dyn Played>>,
+        mock_transport: Option<&Arc<dyn MockTransport>>,
     ) -> Result<Self, RpcConfigError> {
         let wrong = |cause: String| RpcConfigError::Url { chain, index, cause };
         if !url.expose().contains("://") {
@@ -179,14 +178,14 @@ impl Endpoint {
         if !matches!(url.scheme(), "http" | "https") {
             return Err(wrong("the scheme must be http or https".into()));
         }
-        let way = match played {
-            Some(played) => Way::Played(played.clone()),
+        let transport = match mock_transport {
+            Some(mock_transport) => Transport::Mock(mock_transport.clone()),
             None => reqwest::Client::builder()
                 .timeout(timeout)
                 // A redirect would take credentials elsewhere.
                 .redirect(reqwest::redirect::Policy::none())
                 .build()
-                .map(Way::Http)
+                .map(Transport::Http)
                 .map_err(|error| wrong(error.without_url().to_string()))?,
         };
         let host = url.host_str().unwrap_or("?");
@@ -204,7 +203,7 @@ impl Endpoint {
             chain,
             name,
             url,
-            way,
+            transport,
             response_bytes: limits.response_bytes,
             permits: Semaphore::new(limits.concurrency),
             of_blocks: Semaphore::new(limits.concurrency.saturating_sub(1).max(1)),
@@ -216,8 +215,11 @@ impl Endpoint {
             most: AtomicUsize::new(batch),
             slow: Slow::default(),
             false_state: AtomicBool::new(false),
-            // A simulated chain stays where it is, and every run must be the same.
-            whereabouts: Whereabouts::new(chain, if played.is_some() { Duration::MAX } else { BELIEVED }),
+            // A simulated chain never changes its id, and simulations must be deterministic.
+            chain_id_check: ChainIdCheck::new(
+                chain,
+                if mock_transport.is_some() { Duration::MAX } else { CHAIN_ID_TTL },
+            ),
             ids: AtomicU64::new(1),
             meters,
         })
@@ -260,12 +262,12 @@ impl Endpoint {
 
     /// How many of these requests fit one batch: two more are needed to check the block if there are requests by
     /// number.
-    pub(super) fn room(&self, requests: &[&Request]) -> usize {
+    pub(super) fn capacity(&self, requests: &[&Request]) -> usize {
         self.most().saturating_sub(guards(requests)).max(1)
     }
 
-    /// A batch of this size was refused. `told` is the limit, if the endpoint named it.
-    fn takes_fewer(&self, asked: usize, told: Option<usize>) {
+    /// Lowers the batch limit after a batch of this size was refused. `told` is the limit, if the endpoint reported it.
+    fn lower_batch_limit(&self, asked: usize, told: Option<usize>) {
         let most = told.filter(|most| (1..asked).contains(most)).unwrap_or(asked / 2).max(1);
         if self.most.fetch_min(most, Ordering::Relaxed) > most {
             let (chain, endpoint) = (self.chain, &self.name);
@@ -283,13 +285,13 @@ impl Endpoint {
     pub(super) async fn send(&self, requests: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
         let chain_id = Request { method: "eth_chainId", params: "[]".into(), anchor: Default::default() };
         let mut asked = requests.to_vec();
-        let is_elsewhere = self.whereabouts.elsewhere().is_some();
+        let is_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
         // A request for the chain's id is checked by its caller.
-        let check = is_elsewhere
-            || (!self.whereabouts.is_right(Instant::now())
+        let check = is_on_wrong_chain
+            || (!self.chain_id_check.is_right(Instant::now())
                 && requests.iter().all(|request| request.method != chain_id.method));
-        // Where the chain is in doubt, the answer comes before anything else is sent.
-        let in_doubt = is_elsewhere || requests.iter().any(|request| request.method == "eth_sendRawTransaction");
+        // If the chain id is in doubt, verify it before sending anything else.
+        let in_doubt = is_on_wrong_chain || requests.iter().any(|request| request.method == "eth_sendRawTransaction");
         // This request also counts towards the limit.
         let beside = check && !in_doubt && asked.len() < self.most();
         if beside {
@@ -361,7 +363,7 @@ impl Endpoint {
 
     /// Returns when the endpoint promptly answers a newer request about the same block.
     async fn overtaken(&self, block: B256) {
-        let balance = Request::new("eth_getBalance", &serde_json::json!([ANYBODY, at(block)]));
+        let balance = Request::new("eth_getBalance", &serde_json::json!([PROBE_ADDRESS, at(block)]));
         loop {
             tokio::time::sleep(OPEN_LONG).await;
             self.keep_pace(1).await;
@@ -377,21 +379,21 @@ impl Endpoint {
         if let Some(counter) = self.meters.failures.get(fault.kind()) {
             counter.increment(1);
         }
-        let (rest, asked) = match fault {
+        let (reason, asked) = match fault {
             // The endpoint works, but not for this many requests at once.
             Fault::TooLarge | Fault::TooMany => return,
-            Fault::Limited(asked) => (Rest::Limited, *asked),
-            _ => (Rest::Failed, None),
+            Fault::Limited(asked) => (PauseReason::Limited, *asked),
+            _ => (PauseReason::Failed, None),
         };
-        if rest == Rest::Failed {
+        if reason == PauseReason::Failed {
             self.meters.up.set(0.0);
         }
         if !matches!(fault, Fault::Overtaken) {
             self.note_trouble(Some(fault.to_string()));
         }
-        let was_well = self.health().failed(rest, asked, Instant::now());
+        let was_healthy = self.health().failed(reason, asked, Instant::now());
         // An endpoint on another chain has a message of its own.
-        if was_well && !matches!(fault, Fault::WrongChain(_)) {
+        if was_healthy && !matches!(fault, Fault::WrongChain(_)) {
             tracing::warn!(chain = self.chain, endpoint = self.name, %fault, "an endpoint failed; pausing requests to it");
         }
     }
@@ -420,42 +422,42 @@ impl Endpoint {
         }
     }
 
-    /// Asks the endpoint for its chain: it is left out while it is on another one. An error if it does not tell.
-    pub(super) async fn locate(&self) -> Result<(), Fault> {
-        let was_elsewhere = self.whereabouts.elsewhere().is_some();
+    /// Checks the endpoint's chain id; the endpoint is excluded while the id is wrong. Fails if it reports none.
+    pub(super) async fn verify_chain_id(&self) -> Result<(), Fault> {
+        let was_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
         let found = self.chain_id().await.inspect_err(|fault| {
             if matches!(fault, Fault::Unreachable(_) | Fault::Status(_)) {
                 self.meters.up.set(0.0);
             }
         })?;
-        match self.heard(found) {
+        match self.record_chain_id(found) {
             Err(fault) => self.fault(&fault),
-            // One that fails at other requests must answer those before it counts as well.
-            Ok(()) if was_elsewhere || self.trouble().is_none() => self.answered(),
+            // An endpoint that fails other requests must answer those before it counts as healthy.
+            Ok(()) if was_on_wrong_chain || self.trouble().is_none() => self.answered(),
             Ok(()) => {}
         }
         Ok(())
     }
 
     /// The error of an endpoint that is on another chain.
-    pub(super) fn astray(&self) -> Option<RpcConfigError> {
-        let found = self.whereabouts.elsewhere()?;
+    pub(super) fn wrong_chain_error(&self) -> Option<RpcConfigError> {
+        let found = self.chain_id_check.wrong_chain()?;
         Some(RpcConfigError::WrongChain { expected: self.chain, endpoint: self.name.clone(), found })
     }
 
     /// Only an explicit other id counts: an endpoint without `eth_chainId` is accepted.
     fn check_chain(&self, reply: Option<Reply>) -> Result<(), Fault> {
         let Some(Reply::Result(id)) = reply else {
-            return self.whereabouts.elsewhere().map_or(Ok(()), |found| Err(Fault::WrongChain(found)));
+            return self.chain_id_check.wrong_chain().map_or(Ok(()), |found| Err(Fault::WrongChain(found)));
         };
-        self.heard(serde_json::from_str::<U64>(id.get()).map_or(self.chain, |id| id.to()))
+        self.record_chain_id(serde_json::from_str::<U64>(id.get()).map_or(self.chain, |id| id.to()))
     }
 
-    fn heard(&self, found: u64) -> Result<(), Fault> {
-        if self.whereabouts.heard(found, Instant::now())
-            && let Some(astray) = self.astray()
+    fn record_chain_id(&self, found: u64) -> Result<(), Fault> {
+        if self.chain_id_check.record_chain_id(found, Instant::now())
+            && let Some(error) = self.wrong_chain_error()
         {
-            tracing::warn!("{astray}. {LEFT_OUT}");
+            tracing::warn!("{error}. {LEFT_OUT}");
         }
         if found == self.chain { Ok(()) } else { Err(Fault::WrongChain(found)) }
     }
@@ -492,16 +494,18 @@ impl Endpoint {
         let first = self.ids.fetch_add(requests.len() as u64, Ordering::Relaxed);
         let body = jsonrpc::body(requests, first).map_err(|error| Fault::Garbled(error.to_string()))?;
         self.meters.bytes.increment(body.len() as u64);
-        let (status, answer) = match &self.way {
-            Way::Http(http) => self.post(http, body, requests.len()).await?,
-            Way::Played(chain) => (StatusCode::OK, chain.answer(&self.url, body).await.map_err(Fault::Unreachable)?),
+        let (status, answer) = match &self.transport {
+            Transport::Http(http) => self.post(http, body, requests.len()).await?,
+            Transport::Mock(chain) => {
+                (StatusCode::OK, chain.answer(&self.url, body).await.map_err(Fault::Unreachable)?)
+            }
         };
         self.meters.bytes.increment(answer.len() as u64);
         match jsonrpc::replies(&answer, first, requests.len()) {
             Ok(replies) => Ok(replies),
             Err(Refusal::InParts(InParts::TooLong)) => Err(Fault::TooLarge),
             Err(Refusal::InParts(InParts::TooMany(told))) => {
-                self.takes_fewer(requests.len(), told);
+                self.lower_batch_limit(requests.len(), told);
                 Err(Fault::TooMany)
             }
             // Some endpoints send JSON-RPC errors with an HTTP status, others only the status.
@@ -531,7 +535,7 @@ impl Endpoint {
                 let cause = unreachable::cause(error);
                 // Older releases of Erigon report a batch that is too large in this way.
                 if requests > LEAST_GUESSED && cause.contains("closed before message completed") {
-                    self.takes_fewer(requests, None);
+                    self.lower_batch_limit(requests, None);
                     return Err(Fault::TooMany);
                 }
                 return Err(Fault::Unreachable(cause));

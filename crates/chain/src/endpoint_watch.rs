@@ -1,4 +1,4 @@
-//! Finds endpoints that are on another chain, and tells of them.
+//! Detects and reports endpoints that are on the wrong chain.
 
 use std::time::Duration;
 
@@ -9,11 +9,10 @@ use tokio_util::sync::CancellationToken;
 use crate::{Clients, RpcConfigError};
 
 /// Pause between two updates of the check: a reload may have replaced the endpoint.
-const TELL_EVERY: Duration = Duration::from_secs(1);
-/// After so many updates, the endpoints are asked again for their chain. Following the head takes many times as many
-/// requests.
+const REPORT_EVERY: Duration = Duration::from_secs(1);
+/// Updates between two chain id checks. Following the head takes many times as many requests.
 const ASK_EVERY: u64 = 15;
-/// After so many, the log repeats what is wrong, for those who read only its end.
+/// Updates after which the warning is logged again, so that it shows in the tail of the log.
 const REPEAT_EVERY: u64 = 600;
 
 impl Clients {
@@ -24,18 +23,18 @@ impl Clients {
     /// When all endpoints of a client are on other chains.
     pub async fn watch(&self, check: Check, stop: CancellationToken) -> Result<(), RpcConfigError> {
         try_join_all(self.all().iter().map(|rpc| rpc.check_chain_ids())).await?;
-        self.tell(&check);
+        self.report(&check);
         let clients = self.clone();
         tokio::spawn(async move {
             for round in 1_u64.. {
                 tokio::select! {
                     () = stop.cancelled() => return,
-                    () = tokio::time::sleep(TELL_EVERY) => {}
+                    () = tokio::time::sleep(REPORT_EVERY) => {}
                 }
                 if round.is_multiple_of(ASK_EVERY) {
-                    join_all(clients.all().iter().map(|rpc| rpc.look_again())).await;
+                    join_all(clients.all().iter().map(|rpc| rpc.recheck_chain_ids())).await;
                 }
-                let left_out = clients.tell(&check);
+                let left_out = clients.report(&check);
                 if round.is_multiple_of(REPEAT_EVERY) {
                     left_out.iter().for_each(|endpoint| tracing::warn!("{endpoint}"));
                 }
@@ -45,7 +44,7 @@ impl Clients {
     }
 
     /// Reports the endpoints that are left out, and returns them.
-    fn tell(&self, check: &Check) -> Vec<String> {
+    fn report(&self, check: &Check) -> Vec<String> {
         let left_out: Vec<String> = self.all().iter().flat_map(|rpc| rpc.left_out()).collect();
         if left_out.is_empty() {
             check.ready()
@@ -68,7 +67,7 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::{Played, Request, Rpc};
+    use crate::{MockTransport, Request, Rpc};
     use ditto_runtime::health::Readiness;
 
     /// The chain of a node that does not answer.
@@ -97,12 +96,12 @@ mod tests {
 
         fn clients(self: &Arc<Self>) -> (Clients, Arc<Rpc>) {
             let urls = json!({ "rpc": ["http://first.test", "http://second.test"] });
-            let rpc = Arc::new(Rpc::playing(1, &serde_json::from_value(urls).unwrap(), self.clone()).unwrap());
+            let rpc = Arc::new(Rpc::with_transport(1, &serde_json::from_value(urls).unwrap(), self.clone()).unwrap());
             (Clients(Arc::new(Mutex::new(BTreeMap::from([(1, rpc.clone())])))), rpc)
         }
     }
 
-    impl Played for Nodes {
+    impl MockTransport for Nodes {
         fn answer<'a>(&'a self, node: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
             let mut nodes = self.0.lock();
             let (chain, methods) = nodes.get_mut(node.host_str().unwrap()).unwrap();
@@ -117,7 +116,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_endpoint_on_another_chain_is_told_and_left_out_until_it_is_right() {
+    async fn an_endpoint_on_the_wrong_chain_is_reported_and_excluded_until_fixed() {
         let nodes = Nodes::new([1, 5]);
         let (clients, rpc) = nodes.clients();
         let (readiness, stop) = (Readiness::new(), CancellationToken::new());
@@ -137,14 +136,14 @@ mod tests {
         assert_eq!(nodes.asked("second.test"), [""; 0], "not even while no other answers");
 
         nodes.set("second.test", 1);
-        rpc.look_again().await;
-        clients.tell(&check);
+        rpc.recheck_chain_ids().await;
+        clients.report(&check);
         assert_eq!(told(), None);
         assert!(rpc.ask(sent()).await.is_ok());
         assert_eq!(nodes.asked("second.test"), ["eth_sendRawTransaction"]);
 
         nodes.set("second.test", 6);
-        rpc.look_again().await;
+        rpc.recheck_chain_ids().await;
         assert!(rpc.ask(balance()).await.is_err() && nodes.asked("second.test").is_empty(), "it moved while in use");
     }
 

@@ -18,22 +18,22 @@ impl Rpc {
     /// When all are on other chains; names the first of them.
     pub async fn check_chain_ids(&self) -> Result<(), RpcConfigError> {
         let endpoints = self.endpoints();
-        for (endpoint, fault) in locate(&endpoints).await {
+        for (endpoint, fault) in verify_chain_id(&endpoints).await {
             self.warn_of(endpoint, &fault);
         }
-        let astray: Option<Vec<_>> = endpoints.iter().map(Endpoint::astray).collect();
-        astray.and_then(|all| all.into_iter().next()).map_or(Ok(()), Err)
+        let error: Option<Vec<_>> = endpoints.iter().map(Endpoint::wrong_chain_error).collect();
+        error.and_then(|all| all.into_iter().next()).map_or(Ok(()), Err)
     }
 
-    /// Asks the endpoints again for their chain: one that has moved there is used again, one that has left is left out.
-    pub(crate) async fn look_again(&self) {
-        locate(&self.endpoints()).await;
+    /// Rechecks the chain ids: endpoints on the right chain are used again, and the others are excluded.
+    pub(crate) async fn recheck_chain_ids(&self) {
+        verify_chain_id(&self.endpoints()).await;
     }
 
-    /// The endpoints that are left out because they are on another chain, each in a sentence.
+    /// One message for each endpoint that is excluded because it is on another chain.
     pub(crate) fn left_out(&self) -> Vec<String> {
         let endpoints = self.endpoints();
-        endpoints.iter().filter_map(Endpoint::astray).map(|astray| format!("{astray}. {LEFT_OUT}")).collect()
+        endpoints.iter().filter_map(Endpoint::wrong_chain_error).map(|error| format!("{error}. {LEFT_OUT}")).collect()
     }
 
     /// The endpoints that do not answer, each with the reason; and whether these are all.
@@ -53,7 +53,8 @@ impl Rpc {
     /// When a URL is invalid, an endpoint is on another chain, or none answers. Then the present endpoints stay.
     pub async fn replace_endpoints(&self, urls: &[RpcUrl]) -> Result<(), RpcConfigError> {
         let chain = self.chain();
-        let endpoints = Endpoint::all(chain, urls, self.timeout(), self.limits(), self.batch(), self.played.as_ref())?;
+        let endpoints =
+            Endpoint::all(chain, urls, self.timeout(), self.limits(), self.batch(), self.mock_transport.as_ref())?;
         let silent = silent(chain, &endpoints).await?;
         if silent.len() == endpoints.len() {
             return Err(RpcConfigError::NoAnswer { chain, cause: causes(&silent).join("; ") });
@@ -97,9 +98,10 @@ fn causes(silent: &[(&Endpoint, Fault)]) -> Vec<String> {
     silent.iter().map(|(endpoint, fault)| format!("{}: {fault}", endpoint.name)).collect()
 }
 
-/// Asks each endpoint for its chain. Returns those that do not tell.
-async fn locate(endpoints: &[Endpoint]) -> Vec<(&Endpoint, Fault)> {
-    let asked = endpoints.iter().map(|endpoint| async move { Some((endpoint, endpoint.locate().await.err()?)) });
+/// Requests each endpoint's chain id. Returns the endpoints that report none.
+async fn verify_chain_id(endpoints: &[Endpoint]) -> Vec<(&Endpoint, Fault)> {
+    let asked =
+        endpoints.iter().map(|endpoint| async move { Some((endpoint, endpoint.verify_chain_id().await.err()?)) });
     futures::future::join_all(asked).await.into_iter().flatten().collect()
 }
 

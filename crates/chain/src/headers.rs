@@ -1,9 +1,9 @@
-//! The headers of recent blocks. Everybody in the process shares them, so the nodes are asked for each once.
+//! A process-wide cache of recent block headers, so that each is fetched once.
 //!
-//! Only a header that has its hash is kept. So it does not matter who gave it, and a lying node can contribute nothing. A block
-//! by number is found from a later block on, by the hashes of parents: the ancestors of a block never change.
+//! A header is cached only if it matches its hash, so a dishonest node cannot poison the cache. Lookups by number
+//! follow parent hashes from a later block, because a block's ancestors never change.
 //!
-//! A header also shows which contracts and events its block's logs cannot have, so many searches need no request.
+//! A header's logs bloom rules out contracts and events, so many log searches need no request.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::Arc;
@@ -18,24 +18,24 @@ use serde_json::value::{RawValue, to_raw_value};
 use super::jsonrpc::block_hash;
 use super::{Anchor, LogFilter, Request};
 
-/// Most headers that are kept, in some 2 MB: several times as many as the heads of a chain.
-const KEPT: usize = 1_024;
-/// Chains whose headers name all logs: Ethereum, Base, and chains for tests. Polygon's leave out the system's.
+/// Cache capacity, about 2 MB: several times the number of tracked heads.
+const CAPACITY: usize = 1_024;
+/// Chains whose blooms cover all logs: Ethereum, Base and test chains. Polygon's omit system logs.
 const NAME_LOGS: [u64; 4] = [1, 8_453, 17_000, 31_337];
 
 /// A block's header.
 #[derive(Debug)]
-pub(super) struct Known {
+pub(super) struct CachedHeader {
     pub number: u64,
     pub parent: B256,
     pub state_root: B256,
     /// The node's answer, without transactions.
     pub json: Box<RawValue>,
-    /// A filter of the addresses and topics of its logs; `None` if it says nothing.
+    /// The logs bloom; `None` if it cannot be relied on.
     logs: Option<Bloom>,
 }
 
-impl Known {
+impl CachedHeader {
     /// Reads a node's answer. `None` if the block does not have this hash.
     fn read(chain: u64, json: &RawValue) -> Option<(B256, Self)> {
         let header: Header = serde_json::from_str(json.get()).ok()?;
@@ -66,41 +66,41 @@ impl Known {
 #[derive(Debug)]
 pub(super) struct Headers {
     chain: u64,
-    kept: Mutex<Kept>,
+    cache: Mutex<Cache>,
 }
 
 #[derive(Debug, Default)]
-struct Kept {
-    by_hash: HashMap<B256, Arc<Known>>,
+struct Cache {
+    by_hash: HashMap<B256, Arc<CachedHeader>>,
     /// The oldest first.
     order: VecDeque<B256>,
 }
 
 impl Headers {
     pub fn new(chain: u64) -> Self {
-        Self { chain, kept: Mutex::default() }
+        Self { chain, cache: Mutex::default() }
     }
 
-    /// Keeps the header that a node gave.
+    /// Caches a header that a node returned.
     pub fn note(&self, block: &RawValue) {
         // The head is asked for more often than it changes.
         if block_hash(block).is_none_or(|hash| self.lock().by_hash.contains_key(&hash)) {
             return;
         }
-        let Some((hash, known)) = Known::read(self.chain, block) else { return };
-        let mut kept = self.lock();
-        if kept.by_hash.insert(hash, Arc::new(known)).is_none() {
-            kept.order.push_back(hash);
+        let Some((hash, known)) = CachedHeader::read(self.chain, block) else { return };
+        let mut cache = self.lock();
+        if cache.by_hash.insert(hash, Arc::new(known)).is_none() {
+            cache.order.push_back(hash);
         }
-        while kept.order.len() > KEPT {
-            if let Some(oldest) = kept.order.pop_front() {
-                kept.by_hash.remove(&oldest);
+        while cache.order.len() > CAPACITY {
+            if let Some(oldest) = cache.order.pop_front() {
+                cache.by_hash.remove(&oldest);
             }
         }
     }
 
     /// The header of the block with this hash.
-    pub fn get(&self, hash: B256) -> Option<Arc<Known>> {
+    pub fn get(&self, hash: B256) -> Option<Arc<CachedHeader>> {
         self.lock().by_hash.get(&hash).cloned()
     }
 
@@ -152,15 +152,16 @@ impl Headers {
     }
 
     /// A block and its known ancestors, down to this number or to the first one that is not known.
-    fn line(&self, block: BlockNumHash, until: u64) -> Vec<Arc<Known>> {
-        let kept = self.lock();
-        let next = |known: &&Arc<Known>| kept.by_hash.get(&known.parent).filter(|_| known.number > until);
-        let first = kept.by_hash.get(&block.hash).filter(|known| known.number == block.number && until <= block.number);
+    fn line(&self, block: BlockNumHash, until: u64) -> Vec<Arc<CachedHeader>> {
+        let cache = self.lock();
+        let next = |known: &&Arc<CachedHeader>| cache.by_hash.get(&known.parent).filter(|_| known.number > until);
+        let first =
+            cache.by_hash.get(&block.hash).filter(|known| known.number == block.number && until <= block.number);
         std::iter::successors(first, next).cloned().collect()
     }
 
-    fn lock(&self) -> MutexGuard<'_, Kept> {
-        self.kept.lock()
+    fn lock(&self) -> MutexGuard<'_, Cache> {
+        self.cache.lock()
     }
 }
 
@@ -229,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_without_its_hash_is_not_kept() {
+    fn a_header_with_a_wrong_hash_is_not_cached() {
         let (of, json) = chain(1, 0, &[]).remove(0);
         let mut lie: Value = serde_json::from_str(json.get()).unwrap();
         lie["timestamp"] = json!("0x7");
@@ -259,11 +260,11 @@ mod tests {
     }
 
     #[test]
-    fn blooms_that_say_nothing_exclude_nothing() {
+    fn unreliable_blooms_exclude_no_block() {
         let mut sealed = Inner { gas_used: 21_000, ..Inner::default() };
         let read = |chain, sealed: &Inner| {
             let json = to_raw_value(&Header::new(sealed.clone())).unwrap();
-            Known::read(chain, &json)
+            CachedHeader::read(chain, &json)
                 .unwrap()
                 .1
                 .may_have(&LogFilter { address: vec![CONTRACT], ..LogFilter::default() })
@@ -274,10 +275,10 @@ mod tests {
     }
 
     #[test]
-    fn no_more_are_kept_than_may_be() {
-        let blocks = chain(KEPT as u64 + 10, 0, &[]);
+    fn the_header_cache_is_bounded() {
+        let blocks = chain(CAPACITY as u64 + 10, 0, &[]);
         let headers = noted(&blocks);
         assert!(headers.get(blocks[9].0.hash).is_none() && headers.get(blocks[10].0.hash).is_some());
-        assert_eq!(headers.lock().by_hash.len(), KEPT);
+        assert_eq!(headers.lock().by_hash.len(), CAPACITY);
     }
 }

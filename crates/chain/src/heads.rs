@@ -15,8 +15,8 @@ use serde::Deserialize;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
-use super::rhythm::Rhythm;
-use super::still::{ENOUGH, Still, next_block, no_block_since};
+use super::cadence::BlockCadence;
+use super::stall::{ENOUGH, Stall, next_block, no_block_since};
 use super::{Request, Rpc, RpcError};
 use ditto_protocol::clock::{Clock, SystemClock};
 
@@ -28,7 +28,7 @@ const OUTVOTED: Duration = Duration::from_millis(100);
 /// A chain counts as active if its last block arrived within this time.
 const COMING: Duration = Duration::from_secs(30);
 
-/// A block of a good chain is known so many seconds after its time, which is a whole second.
+/// On a healthy chain, a block arrives within this many seconds of its timestamp.
 const FRESH_SECONDS: u64 = 3;
 
 /// Blocks that are kept: more than a slot and its lag on any chain, few enough to walk back over in a reorg.
@@ -98,7 +98,7 @@ impl Heads {
         tokio::spawn(async move {
             let mut blocks = BTreeMap::new();
             let longer = ExponentialBuilder::new().with_min_delay(poll).with_max_delay(DOWN.max(poll)).with_jitter();
-            let mut rhythm = Rhythm::default();
+            let mut cadence = BlockCadence::default();
             // Present during an outage.
             let mut pauses = None;
             loop {
@@ -109,8 +109,8 @@ impl Heads {
                             tracing::info!(chain = rpc.chain(), "the node answers again");
                         }
                         if changed {
-                            rhythm.came(Instant::now());
-                            pause = poll.max(rhythm.pause());
+                            cadence.came(Instant::now());
+                            pause = poll.max(cadence.pause());
                             let mut came = came.lock();
                             *came = [came[1], Some(Instant::now())];
                             drop(came);
@@ -124,7 +124,7 @@ impl Heads {
                     }
                     Err(error) => {
                         if pauses.is_none() {
-                            tracing::warn!(chain = rpc.chain(), %error, "cannot follow the chain; trying on");
+                            tracing::warn!(chain = rpc.chain(), %error, "cannot follow the chain; retrying");
                         }
                         let pauses = pauses.get_or_insert_with(|| longer.without_max_times().build());
                         pause = pauses.next().unwrap_or(DOWN);
@@ -144,8 +144,8 @@ impl Heads {
         self.seen.borrow().last_key_value().map(|(_, head)| *head)
     }
 
-    /// Explains why no block later than a past moment is known, given this machine's time `now_ms`: the nodes, the
-    /// configured rate, the clock or the chain is at fault.
+    /// Explains why no recent block is known, given the local time `now_ms`: the cause is the nodes, the configured
+    /// rate, the clock or the chain.
     #[must_use]
     pub fn lacking(&self, now_ms: u64) -> String {
         self.rpc.trouble().unwrap_or_else(|| match self.rpc.throttle() {
@@ -182,21 +182,28 @@ impl Heads {
         }
     }
 
-    /// Whether the chain or its node stands still, given this machine's time `now_ms`.
+    /// Detects a stall of the chain or its node, given the local time `now_ms`.
     #[must_use]
-    pub fn still(&self, now_ms: u64) -> Option<Still> {
+    pub fn stall(&self, now_ms: u64) -> Option<Stall> {
         let [before, last] = *self.came.lock();
         let age = |head: Head| Duration::from_secs((now_ms / 1_000).saturating_sub(head.timestamp));
         // The first poll finds a block even on a chain that no longer makes any.
         let silence = before.and(last).map(|last| last.elapsed()).or_else(|| self.latest().map(age))?;
-        Still::after(silence, &self.seen.borrow())
+        Stall::after(silence, &self.seen.borrow())
+    }
+
+    // Released name.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn still(&self, now_ms: u64) -> Option<Stall> {
+        self.stall(now_ms)
     }
 
     /// Why the head does not move, as in [`Self::lacking`]: no endpoint answers, or no block has come for much longer than usual on
     /// this chain. `None` while it moves.
     #[must_use]
     pub fn stalled(&self, now_ms: u64) -> Option<String> {
-        let moves = self.latest().is_some() && self.still(now_ms).is_none() && self.rpc.trouble().is_none();
+        let moves = self.latest().is_some() && self.stall(now_ms).is_none() && self.rpc.trouble().is_none();
         (!moves).then(|| self.lacking(now_ms))
     }
 
@@ -213,8 +220,8 @@ impl Heads {
         self.seen.changed().await.is_ok()
     }
 
-    /// As [`Self::changed`], but only when the head has another time: some chains make several blocks a second. Who asks
-    /// questions about each head is content with that.
+    /// Like [`Self::changed`], but waits for a new timestamp: some chains produce several blocks a second, and callers
+    /// that query every head need only one of them.
     pub async fn next_second(&mut self) -> bool {
         while self.changed().await {
             if let Some(head) = self.latest().filter(|head| head.timestamp != self.second) {
@@ -232,8 +239,8 @@ impl Heads {
     }
 
     /// The last block at or before `seconds`, once a later one is known and most endpoints agree on it
-    /// ([`Rpc::agree`]). `None` when the task has ended, or when every kept block is later. Use a timeout: a chain
-    /// that stands still has no pin.
+    /// ([`Rpc::agree`]). `None` when the task has ended, or when every kept block is later. Use a timeout: a stalled
+    /// chain has no pin.
     pub async fn pin(&self, seconds: u64) -> Option<Head> {
         let mut seen = self.seen.clone();
         loop {
@@ -261,17 +268,17 @@ impl Heads {
     }
 }
 
-/// Whether the chain or its node stands still. If its newest block is old, this waits for the next one: with a wrong clock, every block
-/// looks old. `None` also if the node does not answer.
-pub async fn still(rpc: &Rpc) -> Option<Still> {
+/// Detects a stall of the chain or its node. If the newest block is old, this waits for the next one, because with a
+/// wrong clock every block looks old. Also `None` if the node does not answer.
+pub async fn stall(rpc: &Rpc) -> Option<Stall> {
     let mut blocks = BTreeMap::new();
     advance(rpc, &mut blocks).await.ok()?;
     let (_, newest) = blocks.last_key_value()?;
     let age = SystemClock.now_ms().saturating_sub(newest.timestamp.saturating_mul(1_000));
-    let still = Still::after(Duration::from_millis(age), &blocks)?;
+    let stall = Stall::after(Duration::from_millis(age), &blocks)?;
     tokio::time::sleep(next_block(&blocks)).await;
     let moves = advance(rpc, &mut blocks).await.unwrap_or_default();
-    (!moves).then_some(still)
+    (!moves).then_some(stall)
 }
 
 /// Brings `blocks` up to the node's head; returns whether anything changed.

@@ -10,15 +10,15 @@ use super::RpcLimits;
 
 /// Blocks for which a set-aside endpoint is remembered: more than the pins of overlapping slots.
 const ASIDE: usize = 8;
-/// An endpoint that lacks a block may have it soon: it lags.
+/// An endpoint that is missing a block may only lag, and have it soon.
 const UNKNOWN: Duration = Duration::from_millis(500);
 /// An endpoint with another block is on a fork, and stays there for a while.
 const CONTRADICTS: Duration = Duration::from_secs(10);
 
 /// Why an endpoint is paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Rest {
-    /// No answer, or an invalid one: somebody must check whether it has recovered.
+pub(super) enum PauseReason {
+    /// No answer, or an invalid one. A later request must probe whether it has recovered.
     Failed,
     /// It rate-limited us.
     Limited,
@@ -27,7 +27,7 @@ pub(super) enum Rest {
 /// Why an endpoint is set aside for a block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Aside {
-    /// It lacks the block.
+    /// It does not have the block.
     Unknown,
     /// It has another block at that number.
     Contradicts,
@@ -48,7 +48,7 @@ impl Aside {
 pub(super) struct Health {
     rules: ExponentialBuilder,
     longest: Duration,
-    rest: Option<(Rest, Instant)>,
+    paused: Option<(PauseReason, Instant)>,
     /// The remaining pauses, while failures follow each other.
     pauses: Option<ExponentialBackoff>,
     aside: Vec<(B256, Aside, Instant)>,
@@ -62,33 +62,33 @@ impl Health {
             .with_max_delay(longest)
             .with_jitter()
             .without_max_times();
-        Self { rules, longest, rest: None, pauses: None, aside: Vec::new() }
+        Self { rules, longest, paused: None, pauses: None, aside: Vec::new() }
     }
 
     /// Records a failure: the endpoint is paused, longer with every consecutive failure, and at least as long as it
     /// asked for. Returns whether it was healthy before.
-    pub(super) fn failed(&mut self, why: Rest, asked: Option<Duration>, now: Instant) -> bool {
+    pub(super) fn failed(&mut self, why: PauseReason, asked: Option<Duration>, now: Instant) -> bool {
         let well = self.pauses.is_none();
         // Concurrent batches that fail together count as one failure.
-        if self.rest.is_some_and(|(_, until)| until > now) {
+        if self.paused.is_some_and(|(_, until)| until > now) {
             return well;
         }
         let pause = self.pauses.get_or_insert_with(|| self.rules.build()).next().unwrap_or(self.longest);
         // Jitter also ends at twice the longest pause.
         let pause = pause.max(asked.unwrap_or_default()).min(self.longest * 2);
-        self.rest = Some((why, now + pause));
+        self.paused = Some((why, now + pause));
         well
     }
 
     /// Records an answer. Returns whether the endpoint had failed before.
     pub(super) fn answered(&mut self) -> bool {
-        self.rest = None;
+        self.paused = None;
         self.pauses.take().is_some()
     }
 
     /// Why the endpoint is paused, and until when.
-    pub(super) fn rests(&self, now: Instant) -> Option<(Rest, Instant)> {
-        self.rest.filter(|(_, until)| *until > now)
+    pub(super) fn paused(&self, now: Instant) -> Option<(PauseReason, Instant)> {
+        self.paused.filter(|(_, until)| *until > now)
     }
 
     /// Sets the endpoint aside for this block. Returns whether that is new.
@@ -131,34 +131,34 @@ mod tests {
     #[test]
     fn pauses_grow_while_failures_follow_each_other() {
         let (mut health, mut now) = health();
-        assert!(health.failed(Rest::Failed, None, now), "the endpoint was healthy until now");
+        assert!(health.failed(PauseReason::Failed, None, now), "the endpoint was healthy until now");
         let mut least = 100;
         for round in 0..20 {
-            let (why, until) = health.rests(now).unwrap_or_else(|| panic!("round {round}: no rest"));
+            let (why, until) = health.paused(now).unwrap_or_else(|| panic!("round {round}: no pause"));
             let pause = until - now;
-            assert_eq!(why, Rest::Failed);
+            assert_eq!(why, PauseReason::Failed);
             assert!(pause >= Duration::from_millis(least) && pause <= Duration::from_millis(2_000), "{pause:?}");
-            health.failed(Rest::Failed, None, now);
-            assert_eq!(health.rests(now), Some((why, until)), "failures at the same moment count once");
+            health.failed(PauseReason::Failed, None, now);
+            assert_eq!(health.paused(now), Some((why, until)), "failures at the same moment count once");
             now = until;
-            assert_eq!(health.rests(now), None);
-            assert!(!health.failed(Rest::Failed, None, now));
+            assert_eq!(health.paused(now), None);
+            assert!(!health.failed(PauseReason::Failed, None, now));
             least = (least * 2).min(1_000);
         }
         assert!(health.answered() && !health.answered());
-        assert!(health.failed(Rest::Limited, None, now), "the endpoint was healthy again");
-        assert!(health.rests(now).is_some_and(|(_, until)| until - now <= Duration::from_millis(200)));
+        assert!(health.failed(PauseReason::Limited, None, now), "the endpoint was healthy again");
+        assert!(health.paused(now).is_some_and(|(_, until)| until - now <= Duration::from_millis(200)));
     }
 
     #[test]
-    fn it_is_spared_as_long_as_it_asks_within_bounds() {
+    fn a_requested_pause_is_honoured_within_bounds() {
         let (mut health, now) = health();
-        health.failed(Rest::Limited, Some(Duration::from_secs(3_600)), now);
-        assert_eq!(health.rests(now), Some((Rest::Limited, now + Duration::from_secs(2))));
+        health.failed(PauseReason::Limited, Some(Duration::from_secs(3_600)), now);
+        assert_eq!(health.paused(now), Some((PauseReason::Limited, now + Duration::from_secs(2))));
     }
 
     #[test]
-    fn it_is_set_aside_by_block_and_for_a_while() {
+    fn an_endpoint_is_set_aside_per_block_and_temporarily() {
         let (mut health, now) = health();
         let (one, two) = (B256::repeat_byte(1), B256::repeat_byte(2));
         assert!(health.set_aside(one, Aside::Unknown, now));

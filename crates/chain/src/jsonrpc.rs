@@ -35,7 +35,7 @@ impl Reply {
 }
 
 #[derive(Serialize)]
-struct Asked<'a> {
+struct WireRequest<'a> {
     jsonrpc: &'static str,
     id: u64,
     method: &'a str,
@@ -45,7 +45,7 @@ struct Asked<'a> {
 /// The JSON body of these requests, with ids from `first` on. Always an array, even for one request.
 pub(super) fn body(requests: &[&Request], first: u64) -> Result<String, serde_json::Error> {
     let asked = (first..).zip(requests).map(|(id, request)| {
-        Ok(Asked { jsonrpc: "2.0", id, method: request.method, params: serde_json::from_str(&request.params)? })
+        Ok(WireRequest { jsonrpc: "2.0", id, method: request.method, params: serde_json::from_str(&request.params)? })
     });
     serde_json::to_string(&asked.collect::<Result<Vec<_>, serde_json::Error>>()?)
 }
@@ -138,7 +138,7 @@ mod tests {
                 (prop::collection::vec(prop::option::of(any::<u32>()), count), order)
             })
         ) {
-            // What is None is left out; strangers' ids are in between.
+            // `None` entries are omitted, and unknown ids are mixed in.
             let mut packet: Vec<Value> = vec![result(9, &json!(1)), result(1_000, &json!(1))];
             let given = order.iter().filter_map(|index| Some((*index, answers.get(*index).copied()??)));
             packet.extend(given.map(|(index, answer)| result(10 + index as u64, &json!(answer))));

@@ -8,6 +8,8 @@
 mod batcher;
 mod behind;
 pub mod bindings;
+mod cadence;
+mod chain_id_check;
 mod clients;
 mod config;
 mod endpoint;
@@ -22,22 +24,20 @@ mod jsonrpc;
 mod logs;
 mod meters;
 mod metrics;
+mod mock_transport;
 mod pin_agreement;
-mod played;
 mod priority_queues;
 mod refused;
 mod request;
-mod rhythm;
 mod rpc;
 mod rules;
 mod searches;
 mod sets;
 mod slow;
-mod still;
+mod stall;
 mod storage_price;
 mod unreachable;
 mod url;
-mod whereabouts;
 
 pub use batcher::{Batcher, CALL_GAS};
 pub use clients::Clients;
@@ -46,14 +46,18 @@ pub use ditto_protocol::contracts::ContractsConfig;
 pub use ditto_protocol::operators::Settling;
 pub use evm::{CallsAt, EvmConfig, OwnCalls, Sender};
 pub use gathering::Gathering;
-pub use heads::{Head, Heads, still};
+pub use heads::{Head, Heads, stall};
 pub use logs::{LogEntry, LogFilter};
 pub use metrics::describe;
-pub use played::Played;
+pub use mock_transport::MockTransport;
 pub use request::{Anchor, Request, RpcError, at};
 pub use rpc::{Answer, Rpc};
 pub use rules::task_rule;
 pub use sets::{SetError, SetReader, TakesOver};
-pub use still::Still;
+pub use stall::Stall;
 pub use storage_price::StoragePrice;
 pub use url::{RpcUrl, list as urls};
+
+// Released names.
+#[doc(hidden)]
+pub use {heads::stall as still, mock_transport::MockTransport as Played, stall::Stall as Still};

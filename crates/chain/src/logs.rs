@@ -113,10 +113,10 @@ impl LogFilter {
             })
         };
         let entries: Option<Vec<_>> = logs.into_iter().map(entry).collect();
-        let mut entries = entries.ok_or_else(|| wrong("a log without its place in the chain, or removed".into()))?;
-        let astray =
+        let mut entries = entries.ok_or_else(|| wrong("a log is removed or has no position in the chain".into()))?;
+        let wrong_chain_error =
             |log: &&LogEntry| !self.admits(log) || (log.block_number == anchor.number && log.block_hash != anchor.hash);
-        if let Some(log) = entries.iter().find(astray) {
+        if let Some(log) = entries.iter().find(wrong_chain_error) {
             return Err(wrong(format!("a log of block {} that was not asked for", log.block_number)));
         }
         entries.sort_by_key(|log| (log.block_number, log.log_index));
@@ -128,7 +128,7 @@ impl LogFilter {
             _ => false,
         });
         if twice {
-            return Err(wrong("two logs in one place, or of two blocks of one number".into()));
+            return Err(wrong("two logs have the same position, or two blocks the same number".into()));
         }
         Ok(entries)
     }

@@ -1,4 +1,4 @@
-//! The metrics of one endpoint, which exist from its start on.
+//! The metrics of one endpoint, registered when it is created.
 
 use std::collections::HashMap;
 

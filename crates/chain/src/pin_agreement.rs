@@ -26,7 +26,7 @@ const REMEMBERED: usize = 8;
 #[derive(Debug, Default)]
 pub(super) struct Agreed(VecDeque<B256>);
 
-/// What an endpoint has at a block number.
+/// An endpoint's block at a given number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum BlockAt {
     /// This block.
@@ -106,7 +106,7 @@ impl Rpc {
         let mut answers = vec![None; endpoints.len()];
         let mut asked = FuturesUnordered::new();
         for (at, endpoint) in endpoints.iter().enumerate() {
-            if endpoint.health().rests(now).is_none() && !endpoint.whereabouts.is_left_out(now) {
+            if endpoint.health().paused(now).is_none() && !endpoint.chain_id_check.is_left_out(now) {
                 let endpoints = endpoints.clone();
                 // A separate task, so that a late answer still marks its endpoint as available.
                 let answer = tokio::spawn(async move {
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn most_win_and_else_the_first() {
+    fn the_majority_wins_and_the_first_endpoint_breaks_ties() {
         let lacks = Some(BlockAt::Lacks);
         assert_eq!(count(&[has(A), has(B), has(B)]), Some((B, vec![(0, Aside::Contradicts)])));
         assert_eq!(count(&[has(A), has(B)]), Some((A, vec![(1, Aside::Contradicts)])));
@@ -160,7 +160,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_winner_has_most_and_whoever_has_another_is_aside(answers in prop::collection::vec(0u8..5, 1..8)) {
+        fn the_winner_has_most_votes_and_dissenters_are_set_aside(answers in prop::collection::vec(0u8..5, 1..8)) {
             let answers: Vec<_> = answers.into_iter().map(|kind| match kind {
                 0 => None,
                 1 => Some(BlockAt::Lacks),

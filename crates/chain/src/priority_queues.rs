@@ -6,8 +6,8 @@
 //! and remembered: next time it goes straight to the last lane, which holds only slow requests.
 //!
 //! The slower lanes use some of an endpoint's permits, and never all of them for long. So each request is sent
-//! three times at most. A node that answers nobody, or is slow for everybody, gets each request once: retries would
-//! only make it slower.
+//! three times at most. A node that is down, or slow for all requests, gets each request once: retries would only
+//! make it slower.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -31,7 +31,7 @@ pub(super) struct Waiting {
 }
 
 impl Waiting {
-    fn tell(self, answer: Answer) {
+    fn respond(self, answer: Answer) {
         // The caller may have given up and then needs no answer.
         drop(self.asker.send(answer));
     }
@@ -42,24 +42,24 @@ struct Lane {
     /// Most requests in a batch.
     batch: usize,
     /// Permits for batches in flight.
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     /// The lanes after this one. The last is for requests that are known to be slow.
     next: Vec<mpsc::Sender<Waiting>>,
 }
 
 /// Starts the lanes, and returns the sender of the first one. Dropping it ends them. Needs a tokio runtime.
 pub(super) fn start(rpc: &Arc<Rpc>, batch: usize) -> mpsc::Sender<Waiting> {
-    let places = rpc.limits().concurrency;
-    let slow = open(rpc, 1, places.div_ceil(4), Vec::new());
-    let alone = open(rpc, 1, places.div_ceil(2), vec![slow.clone()]);
-    let few = open(rpc, batch.div_ceil(PARTS), places.div_ceil(2), vec![alone, slow.clone()]);
+    let permits = rpc.limits().concurrency;
+    let slow = open(rpc, 1, permits.div_ceil(4), Vec::new());
+    let alone = open(rpc, 1, permits.div_ceil(2), vec![slow.clone()]);
+    let few = open(rpc, batch.div_ceil(PARTS), permits.div_ceil(2), vec![alone, slow.clone()]);
     // Sized for the current endpoints. Each endpoint also has its own limit, including those that a reload adds.
-    open(rpc, batch, places.saturating_mul(rpc.width()), vec![few, slow])
+    open(rpc, batch, permits.saturating_mul(rpc.width()), vec![few, slow])
 }
 
-fn open(rpc: &Arc<Rpc>, batch: usize, places: usize, next: Vec<mpsc::Sender<Waiting>>) -> mpsc::Sender<Waiting> {
+fn open(rpc: &Arc<Rpc>, batch: usize, permits: usize, next: Vec<mpsc::Sender<Waiting>>) -> mpsc::Sender<Waiting> {
     let (queue, waiting) = mpsc::channel(rpc.limits().queue);
-    let lane = Lane { rpc: rpc.clone(), batch, places: Arc::new(Semaphore::new(places)), next };
+    let lane = Lane { rpc: rpc.clone(), batch, permits: Arc::new(Semaphore::new(permits)), next };
     tokio::spawn(gather(Arc::new(lane), waiting));
     queue
 }
@@ -80,7 +80,7 @@ async fn gather(lane: Arc<Lane>, mut queue: mpsc::Receiver<Waiting>) {
                 continue;
             }
             if waiting.since.elapsed() > patience {
-                waiting.tell(Err(RpcError::Late { chain: lane.rpc.chain() }));
+                waiting.respond(Err(RpcError::Late { chain: lane.rpc.chain() }));
                 continue;
             }
             match lane.next.last() {
@@ -90,7 +90,7 @@ async fn gather(lane: Arc<Lane>, mut queue: mpsc::Receiver<Waiting>) {
         }
         for together in by_block.into_values() {
             // The semaphore is never closed.
-            let Ok(place) = lane.places.clone().acquire_owned().await else { return };
+            let Ok(place) = lane.permits.clone().acquire_owned().await else { return };
             let lane = lane.clone();
             tokio::spawn(async move {
                 lane.ask(together).await;
@@ -109,7 +109,7 @@ impl Lane {
             self.rpc.ask_each(&requests, true).await
         };
         if let Some(answers) = answers {
-            together.into_iter().zip(answers).for_each(|(waiting, answer)| waiting.tell(answer));
+            together.into_iter().zip(answers).for_each(|(waiting, answer)| waiting.respond(answer));
         } else if let Some(next) = self.next.first() {
             together.into_iter().for_each(|waiting| self.pass_on(next, waiting));
         }
@@ -118,7 +118,7 @@ impl Lane {
     /// Moves a request to another lane. If that lane is full, the answer would come too late.
     fn pass_on(&self, lane: &mpsc::Sender<Waiting>, waiting: Waiting) {
         if let Err(TrySendError::Full(waiting) | TrySendError::Closed(waiting)) = lane.try_send(waiting) {
-            waiting.tell(Err(RpcError::Late { chain: self.rpc.chain() }));
+            waiting.respond(Err(RpcError::Late { chain: self.rpc.chain() }));
         }
     }
 }

@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_client_s_words_are_known_and_a_contract_s_are_not() {
+    fn client_batch_errors_are_recognised_and_reverts_are_not() {
         let many = |most| Some(InParts::TooMany(most));
         for (error, meant) in [
             (json!({ "code": -32600, "message": "batch too large" }), many(None)),

@@ -2,7 +2,7 @@
 //!
 //! Operators can only agree if they agree on which errors are *data*. An error that depends on chain and block
 //! alone is [`RpcError::Reverted`], and every operator gets it. Every other error is a local problem. So the list
-//! of errors that count as data is fixed; a client with other words makes its operator abstain, never disagree.
+//! of errors that count as data is fixed; a client with other messages makes its operator abstain, never disagree.
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes};
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn what_follows_from_the_chain_is_data() {
+    fn deterministic_execution_errors_are_data() {
         let data = Bytes::from(vec![0xab, 0xcd]);
         for (json, expected) in [
             (json!({ "code": 3, "message": "execution reverted: no", "data": "0xabcd" }), &data),
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_node_lacks_is_not() {
+    fn node_errors_are_not_data() {
         for (code, message) in [
             (-32000, "out of gas"),
             (-32003, "EVM error: OutOfGas(Basic)"),
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rate_limit_is_told_from_what_is_worded_like_one() {
+    fn rate_limits_are_distinguished_from_similar_errors() {
         let limit = |code: i64, message: &str| {
             is_rate_limit(&serde_json::from_value(json!({ "code": code, "message": message })).unwrap())
         };

@@ -1,6 +1,6 @@
 //! JSON-RPC to one chain's endpoints, in batches.
 //!
-//! Endpoints are tried in the order of the configuration, except those that pause after a failure or lack the block
+//! Endpoints are tried in the configured order, except those that are backing off or are missing the block
 //! in question. If one does not answer, the next one is tried. For requests about no particular block, an
 //! endpoint's error is final. For others, the endpoint may lack the block, so the next ones are tried too. Requests
 //! about no particular block that were sent together are answered by one endpoint.
@@ -13,18 +13,18 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
 use backon::{BackoffBuilder, ExponentialBuilder};
-use ditto_evm::{Call, Course, Override, Place};
+use ditto_evm::{Call, GasProfile, Override, StateKey};
 use parking_lot::RwLock;
 use serde_json::value::RawValue;
 
 use super::endpoint::{Endpoint, Fault, guards};
 use super::evm::Evm;
 use super::headers::Headers;
-use super::health::{Aside, Rest};
+use super::health::{Aside, PauseReason};
 use super::jsonrpc::{Reply, block_hash};
 use super::pin_agreement::Agreed;
 use super::request::is_rate_limit;
-use super::{Anchor, ChainConfig, Played, Request, RpcConfigError, RpcError, RpcLimits};
+use super::{Anchor, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
 
 /// The result of a request, as JSON.
 pub type Answer = Result<Box<RawValue>, RpcError>;
@@ -38,7 +38,7 @@ pub struct Rpc {
     timeout: Duration,
     pub(super) limits: RpcLimits,
     pub(super) agreed: tokio::sync::Mutex<Agreed>,
-    pub(super) played: Option<Arc<dyn Played>>,
+    pub(super) mock_transport: Option<Arc<dyn MockTransport>>,
     pub(super) headers: Arc<Headers>,
     /// Runs calls at pins and heads.
     pub(super) evm: Option<Arc<Evm>>,
@@ -57,11 +57,29 @@ impl Rpc {
     ///
     /// # Errors
     /// As [`Self::new`].
-    pub fn playing(chain: u64, config: &ChainConfig, played: Arc<dyn Played>) -> Result<Self, RpcConfigError> {
-        Self::of(chain, config, Some(played))
+    pub fn with_transport(
+        chain: u64,
+        config: &ChainConfig,
+        mock_transport: Arc<dyn MockTransport>,
+    ) -> Result<Self, RpcConfigError> {
+        Self::of(chain, config, Some(mock_transport))
     }
 
-    fn of(chain: u64, config: &ChainConfig, played: Option<Arc<dyn Played>>) -> Result<Self, RpcConfigError> {
+    // Released name.
+    #[doc(hidden)]
+    pub fn playing(
+        chain: u64,
+        config: &ChainConfig,
+        transport: Arc<dyn MockTransport>,
+    ) -> Result<Self, RpcConfigError> {
+        Self::with_transport(chain, config, transport)
+    }
+
+    fn of(
+        chain: u64,
+        config: &ChainConfig,
+        mock_transport: Option<Arc<dyn MockTransport>>,
+    ) -> Result<Self, RpcConfigError> {
         metrics::counter!("ditto_rpc_pins_outvoted_total", "chain" => chain.to_string()).increment(0);
         let limits = config.limits;
         for (field, least, value) in [
@@ -90,14 +108,21 @@ impl Rpc {
         let headers = Arc::new(Headers::new(chain));
         Ok(Self {
             chain,
-            endpoints: RwLock::new(Endpoint::all(chain, &config.rpc, timeout, &limits, batch, played.as_ref())?),
+            endpoints: RwLock::new(Endpoint::all(
+                chain,
+                &config.rpc,
+                timeout,
+                &limits,
+                batch,
+                mock_transport.as_ref(),
+            )?),
             batch,
             timeout,
             limits,
             agreed: Default::default(),
             // Simulated chains have no state to deliver.
-            evm: played.is_none().then(|| Evm::new(chain, config.evm, limits.batch_bytes, headers.clone())),
-            played,
+            evm: mock_transport.is_none().then(|| Evm::new(chain, config.evm, limits.batch_bytes, headers.clone())),
+            mock_transport,
             headers,
         })
     }
@@ -218,9 +243,9 @@ impl Rpc {
         let mut last = None;
         while !open.is_empty() {
             let Some((endpoint, at)) = next(&endpoints, block, &tried) else {
-                // All endpoints were tried. If one only wants fewer requests, it is tried again later.
-                let spared = endpoints.iter().filter_map(|endpoint| endpoint.health().rests(Instant::now()));
-                let until = spared.filter(|(why, _)| *why == Rest::Limited).map(|(_, until)| until).min();
+                // All endpoints were tried. A rate-limited one is tried again later.
+                let spared = endpoints.iter().filter_map(|endpoint| endpoint.health().paused(Instant::now()));
+                let until = spared.filter(|(why, _)| *why == PauseReason::Limited).map(|(_, until)| until).min();
                 if until.is_some() && last.is_none() {
                     last = Some(Fault::Limited(None));
                 }
@@ -235,7 +260,7 @@ impl Rpc {
                 *tried = true;
             }
             let asked: Vec<_> = open.iter().filter_map(|index| requests.get(*index).copied()).collect();
-            let fits = asked.len() <= endpoint.room(&asked);
+            let fits = asked.len() <= endpoint.capacity(&asked);
             let asking = async { if fits { self.ask_of(endpoint, &asked, yields).await } else { Err(Fault::TooMany) } };
             match asking.await {
                 Ok(replies) => {
@@ -272,7 +297,7 @@ impl Rpc {
                 }
                 Err(fault @ (Fault::TooLarge | Fault::TooMany)) if asked.len() > 1 => {
                     let half = asked.len().div_ceil(2);
-                    let most = if matches!(fault, Fault::TooMany) { endpoint.room(&asked).min(half) } else { half };
+                    let most = if matches!(fault, Fault::TooMany) { endpoint.capacity(&asked).min(half) } else { half };
                     let parts = asked.chunks(most).map(|part| Box::pin(self.ask_chunk(part.to_vec(), yields)));
                     let parts = futures::future::join_all(parts).await.into_iter().collect::<Option<Vec<_>>>()?;
                     for (index, answer) in std::mem::take(&mut open).into_iter().zip(parts.into_iter().flatten()) {
@@ -388,7 +413,7 @@ impl Rpc {
         block: B256,
         gas: u64,
         request: impl Fn(&[u8]) -> Request,
-    ) -> Vec<Option<(Bytes, Course)>> {
+    ) -> Vec<Option<(Bytes, GasProfile)>> {
         let Some(evm) = &self.evm else { return vec![None; data.len()] };
         let changed = Override { code: Some(evm.overriding(code.clone())), ..Override::default() };
         let overrides = BTreeMap::from([(to, changed)]);
@@ -397,13 +422,13 @@ impl Rpc {
         evm.run_each(&self.endpoints(), block, calls, |call| request(&call.data)).await
     }
 
-    /// Whether the headers known here show that a block is an ancestor of another one; `None` if they do not tell.
+    /// Whether a block is an ancestor of another, by the cached headers; `None` if they are insufficient.
     #[must_use]
     pub fn descends(&self, block: BlockNumHash, from: BlockNumHash) -> Option<bool> {
         self.headers.descends(block, from)
     }
 
-    /// What a call by block hash does, contract by contract; `None` where this process cannot run it.
+    /// The call trace of a call by block hash; `None` if it cannot run locally.
     pub async fn trace(&self, request: &Request) -> Option<Vec<ditto_evm::Step>> {
         self.evm.as_ref()?.trace(&self.endpoints(), request).await
     }
@@ -415,23 +440,23 @@ impl Rpc {
         }
     }
 
-    /// Calls at this pin will read these places: they are fetched with what else is missing, and so is all that earlier calls
-    /// read beside them.
-    pub fn expect(&self, pin: B256, places: impl Iterator<Item = Place>) {
+    /// Announces state entries that calls at this pin will read. The next load fetches them, along with the entries
+    /// that earlier calls read together with them.
+    pub fn expect(&self, pin: B256, places: impl Iterator<Item = StateKey>) {
         if let Some(evm) = &self.evm {
             evm.expect(pin, places);
         }
     }
 
-    /// The operations of these senders will be tried at this pin. For those that are new or rare here, what other accounts read of their own is
-    /// fetched with what else is missing.
+    /// Announces senders whose operations will be dry-run at this pin. For new or rarely seen senders, the next load
+    /// fetches the storage slots predicted from other accounts.
     pub fn expect_senders(&self, pin: B256, senders: impl Iterator<Item = super::Sender>) {
         if let Some(evm) = &self.evm {
             evm.expect_senders(pin, senders);
         }
     }
 
-    /// Calls at this block will run here, too: several parts of a process ask about each new head.
+    /// Lets calls at this head run locally too: several components query each new head.
     pub(super) fn follows(&self, head: B256) {
         if let Some(evm) = &self.evm {
             evm.follow(head);
@@ -448,7 +473,7 @@ impl Rpc {
     }
 }
 
-/// Divides what is sent into batches of at most `most`, with about so many bytes.
+/// Splits items into batches of at most `most` items and about `bytes` bytes.
 pub(super) fn batches<T>(mut all: &[T], most: usize, bytes: usize, length_of: impl Fn(&T) -> usize) -> Vec<&[T]> {
     let mut batches = Vec::new();
     while !all.is_empty() {
@@ -471,20 +496,20 @@ pub(super) fn next<'e>(
     tried: &[bool],
 ) -> Option<(&'e Endpoint, usize)> {
     let now = Instant::now();
-    // If all are on other chains, one of them says so.
-    let lost = endpoints.iter().all(|endpoint| endpoint.whereabouts.is_left_out(now));
-    let here = |endpoint: &Endpoint| lost || !endpoint.whereabouts.is_left_out(now);
+    // If all are on the wrong chain, try one anyway to get its error.
+    let lost = endpoints.iter().all(|endpoint| endpoint.chain_id_check.is_left_out(now));
+    let here = |endpoint: &Endpoint| lost || !endpoint.chain_id_check.is_left_out(now);
     let untried = || (0..).zip(endpoints).filter(|(at, one)| here(one) && !tried.get(*at).is_some_and(|tried| *tried));
     let alone = endpoints.len() == 1;
     let usable = |endpoint: &Endpoint| alone || !endpoint.health().is_aside(block, now);
-    let well = untried().find(|(_, endpoint)| endpoint.health().rests(now).is_none() && usable(endpoint));
+    let well = untried().find(|(_, endpoint)| endpoint.health().paused(now).is_none() && usable(endpoint));
     let failed = || {
         let resting = untried().filter(|(_, endpoint)| block.is_none() || usable(endpoint));
         let resting = resting.filter_map(|(at, endpoint)| {
-            let rest = endpoint.health().rests(now);
+            let rest = endpoint.health().paused(now);
             match rest {
-                Some((Rest::Limited, _)) => None,
-                Some((Rest::Failed, until)) => Some((until, at, endpoint)),
+                Some((PauseReason::Limited, _)) => None,
+                Some((PauseReason::Failed, until)) => Some((until, at, endpoint)),
                 None => Some((now, at, endpoint)),
             }
         });

@@ -1,8 +1,8 @@
 //! Searches for logs that begin at about the same time share their requests: workflows wait for the same event, and their
 //! operations end in events of one contract.
 //!
-//! Filters are joined if they differ in one list at most, and if all of them together name hardly fewer blocks. So nobody's
-//! search makes others wait for much more than they asked for.
+//! Filters are merged if they differ in at most one list and their block ranges nearly cover the merged range. So no
+//! caller waits for much more data than it requested.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 
 use super::{Batcher, LogEntry, LogFilter, RpcError};
 
-/// How long the first search waits for others, and how often: until nobody came.
+/// How long the first search waits for others, and how often at most. Waiting ends when no new search arrives.
 const WAIT: Duration = Duration::from_millis(2);
 const MOST_WAITS: usize = 5;
 /// Most values in a list. geth accepts 1,000.
@@ -97,8 +97,8 @@ fn groups(waiting: Vec<Search>) -> Vec<Group> {
 }
 
 impl Group {
-    /// Gives each caller its part of the logs. If that fails, each search is made alone, so that none suffers from its
-    /// neighbours.
+    /// Gives each caller its part of the logs. If the merged request fails, each search is retried alone, so that one
+    /// cannot fail the others.
     async fn settle(mut self, node: &Batcher) {
         let Some(anchor) = self.searches.first().map(|search| search.anchor) else { return };
         let found = tokio::select! {
@@ -125,7 +125,7 @@ impl Group {
     }
 }
 
-/// A filter for everything that these admit, and for little else.
+/// A filter that matches everything that these two match, and little else.
 fn join(one: &LogFilter, other: &LogFilter) -> Option<LogFilter> {
     let (from, to) = (one.from.min(other.from), one.to.max(other.to));
     let blocks = |from: u64, to: u64| (to - from.min(to)).saturating_add(1);
@@ -184,7 +184,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_joined_filter_admits_what_either_admits(
+        fn a_joined_filter_matches_the_logs_of_both(
             filters in prop::collection::vec((0u8..3, 0u8..3, 0u8..3, 0u64..20, 0u64..5), 2),
             (address, topic, other, block_number) in (1u8..3, 1u8..3, 1u8..3, 0u64..25),
         ) {

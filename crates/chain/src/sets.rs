@@ -1,13 +1,13 @@
 //! Reads operator sets from OBLS.
 //!
-//! A set never changes once committed, so it is read once and kept; who is jailed is read with every look, because a
-//! jailed operator counts zero in every set. A set's election seed is the hash of a block a little after the one in
-//! which it froze: nobody who joined could know it. A new set takes over when it has settled, a number of blocks or seconds later that
-//! exceeds the chain's finality; until then the one before goes on. So which set it is follows from the pin alone.
-//! Who rests from performing is read from the power source, where stake gives power.
+//! A committed set never changes, so it is read once and cached. The jailed members are read on every lookup, because
+//! a jailed operator counts zero in every set. A set's election seed is the hash of a block shortly after the one in
+//! which it froze, so no member could know it when joining. A new set takes over once it has settled, after a number
+//! of blocks or seconds that exceeds the chain's finality; until then the previous set stays in force. So the pin
+//! alone determines the set. Where stake gives power, suspended performers are read from the power source.
 //!
-//! Most looks find the same set as the last one, and so ask the same questions. These go out together, because a slot
-//! waits for the answers.
+//! Most lookups find the same set as the last one, and so make the same calls. These are sent in one batch, because
+//! the slot waits for the answers.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -54,7 +54,7 @@ pub enum SetError {
     Rpc(#[from] RpcError),
 }
 
-/// The moment at which a set takes over.
+/// The block or time at which a set takes over.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TakesOver {
     /// At this block.
@@ -90,7 +90,7 @@ impl std::fmt::Display for TakesOver {
 }
 
 /// Most consecutive sets that may have been withdrawn.
-const LOOKED_BACK: u32 = 4;
+const MAX_WITHDRAWN: u32 = 4;
 
 #[derive(Debug)]
 pub struct SetReader {
@@ -100,23 +100,23 @@ pub struct SetReader {
     known: Mutex<HashMap<u32, Arc<OperatorSet>>>,
     /// The times of the blocks with the commits of settled sets.
     committed: Mutex<HashMap<u32, u64>>,
-    /// The calls of the last look.
-    asked: Mutex<Vec<Asked>>,
+    /// The calls of the last lookup.
+    asked: Mutex<Vec<ContractCall>>,
 }
 
 /// A contract, and the data of a call to it.
-type Asked = (Address, Vec<u8>);
+type ContractCall = (Address, Vec<u8>);
 
 /// Calls of OBLS and its power source at one block, with the answers so far.
-struct Look<'a> {
+struct Lookup<'a> {
     reader: &'a SetReader,
     block: B256,
-    told: BTreeMap<Asked, Answer>,
+    told: BTreeMap<ContractCall, Answer>,
     /// The calls that were needed.
-    asked: Vec<Asked>,
+    asked: Vec<ContractCall>,
 }
 
-impl Look<'_> {
+impl Lookup<'_> {
     async fn call<C: SolCall>(&mut self, call: &C) -> Result<C::Return, RpcError> {
         self.call_to(self.reader.obls, call).await
     }
@@ -131,8 +131,8 @@ impl Look<'_> {
         rpc.returned::<C>(to, answer)
     }
 
-    /// Who rests from performing, and until when. Nobody does where the power source is a key of governance, or a contract
-    /// of an earlier release.
+    /// The suspended performers, with the end of each suspension. Empty if the power source is a governance key, or a
+    /// contract of an earlier release.
     async fn resting(&mut self) -> Result<BTreeMap<Address, u64>, RpcError> {
         let source = self.call(&OBLS::powerSourceCall {}).await?;
         match self.call_to(source, &restingCall {}).await {
@@ -142,7 +142,7 @@ impl Look<'_> {
         }
     }
 
-    /// Ends the look, and remembers its calls for the next one.
+    /// Ends the lookup, and remembers its calls for the next one.
     fn end(self) {
         *self.reader.asked.lock() = self.asked;
     }
@@ -162,38 +162,38 @@ impl SetReader {
         Self { rpc, obls, settling: settling.into(), known, committed, asked }
     }
 
-    /// Begins a look at a block with the calls of the last look.
-    async fn look(&self, block: B256) -> Look<'_> {
+    /// Begins a lookup at a block by repeating the calls of the last one.
+    async fn lookup(&self, block: B256) -> Lookup<'_> {
         let calls = self.asked.lock().clone();
         let requests = calls.iter().map(|(to, data)| Request::call(*to, data, block)).collect();
         let answers = if calls.is_empty() { Vec::new() } else { self.rpc.ask_all(requests).await };
-        Look { reader: self, block, told: calls.into_iter().zip(answers).collect(), asked: Vec::new() }
+        Lookup { reader: self, block, told: calls.into_iter().zip(answers).collect(), asked: Vec::new() }
     }
 
-    /// The set in force at a block, with its jailed operators at power zero, and who rests from performing.
+    /// The set in force at a block, with its suspended performers, and its jailed operators at power zero.
     ///
     /// # Errors
     /// When there is no usable set, or the endpoint did not answer.
     pub async fn current(&self, head: &Head) -> Result<Arc<OperatorSet>, SetError> {
-        let mut look = self.look(head.hash).await;
-        let current = self.in_force(&mut look, head).await?;
-        let resting = look.resting().await?;
-        look.end();
-        Ok(rested(current, &resting))
+        let mut lookup = self.lookup(head.hash).await;
+        let current = self.in_force(&mut lookup, head).await?;
+        let resting = lookup.resting().await?;
+        lookup.end();
+        Ok(with_suspensions(current, &resting))
     }
 
-    async fn in_force(&self, look: &mut Look<'_>, head: &Head) -> Result<Arc<OperatorSet>, SetError> {
-        let mut id = look.call(&OBLS::currentSetIdCall {}).await?;
+    async fn in_force(&self, lookup: &mut Lookup<'_>, head: &Head) -> Result<Arc<OperatorSet>, SetError> {
+        let mut id = lookup.call(&OBLS::currentSetIdCall {}).await?;
         loop {
             if id == 0 {
                 return Err(SetError::None { obls: self.obls });
             }
-            let info = look.call(&OBLS::setOfCall { setId: id }).await?;
+            let info = lookup.call(&OBLS::setOfCall { setId: id }).await?;
             let from = self.takes_over(id, info.createdAtBlock, head).await?;
             // The set's seed must exist under either rule.
             if from.by(head) && info.createdAtBlock.saturating_add(SEED_DELAY) <= head.number {
-                let id = in_office(look, id).await?;
-                return self.set_in(look, id).await;
+                let id = newest_accepted(lookup, id).await?;
+                return self.set_in(lookup, id).await;
             }
             if id == 1 {
                 return Err(SetError::Unsettled { id, from });
@@ -202,7 +202,7 @@ impl SetReader {
         }
     }
 
-    /// The moment at which the set that was committed in block `committed` takes over, read at a later block. The
+    /// The block or time at which the set that was committed in block `committed` takes over, read at a later block. The
     /// result is the same at every block that has the commit.
     ///
     /// # Errors
@@ -232,14 +232,14 @@ impl SetReader {
     /// # Errors
     /// As [`Self::current`].
     pub async fn accepted(&self, head: &Head) -> Result<(Arc<OperatorSet>, Option<Arc<OperatorSet>>), SetError> {
-        let mut look = self.look(head.hash).await;
-        let current = self.in_force(&mut look, head).await?;
+        let mut lookup = self.lookup(head.hash).await;
+        let current = self.in_force(&mut lookup, head).await?;
         let before = current.id.saturating_sub(1);
-        let accepted = before > 0 && look.call(&OBLS::isAcceptedCall { setId: before }).await?;
-        let before = if accepted { Some(self.set_in(&mut look, before).await?) } else { None };
-        let resting = look.resting().await?;
-        look.end();
-        Ok((rested(current, &resting), before.map(|set| rested(set, &resting))))
+        let accepted = before > 0 && lookup.call(&OBLS::isAcceptedCall { setId: before }).await?;
+        let before = if accepted { Some(self.set_in(&mut lookup, before).await?) } else { None };
+        let resting = lookup.resting().await?;
+        lookup.end();
+        Ok((with_suspensions(current, &resting), before.map(|set| with_suspensions(set, &resting))))
     }
 
     /// A set by its id.
@@ -247,11 +247,11 @@ impl SetReader {
     /// # Errors
     /// As [`Self::current`].
     pub async fn set(&self, id: u32, block: B256) -> Result<Arc<OperatorSet>, SetError> {
-        let mut look = Look { reader: self, block, told: BTreeMap::new(), asked: Vec::new() };
-        self.set_in(&mut look, id).await
+        let mut lookup = Lookup { reader: self, block, told: BTreeMap::new(), asked: Vec::new() };
+        self.set_in(&mut lookup, id).await
     }
 
-    async fn set_in(&self, look: &mut Look<'_>, id: u32) -> Result<Arc<OperatorSet>, SetError> {
+    async fn set_in(&self, lookup: &mut Lookup<'_>, id: u32) -> Result<Arc<OperatorSet>, SetError> {
         if id == 0 {
             return Err(SetError::None { obls: self.obls });
         }
@@ -259,13 +259,13 @@ impl SetReader {
         let set = match known {
             Some(set) => set,
             None => {
-                let set = Arc::new(self.read(id, look.block).await?);
+                let set = Arc::new(self.read(id, lookup.block).await?);
                 self.known.lock().insert(id, set.clone());
                 tracing::info!(set = id, members = set.members.len(), power = set.total_power, "operator set read");
                 set
             }
         };
-        let jailed = look.call(&OBLS::jailedOfCall { setId: id }).await?;
+        let jailed = lookup.call(&OBLS::jailedOfCall { setId: id }).await?;
         // One bit per member, in words of 256 bits.
         let is_jailed = |index: usize| jailed.get(index / 256).is_some_and(|word| word.bit(index % 256));
         if !(0..set.members.len()).any(is_jailed) {
@@ -299,16 +299,16 @@ impl SetReader {
     }
 }
 
-fn rested(set: Arc<OperatorSet>, resting: &BTreeMap<Address, u64>) -> Arc<OperatorSet> {
+fn with_suspensions(set: Arc<OperatorSet>, resting: &BTreeMap<Address, u64>) -> Arc<OperatorSet> {
     if resting.is_empty() { set } else { Arc::new(set.with_resting(resting)) }
 }
 
 /// The newest set up to this one that the contract accepts. If governance withdrew some, or gave sets more time than
 /// our number of blocks, the previous one is still in force. If the contract accepts none, this set is returned,
 /// because no other would be better.
-async fn in_office(look: &mut Look<'_>, newest: u32) -> Result<u32, SetError> {
-    for id in (newest.saturating_sub(LOOKED_BACK).max(1)..=newest).rev() {
-        if look.call(&OBLS::isAcceptedCall { setId: id }).await? {
+async fn newest_accepted(lookup: &mut Lookup<'_>, newest: u32) -> Result<u32, SetError> {
+    for id in (newest.saturating_sub(MAX_WITHDRAWN).max(1)..=newest).rev() {
+        if lookup.call(&OBLS::isAcceptedCall { setId: id }).await? {
             return Ok(id);
         }
     }

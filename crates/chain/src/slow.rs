@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn what_took_long_is_known_at_another_block_and_nothing_else_is() {
+    fn only_slow_requests_are_recognised_at_another_block() {
         let slow = Slow::default();
         slow.note(&call(1, 1));
         assert!(slow.knows(&call(1, 2)) && !slow.knows(&call(2, 1)));
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn no_more_is_remembered_than_there_is_room_for() {
+    fn the_set_of_slow_requests_is_bounded() {
         let slow = Slow::default();
         for number in 0..=REMEMBERED {
             slow.note(&Request::new("eth_getBalance", &json!([number, "latest"])));

@@ -16,10 +16,10 @@ const USUAL: u64 = 22_100;
 const SEEN: u64 = 1 << 24;
 /// Gas of other calls: about a block's, and less than nodes allow.
 const WHOLE: u64 = 30_000_000;
-/// The most gas for an operation's calls if they are tried with [`SEEN`].
+/// The most gas for an operation's calls if the dry run has [`SEEN`] gas.
 const MOST_CALL_GAS: u64 = 14_000_000;
 
-/// What a new storage slot costs, in gas.
+/// The cost of a new storage slot, in gas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StoragePrice(pub u64);
 
@@ -46,7 +46,7 @@ impl StoragePrice {
         usual.saturating_add(slots * more)
     }
 
-    /// Gas of the calls that try operations.
+    /// Gas limit of dry-run calls.
     #[must_use]
     pub fn trial_gas(self) -> u64 {
         if self.is_dear() { SEEN } else { WHOLE }

@@ -4,7 +4,7 @@ use std::error::Error;
 
 use alloy::transports::http::reqwest;
 
-/// What the errors of TLS say, which are written for programmers, and what they mean.
+/// Fragments of TLS errors, each with an explanation for operators.
 const CERTIFICATES: [(&str, &str); 4] = [
     ("certificate expired", "its certificate has expired, by this machine's clock: renew it, or correct the clock"),
     ("not valid yet", "its certificate is not valid yet, by this machine's clock: correct the clock"),

@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_be_a_credential_is_never_shown() {
+    fn possible_credentials_are_never_shown() {
         for (url, shown) in [
             ("http://127.0.0.1:8545", "http://127.0.0.1:8545"),
             ("http://127.0.0.1:8545/", "http://127.0.0.1:8545/"),

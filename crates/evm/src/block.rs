@@ -37,7 +37,7 @@ struct Fields {
 }
 
 impl Block {
-    /// Reads the result of `eth_getBlockByHash`; `None` if it lacks a field that calls can see.
+    /// Parses the result of `eth_getBlockByHash`; `None` if a field that calls can see is missing.
     #[must_use]
     pub fn read(json: &str) -> Option<Self> {
         let fields: Fields = serde_json::from_str(json).ok()?;

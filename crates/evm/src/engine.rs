@@ -19,7 +19,7 @@ use revm::interpreter::{
 
 use crate::trace::Trace;
 use crate::view::{UNKNOWN_NONCE, View};
-use crate::{Block, Call, Course, Elsewhere, Limits, Outcome, Place, Rules, State, Step};
+use crate::{Block, Call, Elsewhere, GasProfile, Limits, Outcome, Rules, State, StateKey, Step};
 
 type Machine<'call> = MainnetEvm<MainnetContext<View<'call>>>;
 type Running<'now, 'call> = InstructionContext<'now, MainnetContext<View<'call>>, EthInterpreter>;
@@ -39,29 +39,29 @@ thread_local! {
 /// Runs a call on a block's state. It blocks for as long as the call's gas lasts: at worst some tenths of a second.
 #[must_use]
 pub fn call(call: &Call, block: &Block, rules: Rules, state: &dyn State, limits: &Limits) -> Outcome {
-    call_with_course(call, block, rules, state, limits).0
+    call_with_gas_profile(call, block, rules, state, limits).0
 }
 
-/// Like [`call`], and says how the call depended on its gas.
+/// Like [`call`], and also returns how the call depended on its gas.
 #[must_use]
-pub fn call_with_course(
+pub fn call_with_gas_profile(
     call: &Call,
     block: &Block,
     rules: Rules,
     state: &dyn State,
     limits: &Limits,
-) -> (Outcome, Course) {
-    let mut course = Course::default();
-    let outcome = run(call, block, rules, state, limits, &mut course, None).unwrap_or_else(Outcome::Elsewhere);
-    (outcome, course)
+) -> (Outcome, GasProfile) {
+    let mut gas_profile = GasProfile::default();
+    let outcome = run(call, block, rules, state, limits, &mut gas_profile, None).unwrap_or_else(Outcome::Elsewhere);
+    (outcome, gas_profile)
 }
 
-/// Runs a call and notes its steps, in the order in which they begin. With state that is missing, they are those of a run
-/// with guesses.
+/// Runs a call and records its steps in the order in which they begin. If state is missing, the steps are based on
+/// guessed values.
 #[must_use]
 pub fn trace(call: &Call, block: &Block, rules: Rules, state: &dyn State, limits: &Limits) -> (Outcome, Vec<Step>) {
     let mut trace = Trace::default();
-    let outcome = run(call, block, rules, state, limits, &mut Course::default(), Some(&mut trace));
+    let outcome = run(call, block, rules, state, limits, &mut GasProfile::default(), Some(&mut trace));
     (outcome.unwrap_or_else(Outcome::Elsewhere), trace.steps)
 }
 
@@ -71,7 +71,7 @@ fn run(
     rules: Rules,
     state: &dyn State,
     limits: &Limits,
-    course: &mut Course,
+    gas_profile: &mut GasProfile,
     trace: Option<&mut Trace>,
 ) -> Result<Outcome, Elsewhere> {
     // Nodes differ in what they give a call that names no gas, so its result cannot depend on it.
@@ -126,8 +126,8 @@ fn run(
     machine.instruction.insert_instruction(opcode::BLOBBASEFEE, Instruction::new(blob_base_fee), 0);
     machine.instruction.insert_instruction(opcode::GAS, Instruction::new(gas_left), GAS_PRICE);
     machine.instruction.insert_instruction(opcode::KECCAK256, Instruction::new(keccak), KECCAK_PRICE);
-    let result = Calls { trace, course, depth: 0, of: PhantomData }.run(&mut machine);
-    if course.deepest < KEPT_FRAMES {
+    let result = Calls { trace, gas_profile, depth: 0, of: PhantomData }.run(&mut machine);
+    if gas_profile.deepest < KEPT_FRAMES {
         FRAMES.set(Some(machine.frame_stack));
     }
     let places = std::mem::take(&mut machine.ctx.journaled_state.db_mut().lacks);
@@ -136,7 +136,7 @@ fn run(
         return outcome;
     }
     // An account that has code is not empty, and no block's hash is.
-    let may_be_empty = places.iter().all(|place| matches!(place, Place::Account(_) | Place::Slot(..)));
+    let may_be_empty = places.iter().all(|place| matches!(place, StateKey::Account(_) | StateKey::Slot(..)));
     let if_empty = match outcome {
         Ok(Outcome::Returned(data)) if may_be_empty => Some(Ok(data)),
         Ok(Outcome::Reverted(data)) if may_be_empty => Some(Err(data)),
@@ -145,7 +145,7 @@ fn run(
     Ok(Outcome::Lacks { places, if_empty })
 }
 
-/// What the engine's result says of the call.
+/// Converts revm's result.
 fn ended(
     result: Result<ExecutionResult<HaltReason>, EVMError<Elsewhere>>,
     limits: &Limits,
@@ -180,7 +180,7 @@ fn blob_base_fee(context: Running<'_, '_>) -> InstructionExecResult {
     Err(InstructionResult::FatalExternalError)
 }
 
-/// GAS, and a note unless the next instruction passes it on.
+/// GAS; records the read unless the next instruction only forwards the gas.
 fn gas_left(context: Running<'_, '_>) -> InstructionExecResult {
     let next = context.interpreter.bytecode.opcode();
     if !matches!(next, opcode::CALL | opcode::CALLCODE | opcode::DELEGATECALL | opcode::STATICCALL) {
@@ -189,7 +189,7 @@ fn gas_left(context: Running<'_, '_>) -> InstructionExecResult {
     system::gas(context)
 }
 
-/// KECCAK256, and a note if it hashes two words.
+/// KECCAK256; records hashes of two words.
 fn keccak(context: Running<'_, '_>) -> InstructionExecResult {
     let Running { interpreter, host } = context;
     let (offset, length) = (interpreter.stack.peek(0)?, interpreter.stack.peek(1)?);
@@ -204,10 +204,10 @@ fn keccak(context: Running<'_, '_>) -> InstructionExecResult {
     Ok(())
 }
 
-/// Runs calls: transactions that nobody pays for, and that stop where only the node knows how they go on.
+/// Runs calls as transactions without fees, and aborts where only the node can continue.
 struct Calls<'notes, 'call> {
     trace: Option<&'notes mut Trace>,
-    course: &'notes mut Course,
+    gas_profile: &'notes mut GasProfile,
     /// The depth of the contract that began last and has not ended.
     depth: usize,
     of: PhantomData<View<'call>>,
@@ -216,7 +216,7 @@ struct Calls<'notes, 'call> {
 impl<'call> Calls<'_, 'call> {
     fn begin(&mut self, evm: &mut Machine<'call>, next: &FrameInit) -> Result<(), EVMError<Elsewhere>> {
         self.depth = next.depth;
-        self.course.deepest = self.course.deepest.max(next.depth);
+        self.gas_profile.deepest = self.gas_profile.deepest.max(next.depth);
         if let Some(trace) = &mut self.trace {
             trace.begin(&evm.ctx, next);
         }
@@ -235,7 +235,7 @@ impl<'call> Calls<'_, 'call> {
             trace.end(result);
         }
         if !result.instruction_result().is_ok_or_revert() {
-            self.course.heeded_gas(self.depth);
+            self.gas_profile.record_gas_read(self.depth);
         }
         self.depth = self.depth.saturating_sub(1);
         // The calling contract could go on, and return something that no node would.
@@ -261,7 +261,7 @@ impl<'call> Handler for Calls<'_, 'call> {
         loop {
             let ran = evm.frame_run()?;
             if std::mem::take(&mut evm.ctx.journaled_state.db_mut().read_gas) {
-                self.course.heeded_gas(self.depth);
+                self.gas_profile.record_gas_read(self.depth);
             }
             let result = match ran {
                 ItemOrResult::Item(next) => {

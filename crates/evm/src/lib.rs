@@ -3,20 +3,20 @@
 //! ```text
 //!   params of eth_call ─► Call ─┐
 //!   the block's header ─► Block ┼─► call() ─► Returned, Reverted   the answer
-//!   chain and fork     ─► Rules ┤             Lacks                what to fetch before trying again
+//!   chain and fork     ─► Rules ┤             Lacks                the state to fetch before trying again
 //!   accounts and slots ─► State ┘             Elsewhere            only the node can answer this one
 //! ```
 //!
-//! The engine fetches nothing. It runs on the state that its caller has. Where something is missing, it runs on as if there
-//! were nothing on the chain either, and names all such places. If there is nothing, the call has its result.
+//! The engine fetches nothing; it runs on the caller's state. It treats missing entries as empty, continues, and lists
+//! them all. If they turn out to be empty on the chain, the result stands.
 //!
 //! The answer is a function of call, header, rules and state alone, so every operator gets the same one. Where it would
 //! depend on anything else, [`Outcome::Elsewhere`] says so, and the node answers, as it does for operators without this
 //! engine. Time and memory are bounded by the call's gas and by [`Limits`].
 
 mod block;
-mod course;
 mod engine;
+mod gas_profile;
 mod native;
 mod outcome;
 mod probe;
@@ -27,11 +27,18 @@ mod trace;
 mod view;
 
 pub use block::Block;
-pub use course::Course;
-pub use engine::{call, call_with_course, trace};
+pub use engine::{call, call_with_gas_profile, trace};
+pub use gas_profile::GasProfile;
 pub use outcome::{Elsewhere, Limits, Outcome};
-pub use probe::{Nothing, probe};
+pub use probe::{EmptyState, probe};
 pub use request::{Call, Override, Storage};
 pub use rules::{Fork, Rules};
-pub use state::{Account, Code, Place, State};
+pub use state::{Account, Code, State, StateKey};
 pub use trace::{End, Step};
+
+// Released names.
+#[doc(hidden)]
+pub use {
+    engine::call_with_gas_profile as call_with_course, gas_profile::GasProfile as Course, probe::EmptyState as Nothing,
+    state::StateKey as Place,
+};

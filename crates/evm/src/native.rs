@@ -1,4 +1,4 @@
-//! What chains run outside of their contracts: precompiles.
+//! Precompiles and other code that nodes run natively.
 //!
 //! Base is an OP chain, but calls need no EVM of its own. They pay no L1 fee, L1's attributes and Base's clock are
 //! storage of plain contracts, and its rules are Osaka's. Two things differ. Some precompiles take only short inputs, and

@@ -1,9 +1,9 @@
-//! What becomes of a call, and what it may use.
+//! The outcome and resource limits of a call.
 
 use alloy_core::primitives::Bytes;
 use revm::database_interface::DBErrorMarker;
 
-use crate::Place;
+use crate::StateKey;
 
 /// The result of trying to answer a call.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,10 +14,10 @@ pub enum Outcome {
     Reverted(Bytes),
     /// State is missing.
     Lacks {
-        /// Each place once. With them, the call may still ask for more.
-        places: Vec<Place>,
-        /// How the call ends if there is nothing at any of these places: an operation writes to many for the first time.
-        /// The data that it returns, or reverts with.
+        /// The missing entries, without duplicates. Once they are loaded, the call may need more.
+        places: Vec<StateKey>,
+        /// The return or revert data if all these entries are empty, which is common: an operation writes many slots
+        /// for the first time.
         if_empty: Option<Result<Bytes, Bytes>>,
     },
     /// The node has to answer.
@@ -73,7 +73,7 @@ impl Elsewhere {
 // The state's view and the frames stop a run with it.
 impl DBErrorMarker for Elsewhere {}
 
-/// What one call may use. A call that needs more goes to the node, so no limit changes an answer.
+/// Resource limits of one call. A call that needs more goes to the node, so no limit changes an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// Most gas.

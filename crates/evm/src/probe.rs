@@ -1,4 +1,4 @@
-//! Shows by which rules nodes run calls, without the name or the date of a fork.
+//! Fingerprints the EVM rules of a node, without knowing the name or date of a fork.
 //!
 //! The probe runs every instruction and calls every precompile, each with little gas, and returns the hash of what that cost
 //! and of whether it succeeded. A fork that changes a price, or brings an instruction or a precompile, gives another hash.
@@ -12,8 +12,8 @@ use revm::bytecode::opcode::{
 
 use crate::{Account, Code, State};
 
-/// The code's parts: it begins with a jump, runs one instruction when it calls itself, has a place for each instruction, and then
-/// the loops.
+/// Code offsets: an initial jump, the routine that runs one instruction on a self-call, a table with an entry per
+/// instruction, and the loops.
 const RUN_ONE: u8 = 10;
 const PLACES: u16 = 33;
 const LOOPS: u16 = PLACES + 4 * 256;
@@ -43,7 +43,7 @@ pub fn probe(chain: u64) -> Bytes {
         code.extend([JUMPDEST, if is_left_out { JUMPDEST } else { instruction }, STOP, STOP]);
     }
 
-    // What is left of the gas shows what the transaction itself costs.
+    // The remaining gas reveals the transaction's intrinsic cost.
     code.extend([JUMPDEST, GAS, PUSH1, 0x40, MSTORE, PUSH0]);
     let again = here(&code);
     code.extend([JUMPDEST, DUP1, PUSH1, 2, SHL, PUSH2, places, places_low, ADD, PUSH0, MSTORE]);
@@ -75,19 +75,19 @@ pub fn probe(chain: u64) -> Bytes {
 
 /// From the gas before a call and its success: twice what it cost, and one more if it succeeded.
 const COST: [u8; 8] = [SWAP1, GAS, SWAP1, SUB, PUSH1, 1, SHL, OR];
-/// Writes the cost to the memory at the place of this round, and counts the round.
+/// Writes the cost to this round's memory offset, and increments the round.
 const NOTE: [u8; 11] = [DUP2, PUSH1, 5, SHL, PUSH1, 0x60, ADD, MSTORE, PUSH1, 1, ADD];
 
-/// The position of what follows.
+/// The offset of the next instruction.
 fn here(code: &[u8]) -> [u8; 2] {
     u16::try_from(code.len()).unwrap_or(u16::MAX).to_be_bytes()
 }
 
-/// A state without anything. The probe's result does not depend on a chain's state.
+/// An empty state. The probe's result does not depend on a chain's state.
 #[derive(Clone, Copy, Debug)]
-pub struct Nothing;
+pub struct EmptyState;
 
-impl State for Nothing {
+impl State for EmptyState {
     fn account(&self, _: Address) -> Option<Account> {
         Some(Account::default())
     }
@@ -120,7 +120,7 @@ mod tests {
         let changed = Override { code: Some(Code::new(probe(chain))), ..Override::default() };
         let call =
             Call { to: Some(AT), gas: Some(30_000_000), overrides: BTreeMap::from([(AT, changed)]), ..Call::default() };
-        match crate::call(&call, &Block::default(), rules, &Nothing, &Limits::default()) {
+        match crate::call(&call, &Block::default(), rules, &EmptyState, &Limits::default()) {
             Outcome::Returned(hash) if hash.len() == 32 => hash,
             outcome => panic!("{outcome:?}"),
         }

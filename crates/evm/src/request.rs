@@ -78,7 +78,7 @@ impl Call {
         Self::read_with(params, &Code::new)
     }
 
-    /// Like [`Self::read`], with another way to [`Code::new`]: who tries many operations with the same code can keep it.
+    /// Like [`Self::read`], with a replacement for [`Code::new`], so that the caller can cache analysed code.
     ///
     /// # Errors
     /// As [`Self::read`].
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_known_is_left_to_the_node() {
+    fn unknown_parameters_are_left_to_the_node() {
         let call = json!({ "to": Address::ZERO });
         for params in [
             json!([]),

@@ -1,4 +1,4 @@
-//! Which rules a chain follows at a block, and what its nodes do differently in `eth_call`.
+//! A chain's EVM rules at a block, and the differences between its nodes in `eth_call`.
 
 use revm::primitives::hardfork::SpecId;
 
@@ -65,7 +65,7 @@ impl Rules {
         }
     }
 
-    /// What BASEFEE returns in a call without a gas price.
+    /// The result of BASEFEE in a call without a gas price.
     pub(crate) fn base_fee(self, block: &Block) -> u64 {
         match self.nodes {
             Nodes::Ethereum | Nodes::Base => 0,

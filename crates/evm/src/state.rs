@@ -3,9 +3,9 @@
 use alloy_core::primitives::{Address, B256, Bytes, KECCAK256_EMPTY, U256};
 use revm::bytecode::Bytecode;
 
-/// A part of a block's state that a call reads.
+/// Identifies an entry of a block's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Place {
+pub enum StateKey {
     /// An account.
     Account(Address),
     /// The code with this hash, which this account has.
@@ -33,8 +33,8 @@ pub trait State {
 /// An account without its code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Account {
-    /// `None`: more than zero, but not known. Only calls in which the account creates a contract need it, and go
-    /// elsewhere then.
+    /// `None`: non-zero, but unknown. Only calls in which the account creates a contract need it, and they are left to
+    /// the node.
     pub nonce: Option<u64>,
     pub balance: U256,
     /// Keccak-256 of its code; that of nothing for an account without code.

@@ -1,4 +1,4 @@
-//! What a call did, contract by contract: for people who want to know why it fails.
+//! Call traces, for diagnosing failures.
 
 use alloy_core::primitives::{Address, Bytes, U256};
 use revm::context::ContextTr;

@@ -5,12 +5,12 @@ use revm::bytecode::Bytecode;
 use revm::database_interface::Database;
 use revm::state::AccountInfo;
 
-use crate::{Account, Block, Call, Elsewhere, Override, Place, Rules, State, Storage};
+use crate::{Account, Block, Call, Elsewhere, Override, Rules, State, StateKey, Storage};
 
 /// Stands for a nonce that is not known. No account gets that far.
 pub(crate) const UNKNOWN_NONCE: u64 = 1 << 62;
-/// Most missing places that one run lists. A call that lacks so much has gone astray with its guesses.
-const MOST_LACKS: usize = 4_096;
+/// Most missing entries that one run lists. A call that misses more has been misled by guessed values.
+const MAX_MISSING: usize = 4_096;
 
 pub(crate) struct View<'call> {
     pub call: &'call Call,
@@ -19,15 +19,15 @@ pub(crate) struct View<'call> {
     pub state: &'call dyn State,
     /// The accounts with code that was not given with them, and its hash.
     pub coded: Vec<(B256, Address)>,
-    pub lacks: Vec<Place>,
+    pub lacks: Vec<StateKey>,
     /// The running contract has read its gas for another purpose than to pass it on.
     pub read_gas: bool,
 }
 
 impl View<'_> {
-    /// Notes that this is missing, and returns the guess.
-    fn lack<T: Default>(&mut self, place: Place) -> Result<T, Elsewhere> {
-        if self.lacks.len() == MOST_LACKS {
+    /// Records a missing entry, and returns the guessed value.
+    fn lack<T: Default>(&mut self, place: StateKey) -> Result<T, Elsewhere> {
+        if self.lacks.len() == MAX_MISSING {
             return Err(Elsewhere::TooLarge);
         }
         self.lacks.push(place);
@@ -49,7 +49,7 @@ impl Database for View<'_> {
         }
         let account: Account = match self.state.account(address) {
             Some(account) => account,
-            None => self.lack(Place::Account(address))?,
+            None => self.lack(StateKey::Account(address))?,
         };
         let mut info = AccountInfo {
             nonce: account.nonce.unwrap_or(UNKNOWN_NONCE),
@@ -75,10 +75,10 @@ impl Database for View<'_> {
         if let Some(code) = self.state.code(hash) {
             return Ok(code.0);
         }
-        let missing = |place: &Place| matches!(place, Place::Code(_, missing) if *missing == hash);
+        let missing = |place: &StateKey| matches!(place, StateKey::Code(_, missing) if *missing == hash);
         match self.coded.iter().find(|(of, _)| *of == hash).map(|(_, address)| *address) {
             // Many accounts have the same code.
-            Some(address) if !self.lacks.iter().any(missing) => self.lack(Place::Code(address, hash)),
+            Some(address) if !self.lacks.iter().any(missing) => self.lack(StateKey::Code(address, hash)),
             _ => Ok(Bytecode::default()),
         }
     }
@@ -93,7 +93,7 @@ impl Database for View<'_> {
         }
         match self.state.slot(address, slot) {
             Some(word) => Ok(word),
-            None => self.lack(Place::Slot(address, slot)),
+            None => self.lack(StateKey::Slot(address, slot)),
         }
     }
 
@@ -103,7 +103,7 @@ impl Database for View<'_> {
         }
         match self.state.block_hash(number) {
             Some(hash) => Ok(hash),
-            None => self.lack(Place::BlockHash(number)),
+            None => self.lack(StateKey::BlockHash(number)),
         }
     }
 }

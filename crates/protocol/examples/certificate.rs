@@ -33,7 +33,7 @@ pub fn main() -> Result<(), KeyError> {
     let tasks = [Task { occurrence, op, terms, evidence: Vec::new(), run: B256::ZERO }];
     let proposal = B256::repeat_byte(3);
 
-    // What an attester signs when it approves the operation.
+    // The digest that an attester signs to approve the operation.
     let domain = SigningDomain { chain_id: 1, attestation_center: Address::ZERO, entry_point: Address::ZERO };
     let verdicts = VerdictVector(vec![Verdict::Approve]);
     let digest = domain.verdict_digest(proposal, &tasks, &verdicts);

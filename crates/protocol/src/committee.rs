@@ -4,11 +4,11 @@
 //! attesters. If more members are eligible than the cap allows, seats are drawn for every slot, by power: the line
 //! of all eligible power, in the set's order, is cut into as many equal stretches as there are seats, and one point
 //! is drawn on each. The member whose share contains the point gets the seat. Every unit of power has the same
-//! chance, and nobody's seats differ from its share by two or more. This varies less than independent draws, and
+//! chance, and no member's seats differ from its share by two or more. This varies less than independent draws, and
 //! favours no position in the set.
 //!
 //! The draw uses the powers at the snapshot. A member that is jailed later keeps its seats, but they count zero,
-//! both in the signed weight and in the total: what the others signed stays valid. Jailed weight beyond a third of
+//! both in the signed weight and in the total: the other signatures stay valid. Jailed weight beyond a third of
 //! all stays in the total. `contracts/src/Committee.sol` computes the same.
 
 use alloy_core::primitives::{B256, U256, keccak256};
@@ -21,7 +21,7 @@ use crate::verdict::VerdictVector;
 /// Most seats that the contract draws: each costs gas.
 pub const MAX_SEATS: u16 = 256;
 
-/// What a member may do for a slot's tasks.
+/// Whether a member's vote counts for a slot's tasks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Eligibility {
     /// Its vote counts.
@@ -34,7 +34,7 @@ pub enum Eligibility {
     Unseated,
 }
 
-/// The former name.
+// Released names.
 #[doc(hidden)]
 pub use Eligibility as Standing;
 
@@ -42,7 +42,7 @@ pub use Eligibility as Standing;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Electorate {
     rule: TaskRule,
-    standings: Vec<Eligibility>,
+    eligibilities: Vec<Eligibility>,
     weights: Vec<u128>,
     total: u128,
     /// The weight that thresholds are fractions of. Jailed weight is subtracted, up to a third of the whole, as in
@@ -63,27 +63,27 @@ impl Electorate {
             None => weights.clone_from_slice(set.frozen_powers()),
         }
         let mut jailed = 0u128;
-        let mut standings = Vec::with_capacity(weights.len());
+        let mut eligibilities = Vec::with_capacity(weights.len());
         for ((weight, member), frozen) in weights.iter_mut().zip(&set.members).zip(set.frozen_powers()) {
-            let standing = match () {
+            let eligibility = match () {
                 () if member.power == 0 => Eligibility::Powerless,
                 () if *frozen < rule.minimum_attester_power => Eligibility::BelowMinimum,
                 () if *weight == 0 => Eligibility::Unseated,
                 () => Eligibility::Attests,
             };
-            if standing == Eligibility::Powerless && *frozen >= rule.minimum_attester_power {
+            if eligibility == Eligibility::Powerless && *frozen >= rule.minimum_attester_power {
                 jailed = jailed.saturating_add(*weight);
             }
-            if standing != Eligibility::Attests {
+            if eligibility != Eligibility::Attests {
                 *weight = 0;
             }
-            standings.push(standing);
+            eligibilities.push(eligibility);
         }
         let total = weights.iter().fold(0, |sum: u128, weight| sum.saturating_add(*weight));
         let all = total.saturating_add(jailed);
         let whole = all - jailed.min(all / 3);
         let attesters = weights.iter().filter(|weight| **weight > 0).count();
-        Self { rule: *rule, standings, weights, total, whole, attesters, seats: drawn }
+        Self { rule: *rule, eligibilities, weights, total, whole, attesters, seats: drawn }
     }
 
     #[must_use]
@@ -91,10 +91,17 @@ impl Electorate {
         &self.rule
     }
 
-    /// What a member may do, by its index in the set.
+    /// A member's eligibility, by its index in the set.
+    #[must_use]
+    pub fn eligibility(&self, member: usize) -> Eligibility {
+        self.eligibilities.get(member).copied().unwrap_or(Eligibility::Powerless)
+    }
+
+    // Released name.
+    #[doc(hidden)]
     #[must_use]
     pub fn standing(&self, member: usize) -> Eligibility {
-        self.standings.get(member).copied().unwrap_or(Eligibility::Powerless)
+        self.eligibility(member)
     }
 
     /// The weight of a member's vote.

@@ -13,7 +13,7 @@ pub struct ContractsConfig {
     pub obls: Address,
     /// DittoHook: hands approved operations to the EntryPoint.
     pub hook: Address,
-    /// DittoValidatorModule: what smart accounts install.
+    /// DittoValidatorModule: the module that smart accounts install.
     pub validator_module: Address,
     /// WorkflowRegistry: code, policies and workflows.
     pub registry: Address,
@@ -28,7 +28,7 @@ impl ContractsConfig {
     }
 }
 
-/// What a network's id covers of its target chain ([`crate::network::NetworkConfig::id`]).
+/// The target chain's settings that are part of the network id ([`crate::network::NetworkConfig::id`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TargetChain {
     /// Ditto's contracts on it.

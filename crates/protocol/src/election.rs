@@ -4,8 +4,8 @@
 //! keccak256(seed ‖ slot ‖ rank). The seed is the hash of a block that came after the set froze and is final when
 //! the set takes over, so nobody could know it when joining. Rank 0 performs; rank r may propose after r delays.
 //!
-//! A member that rests keeps its place in the draw, and comes after all others. So a rest changes only slots in which that
-//! member was drawn, and however many rest, somebody performs.
+//! A suspended member stays in the draw, but ranks after all others. So a suspension changes only the slots in which
+//! that member was drawn, and a slot has a performer however many members are suspended.
 
 use alloy_core::primitives::{U256, keccak256};
 
@@ -20,8 +20,8 @@ pub fn performers(set: &OperatorSet, slot: Slot, ranks: usize) -> Vec<usize> {
     drawn
 }
 
-/// The performers of a slot, and behind them those that would be some if they did not rest. Nodes do not learn at the
-/// same moment that a rest begins or ends, so who only forwards or collects has to know them all.
+/// The performers of a slot, followed by the suspended members that would otherwise be performers. Nodes learn of a
+/// suspension's start and end at different times, so a node that forwards or collects must accept them all.
 #[must_use]
 pub fn candidates(set: &OperatorSet, slot: Slot, ranks: usize) -> Vec<usize> {
     let mut left: Vec<(usize, u128)> =
@@ -97,7 +97,7 @@ mod tests {
 
     /// Results of an independent implementation: `contracts/test/vectors/generate.cjs`.
     #[test]
-    fn performers_are_those_that_others_draw() {
+    fn performers_match_the_independent_vectors() {
         let vectors: Vectors =
             serde_json::from_str(include_str!("../../../contracts/test/vectors/election.json")).unwrap();
         assert_eq!(vectors.cases.len(), 13);
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn everybody_is_drawn_once_and_power_zero_never() {
+    fn members_are_drawn_once_and_never_with_zero_power() {
         let set = set(&[5, 0, 1, 9]);
         for slot in 0..200 {
             let mut drawn = performers(&set, slot, 10);
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn who_rests_comes_last_and_the_others_keep_their_order() {
+    fn suspended_members_rank_last_and_the_others_keep_their_order() {
         let all = set(&[5, 0, 1, 9, 4]);
         let resting = |members: &[u8]| {
             all.with_resting(&members.iter().map(|member| (Address::with_last_byte(*member), 1)).collect())
@@ -131,8 +131,8 @@ mod tests {
             let one = performers(&resting(&[0, 3]), slot, 4);
             assert_eq!(one, [others.clone(), rest].concat());
             assert_eq!(performers(&resting(&[0, 3]), slot, 2), others);
-            assert_eq!(performers(&resting(&[0, 2, 3, 4]), slot, 4), order, "somebody has to perform");
-            // Who does not know of the rest yet, or any more, elects candidates, too.
+            assert_eq!(performers(&resting(&[0, 2, 3, 4]), slot, 4), order, "a slot always has a performer");
+            // A node with an outdated view of suspensions also elects only candidates.
             let known = candidates(&resting(&[0, 3]), slot, 2);
             assert!(order[..2].iter().all(|member| known.contains(member)), "{known:?} {order:?}");
         }

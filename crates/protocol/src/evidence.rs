@@ -14,7 +14,7 @@ pub const PER_TRIGGER: usize = 4;
 /// Most observations of one task: a workflow has at most eight triggers.
 pub const MAX_OBSERVATIONS: usize = 32;
 
-/// What was observed.
+/// The kind of an observation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Observed {
     /// A log, by its index in the block; the digest is that of [`log_digest`].
@@ -116,7 +116,7 @@ mod tests {
         }
 
         #[test]
-        fn kinds_come_back(kind: u8, index: u64) {
+        fn kinds_round_trip(kind: u8, index: u64) {
             if let Some(observed) = Observed::from_parts(kind, index) {
                 prop_assert_eq!(observed.parts(), (kind, index));
             } else {

@@ -1,4 +1,4 @@
-//! The protocol of the Ditto Network: what operators sign, and when it is enough.
+//! The protocol of the Ditto Network: the messages that operators sign, and the quorum rules.
 //!
 //! In every slot, operators run the workflows that are due, and vote on the operations that result. When enough of
 //! them sign the same verdicts, one aggregated signature makes a *certificate*, and the contracts execute the
@@ -10,9 +10,9 @@
 //! 1. Time is divided into slots of equal length: [`clock`], § 1.
 //! 2. All nodes of a network share its rules, and so does its target chain: [`network`], [`edition`], [`contracts`], § 2 to 4.
 //! 3. A snapshot of the registered operators, with their power and keys, is in force in every slot: [`operators`], § 6.
-//! 4. It determines who may propose in the slot, by power and chance: [`election`], § 6.
+//! 4. The snapshot determines the slot's performers, at random and weighted by power: [`election`], § 6.
 //! 5. A workflow that is due in a slot is an occurrence, and executes at most once: [`occurrence`], § 3.
-//! 6. What made it due on a chain is evidence, which every operator observes itself: [`evidence`], § 3.
+//! 6. Its on-chain triggers leave evidence, which every operator observes itself: [`evidence`], § 3.
 //! 7. Its run becomes one ERC-4337 operation, and fixed rules set gas and fees: [`userop`], [`terms`],
 //!    § 5. A [`paymaster`] may pay for it.
 //! 8. The operation with its evidence and the proof of the computation is a task: [`task`], § 5.

@@ -209,7 +209,7 @@ impl NetworkConfig {
         if self.later().edition_2_from.is_some_and(|from| slot >= from) { Edition::Two } else { Edition::One }
     }
 
-    /// Whether the file's edition for a slot is not the announced one, so that nobody counts this node's votes.
+    /// Whether the configured edition for a slot differs from the announced one, so that this node's votes do not count.
     #[must_use]
     pub fn contradicts(&self, slot: Slot) -> bool {
         let announced = self.adopted.0.read().edition_2_from;
@@ -398,7 +398,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_announced_counts_at_once_everywhere_unless_the_file_says_something() {
+    fn announced_rules_apply_to_all_clones_unless_the_file_overrides_them() {
         let (silent, set) = (network(), NetworkConfig { edition_2_from: Some(9), ..network() });
         let stage = silent.clone();
         let later = Later { edition_2_from: Some(7), ..Later::default() };

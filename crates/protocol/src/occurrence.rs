@@ -75,7 +75,7 @@ impl std::fmt::Display for Occurrence {
 }
 
 /// The share of a workflow's waiting events that an operation has handled. The number that it spends contains the
-/// share, so the chain shows everybody which events the next run gets.
+/// share, so the chain records which events the next run gets.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Share {
@@ -133,10 +133,10 @@ impl Region {
         }
     }
 
-    /// The module's number of the word that begins with slot `place * slots()`.
+    /// The module's number of the word that begins with slot `index * slots()`.
     #[must_use]
-    pub fn word(self, workflow: WorkflowId, place: u64) -> U256 {
-        let first = place.saturating_mul(self.slots());
+    pub fn word(self, workflow: WorkflowId, index: u64) -> U256 {
+        let first = index.saturating_mul(self.slots());
         let code = match self {
             Self::Whole => Share::Whole.code(first),
             Self::Parts => Share::Idle.code(first),
@@ -145,10 +145,10 @@ impl Region {
     }
 
     /// The executions in such a word, in the order of their slots.
-    pub fn executed(self, place: u64, bits: U256) -> impl Iterator<Item = (Slot, Share)> {
+    pub fn executed(self, index: u64, bits: U256) -> impl Iterator<Item = (Slot, Share)> {
         let first = match self {
-            Self::Whole => Share::Whole.code(place * 256),
-            Self::Parts => Share::Idle.code(place * 128),
+            Self::Whole => Share::Whole.code(index * 256),
+            Self::Parts => Share::Idle.code(index * 128),
         };
         (0..256u64).filter(move |bit| bits.bit(usize::try_from(*bit).unwrap_or_default())).map(move |bit| {
             // A word begins where its code has eight zeros.
@@ -178,10 +178,10 @@ mod tests {
             {
                 prop_assert_eq!(Share::read(share.code(slot)), (slot, share));
                 let number: U256 = (U256::from(workflow) << 64) | U256::from(share.code(slot));
-                let place = slot / region.slots();
-                prop_assert_eq!(number >> 8, region.word(workflow, place));
+                let index = slot / region.slots();
+                prop_assert_eq!(number >> 8, region.word(workflow, index));
                 let bits = U256::ONE << (number.as_limbs()[0] & 0xff);
-                prop_assert_eq!(region.executed(place, bits).collect::<Vec<_>>(), [(slot, share)]);
+                prop_assert_eq!(region.executed(index, bits).collect::<Vec<_>>(), [(slot, share)]);
             }
         }
     }

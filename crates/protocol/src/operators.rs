@@ -1,4 +1,4 @@
-//! Operator sets: who may vote, with which power, under which set id.
+//! Operator sets: the voters and their power, under a set id.
 //!
 //! A set is a snapshot that the OBLS contract keeps; its order is the order of the bits in a certificate. Powers are
 //! at most 96 bits, so that sums and quorum products fit 128.
@@ -40,7 +40,7 @@ pub struct OperatorSet {
     pub randomness: B256,
     /// All members' power when the set froze, including that of members jailed later.
     frozen: Arc<[u128]>,
-    /// Members that rest from performing, with the Unix second at which that ends.
+    /// Suspended performers, with the Unix second at which each suspension ends.
     resting: BTreeMap<usize, u64>,
 }
 
@@ -85,14 +85,14 @@ impl OperatorSet {
         set
     }
 
-    /// A copy in which exactly these controllers rest from performing, until a Unix second each. They vote as before.
+    /// A copy in which exactly these controllers are suspended as performers, each until a Unix second. They still vote.
     #[must_use]
     pub fn with_resting(&self, resting: &BTreeMap<Address, u64>) -> Self {
         let until = |(index, member): (usize, &Member)| Some((index, *resting.get(&member.controller)?));
         Self { resting: self.members.iter().enumerate().filter_map(until).collect(), ..self.clone() }
     }
 
-    /// Members that rest from performing, by index, with the Unix second at which that ends.
+    /// Suspended performers, by index, with the Unix second at which each suspension ends.
     #[must_use]
     pub fn resting(&self) -> &BTreeMap<usize, u64> {
         &self.resting
@@ -111,14 +111,14 @@ impl OperatorSet {
     }
 
     /// The members with power, in the order in which they submit batches of this slot that the aggregator did not.
-    /// The set's own order, rotated by slot: everybody is first in turn, without coordination.
+    /// The set's own order, rotated by slot: each member is first in turn, without coordination.
     pub fn standbys(&self, slot: Slot) -> impl Iterator<Item = &Member> {
         let active: Vec<&Member> = self.members.iter().filter(|member| member.power > 0).collect();
         let first = usize::try_from(slot % (active.len() as u64).max(1)).unwrap_or_default();
         (0..active.len()).map(move |place| active[(first + place) % active.len()])
     }
 
-    /// The position in [`Self::standbys`] of the member with this delegated signer; `None` for a stranger.
+    /// The position in [`Self::standbys`] of the member with this delegated signer; `None` for an unknown signer.
     #[must_use]
     pub fn standby_rank(&self, slot: Slot, signer: Address) -> Option<usize> {
         self.standbys(slot).position(|member| member.signer == signer)
@@ -160,7 +160,7 @@ mod tests {
     use crate::bls::SecretKey;
 
     #[test]
-    fn a_key_sum_is_the_same_whichever_way_it_is_reckoned() {
+    fn a_key_sum_is_the_same_by_addition_and_subtraction() {
         let keys: Vec<_> = (1..=7).map(|seed| SecretKey::derive(&[seed; 32]).unwrap().public()).collect();
         let member = |key: &PublicKey| Member { controller: Address::ZERO, signer: Address::ZERO, power: 1, key: *key };
         let set = OperatorSet::new(1, keys.iter().map(member).collect(), B256::ZERO);
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn everybody_with_power_is_first_in_turn_and_nobody_shares_a_rank() {
+    fn standby_ranks_rotate_and_are_unique() {
         let member = |seed: u8, power| Member {
             controller: Address::with_last_byte(seed),
             signer: Address::with_last_byte(seed + 100),

@@ -1,6 +1,6 @@
 //! Paymasters (ERC-4337): contracts that pay for the operations of accounts.
 //!
-//! The EntryPoint asks the paymaster before the operation whether it pays, and tells it afterwards what it paid. All
+//! The EntryPoint asks the paymaster before the operation whether it pays, and reports the cost afterwards. All
 //! operators must build the same operation, so the data for the paymaster is published with the workflow, and is the
 //! same for every operation. Paymasters that want a new signature for each operation cannot be used.
 
@@ -9,7 +9,7 @@ use alloy_core::sol;
 use serde::{Deserialize, Serialize};
 
 sol! {
-    /// The EntryPoint's question to a paymaster before an operation. A session's policy names a paymaster by allowing
+    /// The EntryPoint's call to a paymaster before an operation. A session's policy names a paymaster by allowing
     /// this function of it.
     function validatePaymasterUserOp(
         (address, uint256, bytes, bytes, bytes32, uint256, bytes32, bytes, bytes) operation,
@@ -35,7 +35,7 @@ pub struct Paymaster {
     /// Gas for its work after the operation, such as charging the account in a token.
     #[serde(default)]
     pub post_op_gas: u64,
-    /// What it expects in each operation.
+    /// The data that it expects in each operation.
     #[serde(default, skip_serializing_if = "is_empty")]
     pub data: Bytes,
 }
@@ -80,7 +80,7 @@ fn is_empty(data: &Bytes) -> bool {
     data.is_empty()
 }
 
-/// Who pays for an operation.
+/// The payer of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Payer {
     /// The account: from its deposit at the EntryPoint, and then from its own ether.
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn what_names_no_paymaster_is_refused() {
+    fn invalid_paymaster_data_is_refused() {
         let good = paymaster().encode();
         assert_eq!(Paymaster::decode(&good[..HEAD - 1]), None);
         assert_eq!(Paymaster::decode(&[&[0; 20], &good[20..]].concat()), None, "the zero address");

@@ -59,7 +59,7 @@ pub fn hash_tasks(tasks: impl IntoIterator<Item = TaskHashes>) -> B256 {
     keccak256(words.concat())
 }
 
-/// keccak256 over the batch hashes: what a proposal's `tasks` commits to.
+/// keccak256 over the batch hashes: the value of a proposal's `tasks`.
 #[must_use]
 pub fn hash_batches(hashes: &[B256]) -> B256 {
     keccak256(hashes.concat())

@@ -1,4 +1,4 @@
-//! Finds out who signed a digest, and remembers it for the last proposals.
+//! Recovers the signer of a digest, and caches it for recent proposals.
 //!
 //! All batches of a proposal carry the same signature, and an operator that stands by for the aggregator checks each
 //! batch twice. Recovering the signer takes most of the time of such a check.
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_remembered_changes_no_answer() {
+    fn the_cache_changes_no_result() {
         // Any signature has some signer.
         let signature = Signature::new(U256::from(6), U256::from(9), false).as_bytes();
         let mut other = signature;

@@ -1,4 +1,4 @@
-//! Tasks: what a performer proposes and attesters judge.
+//! Tasks: the units that a performer proposes and attesters judge.
 //!
 //! A [`Task`] is the ERC-4337 operation for an [`Occurrence`], with the terms of its consent, the evidence that
 //! triggered it, and the proof of the computation.
@@ -35,7 +35,7 @@ impl Task {
         self.op.packed(&self.terms, self.occurrence)
     }
 
-    /// The same for the contract that tries single operations, whose bindings have their own type.
+    /// The same for the dry-run contract, whose bindings have their own type.
     #[must_use]
     pub fn packed_for_trial<T: From<PackedUserOperation>>(&self) -> T {
         self.packed().into()
@@ -57,7 +57,7 @@ impl Task {
 
     /// The proof of task: keccak256 over [`Self::run`], the hash of the evidence, and the terms with the
     /// occurrence. The performer signs it together with the operation's hash, which does not cover terms and
-    /// occurrence. So nobody who forwards a task can change any part of it. Without this, votes on changed terms
+    /// occurrence. So a peer that forwards a task cannot change any part of it. Without this, votes on changed terms
     /// would make honest attesters look like forgers.
     #[must_use]
     pub fn proof(&self) -> B256 {
@@ -67,7 +67,7 @@ impl Task {
 }
 
 /// The hashes by which a batch's hash covers a task ([`SigningDomain::hashes`](crate::consent::SigningDomain::hashes)).
-/// Whoever needs them several times computes them once, from the task itself.
+/// Callers that need them repeatedly compute them once, from the task itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TaskHashes {
     /// The userOpHash.

@@ -135,7 +135,7 @@ impl UserOperation {
         own.saturating_add(self.paymaster.as_ref().map_or(0, Paymaster::gas))
     }
 
-    /// Who pays for it.
+    /// The operation's payer.
     #[must_use]
     pub fn payer(&self) -> Payer {
         match &self.paymaster {

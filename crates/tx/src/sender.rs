@@ -25,7 +25,7 @@ const PAUSE: Duration = Duration::from_millis(250);
 const TRIES: usize = 5;
 /// Number of consecutive queries that show the nonce used but no receipt, after which another transaction is known
 /// to have used it.
-const LOST_LOOKS: usize = 4;
+const LOST_POLLS: usize = 4;
 /// EIP-7825: most gas of one transaction.
 pub const TRANSACTION_GAS: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GAS;
 
@@ -172,7 +172,7 @@ impl Sender {
         }
         let mut tries = 1;
         loop {
-            // Until an endpoint has the transaction, nobody else in this process gets a nonce.
+            // Until an endpoint has the transaction, no other sender in this process gets a nonce.
             let turn = match &self.account {
                 Some(account) => Some(account.turn(&self.rpc).await?),
                 None => None,
@@ -228,7 +228,7 @@ impl Sender {
     pub async fn send(&self, intent: &Intent, gas: u64) -> anyhow::Result<TransactionReceipt> {
         let sent = self.submit(intent, gas).await?;
         let mined = self.mined(&intent.what, sent).await;
-        // In any case: the owner of the nonces fills a nonce that stays unused.
+        // Whatever the result: the nonce owner fills a nonce that stays unused.
         if let Some(account) = &self.account {
             account.settled(sent.nonce);
         }
@@ -239,13 +239,13 @@ impl Sender {
     /// say no: behind one provider, one machine may know the nonce while another does not have the receipt yet, and
     /// signing again would then repeat the transaction.
     async fn is_mined(&self, sent: Sent) -> Result<bool, RpcError> {
-        for _ in 1..LOST_LOOKS {
-            if self.look(sent).await?.0.is_some() {
+        for _ in 1..LOST_POLLS {
+            if self.poll(sent).await?.0.is_some() {
                 return Ok(true);
             }
             tokio::time::sleep(PAUSE).await;
         }
-        Ok(self.look(sent).await?.0.is_some())
+        Ok(self.poll(sent).await?.0.is_some())
     }
 
     async fn mined(&self, what: &str, sent: Sent) -> anyhow::Result<TransactionReceipt> {
@@ -254,7 +254,7 @@ impl Sender {
         let mut lost = 0;
         loop {
             let late = tokio::time::Instant::now() >= deadline;
-            match self.look(sent).await {
+            match self.poll(sent).await {
                 Ok((Some(receipt), _)) if receipt.status() => return Ok(receipt),
                 Ok((Some(_), _)) => bail!("{what}: transaction {hash} failed on the chain"),
                 Ok((None, count)) => lost = if count > nonce { lost + 1 } else { 0 },
@@ -262,7 +262,7 @@ impl Sender {
                 Err(_) => {}
             }
             // Not sent again automatically: the transaction that replaced it may have had the same purpose.
-            if lost == LOST_LOOKS {
+            if lost == LOST_POLLS {
                 bail!("{what}: another transaction took the nonce {nonce} of {hash}. If it is still needed, try again");
             }
             if late {
@@ -273,7 +273,7 @@ impl Sender {
     }
 
     /// The transaction's receipt, and the number of mined transactions of the account.
-    async fn look(&self, sent: Sent) -> Result<(Option<TransactionReceipt>, u64), RpcError> {
+    async fn poll(&self, sent: Sent) -> Result<(Option<TransactionReceipt>, u64), RpcError> {
         let receipt = Request::new("eth_getTransactionReceipt", &json!([sent.hash]));
         // Sent together, both queries reach the same endpoint; in this order, the second sees the same state or a
         // later one.

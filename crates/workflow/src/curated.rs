@@ -1,8 +1,8 @@
 //! Curated workflows: a session or a workflow names a curator instead of a policy or code.
 //!
 //! A curator announces versions of both under a name, in the contract `Curators`. The owner of an account publishes a
-//! [`Follow`] with that name, the version to begin with, a notice period for later ones, and what the owner permits at
-//! most. Its hash takes the place of the policy's in the session, and of the code's in the workflow. Operators read the
+//! [`Follow`] with that name, the initial version, a notice period for later ones, and the owner's outer limits.
+//! Its hash replaces the policy's in the session, and the code's in the workflow. Operators read the
 //! versions at each slot's pin, so all of them change to an update in the same slot.
 
 use alloy::primitives::{Address, B256, Bytes};
@@ -28,7 +28,7 @@ sol! {
     }
 }
 
-/// What an owner signs to follow a curator.
+/// The terms that an owner signs to follow a curator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Follow {
     /// The address that announces versions.
@@ -39,7 +39,7 @@ pub struct Follow {
     pub notice: u64,
     /// The number of the version that is in force from the beginning: the owner has read it.
     pub version: u64,
-    /// When it began to follow, in Unix seconds. What was withdrawn before never comes into force.
+    /// When the account began to follow, in Unix seconds. Versions withdrawn earlier never come into force.
     pub since: u64,
     /// Limits every version ([`Policy::within`]).
     pub within: Policy,
@@ -90,7 +90,7 @@ impl Follow {
     pub fn in_force(&self, versions: &[Version], time: u64) -> Option<InForce> {
         let is_in_force = |(number, version): &(u64, &Version)| {
             let from = self.applies_from(version);
-            // What is withdrawn later stays, because going back would come without notice.
+            // A version that is withdrawn later stays in force, because a rollback would come without notice.
             let waited = from <= time && (version.withdrawnAt == 0 || version.withdrawnAt >= from);
             *number == self.version || (*number > self.version && waited)
         };
@@ -203,7 +203,7 @@ mod tests {
             follow.in_force(&versions, time).map(|version| version.number)
         };
         assert_eq!([at(0, 2_650), at(0, 9_000)], [Some(2); 2], "it was in force when it was withdrawn");
-        assert_eq!([at(2_701, 2_701), at(2_701, 9_000)], [Some(1); 2], "who follows later never gets it");
+        assert_eq!([at(2_701, 2_701), at(2_701, 9_000)], [Some(1); 2], "a later follower never gets it");
         let early = announced(&[(1_000, 0), (2_000, 2_599)]);
         assert_eq!(follow().in_force(&early, 9_000).map(|version| version.number), Some(1), "withdrawn in time");
     }
@@ -222,7 +222,7 @@ mod tests {
         }
 
         #[test]
-        fn nothing_goes_back(
+        fn the_version_in_force_never_goes_back(
             history in proptest::collection::vec((1_u64..500, proptest::option::of(0_u64..1_500)), 1..9),
             version in 0_usize..9,
             later in 0_u64..2_000,

@@ -9,7 +9,7 @@ use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::task::WorkflowId;
 
 /// Longest sleep while waiting for a slot, so that a changed clock is noticed.
-const NAP: Duration = Duration::from_secs(1);
+const MAX_SLEEP: Duration = Duration::from_secs(1);
 /// How many slots a clock may go back without ending the wait. A synchronised clock is set back by less than a
 /// second.
 const BACK: Slot = 2;
@@ -20,7 +20,7 @@ pub async fn begins(clock: &SlotClock, slot: Slot) -> Slot {
     loop {
         match clock.current() {
             Some(current) if current >= slot || current.saturating_add(BACK) < slot => return current,
-            _ => tokio::time::sleep(clock.until(slot, 0).min(NAP)).await,
+            _ => tokio::time::sleep(clock.until(slot, 0).min(MAX_SLEEP)).await,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The last blocks of one kind on which calls run, and what they read there.
+//! The recent pins or heads on which calls run, with their loaded state.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -18,9 +18,9 @@ pub(super) struct Blocks {
 }
 
 impl Blocks {
-    /// Keeps this many blocks, and fetches at most so many places for each.
-    pub fn new(most: usize, places: usize) -> Self {
-        Self { most, recent: Arc::new(Recent::new(places)), last: Mutex::default() }
+    /// Keeps `most` blocks, and prefetches a limited number of state entries for each.
+    pub fn new(most: usize, keys: usize) -> Self {
+        Self { most, recent: Arc::new(Recent::new(keys)), last: Mutex::default() }
     }
 
     /// Adds a block; `None` if it is known.
@@ -47,7 +47,7 @@ impl Blocks {
         Arc::ptr_eq(&self.recent, &pinned.recent)
     }
 
-    /// Uses no state of these blocks any more: the node was caught lying.
+    /// Discards the state of these blocks, because the node returned false state.
     pub fn forget(&self) {
         self.lock().1.iter().for_each(|pinned| pinned.forget());
     }

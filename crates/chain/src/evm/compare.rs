@@ -1,7 +1,7 @@
 //! Compares answers with the node's: the first one to each kind of call, and some of the others.
 //!
-//! One difference is enough for the node to answer all calls until the next start: operators that do not find the same
-//! are useless to the network, and whoever is wrong, the others ask their nodes.
+//! After one mismatch, the node answers all calls until the next start. An operator that disagrees with its peers is
+//! useless to the network, and whichever side is wrong, the peers use their nodes' answers.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::jsonrpc::Reply;
 use crate::rpc::next;
 use crate::{Request, RpcError};
 
-/// Most comparisons at once: they must not take the node from others.
+/// Most concurrent comparisons, so that they do not crowd out other requests.
 const AT_ONCE: usize = 4;
 /// Kinds of calls that are remembered. When there are more, all are forgotten.
 const KINDS: usize = 8_192;
@@ -39,7 +39,7 @@ impl Kind {
     }
 }
 
-/// Which answers are compared, and how that went.
+/// Selects the answers to compare, and counts the results.
 pub(super) struct Checks {
     one_in: u32,
     known: Mutex<HashSet<Kind>>,
@@ -109,7 +109,7 @@ impl Evm {
     }
 }
 
-/// What a node's answer says of the call; `None` when it only says something of the node.
+/// The call's result in a node's reply; `None` if the reply is an error of the node itself.
 fn ran(chain: u64, reply: Reply) -> Option<Returned> {
     match reply {
         Reply::Result(result) => serde_json::from_str::<Bytes>(result.get()).ok().map(Ok),

@@ -2,16 +2,16 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Who runs the calls at pins, and how much state this process keeps for them. No value changes an answer.
+/// Where calls at pins run, and how much state this process keeps for them. No value changes an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct EvmConfig {
-    /// Who runs them.
+    /// Where calls run.
     pub calls: CallsAt,
     /// Most accounts and storage slots that are read at every pin because recent calls read them. 10,000 are some two
     /// requests, and a megabyte. For new accounts, up to twice as many are guessed.
     pub places: usize,
-    /// One call of so many is also sent to the node, to compare the answers; 0: only the first one of each kind.
+    /// One in this many calls is also sent to the node, to compare the answers; 0: only the first one of each kind.
     pub compare: u32,
 }
 

@@ -1,13 +1,13 @@
-//! Keeps calls from running here by rules that the chain has left behind.
+//! Prevents local execution under outdated fork rules.
 //!
-//! A fork has no sign of its own in the headers of some chains, and its name or date would have to be known before. So the node
-//! shows by which rules it runs calls: with a pin's state it is asked for the result of [`probe`], which must be the one that the
-//! rules known here give. Otherwise it runs the calls, at this block and until it shows known rules again.
+//! On some chains the headers do not reveal a fork, and its name or date cannot be known in advance. So each pin's
+//! state load also runs [`probe`] on the node, and the result must equal the local one. Otherwise the node runs the
+//! calls, from this block until the results match again.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use alloy::primitives::{Address, B256, address};
-use ditto_evm::{Block, Call, Nothing, Outcome, Rules, probe};
+use ditto_evm::{Block, Call, EmptyState, Outcome, Rules, probe};
 use metrics::Gauge;
 use parking_lot::Mutex;
 use serde_json::{Map, json};
@@ -24,11 +24,11 @@ const HEADS_TRUST: u64 = 60;
 
 pub(super) struct ForkGuard {
     chain: u64,
-    /// Blocks up to this time have known rules, because one of this time has.
+    /// Blocks up to this timestamp have known rules, because a block with this timestamp was checked.
     known_until: AtomicU64,
     /// The newest checked block has other rules.
     is_unknown: AtomicBool,
-    /// What the probe returns by the rules that were needed last.
+    /// The probe's expected result under the most recently used rules.
     expected: Mutex<Option<(Rules, B256)>>,
     unknown: Gauge,
 }
@@ -72,7 +72,9 @@ impl ForkGuard {
         }
         let call = Call::read(&self.request(B256::ZERO).params).ok()?;
         // This takes some milliseconds, once.
-        let Outcome::Returned(returned) = ditto_evm::call(&call, block, rules, &Nothing, &LIMITS) else { return None };
+        let Outcome::Returned(returned) = ditto_evm::call(&call, block, rules, &EmptyState, &LIMITS) else {
+            return None;
+        };
         let hash = B256::try_from(returned.as_ref()).ok()?;
         *expected = Some((rules, hash));
         Some(hash)
@@ -84,7 +86,7 @@ impl ForkGuard {
         if is_known {
             self.known_until.fetch_max(block.timestamp, Ordering::Relaxed);
         }
-        // Rules of the past say nothing of today's.
+        // An older block proves nothing about the current rules.
         if block.timestamp < newest || self.is_unknown.swap(!is_known, Ordering::Relaxed) != is_known {
             return;
         }

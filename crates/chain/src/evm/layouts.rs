@@ -1,8 +1,8 @@
-//! Where contracts keep an account's entries, learned from calls.
+//! Storage layouts of per-account entries, learned from calls.
 //!
-//! The first operation of an account reads what others did, but at its own address: its session, its deposit, its balance of a token. A
-//! call finds these places one after the other, and runs again after each load. With the layouts, they come with the first load. A wrong
-//! guess makes a load larger, and changes no answer.
+//! An account's first operation reads the same kinds of entries as other accounts: its session, its deposit, its token
+//! balance. A call discovers these slots one by one, and runs again after each load. With known layouts, the first
+//! load fetches them all. A wrong guess makes a load larger, but changes no answer.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -11,27 +11,27 @@ use std::sync::Arc;
 use alloy::primitives::map::HashMap;
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_evm::Place;
+use ditto_evm::StateKey;
 use parking_lot::{Mutex, MutexGuard};
 
 /// Most slots that are guessed for an account. Enough for its session, its own storage and some tokens.
 pub(super) const SLOTS: usize = 24;
 /// Most slots that are guessed in one load: one request. Calls wait for the load, and the next senders can wait for the next one.
 const AT_ONCE: usize = super::load::TOGETHER;
-/// A layout is used when it has this count, and one part in so many of the highest one. Others belong to a few workflows.
+/// A layout is used once it reaches this count and `1 / PART` of the highest count. Rarer ones serve few workflows.
 const COMMON: u32 = 3;
 const PART: u32 = 8;
 /// Most layouts that are counted. Then all counts are halved, and those that were seen once go.
 const COUNTED: usize = 1_024;
-/// Most slots of one call that are looked at, and most of its hashes: a stranger's loop may have thousands.
-const LOOKED_AT: usize = 64;
+/// Most slots and hashes of one call that are examined: an untrusted loop may produce thousands.
+const MAX_EXAMINED: usize = 64;
 const HASHES: usize = 256;
 /// Most slots of a struct in a mapping.
 const FIELDS: u8 = 16;
 /// Most mappings inside each other.
 const DEPTH: usize = 4;
 
-/// An account whose operation is about to be tried.
+/// An account whose operation is about to be dry-run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sender {
     pub account: Address,
@@ -122,8 +122,8 @@ impl Layout {
         Some((Self { contract, slot }, sender.account))
     }
 
-    fn place(&self, sender: Sender) -> Place {
-        Place::Slot(self.contract.unwrap_or(sender.account), self.slot.of(sender))
+    fn place(&self, sender: Sender) -> StateKey {
+        StateKey::Slot(self.contract.unwrap_or(sender.account), self.slot.of(sender))
     }
 }
 
@@ -131,7 +131,7 @@ impl Layout {
 #[derive(Debug, Default)]
 pub(super) struct Senders {
     keys: HashMap<Address, Address>,
-    /// In the order of their work, each with the number of layouts whose places were asked for.
+    /// In processing order, each with the number of layouts whose slots were requested.
     order: Vec<(Sender, usize)>,
     layouts: Vec<Arc<Layout>>,
 }
@@ -150,8 +150,8 @@ impl Senders {
         self.keys.get(&account).map(|key| Sender { account, key: *key })
     }
 
-    /// The next of their places that were not asked for yet.
-    pub fn guess(&mut self, layouts: &Layouts) -> Vec<Place> {
+    /// The senders' next predicted slots that were not requested yet.
+    pub fn guess(&mut self, layouts: &Layouts) -> Vec<StateKey> {
         if self.is_empty() {
             return Vec::new();
         }
@@ -178,7 +178,7 @@ pub(super) struct Layouts(Mutex<HashMap<Arc<Layout>, Seen>>);
 
 #[derive(Debug, Default)]
 struct Seen {
-    /// How often it came with another account than the time before.
+    /// How often the layout was seen with a different account than the previous time.
     count: u32,
     last: Address,
 }
@@ -187,7 +187,7 @@ impl Layouts {
     /// Learns from the slots with a value that a call read. An empty slot costs no second run, and most are never read again.
     pub fn learn(&self, slots: impl Iterator<Item = (Address, U256)>, hashes: &Hashes, senders: &Senders) {
         let layout = |(contract, slot)| Layout::of(contract, hashes.origin(slot, 0), senders);
-        let found: Vec<_> = slots.take(LOOKED_AT).filter_map(layout).collect();
+        let found: Vec<_> = slots.take(MAX_EXAMINED).filter_map(layout).collect();
         let mut known = self.lock();
         for (layout, account) in found {
             while known.len() >= COUNTED {
@@ -242,7 +242,7 @@ mod tests {
         hash
     }
 
-    /// What a sender's operation reads: a field of its session, a slot of its account, and slots that are not for every sender.
+    /// The reads of a sender's operation: a session field, a slot of its account, and slots that other senders do not read.
     fn reads(sender: Sender) -> (Vec<(Address, U256)>, Hashes) {
         let mut hashes = Hashes::default();
         let sessions = entry(&mut hashes, sender.account, U256::from(3));
@@ -259,20 +259,20 @@ mod tests {
     }
 
     #[test]
-    fn what_several_accounts_read_of_their_own_is_guessed_once_for_others() {
+    fn common_account_slots_are_guessed_once_for_new_senders() {
         let (layouts, known, mut new) = (Layouts::default(), senders(1..4), senders(9..10));
         learn(&layouts, &[1, 1, 1, 2, 8], &known);
         assert_eq!(new.guess(&layouts), [], "two accounts, and one that is no sender");
         learn(&layouts, &[3], &known);
         let (slots, _) = reads(sender(9));
-        let expected = BTreeSet::from([0, 3].map(|at| Place::Slot(slots[at].0, slots[at].1)));
+        let expected = BTreeSet::from([0, 3].map(|at| StateKey::Slot(slots[at].0, slots[at].1)));
         assert_eq!(BTreeSet::from_iter(new.guess(&layouts)), expected);
         assert_eq!(new.guess(&layouts), []);
         new.add([sender(10)].into_iter());
         assert_eq!(new.guess(&layouts).len(), 2);
     }
 
-    /// Accounts take turns so many times to read these slots of their own.
+    /// Lets alternating accounts read these slots of their own, `times` times.
     fn read_own(layouts: &Layouts, slots: std::ops::Range<u64>, times: usize) {
         for account in (1..4).map(Address::repeat_byte).cycle().take(times) {
             layouts.learn(slots.clone().map(|slot| (account, U256::from(slot))), &Hashes::default(), &senders(1..4));
@@ -297,7 +297,7 @@ mod tests {
             let slot = entry(&mut hashes, account, U256::ZERO);
             layouts.learn([(CONTRACT, slot)].into_iter(), &hashes, &named);
         }
-        assert!(matches!(senders(9..10).guess(&layouts)[..], [Place::Slot(CONTRACT, _)]));
+        assert!(matches!(senders(9..10).guess(&layouts)[..], [StateKey::Slot(CONTRACT, _)]));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Brings accounts and storage of a block from a node, thousands of them in one request.
+//! Fetches a block's accounts and storage from a node, thousands of entries per request.
 //!
 //! `eth_getProof` needs a request for every account, and `eth_getStorageAt` one for every slot; providers bill them one by
 //! one. `eth_call` reads them together: state overrides put code at each contract that returns the slots it is asked
@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use alloy::hex;
 use alloy::primitives::map::HashMap;
 use alloy::primitives::{Address, B256, Bytes, KECCAK256_EMPTY, U256, address};
-use ditto_evm::{Account, Code, Place};
+use ditto_evm::{Account, Code, StateKey};
 use parking_lot::Mutex;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
@@ -29,7 +29,7 @@ pub(super) const READ_ACCOUNTS: &str = "0x60005b3681101560205780358031828001523f
 /// Returns `EXTCODESIZE` and the code of the addresses in the call data.
 pub(super) const READ_CODES: &str =
     "0x600060005b36811015602b578035803b80845280600085602001843c9050602001820191506020016004565b506000f3";
-/// Most places in one request. A slot of its own contract costs some 5,000 gas to read, so these need half of a call's gas.
+/// Most state entries per request. A slot in a separate contract costs about 5,000 gas, so these need half a call's gas.
 pub(super) const TOGETHER: usize = 3_000;
 /// Most codes in one request: at 24 kB each, 1.5 MB of memory.
 const CODES_TOGETHER: usize = 64;
@@ -50,12 +50,12 @@ impl Layer {
         self.accounts.len() + self.slots.len() + self.codes.len()
     }
 
-    pub fn has(&self, place: &Place) -> bool {
-        match place {
-            Place::Account(address) => self.accounts.contains_key(address),
-            Place::Code(_, hash) => self.codes.contains_key(hash),
-            Place::Slot(address, slot) => self.slots.contains_key(&(*address, *slot)),
-            Place::BlockHash(_) => false,
+    pub fn has(&self, key: &StateKey) -> bool {
+        match key {
+            StateKey::Account(address) => self.accounts.contains_key(address),
+            StateKey::Code(_, hash) => self.codes.contains_key(hash),
+            StateKey::Slot(address, slot) => self.slots.contains_key(&(*address, *slot)),
+            StateKey::BlockHash(_) => false,
         }
     }
 
@@ -87,7 +87,7 @@ impl Codes {
     }
 }
 
-/// What a node gave.
+/// The result of a load.
 pub(super) struct Loaded {
     /// The endpoint's index.
     pub endpoint: usize,
@@ -96,23 +96,23 @@ pub(super) struct Loaded {
     pub layer: Layer,
 }
 
-/// Reads places of a block from one endpoint, and sends other requests about the block with them. `None` when no endpoint
-/// answers everything. Hashes of earlier blocks are not read.
+/// Reads state entries of a block from one endpoint, along with other requests about the block. `None` when no
+/// endpoint answers everything. Hashes of earlier blocks are not read.
 pub(super) async fn load(
     source: &Source,
     block: B256,
-    places: &BTreeSet<Place>,
+    keys: &BTreeSet<StateKey>,
     others: Vec<Request>,
     codes: &Codes,
 ) -> Option<Loaded> {
-    let accounts: Vec<Address> = places
+    let accounts: Vec<Address> = keys
         .iter()
-        .filter_map(|place| if let Place::Account(address) = place { Some(*address) } else { None })
+        .filter_map(|key| if let StateKey::Account(address) = key { Some(*address) } else { None })
         .collect();
     // In the set's order, so a contract's slots are neighbours.
-    let slots: Vec<(Address, U256)> = places
+    let slots: Vec<(Address, U256)> = keys
         .iter()
-        .filter_map(|place| if let Place::Slot(address, slot) = place { Some((*address, *slot)) } else { None })
+        .filter_map(|key| if let StateKey::Slot(address, slot) = key { Some((*address, *slot)) } else { None })
         .collect();
     let mut requests = others;
     let count = requests.len();
@@ -206,7 +206,7 @@ fn words(result: &RawValue, count: usize) -> Option<Vec<U256>> {
     (bytes.len() == 32 * count).then(|| bytes.chunks_exact(32).map(U256::from_be_slice).collect())
 }
 
-/// What [`READ_CODES`] returned.
+/// Splits the output of [`READ_CODES`].
 pub(super) fn split_codes(returned: &[u8]) -> Option<Vec<Code>> {
     let (mut codes, mut rest) = (Vec::new(), returned);
     while let Some((length, after)) = rest.split_at_checked(32) {

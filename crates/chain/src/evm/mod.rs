@@ -1,17 +1,18 @@
 //! Runs calls at pins and heads in this process, so that a node only has to deliver state.
 //!
 //! ```text
-//!   Heads::pin ──► prepare   one batch brings what recent calls read
+//!   Heads::pin ──► prepare   one batch prefetches the state that recent calls read
 //!   Heads      ──► follow    the same for a new head, when the first call asks about it
 //!   Rpc, Batcher ► answer    runs the call on that state (`ditto_evm`)
-//!                    │       what it lacks is loaded, for all calls together, and it runs again
+//!                    │       missing state is loaded, for all calls together, and the call runs again
 //!                    └─► None: the node is asked, as without this module
 //! ```
 //!
-//! An answer here is the one of the node's `eth_call`, so it does not matter which operator has which. That is checked all
-//! the time: at every pin the node shows by which rules it runs calls ([`fork_guard`]), and a random contract is proved against
-//! the header's state root ([`proofs`]); and some calls are compared with the node's answer ([`compare`]).
+//! A local answer equals that of the node's `eth_call`, so operators may use either. This is checked continuously: at
+//! every pin, the node's EVM rules are probed ([`fork_guard`]) and a random contract is proved against the header's
+//! state root ([`proofs`]). Some calls are also compared with the node's answer ([`compare`]).
 
+mod backoff;
 mod blocks;
 mod compare;
 mod config;
@@ -23,7 +24,6 @@ mod processors;
 mod proofs;
 mod reads;
 mod recent;
-mod rest;
 mod rounds;
 mod source;
 mod support;
@@ -33,7 +33,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes};
-use ditto_evm::{Block, Call, Code, Course, Elsewhere, Fork, Limits, Place, Rules, Step};
+use ditto_evm::{Block, Call, Code, Elsewhere, Fork, GasProfile, Limits, Rules, StateKey, Step};
 use metrics::Counter;
 use parking_lot::Mutex;
 use serde::Deserialize;
@@ -41,6 +41,7 @@ use serde_json::json;
 use tokio::sync::{OnceCell, Semaphore};
 use tokio_util::task::AbortOnDropHandle;
 
+use self::backoff::Backoff;
 use self::blocks::Blocks;
 use self::compare::{Checks, Kind};
 use self::fork_guard::ForkGuard;
@@ -49,7 +50,6 @@ use self::pinned::{Base, Pinned};
 use self::processors::Processors;
 use self::proofs::{Claim, Proof};
 use self::reads::as_call;
-use self::rest::Rest;
 use self::rounds::{Answered, Ended, Rounds};
 use self::source::Source;
 use super::endpoint::Endpoint;
@@ -64,9 +64,9 @@ pub use config::{CallsAt, EvmConfig};
 pub use layouts::Sender;
 pub use support::OwnCalls;
 
-/// Pins whose state is kept: those of the slots in work, and of operations that are still valid.
+/// Pins whose state is kept: those of the slots in progress, and of operations that are still valid.
 const PINS: usize = 6;
-/// Heads whose state is kept: who asks about one begins when it comes.
+/// Heads whose state is kept. Few suffice, because callers query a head as soon as it arrives.
 const HEADS: usize = 3;
 /// How often a call may run before the node answers it. Each time after the first is a round trip.
 const ROUNDS: usize = 6;
@@ -79,9 +79,9 @@ const PATIENCE: Duration = Duration::from_secs(1);
 const LONG: Duration = Duration::from_millis(250);
 /// As much gas as anvil gives a call that names none: a block's. Nodes of public chains give 50 million.
 const LIMITS: Limits = Limits { gas: 100_000_000, memory: 32 << 20, returned: 4 << 20 };
-/// Calls for which that happens at the same time.
+/// Most calls in learning rounds at the same time.
 const LEARNING: usize = 8;
-/// Codes of trials that are kept. There are two, and some more in tests.
+/// Most cached override codes. Dry runs use two, and tests a few more.
 const OVERRIDING: usize = 16;
 /// Pins without proofs after an endpoint has refused one: many serve them for their latest block alone, or not at all.
 const UNPROVED: u64 = 100;
@@ -96,14 +96,14 @@ pub(super) struct Evm {
     /// Far fewer calls are about these, and they read other state.
     heads: Blocks,
     codes: Codes,
-    /// The codes that trials put in place of others, analysed.
+    /// The analysed override codes of dry runs.
     overriding: Mutex<Vec<Code>>,
     processors: Processors,
-    /// Calls that took [`LONG`]. A node can keep them out of the others' way; here they would delay all.
+    /// Calls that took [`LONG`]. A node can isolate them; locally they would delay all other calls.
     slow: Slow,
     learning: Semaphore,
     /// The node runs all calls for a while.
-    rest: Rest,
+    backoff: Backoff,
     fork: ForkGuard,
     checks: Checks,
     /// The next pin with a proof.
@@ -115,7 +115,7 @@ pub(super) struct Evm {
     asked: Counter,
 }
 
-/// What kind of node the chain has. It decides some details of `eth_call`.
+/// The node's client software. It determines some details of `eth_call`.
 #[derive(Clone, Copy, Debug)]
 enum Client {
     Anvil(Fork),
@@ -129,7 +129,7 @@ enum AtNode {
     Block,
     /// No endpoint gave its state.
     State,
-    /// It lacked more state after each of some rounds.
+    /// State was still missing after the last round.
     Rounds,
     /// It took long before.
     Slow,
@@ -152,7 +152,7 @@ fn at_node(chain: u64, reason: AtNode) -> Counter {
     metrics::counter!("ditto_evm_node_calls_total", &labels)
 }
 
-/// What a call returned, or its revert data.
+/// A call's return data, or its revert data.
 type Returned = Result<Bytes, Bytes>;
 
 impl std::fmt::Debug for Evm {
@@ -184,7 +184,7 @@ impl Evm {
             processors: Processors::new(threads),
             slow: Slow::default(),
             learning: Semaphore::new(LEARNING),
-            rest: Rest::default(),
+            backoff: Backoff::default(),
             fork: ForkGuard::new(chain),
             checks: Checks::new(chain, config.compare),
             proof_at: AtomicU64::new(0),
@@ -201,7 +201,7 @@ impl Evm {
 
     /// Begins to load a new pin's state. Needs a tokio runtime.
     pub fn prepare(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, block: B256) {
-        if !self.off.load(Ordering::Relaxed) && !self.rest.is_on(Instant::now()) {
+        if !self.off.load(Ordering::Relaxed) && !self.backoff.is_active(Instant::now()) {
             self.begin_to_load(endpoints, block);
         }
     }
@@ -210,24 +210,24 @@ impl Evm {
         let Some(pinned) = self.pins.add(block) else { return };
         let (evm, source) = (self.clone(), self.source(endpoints));
         tokio::spawn(async move {
-            // Calls will say why they cannot run on it.
+            // Later calls report the error.
             evm.base(&source, &pinned).await.ok();
         });
     }
 
-    /// Calls at this block will run here, too. Its state is loaded when there is one.
+    /// Lets calls at this head run locally too. The first call loads its state.
     pub fn follow(&self, head: B256) {
         self.heads.add(head);
     }
 
-    /// Fetches these places of a pin with the next ones that calls lack.
-    pub fn expect(&self, pin: B256, places: impl Iterator<Item = Place>) {
+    /// Adds these state entries to the pin's next load.
+    pub fn expect(&self, pin: B256, places: impl Iterator<Item = StateKey>) {
         if let Some(pinned) = self.pins.get(pin).filter(|_| !self.off.load(Ordering::Relaxed)) {
             pinned.expect(places);
         }
     }
 
-    /// Fetches what these senders' operations will probably read at a pin, with the next places that calls lack.
+    /// Adds the predicted reads of these senders' operations to the pin's next load.
     pub fn expect_senders(&self, pin: B256, senders: impl Iterator<Item = Sender>) {
         if let Some(pinned) = self.pins.get(pin).filter(|_| !self.off.load(Ordering::Relaxed)) {
             pinned.expect_senders(senders);
@@ -241,7 +241,7 @@ impl Evm {
             return None;
         }
         let (request, form) = as_call(request, block)?;
-        if self.rest.is_on(Instant::now()) {
+        if self.backoff.is_active(Instant::now()) {
             at_node(self.chain, AtNode::State).increment(1);
             return None;
         }
@@ -250,7 +250,7 @@ impl Evm {
             return None;
         };
         let (source, request) = (self.source(endpoints), Arc::new(request));
-        // A task of its own: callers may stop to poll without giving up, and calls wait for each other's loads.
+        // Spawned, because callers may stop polling without dropping the future, and calls wait for each other's loads.
         let (evm, of, called) = (self.clone(), source.clone(), request.clone());
         let running = tokio::spawn(async move { evm.run(&of, pinned, &called).await });
         match AbortOnDropHandle::new(running).await.unwrap_or(Err(AtNode::State)) {
@@ -278,7 +278,7 @@ impl Evm {
         request: &Arc<Request>,
     ) -> Result<(Returned, Kind), AtNode> {
         let call = Arc::new(self.read(&request.params).map_err(AtNode::Engine)?);
-        // Trials have overrides. No two are the same.
+        // Dry runs have overrides, and never repeat.
         let recurs = call.overrides.is_empty();
         if recurs && self.slow.knows(request) {
             return Err(AtNode::Slow);
@@ -305,18 +305,18 @@ impl Evm {
         Err(AtNode::Rounds)
     }
 
-    /// Runs calls at one of the last pins or heads, each as if it were alone, and returns what they return, and their course. `None` stands for
-    /// one that reverts, or that the node has to run. Callers poll it until it ends: others wait for what it loads.
+    /// Runs independent calls at a recent pin or head, and returns each one's output and gas profile. `None` for a call
+    /// that reverts, or that the node has to run. Callers must poll it to completion: other calls wait for its loads.
     pub async fn run_each(
         self: &Arc<Self>,
         endpoints: &Arc<[Endpoint]>,
         block: B256,
         calls: Vec<Call>,
         request: impl Fn(&Call) -> Request,
-    ) -> Vec<Option<(Bytes, Course)>> {
+    ) -> Vec<Option<(Bytes, GasProfile)>> {
         let source = self.source(endpoints);
         let pinned = async {
-            if self.rest.is_on(Instant::now()) {
+            if self.backoff.is_active(Instant::now()) {
                 return Err(AtNode::State);
             }
             let pinned = self.pinned(block).ok_or(AtNode::Block)?;
@@ -329,12 +329,12 @@ impl Evm {
             Err(reason) => calls.iter().map(|_| Err(reason)).collect(),
         };
         let returned = |(ended, call): (Ended, &Arc<Call>)| match ended {
-            Ok(Answered { returned: ran, course, .. }) => {
+            Ok(Answered { returned: ran, gas_profile, .. }) => {
                 self.answered.increment(1);
                 if self.checks.are_due(Kind::of(call)) {
                     self.clone().compare(source.clone(), Arc::new(request(call)), ran.clone());
                 }
-                Some((ran.ok()?, course))
+                Some((ran.ok()?, gas_profile))
             }
             Err(reason) => {
                 at_node(self.chain, reason).increment(1);
@@ -349,7 +349,7 @@ impl Evm {
         !self.off.load(Ordering::Relaxed)
     }
 
-    /// What a call did, contract by contract, wherever calls run. Any block will do. `None` when only the node can run it.
+    /// The call trace at any block, regardless of where calls normally run. `None` when only the node can run it.
     pub async fn trace(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, request: &Request) -> Option<Vec<Step>> {
         let block = request.anchor.hash()?;
         self.begin_to_load(endpoints, block);
@@ -374,7 +374,7 @@ impl Evm {
         Call::read_with(params, &|bytes| self.overriding(bytes))
     }
 
-    /// The code of trials, analysed.
+    /// The analysed override code of a dry run.
     pub fn overriding(&self, bytes: Bytes) -> Code {
         let mut known = self.overriding.lock();
         if let Some(code) = known.iter().find(|code| code.bytes() == bytes.as_ref()) {
@@ -392,10 +392,10 @@ impl Evm {
         self.pins.get(block).or_else(|| self.heads.get(block))
     }
 
-    /// Notes whether state came that was asked for.
-    fn note_load(&self, came: bool) {
-        if let Some(rest) = self.rest.note(came, Instant::now()) {
-            let seconds = rest.as_secs();
+    /// Records whether a state load succeeded.
+    fn note_load(&self, succeeded: bool) {
+        if let Some(backoff) = self.backoff.note(succeeded, Instant::now()) {
+            let seconds = backoff.as_secs();
             tracing::info!(
                 chain = self.chain,
                 seconds,
@@ -404,11 +404,11 @@ impl Evm {
         }
     }
 
-    /// Loads what recent calls read, once. An error if calls cannot run on it.
+    /// Prefetches, once, the state that recent calls read. Fails if calls cannot run on this block.
     async fn base(self: &Arc<Self>, source: &Source, pinned: &Arc<Pinned>) -> Result<(), AtNode> {
         if !pinned.base.initialized() {
             let (evm, source, of) = (self.clone(), source.clone(), pinned.clone());
-            // A task of its own: it goes on when nobody waits any more.
+            // Spawned, so that it continues when all callers are gone.
             let loading = tokio::spawn(async move { _ = of.base.get_or_init(|| evm.begin(&source, &of)).await });
             drop(tokio::time::timeout(PATIENCE, loading).await);
         }
@@ -479,7 +479,7 @@ impl Evm {
         Ok(Base { block, rules })
     }
 
-    /// Lets an endpoint prove what it said. If it cannot, nothing that it said is used any more.
+    /// Verifies an endpoint's state with a Merkle proof. If the proof contradicts it, all its state is discarded.
     async fn prove(&self, source: &Source, endpoint: usize, claim: Claim, (block, pin, root): (B256, u64, B256)) {
         let Some(endpoint) = source.endpoints.get(endpoint) else { return };
         let told = source.ask(endpoint, &[claim.request(block)]).await.and_then(|results| results.into_iter().next());
@@ -497,14 +497,14 @@ impl Evm {
     }
 }
 
-/// Asks a node what it is.
+/// Detects the node's client software.
 async fn client(source: &Source, block: B256) -> Result<Client, ()> {
     #[derive(Deserialize)]
     #[serde(rename_all = "camelCase")]
     struct Info {
         hard_fork: String,
     }
-    // `None`: the endpoint refuses to say it, as some providers do.
+    // `None`: the endpoint refuses the request, as some providers do.
     let ask = async |method| {
         let (endpoint, _) = next(&source.endpoints, Some(block), &[]).ok_or(())?;
         source.asked.increment(1);

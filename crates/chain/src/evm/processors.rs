@@ -1,5 +1,5 @@
-//! Runs calls on threads that may be busy. A thread goes on with the next waiting job, because waking one takes longer than
-//! most calls.
+//! Runs calls on blocking threads. A thread continues with the next queued job, because waking a thread takes longer
+//! than most calls.
 
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -1,4 +1,4 @@
-//! Checks what a node said of a contract against the state root in a block's header (EIP-1186).
+//! Verifies a contract's reported state against the state root in a block's header (EIP-1186).
 
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy_rlp::encode;
@@ -15,14 +15,14 @@ use crate::{Anchor, Request, at};
 /// Slots of one contract that are proved at a pin.
 const SLOTS: usize = 8;
 
-/// What a node said of one contract.
+/// The state of one contract, as a node reported it.
 pub(super) struct Claim {
     pub address: Address,
     pub account: Account,
     pub slots: Vec<(U256, U256)>,
 }
 
-/// The answer of `eth_getProof`, without what we know or do not need.
+/// The fields of an `eth_getProof` response that verification needs.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Proof {
@@ -39,7 +39,7 @@ struct StorageProof {
 }
 
 impl Claim {
-    /// What the node said of a random contract. It must not know in advance which one has to be proved.
+    /// Samples a random contract, so that the node cannot predict which one is verified.
     pub fn sample(layer: &Layer) -> Option<Self> {
         let mut random = rand::rng();
         // Calls may place code, and so storage, where no account exists.
@@ -56,7 +56,7 @@ impl Claim {
         Request::new("eth_getProof", &json!([self.address, slots, at(block)])).anchored(Anchor::Hash(block))
     }
 
-    /// Whether the state with this root contains what the node said.
+    /// Verifies the claim against this state root.
     pub fn check(&self, root: B256, proof: &Proof) -> Result<(), ProofVerificationError> {
         let Account { balance, code_hash, .. } = self.account;
         let account = TrieAccount::new(proof.nonce, balance, proof.storage_hash, code_hash);
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_header_commits_to_is_accepted_and_nothing_else() {
+    fn only_state_that_matches_the_root_is_accepted() {
         let proof: Proof = serde_json::from_str(PROOF).unwrap();
         claim().check(ROOT, &proof).unwrap();
         assert!(claim().check(B256::repeat_byte(1), &proof).is_err(), "another block's state");

@@ -1,4 +1,4 @@
-//! Reads of accounts and storage, as calls that return the same: so what holds for calls holds for them, too.
+//! Converts account and storage reads into equivalent calls, so that they share the calls' execution and checks.
 
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use serde::de::{DeserializeOwned, IgnoredAny};
@@ -10,7 +10,7 @@ use crate::Request;
 /// An unused address for the code that reads. Another one reads the state for it.
 const READER: Address = address!("d177000000000000000000000000000000000004");
 
-/// What a call's result says in the terms of the request.
+/// How a call's output maps to the request's result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Form {
     /// The bytes that it returned.

@@ -1,37 +1,37 @@
-//! What recent calls read. The next pin's calls read much the same, so it is fetched before they ask.
+//! Tracks the state that recent calls read. The next pin's calls read much the same, so it is prefetched.
 //!
-//! Workflows that are due rarely read places that nobody fetches any more. These are remembered with those that the same call
-//! read, and who lacks one gets all.
+//! The entries of rarely due workflows are not prefetched. They are remembered in groups, by the call that read them,
+//! and a miss on one entry fetches its whole group.
 
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use alloy::primitives::map::{AddressSet, HashMap};
-use ditto_evm::Place;
+use ditto_evm::StateKey;
 use parking_lot::{Mutex, MutexGuard};
 
 use super::layouts::{Layouts, SLOTS, Sender};
 
-/// Pins after which a place that no call read is fetched no more.
+/// Pins after which an unread entry is no longer prefetched.
 const IDLE: u64 = 16;
-/// Most places that are fetched because of others: three requests, and all that some 700 operations read.
-const COMPANY: usize = 9_000;
-/// Places that were not read at most of the last pins are a guess, and are fetched only if there are at most so many: those of some
+/// Most entries that are fetched as part of a group: three requests, and the reads of about 700 operations.
+const MAX_GROUPED: usize = 9_000;
+/// Entries that most recent pins did not read are speculative, and are fetched only up to this number, enough for about
 /// twenty operations. An overloaded operator reads other accounts at every pin, and would fetch all state twice.
 const GUESSED: usize = 512;
 
-/// Places that calls read.
+/// The state entries that recent calls read.
 #[derive(Debug)]
 pub(super) struct Recent {
-    places: Mutex<Places>,
+    keys: Mutex<Entries>,
     most: usize,
-    /// What accounts read of their own.
+    /// The layouts of per-account storage.
     pub layouts: Layouts,
     /// Accounts whose slots were guessed, and that had no operation since.
     idle: Mutex<AddressSet>,
 }
 
-type Places = HashMap<Place, Read>;
+type Entries = HashMap<StateKey, Read>;
 
 #[derive(Debug)]
 struct Read {
@@ -39,13 +39,13 @@ struct Read {
     last: u64,
     /// A bit for that pin, the lowest, and for each before it at which it was read.
     pins: u8,
-    /// It was also read at a pin not long before. Each operation reads some places that nothing reads again: its nonce, and its
-    /// own entry in tables. Those are fetched once in vain, not for [`IDLE`] pins.
+    /// The entry was also read at a recent earlier pin. Each operation reads some entries only once: its nonce, and its
+    /// own rows in tables. Those are prefetched needlessly once, not for [`IDLE`] pins.
     again: bool,
-    /// All that the last call read that read it.
-    company: Arc<[Place]>,
-    /// That call tried an operation. Other calls do not replace its company: they read less of it, or the funds of all accounts.
-    of_trial: bool,
+    /// The entry's group: all reads of the last call that read it.
+    group: Arc<[StateKey]>,
+    /// That call was a dry run. Other calls do not replace its group: they read less of it, or the funds of all accounts.
+    is_dry_run: bool,
 }
 
 impl Read {
@@ -60,26 +60,26 @@ fn shifted(bits: u8, by: u64) -> u8 {
 }
 
 impl Recent {
-    /// Fetches at most this many places, and remembers twice as many.
+    /// Fetches at most this many entries, and remembers twice as many.
     pub fn new(most: usize) -> Self {
-        Self { places: Mutex::default(), most, layouts: Layouts::default(), idle: Mutex::default() }
+        Self { keys: Mutex::default(), most, layouts: Layouts::default(), idle: Mutex::default() }
     }
 
-    /// Remembers what a call read at a pin. When there is no room, new places wait for the next pin.
-    pub fn note(&self, read: impl IntoIterator<Item = Place>, pin: u64, of_trial: bool) {
-        let company: Arc<[Place]> = read.into_iter().collect();
-        if of_trial {
+    /// Records a call's reads at a pin. At capacity, new entries wait for the next pin.
+    pub fn note(&self, read: impl IntoIterator<Item = StateKey>, pin: u64, is_dry_run: bool) {
+        let group: Arc<[StateKey]> = read.into_iter().collect();
+        if is_dry_run {
             let mut idle = lock(&self.idle);
-            for place in company.iter() {
-                if let Place::Account(account) = place {
+            for key in group.iter() {
+                if let StateKey::Account(account) = key {
                     idle.remove(account);
                 }
             }
         }
-        let mut places = self.lock();
-        let mut room = (2 * self.most).saturating_sub(places.len());
-        for place in company.iter() {
-            match places.get_mut(place) {
+        let mut keys = self.lock();
+        let mut room = (2 * self.most).saturating_sub(keys.len());
+        for key in group.iter() {
+            match keys.get_mut(key) {
                 Some(known) => {
                     if known.last < pin {
                         known.again = known.last + IDLE >= pin;
@@ -87,13 +87,12 @@ impl Recent {
                         known.last = pin;
                     }
                     known.pins |= shifted(1, known.last - pin);
-                    if of_trial || !known.of_trial {
-                        (known.company, known.of_trial) = (company.clone(), of_trial);
+                    if is_dry_run || !known.is_dry_run {
+                        (known.group, known.is_dry_run) = (group.clone(), is_dry_run);
                     }
                 }
                 None if room > 0 => {
-                    places
-                        .insert(*place, Read { last: pin, pins: 1, again: false, company: company.clone(), of_trial });
+                    keys.insert(*key, Read { last: pin, pins: 1, again: false, group: group.clone(), is_dry_run });
                     room -= 1;
                 }
                 None => {}
@@ -101,63 +100,67 @@ impl Recent {
         }
     }
 
-    /// What to fetch at this pin: the places that were read at the last one, or at several, and of those the latest.
-    pub fn at(&self, pin: u64) -> BTreeSet<Place> {
-        let mut places = self.lock();
+    /// The entries to prefetch at this pin: the latest of those that were read at the last pin, or at several.
+    pub fn at(&self, pin: u64) -> BTreeSet<StateKey> {
+        let mut keys = self.lock();
         let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);
-        let guesses = places.values().filter(|read| likely(read) && !read.is_regular(pin)).nth(GUESSED).is_none();
-        let mut fetched: Vec<(u64, Place)> = places
+        let guesses = keys.values().filter(|read| likely(read) && !read.is_regular(pin)).nth(GUESSED).is_none();
+        let mut fetched: Vec<(u64, StateKey)> = keys
             .iter()
             .filter(|(_, read)| read.is_regular(pin) || (guesses && likely(read)))
-            .map(|(place, read)| (read.last, *place))
+            .map(|(key, read)| (read.last, *key))
             .collect();
-        for (_, place) in oldest_beyond(self.most, &mut fetched) {
-            places.remove(&place);
+        for (_, key) in oldest_beyond(self.most, &mut fetched) {
+            keys.remove(&key);
         }
-        // The rest is room for what this pin's calls read.
+        // Leave capacity for this pin's reads.
         let kept = self.most + self.most / 2;
-        if places.len() > kept {
-            let mut all: Vec<(u64, Place)> = places.iter().map(|(place, read)| (read.last, *place)).collect();
-            for (_, place) in oldest_beyond(kept, &mut all) {
-                places.remove(&place);
+        if keys.len() > kept {
+            let mut all: Vec<(u64, StateKey)> = keys.iter().map(|(key, read)| (read.last, *key)).collect();
+            for (_, key) in oldest_beyond(kept, &mut all) {
+                keys.remove(&key);
             }
         }
-        fetched.into_iter().map(|(_, place)| place).collect()
+        fetched.into_iter().map(|(_, key)| key).collect()
     }
 
-    /// These places, and those that the same calls read: who lacks one lacks the others next. Without those that are `known`.
-    pub fn with_company(&self, mut lacking: BTreeSet<Place>, known: impl Fn(&Place) -> bool) -> BTreeSet<Place> {
-        let company: Vec<Arc<[Place]>> = {
-            let places = self.lock();
-            lacking.iter().filter_map(|place| places.get(place)).map(|read| read.company.clone()).collect()
+    /// Extends the missing entries by their groups, which the call will need next. Omits `known` entries.
+    pub fn with_groups(
+        &self,
+        mut missing: BTreeSet<StateKey>,
+        known: impl Fn(&StateKey) -> bool,
+    ) -> BTreeSet<StateKey> {
+        let group: Vec<Arc<[StateKey]>> = {
+            let keys = self.lock();
+            missing.iter().filter_map(|key| keys.get(key)).map(|read| read.group.clone()).collect()
         };
-        lacking.retain(|place| !known(place));
-        let most = lacking.len() + COMPANY;
+        missing.retain(|key| !known(key));
+        let most = missing.len() + MAX_GROUPED;
         let mut seen = HashSet::new();
-        let company = company.iter().filter(|company| seen.insert(company.as_ptr()));
-        for place in company.flat_map(|company| company.iter()).filter(|place| !known(place)) {
-            if lacking.len() >= most {
+        let group = group.iter().filter(|group| seen.insert(group.as_ptr()));
+        for key in group.flat_map(|group| group.iter()).filter(|key| !known(key)) {
+            if missing.len() >= most {
                 break;
             }
-            lacking.insert(*place);
+            missing.insert(*key);
         }
-        lacking
+        missing
     }
 
     /// The first of these senders whose slots are not fetched anyway, and for which the last guess was not in vain: most runs of a
     /// workflow that watches a price make no operation.
     pub fn worth_a_guess(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
-        let (mut idle, places) = (lock(&self.idle), self.lock());
+        let (mut idle, keys) = (lock(&self.idle), self.lock());
         if idle.len() >= self.most {
             idle.clear();
         }
-        let is_regular = |read: &Read| read.of_trial && read.is_regular(pin);
-        let rare = senders.filter(|sender| !places.get(&Place::Account(sender.account)).is_some_and(is_regular));
+        let is_regular = |read: &Read| read.is_dry_run && read.is_regular(pin);
+        let rare = senders.filter(|sender| !keys.get(&StateKey::Account(sender.account)).is_some_and(is_regular));
         rare.filter(|sender| idle.insert(sender.account)).take(self.most / SLOTS).collect()
     }
 
-    fn lock(&self) -> MutexGuard<'_, Places> {
-        lock(&self.places)
+    fn lock(&self) -> MutexGuard<'_, Entries> {
+        lock(&self.keys)
     }
 }
 
@@ -166,12 +169,12 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock()
 }
 
-/// Takes out the places that were not read for longest, until no more than this many are left.
-fn oldest_beyond(most: usize, places: &mut Vec<(u64, Place)>) -> Vec<(u64, Place)> {
-    match places.len().checked_sub(most).filter(|cut| *cut > 0) {
+/// Removes and returns the least recently read entries, until at most `most` are left.
+fn oldest_beyond(most: usize, keys: &mut Vec<(u64, StateKey)>) -> Vec<(u64, StateKey)> {
+    match keys.len().checked_sub(most).filter(|cut| *cut > 0) {
         Some(cut) => {
-            places.select_nth_unstable_by_key(cut - 1, |(last, _)| *last);
-            places.drain(..cut).collect()
+            keys.select_nth_unstable_by_key(cut - 1, |(last, _)| *last);
+            keys.drain(..cut).collect()
         }
         None => Vec::new(),
     }
@@ -183,33 +186,33 @@ mod tests {
 
     use super::*;
 
-    fn places(numbers: std::ops::Range<u8>) -> BTreeSet<Place> {
-        numbers.map(|number| Place::Account(Address::repeat_byte(number))).collect()
+    fn keys(numbers: std::ops::Range<u8>) -> BTreeSet<StateKey> {
+        numbers.map(|number| StateKey::Account(Address::repeat_byte(number))).collect()
     }
 
     #[test]
-    fn what_calls_read_is_fetched_once_and_what_they_read_again_until_none_has_for_long() {
+    fn single_reads_are_prefetched_once_and_repeated_reads_until_idle() {
         let recent = Recent::new(10);
-        recent.note(places(0..4), 1, false);
-        assert_eq!(recent.at(2), places(0..4));
-        recent.note(places(2..6), 2, false);
-        assert_eq!(recent.at(3), places(2..6));
-        recent.note(places(3..7), 3, false);
-        assert_eq!(recent.at(5), places(2..6));
-        assert_eq!(recent.at(3 + IDLE), places(3..6));
-        assert_eq!(recent.at(4 + IDLE), places(0..0));
+        recent.note(keys(0..4), 1, false);
+        assert_eq!(recent.at(2), keys(0..4));
+        recent.note(keys(2..6), 2, false);
+        assert_eq!(recent.at(3), keys(2..6));
+        recent.note(keys(3..7), 3, false);
+        assert_eq!(recent.at(5), keys(2..6));
+        assert_eq!(recent.at(3 + IDLE), keys(3..6));
+        assert_eq!(recent.at(4 + IDLE), keys(0..0));
     }
 
     #[test]
-    fn an_operator_that_reads_other_accounts_at_every_pin_fetches_only_what_all_read() {
+    fn only_common_entries_are_prefetched_when_accounts_change_at_every_pin() {
         let recent = Recent::new(65_536);
-        let slot = |number: u64| Place::Slot(Address::ZERO, alloy::primitives::U256::from(number));
+        let slot = |number: u64| StateKey::Slot(Address::ZERO, alloy::primitives::U256::from(number));
         for pin in 1..20 {
             let first = pin % 5 * 1_000;
-            recent.note((first..first + 1_000).map(slot).chain(places(1..4)), pin, true);
+            recent.note((first..first + 1_000).map(slot).chain(keys(1..4)), pin, true);
         }
-        assert_eq!(recent.at(20), places(1..4));
-        assert_eq!(recent.at(21), places(1..4), "a pin whose calls have not run yet changes nothing");
+        assert_eq!(recent.at(20), keys(1..4));
+        assert_eq!(recent.at(21), keys(1..4), "a pin whose calls have not run yet changes nothing");
     }
 
     #[test]
@@ -220,45 +223,45 @@ mod tests {
             recent.worth_a_guess((1..=last).map(sender), pin).iter().map(|sender| sender.account[0]).collect()
         };
         assert_eq!(guessed(3, 1), [1, 2, 3]);
-        recent.note(places(1..3), 1, true);
-        (2..9).for_each(|pin| recent.note(places(1..2), pin, true));
-        (2..9).for_each(|pin| recent.note(places(3..4), pin, false));
+        recent.note(keys(1..3), 1, true);
+        (2..9).for_each(|pin| recent.note(keys(1..2), pin, true));
+        (2..9).for_each(|pin| recent.note(keys(3..4), pin, false));
         assert_eq!(guessed(3, 9), [2], "1 has an operation at every pin, and 3 had none");
-        assert_eq!(guessed(200, 9), [4, 5, 6, 7], "no more than the configured places");
+        assert_eq!(guessed(200, 9), [4, 5, 6, 7], "no more than the configured keys");
     }
 
     #[test]
-    fn the_latest_are_kept_when_there_is_no_room_for_all() {
+    fn the_latest_entries_are_kept_at_capacity() {
         let recent = Recent::new(4);
-        recent.note(places(0..8), 1, false);
-        recent.note(places(0..8), 2, false);
-        recent.note(places(2..4), 3, false);
-        recent.note(places(8..200), 3, false);
+        recent.note(keys(0..8), 1, false);
+        recent.note(keys(0..8), 2, false);
+        recent.note(keys(2..4), 3, false);
+        recent.note(keys(8..200), 3, false);
         let kept = recent.at(4);
         assert_eq!(kept.len(), 4);
-        assert!(kept.is_superset(&places(2..4)) && kept.is_subset(&places(0..8)), "{kept:?}");
+        assert!(kept.is_superset(&keys(2..4)) && kept.is_subset(&keys(0..8)), "{kept:?}");
     }
 
     #[test]
-    fn what_a_call_read_long_ago_comes_together() {
+    fn the_old_reads_of_a_call_are_fetched_together() {
         let recent = Recent::new(100);
-        recent.note(places(0..4), 1, false);
-        recent.note(places(3..8), 1, false);
+        recent.note(keys(0..4), 1, false);
+        recent.note(keys(3..8), 1, false);
         for pin in 2..100 {
-            recent.note(places(10..12), pin, false);
+            recent.note(keys(10..12), pin, false);
             recent.at(pin);
         }
-        assert_eq!(recent.at(100), places(10..12));
-        assert_eq!(recent.with_company(places(2..3), |_| false), places(0..4));
-        assert_eq!(recent.with_company(places(7..9), |_| false), places(3..9));
-        assert_eq!(recent.with_company(places(50..51), |_| false), places(50..51));
+        assert_eq!(recent.at(100), keys(10..12));
+        assert_eq!(recent.with_groups(keys(2..3), |_| false), keys(0..4));
+        assert_eq!(recent.with_groups(keys(7..9), |_| false), keys(3..9));
+        assert_eq!(recent.with_groups(keys(50..51), |_| false), keys(50..51));
     }
 
     #[test]
-    fn an_account_brings_what_its_last_operation_read_and_nothing_that_is_known() {
+    fn an_account_fetches_the_unloaded_reads_of_its_last_operation() {
         let recent = Recent::new(100);
-        recent.note(places(0..4), 1, true);
-        recent.note(places(0..1).into_iter().chain(places(10..20)), 2, false);
-        assert_eq!(recent.with_company(places(0..1), |place| places(0..2).contains(place)), places(2..4));
+        recent.note(keys(0..4), 1, true);
+        recent.note(keys(0..1).into_iter().chain(keys(10..20)), 2, false);
+        assert_eq!(recent.with_groups(keys(0..1), |key| keys(0..2).contains(key)), keys(2..4));
     }
 }

@@ -1,9 +1,9 @@
-//! Runs calls on a block's state, loads what they lack, and runs them again.
+//! Runs calls on a block's state, loads the missing state, and runs them again.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use ditto_evm::{Call, Course, Outcome, Place};
+use ditto_evm::{Call, GasProfile, Outcome, StateKey};
 
 use super::load::load;
 use super::pinned::Pinned;
@@ -18,12 +18,12 @@ const LEAST_PART: usize = 8;
 pub(super) struct Rounds {
     /// How often each may run.
     pub most: usize,
-    /// Whether each tries one operation.
+    /// Whether each is a dry run of one operation.
     pub are_trials: bool,
 }
 
 impl Rounds {
-    /// For calls that are no trials.
+    /// For calls that are not dry runs.
     pub fn of(most: usize) -> Self {
         Self { most, are_trials: false }
     }
@@ -36,11 +36,11 @@ struct Round {
     are_trials: bool,
 }
 
-/// A call's answer, with the time and the course of its last run.
+/// A call's answer, with the duration and gas profile of its last run.
 pub(super) struct Answered {
     pub returned: Returned,
     pub took: Duration,
-    pub course: Course,
+    pub gas_profile: GasProfile,
 }
 
 /// How a call ended, or why the node answers it.
@@ -52,12 +52,12 @@ struct Ran {
     call: Arc<Call>,
     outcome: Outcome,
     took: Duration,
-    course: Course,
+    gas_profile: GasProfile,
 }
 
 impl Evm {
-    /// Runs calls at a block, each for itself. What they lack is loaded for all of them at once, until each has its end or the
-    /// rounds are over.
+    /// Runs independent calls at a block. Their missing state is loaded together, until every call has finished or the
+    /// rounds are used up.
     pub(super) async fn rounds(
         &self,
         source: &Source,
@@ -75,36 +75,36 @@ impl Evm {
         for round in 0..rounds.most {
             let (is_again, are_trials) = (round > 0, rounds.are_trials);
             self.repeated.increment(if is_again { open.len() as u64 } else { 0 });
-            let mut lacking = Vec::new();
-            for Ran { index, call, outcome, took, course } in
+            let mut missing = Vec::new();
+            for Ran { index, call, outcome, took, gas_profile } in
                 self.execute(pinned, std::mem::take(&mut open), Round { is_again, are_trials }).await
             {
-                let answered = |returned| Answered { returned, took, course };
+                let answered = |returned| Answered { returned, took, gas_profile };
                 match outcome {
                     Outcome::Returned(data) => end(&mut ended, index, Ok(answered(Ok(data)))),
                     Outcome::Reverted(data) => end(&mut ended, index, Ok(answered(Err(data)))),
                     Outcome::Elsewhere(reason) => end(&mut ended, index, Err(AtNode::Engine(reason))),
                     // Headers are not loaded: hardly any contract reads hashes of blocks before the last.
                     Outcome::Lacks { places, .. }
-                        if places.iter().any(|place| matches!(place, Place::BlockHash(_))) => {}
+                        if places.iter().any(|place| matches!(place, StateKey::BlockHash(_))) => {}
                     Outcome::Lacks { places, if_empty } => {
-                        lacking.push((index, call, places, if_empty.map(answered)));
+                        missing.push((index, call, places, if_empty.map(answered)));
                     }
                 }
             }
-            if lacking.is_empty() {
+            if missing.is_empty() {
                 return ended;
             }
-            let places = lacking.iter().flat_map(|(_, _, places, _)| places).copied().collect();
+            let places = missing.iter().flat_map(|(_, _, places, _)| places).copied().collect();
             let load = |places| async move {
                 let loaded = load(source, pinned.hash, &places, Vec::new(), &self.codes).await;
                 self.note_load(loaded.is_some());
                 loaded.map(|loaded| loaded.layer)
             };
-            if !pinned.bring(places, load).await || pinned.is_false() {
+            if !pinned.load_missing(places, load).await || pinned.is_false() {
                 return ended;
             }
-            for (index, call, places, if_empty) in lacking {
+            for (index, call, places, if_empty) in missing {
                 match if_empty.filter(|_| pinned.are_empty(&places)) {
                     Some(result) => end(&mut ended, index, Ok(result)),
                     None => open.push((index, call)),
@@ -122,17 +122,18 @@ impl Evm {
         futures::future::join_all(parts).await.into_iter().flatten().collect()
     }
 
-    /// Runs calls one after the other, on a thread that may be busy.
+    /// Runs calls sequentially on a blocking thread.
     async fn execute_part(&self, pinned: Arc<Pinned>, calls: Vec<(usize, Arc<Call>)>, round: Round) -> Vec<Ran> {
         let run = move || {
             let Some(Ok(base)) = pinned.base.get() else { return Vec::new() };
             let run = |(index, call): (usize, Arc<Call>)| {
                 let view = if round.is_again { pinned.view_again(base) } else { pinned.view(base) };
                 let began = Instant::now();
-                let (outcome, course) = ditto_evm::call_with_course(&call, &base.block, base.rules, &view, &LIMITS);
+                let (outcome, gas_profile) =
+                    ditto_evm::call_with_gas_profile(&call, &base.block, base.rules, &view, &LIMITS);
                 let took = began.elapsed();
                 pinned.note(view, round.are_trials);
-                Ran { index, call, outcome, took, course }
+                Ran { index, call, outcome, took, gas_profile }
             };
             calls.into_iter().map(run).collect()
         };

@@ -1,4 +1,4 @@
-//! Asks one endpoint for everything about a block, so that it is known who said what.
+//! Fetches all data about a block from one endpoint, so that false state can be attributed.
 
 use std::sync::Arc;
 
@@ -41,7 +41,8 @@ impl Source {
     pub async fn ask(&self, endpoint: &Endpoint, requests: &[Request]) -> Option<Vec<Box<RawValue>>> {
         self.asked.increment(requests.len() as u64);
         let requests: Vec<&Request> = requests.iter().collect();
-        let batches = batches(&requests, endpoint.room(&requests), self.batch_bytes, |request| request.params.len());
+        let batches =
+            batches(&requests, endpoint.capacity(&requests), self.batch_bytes, |request| request.params.len());
         let sent = batches.into_iter().map(|batch| endpoint.send(batch, false));
         let replies = futures::future::try_join_all(sent).await.ok()?;
         let results = replies.into_iter().flatten().map(|reply| match reply {

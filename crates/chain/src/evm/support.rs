@@ -1,4 +1,4 @@
-//! Whether a node has what calls in this process need, for people who choose it.
+//! Checks whether a node supports local execution, to help operators choose one.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use super::{Client, Evm, client};
 use crate::endpoint::Endpoint;
 use crate::{Anchor, Request, Rpc, RpcError, at};
 
-/// What a chain's node allows.
+/// A node's support for local execution.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OwnCalls {
     /// Calls run in this process. `Err`: the node proves no state, so only the comparison of answers finds a false one.
@@ -29,13 +29,13 @@ impl Rpc {
     /// Whether calls can run in this process, on this block's state.
     ///
     /// # Errors
-    /// When the node does not answer, or lacks the block.
+    /// When the node does not answer, or does not have the block.
     pub async fn own_calls(&self, block: B256) -> Result<OwnCalls, RpcError> {
         let Some(evm) = &self.evm else { return Ok(OwnCalls::UnknownChain) };
         let by_hash = Request::new("eth_getBlockByHash", &json!([block, false])).anchored(Anchor::Hash(block));
         let header = self.ask(by_hash).await?;
         let shape = |cause: &str| RpcError::shape(self.chain(), cause);
-        let header = Block::read(header.get()).ok_or_else(|| shape("a header without what calls see"))?;
+        let header = Block::read(header.get()).ok_or_else(|| shape("the header is missing fields that calls need"))?;
         evm.supported(self, &self.endpoints(), block, &header).await
     }
 }
@@ -49,7 +49,8 @@ impl Evm {
         header: &Block,
     ) -> Result<OwnCalls, RpcError> {
         let shape = |cause: &str| RpcError::shape(self.chain, cause);
-        let client = client(&self.source(endpoints), block).await.map_err(|()| shape("it does not say what it is"))?;
+        let client =
+            client(&self.source(endpoints), block).await.map_err(|()| shape("cannot detect its client software"))?;
         let rules = match client {
             Client::Anvil(fork) => Rules::anvil(self.chain, fork),
             Client::Other => match Rules::of(self.chain, header) {
@@ -58,7 +59,7 @@ impl Evm {
                 Err(_) => return Ok(OwnCalls::UnknownRules),
             },
         };
-        // As much as one request brings.
+        // The size of the largest state request.
         let slots: Vec<_> = (0..TOGETHER).map(|slot| (Address::repeat_byte(0xd1), U256::from(slot))).collect();
         match rpc.ask_for::<Bytes>(of_slots(READER, &slots, block)).await {
             Ok(told) if told.len() == 32 * slots.len() => {}

@@ -46,7 +46,7 @@ fn logs_come_in_order_and_in_one_form() {
 }
 
 #[test]
-fn what_was_not_asked_for_is_not_believed() {
+fn unrequested_logs_are_rejected() {
     let changed = |field: &str, value: Value| {
         let mut log = log(95, 0);
         log[field] = value;

@@ -1,4 +1,4 @@
-//! Reads sets from a contract that a test plays, and counts the request bodies.
+//! Reads sets from a mock contract, and counts the request bodies.
 #![allow(clippy::unwrap_used)]
 
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
@@ -9,7 +9,7 @@ use alloy::transports::http::reqwest::Url;
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
-use super::super::{ChainConfig, Played};
+use super::super::{ChainConfig, MockTransport};
 use super::*;
 use ditto_protocol::bls::SecretKey;
 
@@ -21,7 +21,7 @@ const POWER_SOURCE: Address = Address::repeat_byte(0x50);
 struct Chain {
     newest: AtomicU32,
     jailed: AtomicU32,
-    /// Unix second until which the member rests; 0: the power source is no contract.
+    /// Unix second until which the member is suspended; 0: the power source is not a contract.
     rests: AtomicU32,
     bodies: AtomicUsize,
 }
@@ -69,7 +69,7 @@ impl Chain {
     }
 }
 
-impl Played for Chain {
+impl MockTransport for Chain {
     fn answer<'a>(&'a self, _: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         self.bodies.fetch_add(1, Ordering::Relaxed);
         let asked: Vec<Value> = serde_json::from_str(&body).unwrap();
@@ -81,12 +81,12 @@ impl Played for Chain {
 }
 
 #[tokio::test]
-async fn a_look_that_finds_nothing_new_takes_one_request() {
+async fn a_lookup_without_changes_takes_one_request() {
     let chain = Arc::new(Chain::default());
     chain.newest.store(2, Ordering::Relaxed);
     let config: ChainConfig = serde_json::from_value(json!({ "rpc": ["http://node.test"] })).unwrap();
-    let reader = SetReader::new(Arc::new(Rpc::playing(1, &config, chain.clone()).unwrap()), OBLS_AT, 4);
-    let look = async |number: u64| {
+    let reader = SetReader::new(Arc::new(Rpc::with_transport(1, &config, chain.clone()).unwrap()), OBLS_AT, 4);
+    let lookup = async |number: u64| {
         let before = chain.bodies.load(Ordering::Relaxed);
         let head = Head { number, hash: B256::left_padding_from(&[1]), parent: B256::ZERO, timestamp: 1, base_fee: 0 };
         let (current, last) = reader.accepted(&head).await.unwrap();
@@ -96,19 +96,19 @@ async fn a_look_that_finds_nothing_new_takes_one_request() {
         assert!(last.iter().all(|last| last.resting() == current.resting()), "in both sets");
         (current.id, current.total_power, last.map(|set| set.id), bodies)
     };
-    let (id, power, last, bodies) = look(30).await;
+    let (id, power, last, bodies) = lookup(30).await;
     assert_eq!((id, power, last), (2, 5, Some(1)));
     assert!(bodies > 1, "nothing is known yet");
-    assert_eq!(look(31).await, (2, 5, Some(1), 1));
+    assert_eq!(lookup(31).await, (2, 5, Some(1), 1));
     chain.jailed.store(1, Ordering::Relaxed);
-    assert_eq!(look(32).await, (2, 0, Some(1), 1), "who is jailed is read every time");
+    assert_eq!(lookup(32).await, (2, 0, Some(1), 1), "jailed members are read every time");
     chain.jailed.store(0, Ordering::Relaxed);
     chain.rests.store(99, Ordering::Relaxed);
-    assert_eq!(look(32).await, (2, 5, Some(1), 1), "and who rests");
+    assert_eq!(lookup(32).await, (2, 5, Some(1), 1), "and so are suspensions");
     chain.newest.store(3, Ordering::Relaxed);
     // Set 3 takes over in block 34, and the contract then accepts set 2 as well.
-    assert_eq!(look(33).await.0, 2);
-    let (id, _, last, _) = look(34).await;
+    assert_eq!(lookup(33).await.0, 2);
+    let (id, _, last, _) = lookup(34).await;
     assert_eq!((id, last), (3, Some(2)));
-    assert_eq!(look(35).await, (3, 5, Some(2), 1));
+    assert_eq!(lookup(35).await, (3, 5, Some(2), 1));
 }

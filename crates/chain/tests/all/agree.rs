@@ -27,7 +27,7 @@ fn stop() -> (CancellationToken, tokio_util::sync::DropGuard) {
 }
 
 #[tokio::test]
-async fn the_block_of_most_is_the_pin_and_nobody_elses_is_read() {
+async fn the_majority_block_is_the_pin_and_no_other_is_read() {
     let outvoted = || measured("ditto_rpc_pins_outvoted_total", &[("chain", "31337")]);
     let aside = || measured("ditto_rpc_set_aside_total", &[("reason", "contradicts")]);
     let before = (outvoted(), aside());
@@ -55,7 +55,7 @@ async fn the_block_of_most_is_the_pin_and_nobody_elses_is_read() {
 }
 
 #[tokio::test]
-async fn where_two_disagree_the_first_is_right() {
+async fn the_first_endpoint_wins_a_tie() {
     let [ours, theirs] = forks().await;
     let (first, second) = (Proxy::start(&ours).await, Proxy::start(&theirs).await);
     let rpc = rpc(&config(&[&first, &second]));
@@ -70,7 +70,7 @@ async fn where_two_disagree_the_first_is_right() {
 }
 
 #[tokio::test]
-async fn one_that_is_down_has_no_vote_and_one_that_lags_does_not_decide() {
+async fn unreachable_and_lagging_endpoints_do_not_decide() {
     let [ours, theirs] = forks().await;
     let lagging = Anvil::start(0).await;
     let (first, second, third) = (Proxy::start(&ours).await, Proxy::start(&theirs).await, Proxy::start(&lagging).await);
@@ -84,7 +84,7 @@ async fn one_that_is_down_has_no_vote_and_one_that_lags_does_not_decide() {
 }
 
 #[tokio::test]
-async fn one_that_does_not_answer_in_time_holds_nobody_up() {
+async fn a_slow_endpoint_does_not_delay_agreement() {
     let [ours, theirs] = forks().await;
     let (first, second) = (Proxy::start(&ours).await, Proxy::start(&theirs).await);
     second.be(Mischief::Held);

@@ -52,7 +52,7 @@ async fn a_chains_last_blocks_are_asked_for_together() {
 }
 
 #[tokio::test]
-async fn what_is_missing_or_said_twice_is_asked_of_the_next() {
+async fn missing_or_duplicate_answers_fail_over_to_the_next_endpoint() {
     let anvil = Anvil::start(0).await;
     set(&anvil, 3).await;
     let pin = anvil.mine(1).await;
@@ -89,7 +89,7 @@ async fn what_is_missing_or_said_twice_is_asked_of_the_next() {
 }
 
 #[tokio::test]
-async fn what_was_asked_together_is_answered_by_one() {
+async fn requests_sent_together_are_answered_by_one_endpoint() {
     let anvil = Anvil::start(0).await;
     let (first, second) = (Proxy::start(&anvil).await, Proxy::start(&anvil).await);
     first.be(Mischief::Silent("eth_getBalance"));
@@ -100,7 +100,7 @@ async fn what_was_asked_together_is_answered_by_one() {
 }
 
 #[tokio::test]
-async fn a_nodes_error_is_final_for_what_is_of_no_block() {
+async fn a_node_error_is_final_for_unanchored_requests() {
     let anvil = Anvil::start(0).await;
     let (first, second) = (Proxy::start(&anvil).await, Proxy::start(&anvil).await);
     first.be(Mischief::Refuses("eth_sendRawTransaction", -32000, "nonce too low"));

@@ -84,7 +84,7 @@ fn limited(most: usize, refuse: impl Fn(&[Value]) -> Answer + Send + Sync + 'sta
 }
 
 #[tokio::test]
-async fn a_smaller_limit_is_learnt_from_every_client_s_words_and_all_is_answered() {
+async fn a_smaller_batch_limit_is_learned_from_every_client_and_all_requests_are_answered() {
     let whole =
         |status, code, message: &'static str| move |_: &[Value]| json_with(status, &error(&Value::Null, code, message));
     let first = |code, message: &'static str| {
@@ -217,7 +217,7 @@ async fn a_range_of_logs_is_cut_until_the_provider_takes_it() {
 }
 
 #[tokio::test]
-async fn what_does_not_answer_is_named_with_its_reason() {
+async fn a_failing_endpoint_is_reported_with_the_reason() {
     let page = |status, text: &'static str| -> Manner {
         Box::new(move |_| Some((StatusCode::from_u16(status).unwrap(), HeaderMap::new(), text.into())))
     };

@@ -1,4 +1,4 @@
-//! Calls at pins run in the process, on state that the node delivers; a real anvil says what is right.
+//! Calls at pins run locally, on state that the node delivers; a real anvil is the reference.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -102,7 +102,7 @@ async fn the_node_delivers_state_instead_of_running_calls() {
     }
     let asked = proxy.asked("eth_call");
     assert!(asked < SLOTS as usize / 2, "{asked} requests for {} calls", 2 * SLOTS);
-    // Who follows no heads has none of their state.
+    // A client that follows no heads has none of their state.
     let latest = anvil.block("latest").await;
     assert_eq!(word(&crate::rpc(&config).ask(read(1, latest.hash)).await), 201);
     assert!(proxy.asked("eth_call") > asked);
@@ -181,7 +181,7 @@ async fn the_entries_of_new_accounts_come_with_the_first_load() {
 }
 
 #[tokio::test]
-async fn where_the_configuration_says_so_the_node_runs_them() {
+async fn the_node_runs_calls_if_configured() {
     let anvil = Anvil::start(0).await;
     let proxy = two_blocks(&anvil).await;
     let mut config = config(&[&proxy]);
@@ -218,7 +218,7 @@ async fn a_node_that_delivers_no_state_runs_the_calls() {
     let proxy = two_blocks(&anvil).await;
     let rpc = rpc(&own(&proxy));
     let (heads, _guard) = follow(&rpc);
-    // Calls with state overrides are not answered, and the node says nothing of itself.
+    // Calls with state overrides are not answered, and the node does not identify itself.
     proxy.be(Mischief::Instead("eth_call", "0xd177", "none"));
     for at in 0..6 {
         anvil.mine(30 + 10 * at).await;
@@ -258,7 +258,7 @@ async fn a_fork_that_is_not_known_here_leaves_calls_to_the_node_until_its_rules_
 async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
     // A chain that is proved, because its node claims to be another than anvil.
     const NOW: u64 = 1_800_000_000;
-    // The first look installs the recorder, so it comes before everything that is counted.
+    // The first read installs the recorder, so it must precede everything that is counted.
     let here = || measured("ditto_evm_calls_total", &[("chain", "1")]);
     assert!(here() < 0.5);
     let anvil = Anvil::start_on(1, NOW, "osaka").await;

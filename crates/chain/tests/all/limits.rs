@@ -45,7 +45,7 @@ async fn batches_are_cut_by_number_by_bytes_and_by_rate() {
 }
 
 #[tokio::test]
-async fn no_more_batches_are_under_way_than_allowed() {
+async fn batches_in_flight_are_limited() {
     let anvil = Anvil::start(0).await;
     let proxy = Proxy::start(&anvil).await;
     let mut config = config(&[&proxy]);
@@ -54,11 +54,11 @@ async fn no_more_batches_are_under_way_than_allowed() {
     let rpc = rpc(&config);
     let answers = rpc.ask_all((1..=60).map(balance).collect()).await;
     assert!(answers.iter().all(Result::is_ok));
-    assert!((1..=3).contains(&proxy.most_under_way()), "{}", proxy.most_under_way());
+    assert!((1..=3).contains(&proxy.most_in_flight()), "{}", proxy.most_in_flight());
 }
 
 #[tokio::test]
-async fn many_askers_share_few_batches() {
+async fn many_callers_share_few_batches() {
     let anvil = Anvil::start(0).await;
     let proxy = Proxy::start(&anvil).await;
     let mut config = config(&[&proxy]);
@@ -94,7 +94,7 @@ async fn a_rate_limit_is_waited_for() {
 }
 
 #[tokio::test]
-async fn a_rate_limit_of_one_is_the_others_turn() {
+async fn a_rate_limited_endpoint_fails_over_to_the_next() {
     let anvil = Anvil::start(0).await;
     let (first, second) = (Proxy::start(&anvil).await, Proxy::start(&anvil).await);
     first.be(Mischief::Status(429));
@@ -112,7 +112,7 @@ async fn a_rate_limit_of_one_is_the_others_turn() {
 }
 
 #[tokio::test]
-async fn a_long_pause_is_told_instead_of_waited_for() {
+async fn a_long_pause_is_reported_instead_of_awaited() {
     let anvil = Anvil::start(0).await;
     let proxy = Proxy::start(&anvil).await;
     proxy.be(Mischief::Status(429));
@@ -127,7 +127,7 @@ async fn a_long_pause_is_told_instead_of_waited_for() {
 }
 
 #[tokio::test]
-async fn what_waited_too_long_or_for_nobody_is_not_asked() {
+async fn expired_and_abandoned_requests_are_not_sent() {
     let anvil = Anvil::start(0).await;
     let pin = anvil.mine(1).await;
     let proxy = Proxy::start(&anvil).await;
@@ -145,7 +145,7 @@ async fn what_waited_too_long_or_for_nobody_is_not_asked() {
 }
 
 #[test]
-fn a_limit_that_leaves_nothing_is_named() {
+fn a_limit_that_is_too_small_is_named_in_the_error() {
     let config = || ditto_chain::ChainConfig::new(vec!["http://127.0.0.1:1".into()]);
     let refused = |config: &ditto_chain::ChainConfig| match Rpc::new(CHAIN, config) {
         Err(RpcConfigError::Limit { field, .. }) => field,

@@ -161,8 +161,8 @@ struct Shared {
     methods: Mutex<BTreeMap<String, usize>>,
     batches: Mutex<Vec<usize>>,
     held: Mutex<Vec<usize>>,
-    under_way: AtomicUsize,
-    most_under_way: AtomicUsize,
+    in_flight: AtomicUsize,
+    most_in_flight: AtomicUsize,
     released: tokio::sync::Notify,
     http: reqwest::Client,
 }
@@ -226,23 +226,23 @@ impl Proxy {
         self.shared.held.lock().unwrap().clone()
     }
 
-    pub fn most_under_way(&self) -> usize {
-        self.shared.most_under_way.load(Ordering::SeqCst)
+    pub fn most_in_flight(&self) -> usize {
+        self.shared.most_in_flight.load(Ordering::SeqCst)
     }
 
     pub fn forget(&self) {
         self.shared.methods.lock().unwrap().clear();
         self.shared.batches.lock().unwrap().clear();
         self.shared.held.lock().unwrap().clear();
-        self.shared.most_under_way.store(0, Ordering::SeqCst);
+        self.shared.most_in_flight.store(0, Ordering::SeqCst);
     }
 }
 
 async fn handle(State(shared): State<Arc<Shared>>, body: Bytes) -> Response {
-    let under_way = shared.under_way.fetch_add(1, Ordering::SeqCst) + 1;
-    shared.most_under_way.fetch_max(under_way, Ordering::SeqCst);
+    let in_flight = shared.in_flight.fetch_add(1, Ordering::SeqCst) + 1;
+    shared.most_in_flight.fetch_max(in_flight, Ordering::SeqCst);
     let answer = answer(&shared, body).await;
-    shared.under_way.fetch_sub(1, Ordering::SeqCst);
+    shared.in_flight.fetch_sub(1, Ordering::SeqCst);
     answer
 }
 

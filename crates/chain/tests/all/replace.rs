@@ -9,7 +9,7 @@ use crate::proxy::{Anvil, Mischief, Proxy};
 use crate::{LONG, balance, config, rpc};
 
 #[tokio::test]
-async fn what_is_under_way_ends_where_it_began_and_everything_else_goes_to_the_new_ones() {
+async fn requests_in_flight_finish_on_the_old_endpoints_and_others_use_the_new_ones() {
     Metrics::install("test", "0").unwrap();
     let anvil = Anvil::start(0).await;
     let (old, new) = (Proxy::start(&anvil).await, Proxy::start(&anvil).await);
@@ -18,12 +18,12 @@ async fn what_is_under_way_ends_where_it_began_and_everything_else_goes_to_the_n
     old.be(Mischief::Held);
     let asker = rpc.clone();
     let held = tokio::spawn(async move { asker.ask(balance(1)).await });
-    let under_way = async {
+    let in_flight = async {
         while asked() != (1, 0) {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
-    tokio::time::timeout(LONG, under_way).await.unwrap();
+    tokio::time::timeout(LONG, in_flight).await.unwrap();
     rpc.replace_endpoints(&config(&[&new]).rpc).await.unwrap();
     assert!(rpc.ask(balance(2)).await.is_ok());
     assert_eq!(asked(), (1, 1));
@@ -35,7 +35,7 @@ async fn what_is_under_way_ends_where_it_began_and_everything_else_goes_to_the_n
 }
 
 #[tokio::test]
-async fn a_list_that_will_not_do_is_refused_and_the_old_one_stays() {
+async fn an_unusable_list_is_refused_and_the_old_one_stays() {
     let anvil = Anvil::start(0).await;
     let (good, foreign) = (Proxy::start(&anvil).await, Proxy::start(&anvil).await);
     foreign.be(Mischief::ChainId(5));

@@ -16,7 +16,7 @@ const COSTLY: Address = Address::repeat_byte(0xcc);
 const POLL: Duration = Duration::from_millis(20);
 
 #[tokio::test]
-async fn a_costly_call_holds_up_nobody_and_is_kept_apart_the_next_time() {
+async fn a_slow_call_delays_no_other_and_is_isolated_next_time() {
     let anvil = Anvil::start(0).await;
     let pins = [anvil.mine(1).await, anvil.mine(2).await];
     let proxy = Proxy::start(&anvil).await;
@@ -67,7 +67,7 @@ async fn a_dry_run_goes_by_itself() {
 }
 
 #[tokio::test]
-async fn a_node_that_is_slow_for_everybody_is_not_asked_again_in_parts() {
+async fn a_uniformly_slow_node_gets_no_split_retries() {
     let anvil = Anvil::start(0).await;
     let pin = anvil.mine(1).await;
     let proxy = Proxy::start(&anvil).await;

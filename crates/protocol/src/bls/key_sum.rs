@@ -56,7 +56,7 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(24))]
         #[test]
-        fn everybody_less_those_who_did_not_sign_is_those_who_did(signed in proptest::collection::vec(any::<bool>(), 1..9)) {
+        fn all_keys_minus_non_signers_equal_the_signers(signed in proptest::collection::vec(any::<bool>(), 1..9)) {
             let secrets = secrets(u8::try_from(signed.len()).unwrap());
             let keys: Vec<_> = secrets.iter().map(SecretKey::public).collect();
             let of = |wanted: bool| KeySum::of(keys.iter().zip(&signed).filter(|(_, s)| **s == wanted).map(|(key, _)| key));
@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_is_infinity_and_verifies_nothing() {
+    fn an_empty_sum_is_infinity_and_verifies_nothing() {
         let keys: Vec<_> = secrets(3).iter().map(SecretKey::public).collect();
         let all = KeySum::of(keys.iter());
         assert_eq!(all.without(&all), KeySum::of([].into_iter()));

@@ -20,7 +20,7 @@ pub use message::Message;
 pub use scheme::{Bls12381, Scheme};
 pub use signature::{Signature, SignatureSum};
 
-/// What a signature is for. Each purpose has its own domain separation tag, so a signature for one is invalid for
+/// The purpose of a signature. Each has its own domain separation tag, so a signature for one is invalid for
 /// another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {

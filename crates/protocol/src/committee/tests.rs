@@ -40,7 +40,7 @@ struct Vectors {
 /// Results of an independent implementation (`contracts/test/vectors/generate.cjs`); the contract's tests use the
 /// same.
 #[test]
-fn it_is_drawn_as_by_others() {
+fn committees_match_the_independent_vectors() {
     let vectors: Vectors =
         serde_json::from_str(include_str!("../../../../contracts/test/vectors/committee.json")).unwrap();
     assert_eq!(vectors.cases.len(), 14);
@@ -90,7 +90,7 @@ fn the_cap_counts_from_one_more_than_seats() {
     assert_eq!(seats(&seven, &capped(6, 0), 1).unwrap().len(), 6);
     assert!(seats(&seven, &capped(6, 101), 1).is_none(), "nobody is eligible");
     let nobody = Electorate::new(&seven, &capped(6, 101), 1);
-    assert_eq!((nobody.total(), nobody.attesters(), nobody.standing(0)), (0, 0, Eligibility::BelowMinimum));
+    assert_eq!((nobody.total(), nobody.attesters(), nobody.eligibility(0)), (0, 0, Eligibility::BelowMinimum));
     assert!(!nobody.suffices(true, 0) && !nobody.suffices(false, 0));
 }
 
@@ -103,9 +103,9 @@ fn jailing_empties_seats_and_moves_none() {
         let owner = all.seats().unwrap()[2];
         let jailed = Electorate::new(&before.without(|index| index == owner), &rule, slot);
         assert_eq!(jailed.seats(), all.seats());
-        assert_eq!((jailed.weight(owner), jailed.standing(owner)), (0, Eligibility::Powerless));
+        assert_eq!((jailed.weight(owner), jailed.eligibility(owner)), (0, Eligibility::Powerless));
         assert_eq!(jailed.total(), 4 - all.weight(owner));
-        assert_eq!(jailed.standing(99), Eligibility::Powerless, "the jailed operator is no longer a member");
+        assert_eq!(jailed.eligibility(99), Eligibility::Powerless, "the jailed operator is no longer a member");
     }
 }
 
@@ -194,7 +194,7 @@ proptest! {
         prop_assert_eq!(electorate.weight_of(&everybody), electorate.total());
         prop_assert_eq!(electorate.attesters(), everybody.iter().filter(|m| electorate.weight(**m) > 0).count());
         for member in everybody {
-            prop_assert_eq!(electorate.weight(member) > 0, electorate.standing(member) == Eligibility::Attests);
+            prop_assert_eq!(electorate.weight(member) > 0, electorate.eligibility(member) == Eligibility::Attests);
         }
     }
 

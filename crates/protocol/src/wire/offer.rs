@@ -1,4 +1,4 @@
-//! An overloaded operator's word on how many occurrences it can attempt in a slot.
+//! An overloaded operator's announcement of how many occurrences it can attempt in a slot.
 
 use ssz::Decode;
 use ssz_derive::{Decode, Encode};
@@ -9,7 +9,7 @@ use crate::clock::Slot;
 /// The version and the four fields.
 pub const OFFER_BYTES: usize = 1 + 8 + 4 + 4 + 4;
 
-/// An offer has no signature: its author sends it to each of its peers, and nobody forwards it.
+/// An offer has no signature: its author sends it to each of its peers, and it is never forwarded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Offer {
     pub slot: Slot,

@@ -1,4 +1,4 @@
-//! Whoever uses the protocol gets no network, no runtime and no RPC client with it.
+//! The protocol crate depends on no networking, async runtime or RPC client.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -38,7 +38,7 @@ fn the_protocol_needs_no_network_and_no_runtime() {
     }
 }
 
-/// The fixtures' keys are known to everybody, so only the crates in `testing/` may link them.
+/// The fixtures' keys are public, so only the crates in `testing/` may link them.
 #[test]
 fn only_tests_use_the_fixtures() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");

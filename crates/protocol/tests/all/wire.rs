@@ -132,7 +132,7 @@ fn messages_survive_the_wire() {
 }
 
 #[test]
-fn a_split_request_is_its_aggregators_and_parts_the_batch() {
+fn a_split_request_is_signed_by_the_aggregator_and_partitions_the_batch() {
     let domain = SigningDomain { chain_id: 1, attestation_center: Address::repeat_byte(1), entry_point: Address::ZERO };
     let key = B256::repeat_byte(4);
     let mut split = sample_split();
@@ -195,7 +195,7 @@ fn evidence_of_a_kind_that_does_not_exist_is_refused() {
 }
 
 #[test]
-fn whoever_changes_evidence_on_the_way_changes_the_proof() {
+fn tampered_evidence_changes_the_proof() {
     let (before, mut after) = (sample_batch(), sample_batch());
     after.tasks[0].evidence[0].observed = Observed::Log(4);
     assert_ne!(before.tasks[0].proof(), after.tasks[0].proof());

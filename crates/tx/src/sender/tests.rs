@@ -113,14 +113,14 @@ async fn start(chain: Chain) -> (Sender, Arc<Mutex<Chain>>) {
 }
 
 #[tokio::test]
-async fn whose_nonce_was_taken_sends_again_with_a_fresh_one() {
+async fn a_transaction_with_a_used_nonce_is_resent_with_a_fresh_one() {
     let (sender, chain) = start(Chain { rivals: 2, ..Chain::default() }).await;
     let receipt = sender.send(&intent(), 21_000).await.unwrap();
     assert_eq!(chain.lock().unwrap().ours, BTreeMap::from([(2, receipt.transaction_hash)]));
 }
 
 #[tokio::test]
-async fn whose_transaction_was_outbid_waits_for_no_receipt_that_never_comes() {
+async fn an_outbid_transaction_fails_without_waiting_for_a_receipt() {
     let (sender, chain) = start(Chain { outbid: 1, ..Chain::default() }).await;
     let error = sender.send(&intent(), 21_000).await.unwrap_err();
     assert!(error.to_string().contains("another transaction took the nonce 0"), "{error}");
@@ -130,7 +130,7 @@ async fn whose_transaction_was_outbid_waits_for_no_receipt_that_never_comes() {
 /// Two endpoints: the first accepts the transaction and its answer is lost; the second has the block but not its
 /// receipts yet.
 #[tokio::test]
-async fn what_was_taken_without_an_answer_is_not_sent_twice() {
+async fn a_transaction_accepted_without_an_answer_is_not_sent_twice() {
     let (sender, chain) = start(Chain { unanswered: true, late: 2, ..Chain::default() }).await;
     let sent = sender.submit(&intent(), 21_000).await.unwrap();
     assert_eq!(chain.lock().unwrap().ours, BTreeMap::from([(0, sent.hash)]));

@@ -1,4 +1,4 @@
-//! Combines requests about one block that arrive at about the same time.
+//! Combines concurrent queries about one block into one request.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,13 +10,13 @@ use futures::future::{BoxFuture, join_all};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::Instant;
 
-/// Most bytes of all questions in one request, by [`Weigh`]: a request's size costs gas, too, and one long call
+/// Most bytes of all queries in one request, by [`Weigh`]: a request's size costs gas, too, and one long call
 /// must not use up the others' gas.
 const MOST_BYTES: usize = 128 << 10;
-/// Most waiting questions. Callers wait for their answer, so there are no more than the stage has workers.
+/// Most queued queries. Callers wait for their answer, so there are no more than the stage has workers.
 const WAITING: usize = 1_024;
-/// While so many requests of one kind are in progress, questions wait for more of them, and one request serves all: each
-/// costs its bytes and the reading of state again.
+/// While this many requests of one kind are in progress, queries accumulate, and one request serves them all: every
+/// request costs its bytes and another read of the state.
 const AT_ONCE: usize = 2;
 
 /// How questions become one request.
@@ -40,14 +40,14 @@ pub trait Weigh {
     fn bytes(&self) -> usize;
 }
 
-struct Asked<Q, A> {
+struct PendingQuery<Q, A> {
     block: B256,
     question: Q,
     asker: oneshot::Sender<Result<A, RpcError>>,
 }
 
-impl<Q, A> Asked<Q, A> {
-    fn tell(self, answer: Result<A, RpcError>) {
+impl<Q, A> PendingQuery<Q, A> {
+    fn respond(self, answer: Result<A, RpcError>) {
         // The caller may have given up and then needs no answer.
         drop(self.asker.send(answer));
     }
@@ -57,7 +57,7 @@ impl<Q, A> Asked<Q, A> {
 #[derive(Debug)]
 pub struct Coalescer<Q, A> {
     chain: u64,
-    queue: mpsc::Sender<Asked<Q, A>>,
+    queue: mpsc::Sender<PendingQuery<Q, A>>,
 }
 
 impl<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static> Coalescer<Q, A> {
@@ -79,7 +79,7 @@ impl<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static> Coalescer<Q, A
     pub async fn ask(&self, block: B256, question: Q) -> Result<A, RpcError> {
         let (asker, answer) = oneshot::channel();
         let ended = || RpcError::shape(self.chain, "the task that combines questions has ended");
-        self.queue.send(Asked { block, question, asker }).await.map_err(|_| ended())?;
+        self.queue.send(PendingQuery { block, question, asker }).await.map_err(|_| ended())?;
         answer.await.map_err(|_| ended())?
     }
 }
@@ -88,23 +88,23 @@ async fn gather<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static>(
     chain: u64,
     together: Together,
     answer: Arc<Answer<Q, A>>,
-    mut queue: mpsc::Receiver<Asked<Q, A>>,
+    mut queue: mpsc::Receiver<PendingQuery<Q, A>>,
 ) {
     let most = together.most;
     let mut gathered = Vec::with_capacity(most);
-    let places = Arc::new(Semaphore::new(AT_ONCE));
+    let permits = Arc::new(Semaphore::new(AT_ONCE));
     while queue.recv_many(&mut gathered, most).await > 0 {
         together.gathering.fill(&mut gathered, most, &mut queue).await;
-        let place = Arc::new(place(&places, together, &mut gathered, &mut queue).await);
-        let mut by_block: BTreeMap<B256, Vec<Asked<Q, A>>> = BTreeMap::new();
+        let permit = Arc::new(acquire_permit(&permits, together, &mut gathered, &mut queue).await);
+        let mut by_block: BTreeMap<B256, Vec<PendingQuery<Q, A>>> = BTreeMap::new();
         for asked in gathered.drain(..).filter(|asked| !asked.asker.is_closed()) {
             by_block.entry(asked.block).or_default().push(asked);
         }
         for (block, asked) in by_block {
-            let (answer, place) = (answer.clone(), place.clone());
+            let (answer, permit) = (answer.clone(), permit.clone());
             tokio::spawn(async move {
                 settle(chain, block, asked, answer).await;
-                drop(place);
+                drop(permit);
             });
         }
     }
@@ -112,8 +112,8 @@ async fn gather<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static>(
 
 /// Waits until fewer than [`AT_ONCE`] requests are in progress, and takes more questions meanwhile. `None` when the next
 /// request begins beside them: it is full, or has waited for long.
-async fn place<T>(
-    places: &Arc<Semaphore>,
+async fn acquire_permit<T>(
+    permits: &Arc<Semaphore>,
     together: Together,
     gathered: &mut Vec<T>,
     queue: &mut mpsc::Receiver<T>,
@@ -124,7 +124,7 @@ async fn place<T>(
         tokio::select! {
             biased;
             more = queue.recv_many(gathered, room) => if more == 0 { break },
-            place = places.clone().acquire_owned() => return place.ok(),
+            permit = permits.clone().acquire_owned() => return permit.ok(),
             () = tokio::time::sleep_until(until) => break,
         }
     }
@@ -132,16 +132,16 @@ async fn place<T>(
 }
 
 /// Answers all questions, as many at once as their size allows. Unanswered ones are asked again. If the node
-/// refuses a request, its questions are asked one by one, so that none suffers from its neighbours.
+/// refuses a request, its queries are retried one by one, so that one cannot fail the others.
 async fn settle<Q: Weigh + Clone + Send + Sync, A: Send>(
     chain: u64,
     block: B256,
-    mut asked: Vec<Asked<Q, A>>,
+    mut asked: Vec<PendingQuery<Q, A>>,
     answer: Arc<Answer<Q, A>>,
 ) {
     while !asked.is_empty() {
         let mut bytes = 0;
-        let fits = |asked: &&Asked<Q, A>| {
+        let fits = |asked: &&PendingQuery<Q, A>| {
             bytes += asked.question.bytes();
             bytes <= MOST_BYTES
         };
@@ -155,11 +155,11 @@ async fn settle<Q: Weigh + Clone + Send + Sync, A: Send>(
         match answered {
             Ok(answers) if answers.is_empty() => {
                 let cause = "it gives a call too little gas to try the operation with what its policy allows";
-                asked.remove(0).tell(Err(RpcError::shape(chain, cause)));
+                asked.remove(0).respond(Err(RpcError::shape(chain, cause)));
             }
             Ok(answers) => {
                 let answered = answers.len().min(now);
-                asked.drain(..answered).zip(answers).for_each(|(asked, answer)| asked.tell(Ok(answer)));
+                asked.drain(..answered).zip(answers).for_each(|(asked, answer)| asked.respond(Ok(answer)));
             }
             Err(RpcError::Reverted(_) | RpcError::Node { .. } | RpcError::TooLarge { .. }) if now > 1 => {
                 let alone = asked.drain(..now).map(|asked| {
@@ -168,12 +168,12 @@ async fn settle<Q: Weigh + Clone + Send + Sync, A: Send>(
                         let one = answer.await.and_then(|answers| {
                             answers.into_iter().next().ok_or_else(|| RpcError::shape(chain, "no answer"))
                         });
-                        asked.tell(one);
+                        asked.respond(one);
                     }
                 });
                 join_all(alone).await;
             }
-            Err(error) => asked.drain(..now).for_each(|asked| asked.tell(Err(error.clone()))),
+            Err(error) => asked.drain(..now).for_each(|asked| asked.respond(Err(error.clone()))),
         }
     }
 }
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn everybody_gets_the_answer_to_the_own_question() {
+    async fn each_caller_gets_its_own_answer() {
         let log = Arc::new(Mutex::new(Vec::new()));
         let together = doubling(log.clone());
         let answers = join_all((1..=7).map(|number| together.ask(B256::ZERO, number))).await;
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_busy_node_gets_one_request_for_all_who_waited() {
+    async fn a_busy_node_gets_one_request_for_all_waiting_queries() {
         let (begin, mut begun) = mpsc::unbounded_channel();
         let (free, busy) = tokio::sync::watch::channel(false);
         let patient = Together { patience: Duration::from_secs(600), ..SOON };
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn nobody_pays_for_a_neighbour() {
+    async fn a_failing_query_does_not_fail_others() {
         let together = doubling(Arc::default());
         let answers = join_all([5, 13, 0, 6].map(|number| together.ask(B256::ZERO, number))).await;
         let [five, thirteen, zero, six] = answers.try_into().unwrap();
@@ -289,7 +289,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_nobody_waits_for_any_more_is_given_up() {
+    async fn abandoned_queries_are_dropped() {
         let (begin, mut begun) = mpsc::channel(1);
         let together: Coalescer<u64, u64> = Coalescer::start(1, SOON, move |_, _| {
             let (held, gone) = oneshot::channel::<()>();

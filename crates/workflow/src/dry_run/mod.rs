@@ -1,4 +1,4 @@
-//! Tries operations on the chain's state at the pin, without sending them.
+//! Dry runs: executes operations on the chain's state at the pin, without sending them.
 //!
 //! Each `eth_call` with state overrides tries all operations that are requested at about the same time. One kind
 //! replaces the EntryPoint's code by a meter that measures the gas of executing the calls. Another replaces the
@@ -16,7 +16,7 @@ use alloy::sol_types::{SolCall, SolStruct};
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{Batcher, ContractsConfig, Gathering, RpcError, StoragePrice};
-use ditto_evm::Course;
+use ditto_evm::GasProfile;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::lane_key;
@@ -36,8 +36,8 @@ const GAS_GRAIN: u64 = 5_000;
 const GATHERING: Gathering = Gathering { quiet: Duration::from_millis(3), longest: Duration::from_millis(20) };
 /// At most 64 operations are tried in one call. Those for which the call's gas is not enough are tried again.
 const TOGETHER: Together = Together { most: 64, gathering: GATHERING, patience: Duration::from_millis(50) };
-/// In a slot that was planned ahead, an operation has time to wait for others at its first question. Those that it meets stay together,
-/// and share all further requests and loads of state.
+/// In a slot that was planned ahead, an operation has time to wait for others at its first query. Operations that are
+/// batched then stay together, and share all further requests and state loads.
 const EARLY: Together = Together {
     gathering: Gathering { quiet: Duration::from_millis(60), longest: Duration::from_millis(200) },
     ..TOGETHER
@@ -65,7 +65,7 @@ impl Weigh for DryRun::Certified {
     }
 }
 
-/// Result of trying an operation.
+/// The result of a dry run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Trial {
     /// It succeeds.
@@ -81,14 +81,14 @@ pub enum Trial {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Metered {
     pub trial: Trial,
-    /// A gas limit with which they do the same for certain, if this process ran them and can tell.
+    /// A gas limit that guarantees the same behaviour, if the calls ran locally and one can be derived.
     pub enough_gas: Option<u64>,
 }
 
-/// An answer, and the course of its call if this process ran it.
-type Answered<A> = (A, Option<Course>);
+/// An answer, and the gas profile of its call if it ran locally.
+type Answered<A> = (A, Option<GasProfile>);
 
-/// Tries operations on one chain.
+/// Dry-runs operations on one chain.
 #[derive(Debug)]
 pub struct DryRuns {
     module: Address,
@@ -149,14 +149,14 @@ impl DryRuns {
         lane: u32,
         block: B256,
     ) -> Result<DryRun::Standing, RpcError> {
-        self.standing_at(account, session_key, lane, block, false).await
+        self.session_state(account, session_key, lane, block, false).await
     }
 
     /// Like [`Self::standing`]. An operation that `is_early` waits longer for others, so that they load state together.
     ///
     /// # Errors
     /// When the endpoint does not answer.
-    pub async fn standing_at(
+    pub async fn session_state(
         &self,
         account: Address,
         session_key: Address,
@@ -169,6 +169,19 @@ impl DryRuns {
         // A node that runs the calls would wait for the sandbox, and then the sandbox for it.
         let standings = if is_early && self.prices.node.runs_calls() { &self.early_standings } else { &self.standings };
         Ok(standings.ask(block, question).await?.0)
+    }
+
+    // Released name.
+    #[doc(hidden)]
+    pub async fn standing_at(
+        &self,
+        account: Address,
+        session_key: Address,
+        lane: u32,
+        block: B256,
+        is_early: bool,
+    ) -> Result<DryRun::Standing, RpcError> {
+        self.session_state(account, session_key, lane, block, is_early).await
     }
 
     /// Measures the price of storage at a block.
@@ -187,7 +200,7 @@ impl DryRuns {
         Ok(self.measure(account, call_data, cap, block).await?.trial)
     }
 
-    /// Like [`Self::meter`], and says with which lower limits the calls need no second trial.
+    /// Like [`Self::meter`], and also returns the lowest gas limit that needs no second dry run.
     ///
     /// # Errors
     /// When the endpoint does not answer.
@@ -199,10 +212,13 @@ impl DryRuns {
         block: B256,
     ) -> Result<Metered, RpcError> {
         let execution = CallMeter::Execution { account, callData: call_data.clone(), gasCap: U256::from(cap) };
-        let (metered, course) = self.executions.ask(block, execution).await?;
+        let (metered, gas_profile) = self.executions.ask(block, execution).await?;
         let gas = metered.gasUsed.saturating_to();
         let trial = if metered.ok { Trial::Works { gas } } else { Trial::Fails(metered.reason) };
-        Ok(Metered { trial, enough_gas: course.and_then(|course| course.enough_gas(ACCOUNT_DEPTH, gas)) })
+        Ok(Metered {
+            trial,
+            enough_gas: gas_profile.and_then(|gas_profile| gas_profile.enough_gas(ACCOUNT_DEPTH, gas)),
+        })
     }
 
     /// Passes the operation to the EntryPoint as if it had its certificate.
@@ -216,8 +232,8 @@ impl DryRuns {
     }
 }
 
-/// Answers questions about a block with code in place of a contract's: each by a call of its own where this process runs calls,
-/// and together by the node where it does. Returns the answers to the first ones, as many as the gas allows.
+/// Answers queries about a block with a code override: one call each if calls run locally, otherwise one combined
+/// call at the node. Returns the answers to the first queries, as many as the gas allows.
 async fn answer<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
     prices: Arc<Prices>,
     place: (Address, &'static Bytes),
@@ -233,7 +249,7 @@ async fn answer<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
     }
     let calls: Vec<C> = questions.iter().map(|question| call(vec![question.clone()])).collect();
     let answers = node.call_each(place, &calls, block, gas).await;
-    let only = |(mut answers, course): (Vec<A>, Course)| Some((answers.pop()?, Some(course)));
+    let only = |(mut answers, gas_profile): (Vec<A>, GasProfile)| Some((answers.pop()?, Some(gas_profile)));
     let mut answers: Vec<Option<Answered<A>>> = answers.into_iter().map(|answers| only(answers?)).collect();
     let open: Vec<Q> =
         questions.iter().zip(&answers).filter(|(_, known)| known.is_none()).map(|(open, _)| open.clone()).collect();
@@ -259,7 +275,7 @@ pub fn decode_revert(data: &Bytes) -> String {
     refusals::in_words(data).unwrap_or_else(|| hex::encode_prefixed(&data[..data.len().min(REVERT_BYTES)]))
 }
 
-/// The gas limit for calls that used this much gas in a trial.
+/// The gas limit for calls that used this much gas in a dry run.
 #[must_use]
 pub fn with_margin(gas: u64) -> u64 {
     let (numerator, denominator) = GAS_MARGIN;

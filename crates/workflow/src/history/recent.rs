@@ -14,7 +14,7 @@ use crate::history::{Event, Line};
 
 /// The most workflows in memory. Those with the oldest runs are removed first.
 const WORKFLOWS: usize = 4_096;
-/// So many are removed at once, because finding them takes a look at all.
+/// Number of workflows that are evicted at once, because finding them takes a full scan.
 const REMOVED: usize = WORKFLOWS / 8;
 /// The most runs of each workflow.
 const RUNS: usize = 8;
@@ -44,7 +44,7 @@ pub struct Recent(Mutex<HashMap<WorkflowId, VecDeque<Run>>>);
 impl Recent {
     /// Adds a line of the history.
     pub fn note(&self, line: &Line) {
-        let Some((state, reason)) = told(&line.event) else { return };
+        let Some((state, reason)) = describe(&line.event) else { return };
         let mut workflows = self.lock();
         if workflows.len() >= WORKFLOWS && !workflows.contains_key(&line.workflow) {
             let mut ages: Vec<_> = workflows.iter().map(|(id, runs)| (runs.back().map(|run| run.at), *id)).collect();
@@ -87,7 +87,7 @@ fn plain(c: char) -> char {
 }
 
 /// The event in words for the author; `None` if it concerns only the operator.
-fn told(event: &Event) -> Option<(&'static str, Option<String>)> {
+fn describe(event: &Event) -> Option<(&'static str, Option<String>)> {
     Some(match event {
         Event::Due { .. } => ("running", None),
         Event::Simulated { outcome, detail, .. } => match outcome.as_str() {
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_is_told_with_its_reason() {
+    fn a_refusal_is_reported_with_its_reason() {
         let recent = Recent::default();
         let why = "the policy's fee cap is below what the chain asks now".to_owned();
         for event in [simulated("calls", ""), Event::Refused { why: why.clone() }, found("refused")] {
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn what_concerns_the_operator_is_left_out() {
+    fn operator_details_are_omitted() {
         let recent = Recent::default();
         recent.note(&line(5, 1, simulated("read_failed", "http://user:secret@10.0.0.7 does not answer")));
         recent.note(&line(5, 1, found("trouble")));
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn so_many_are_remembered_and_no_more() {
+    fn the_number_of_remembered_runs_is_bounded() {
         let recent = Recent::default();
         for slot in 0..20 {
             recent.note(&line(1, slot, found("nothing")));

@@ -1,4 +1,4 @@
-//! Session policies: what an account allows a workflow to do.
+//! Session policies: the actions that an account allows a workflow.
 //!
 //! A policy is published once, in the registry; the account's session names its hash. It lists the allowed calls
 //! (target and selector, with a maximum value) and limits the operation's value, gas and fee. Everything else is
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_listed_passes_and_nothing_else() {
+    fn only_listed_calls_pass() {
         let check = |calls: &[Call]| policy().check(calls, &[ACCOUNT]);
         assert_eq!(check(&[call(TOKEN, 0, &[1, 2, 3, 4, 9]), call(TOKEN, 10, &[])]), Ok(()));
         assert!(matches!(check(&[call(TOKEN, 0, &[1, 2, 3, 5])]), Err(Breach::NotAllowed { .. })));

@@ -42,7 +42,7 @@ const SLOTS: usize = 4;
 #[derive(Debug)]
 pub struct ReadCache {
     chains: Arc<Chains>,
-    answers: Cache<Key, Arc<Kept>>,
+    answers: Cache<Key, Arc<CacheEntry>>,
     prefetch: usize,
     /// The reads of the last slots' runs.
     used: Mutex<BTreeMap<Slot, Arc<Used>>>,
@@ -57,7 +57,7 @@ struct Key {
 }
 
 #[derive(Debug)]
-struct Kept {
+struct CacheEntry {
     answer: ReadAnswer,
     /// Prefetched, and not used by a run yet.
     ahead: AtomicBool,
@@ -106,7 +106,7 @@ impl ReadCache {
     pub fn new(chains: Arc<Chains>, config: &ReadsConfig) -> Arc<Self> {
         // The minimum weight of an entry, so that no more than `cache_entries` fit.
         let least = config.cache_bytes.div_ceil(config.cache_entries.max(1)).max(ENTRY_BYTES);
-        let weigh = move |key: &Key, kept: &Arc<Kept>| {
+        let weigh = move |key: &Key, kept: &Arc<CacheEntry>| {
             let bytes = (size(key) + weight(&kept.answer)) as u64 + ENTRY_BYTES;
             u32::try_from(bytes.max(least)).unwrap_or(u32::MAX)
         };
@@ -155,7 +155,7 @@ impl ReadCache {
         count
     }
 
-    /// What a slot's runs have read of a chain.
+    /// The reads of a slot's runs on a chain.
     fn used_in(&self, slot: Option<Slot>, chain_id: u64) -> HashSet<Read> {
         let used = slot.and_then(|slot| self.used.lock().get(&slot).cloned());
         used.and_then(|used| used.lock().get(&chain_id).cloned()).unwrap_or_default()
@@ -188,7 +188,7 @@ impl ReadCache {
                 let ask = async {
                     asked = true;
                     let answer = answer::ask(node, &key.read, &pin).await?;
-                    Ok(Arc::new(Kept { answer, ahead: AtomicBool::new(ahead) }))
+                    Ok(Arc::new(CacheEntry { answer, ahead: AtomicBool::new(ahead) }))
                 };
                 self.answers.try_get_with_by_ref(&key, ask).await
             }
@@ -238,7 +238,7 @@ fn weight(answer: &ReadAnswer) -> usize {
 }
 
 /// Whether the next slot will probably repeat the read, and it is small enough to remember. Reads that name block
-/// numbers change with every slot, and a stranger's long call data should not use memory for four slots.
+/// numbers change with every slot, and long untrusted call data should not use memory for four slots.
 fn recurs(read: &Read) -> bool {
     match read {
         Read::Call { data, .. } | Read::CallFrom { data, .. } => data.len() <= LONGEST_AHEAD,

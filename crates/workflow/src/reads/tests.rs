@@ -137,7 +137,7 @@ async fn the_cache_is_bounded_in_bytes_and_in_entries() {
 }
 
 #[tokio::test]
-async fn a_large_answer_weighs_what_it_is() {
+async fn a_large_answer_is_weighed_by_its_size() {
     let key = Key {
         chain_id: 1,
         block: B256::ZERO,
@@ -155,7 +155,7 @@ async fn a_large_answer_weighs_what_it_is() {
 }
 
 #[tokio::test]
-async fn what_the_last_slot_read_is_read_ahead_and_no_more() {
+async fn only_the_last_slots_reads_are_prefetched() {
     let stack = stack(HashSet::new(), &ReadsConfig { prefetch: 3, ..ReadsConfig::default() }).await;
     let asked = || stack.node.lock().asked.values().sum::<usize>();
     let first = stack.cache.slot(1, &[pin(1)]);
@@ -190,7 +190,7 @@ async fn what_the_last_slot_read_is_read_ahead_and_no_more() {
 }
 
 #[tokio::test]
-async fn what_is_none_of_a_runs_business_fails() {
+async fn reads_outside_a_runs_scope_fail() {
     let refused = || ditto_core::telemetry::measured("ditto_reads_failed_total", &[("reason", "refused")]);
     let before = refused();
     let stack = stack(HashSet::new(), &ReadsConfig::default()).await;

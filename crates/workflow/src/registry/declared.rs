@@ -113,7 +113,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn calls_come_back(calls in proptest::collection::vec(call(), 1..6)) {
+        fn calls_round_trip(calls in proptest::collection::vec(call(), 1..6)) {
             prop_assert_eq!(declared_calls(&encode(&calls)).unwrap().unwrap(), calls);
         }
 

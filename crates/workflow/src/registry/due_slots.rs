@@ -43,37 +43,44 @@ impl Pace {
 impl Workflow {
     /// The first slot that can make it due: its pin shows the publication, and the validity has begun.
     #[must_use]
-    pub fn first_moment(&self, pace: &Pace) -> Slot {
+    pub fn first_due_time(&self, pace: &Pace) -> Slot {
         pace.slot_from(self.published_at.saturating_add(pace.pin_lag).max(self.valid_after))
     }
 
-    /// The first slot in which it may act, if it takes turns. Earlier publications that it continues may have an
+    // Released name.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn first_moment(&self, pace: &Pace) -> Slot {
+        self.first_due_time(pace)
+    }
+
+    /// The first slot in which it may act, if it is serial. Earlier publications that it continues may have an
     /// operation in flight until a period after its own publication.
     #[must_use]
     pub fn first_turn(&self, pace: &Pace) -> Slot {
         let continues = self.options.as_ref().is_ok_and(|options| !options.replaces.is_empty());
-        self.first_moment(pace).saturating_add(if continues { pace.attempt_every } else { 0 })
+        self.first_due_time(pace).saturating_add(if continues { pace.attempt_every } else { 0 })
     }
 
-    /// For how many slots a missed moment stays open.
+    /// For how many slots a missed due time stays open.
     #[must_use]
     pub fn late_slots(&self, schedule: &SlotSchedule) -> u64 {
         let hours = self.options.as_ref().map_or(0, |options| options.late_hours);
         hours.saturating_mul(HOUR) / schedule.slot_seconds.max(1)
     }
 
-    /// Whether a moment is still open after the last whole success, and far enough from the last success.
+    /// Whether a due time is still open after the last whole success, and far enough from the last success.
     #[must_use]
-    pub fn allows(&self, moment: Slot, whole: Option<Slot>, success: Option<Slot>, schedule: &SlotSchedule) -> bool {
-        let served = whole.is_some_and(|success| success >= moment);
+    pub fn allows(&self, due_time: Slot, whole: Option<Slot>, success: Option<Slot>, schedule: &SlotSchedule) -> bool {
+        let served = whole.is_some_and(|success| success >= due_time);
         let interval = self.limit().unwrap_or_default().interval_seconds;
         let earlier = self.options.as_ref().map_or(0, |options| options.earlier.last);
         let last = success.map_or(earlier, |success| schedule.start_seconds(success).max(earlier));
-        let soon = last != 0 && schedule.start_seconds(moment) < last.saturating_add(interval);
+        let soon = last != 0 && schedule.start_seconds(due_time) < last.saturating_add(interval);
         !served && !soon
     }
 
-    /// Whether it may execute in a slot, if it has a limit and does not take turns.
+    /// Whether it may execute in a slot, if it has a limit and is not serial.
     #[must_use]
     pub fn has_period_until(&self, slot: Slot, attempt_every: u64) -> bool {
         slot.wrapping_add(self.id).is_multiple_of(attempt_every)
@@ -82,19 +89,19 @@ impl Workflow {
     /// The next slots from `from` on in which the clock makes it due, if each of these runs succeeds; at most `count`.
     /// `None` if a chain decides too.
     ///
-    /// Later attempts at a missed moment are left out, because they depend on how its runs end. The exception is a
-    /// moment at which an edit still waited for operations of the earlier version.
+    /// Later attempts at a missed due time are left out, because they depend on how its runs end. The exception is a
+    /// due time at which an edit still waited for operations of the earlier version.
     #[must_use]
     pub fn due_slots(&self, pace: &Pace, edition: Edition, done: Done, from: Slot, count: usize) -> Option<Vec<Slot>> {
         if self.chains().next().is_some() || !self.is_scheduled() {
             return None;
         }
         let (schedule, period) = (&pace.schedule, pace.attempt_every);
-        let takes_turns = self.takes_turns(edition);
-        let by_periods = !takes_turns && self.limit().is_some();
-        let first = self.first_moment(pace);
+        let is_serial = self.is_serial(edition);
+        let by_periods = !is_serial && self.limit().is_some();
+        let first = self.first_due_time(pace);
         let from = from.max(first);
-        let (open, earliest) = match takes_turns {
+        let (open, earliest) = match is_serial {
             true => (self.first_turn(pace), first.max(from.saturating_sub(period))),
             // A period may begin before the publication.
             false if by_periods => (0, from.saturating_sub(period - 1)),
@@ -104,27 +111,27 @@ impl Workflow {
         let left = usize::try_from(limit.count.saturating_sub(done.successes)).unwrap_or(usize::MAX);
         let count = if limit.count == 0 { count } else { count.min(left) };
         let mut last = done.last;
-        let mut moments = self.moments(earliest, *schedule).peekable();
+        let mut due_times = self.due_times(earliest, *schedule).peekable();
         let mut found: Vec<Slot> = Vec::with_capacity(count);
         while found.len() < count
-            && let Some(moment) = moments.next()
+            && let Some(due_time) = due_times.next()
         {
-            let slot = if moment < open {
-                let again = moment.saturating_add(period);
-                if period > self.late_slots(schedule) || moments.peek().is_some_and(|next| *next <= again) {
+            let slot = if due_time < open {
+                let again = due_time.saturating_add(period);
+                if period > self.late_slots(schedule) || due_times.peek().is_some_and(|next| *next <= again) {
                     continue;
                 }
                 again
             } else if by_periods {
-                let mut slots = moment..moment.saturating_add(period);
-                slots.find(|slot| self.has_period_until(*slot, period)).unwrap_or(moment)
+                let mut slots = due_time..due_time.saturating_add(period);
+                slots.find(|slot| self.has_period_until(*slot, period)).unwrap_or(due_time)
             } else {
-                moment
+                due_time
             };
             if self.valid_until != 0 && schedule.start_seconds(slot) > self.valid_until {
                 break;
             }
-            let allowed = self.allows(if takes_turns { moment } else { slot }, last, last, schedule);
+            let allowed = self.allows(if is_serial { due_time } else { slot }, last, last, schedule);
             if slot < from || !allowed || found.last() == Some(&slot) {
                 continue;
             }
@@ -134,14 +141,14 @@ impl Workflow {
                 // Nothing before the interval's end is allowed, and it may be months away.
                 let rested = pace.slot_from(schedule.start_seconds(slot).saturating_add(limit.interval_seconds));
                 let next = if by_periods { rested.saturating_sub(period - 1) } else { rested };
-                moments = self.moments(next.max(moment.saturating_add(1)), *schedule).peekable();
+                due_times = self.due_times(next.max(due_time.saturating_add(1)), *schedule).peekable();
             }
         }
         Some(found)
     }
 
     /// The slots from `from` on that match all of its schedules, within a year.
-    fn moments(&self, from: Slot, schedule: SlotSchedule) -> impl Iterator<Item = Slot> {
+    fn due_times(&self, from: Slot, schedule: SlotSchedule) -> impl Iterator<Item = Slot> {
         let by_minutes = self.triggers().iter().any(|trigger| matches!(trigger, Trigger::Cron(_)));
         let candidates: Box<dyn Iterator<Item = Slot>> = if by_minutes {
             let first = schedule.start_seconds(from).div_ceil(60);

@@ -48,7 +48,7 @@ const REWINDS: u32 = 2;
 /// Codes fetched per request. They are large: a full batch would time out.
 const CODES: usize = 8;
 
-/// The events that change what is published.
+/// The events that change the set of published workflows.
 const EVENTS: [B256; 2] =
     [WorkflowRegistry::WorkflowPublished::SIGNATURE_HASH, WorkflowRegistry::WorkflowCancelled::SIGNATURE_HASH];
 
@@ -114,7 +114,7 @@ impl Registry {
     ///
     /// # Errors
     /// When no endpoint answers or has the pin; the state keeps its progress.
-    pub async fn sync(&mut self, node: &Batcher, pin: Pin, on_the_way: impl Fn(u64)) -> Result<(), RpcError> {
+    pub async fn sync(&mut self, node: &Batcher, pin: Pin, on_progress: impl Fn(u64)) -> Result<(), RpcError> {
         let mut rewinds = 0;
         loop {
             let synced = self.published.synced();
@@ -128,7 +128,7 @@ impl Registry {
             {
                 let is_far = |(to, _): &(u64, B256)| pin.number.saturating_sub(*to) > node.rpc().limits().log_blocks;
                 if let Some((to, _)) = self.published.synced().filter(is_far) {
-                    on_the_way(to);
+                    on_progress(to);
                 }
                 continue;
             }
@@ -219,7 +219,7 @@ impl Registry {
             if log.removed || !(from..=to).contains(&number) || (number == to && hash != last.hash) {
                 return Err(outside(rpc, from, to));
             }
-            let time = told_time(log).or_else(|| times.get(&hash).copied()).ok_or_else(|| lags(number))?;
+            let time = reported_time(log).or_else(|| times.get(&hash).copied()).ok_or_else(|| lags(number))?;
             changes.extend(Change::read(log, time).map(|change| (number, change)));
         }
         for (number, change) in changes {
@@ -291,10 +291,10 @@ async fn fetch(node: &Batcher, registry: Address, hash: B256, block: B256) -> Re
     Ok(bytes.to_vec().into())
 }
 
-/// The block times of logs that lack them.
+/// Fetches the block times of logs that have none.
 async fn block_times(rpc: &Rpc, logs: &[Log]) -> Result<HashMap<B256, u64>, RpcError> {
     let unknown: HashSet<B256> =
-        logs.iter().filter(|log| told_time(log).is_none()).filter_map(|log| log.block_hash).collect();
+        logs.iter().filter(|log| reported_time(log).is_none()).filter_map(|log| log.block_hash).collect();
     if unknown.is_empty() {
         return Ok(HashMap::new());
     }
@@ -306,7 +306,7 @@ async fn block_times(rpc: &Rpc, logs: &[Log]) -> Result<HashMap<B256, u64>, RpcE
 }
 
 /// The time of a log's block, if the node provides it. Some nodes return 0 for an unknown time.
-fn told_time(log: &Log) -> Option<u64> {
+fn reported_time(log: &Log) -> Option<u64> {
     log.block_timestamp.filter(|time| *time > 0)
 }
 

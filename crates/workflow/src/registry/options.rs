@@ -100,7 +100,7 @@ impl Options {
         if options.late_hours > MAX_LATE_HOURS {
             return Err(OptionsError::Late(options.late_hours));
         }
-        // What cannot be encoded would not be the same for all operators.
+        // A paymaster that cannot be encoded would not be the same for all operators.
         if options.paymaster.as_ref().is_some_and(|one| Paymaster::decode(&one.encode()).is_none()) {
             return Err(OptionsError::Paymaster);
         }
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_followed_is_named() {
+    fn invalid_options_are_named_in_the_error() {
         for (options, cause) in [
             (r#"{"overlaps":true}"#, "overlaps"),
             (r#"{"late_hours":73}"#, "0 to 72"),

@@ -1,4 +1,4 @@
-//! The workflows published up to a block, as derived from the registry's events, with a way back.
+//! The workflows published up to a block, as derived from the registry's events, with rollback.
 //!
 //! Pure state. It remembers the block of each publication and cancellation, and a few checkpoints (number and hash
 //! of a block up to which all events are applied). After a reorganisation, the state returns to the oldest
@@ -38,7 +38,7 @@ pub struct Workflow {
     pub trigger_hash: B256,
     /// Its arguments, as UTF-8 JSON.
     pub args: String,
-    /// What its script sees of them, once it has run.
+    /// The arguments as the script sees them, cached on the first run.
     pub script_args: OnceLock<String>,
     /// Its options of the second edition, or why they are invalid.
     pub options: Result<Options, OptionsError>,
@@ -107,15 +107,22 @@ impl Workflow {
     /// Whether it has one operation in flight at a time: in the second edition all workflows do, except those that
     /// request several.
     #[must_use]
-    pub fn takes_turns(&self, edition: Edition) -> bool {
+    pub fn is_serial(&self, edition: Edition) -> bool {
         edition.rules().one_in_flight && !self.options.as_ref().is_ok_and(|options| options.overlap)
+    }
+
+    // Released name.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn takes_turns(&self, edition: Edition) -> bool {
+        self.is_serial(edition)
     }
 
     /// The nonce lane of this occurrence's operation. A workflow with one operation in flight has one nonce: of the
     /// operations decided on the same state, the EntryPoint accepts one.
     #[must_use]
     pub fn lane(&self, occurrence: Occurrence, edition: Edition) -> u32 {
-        if self.takes_turns(edition) { occurrence.workflow_lane() } else { occurrence.lane() }
+        if self.is_serial(edition) { occurrence.workflow_lane() } else { occurrence.lane() }
     }
 
     /// Whether it has an interval or a schedule, so that slots alone determine when it may be due.
@@ -136,7 +143,7 @@ impl Workflow {
         self.options.as_ref().ok().filter(|_| edition.rules().paymasters)?.paymaster.as_ref()
     }
 
-    /// Who pays for its operations.
+    /// The payer of its operations.
     #[must_use]
     pub fn payer(&self, edition: Edition) -> Payer {
         match self.paymaster(edition) {

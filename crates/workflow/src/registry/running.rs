@@ -21,8 +21,8 @@ pub struct Code {
 }
 
 impl Registry {
-    /// The code that runs at this pin for workflows with these code hashes. In the first edition, it is always their own. So
-    /// it is where no version is in force: such content runs nowhere, and all operators refuse it for the same reason.
+    /// The code that runs at this pin for workflows with these code hashes. It is their own content in the first edition,
+    /// or if no version is in force: a `Follow` is not runnable, so all operators refuse it for the same reason.
     pub async fn running(
         &mut self,
         node: &Batcher,

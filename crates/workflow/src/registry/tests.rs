@@ -235,7 +235,7 @@ async fn a_node_is_asked_for_no_more_blocks_than_the_configuration_says() {
 }
 
 #[tokio::test]
-async fn whoever_waits_is_told_how_far_it_is() {
+async fn a_long_sync_reports_progress() {
     let node = Node::start(5_000).await;
     let mut registry = Registry::new(Address::ZERO, 0);
     let (pin, told) = (node.chain().pin(5_000), Mutex::new(Vec::new()));
@@ -298,7 +298,7 @@ async fn a_reorganisation_of_a_few_blocks_reads_a_few_blocks() {
 }
 
 #[tokio::test]
-async fn code_that_cannot_be_had_is_an_error_of_that_code_alone() {
+async fn unavailable_code_does_not_fail_other_code() {
     let node = Node::start(10).await;
     let mut registry = Registry::new(Address::ZERO, 0);
     node.chain().codes = vec![b"code".to_vec()];

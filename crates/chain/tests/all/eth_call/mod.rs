@@ -73,7 +73,8 @@ async fn the_probe_of_rules_returns_the_same_and_needs_no_state() {
             let params = node.params(&call(at, &[]), &with_code(at, &ditto_evm::probe(chain)));
             let Outcome::Returned(hash) = node.both(&params).await else { panic!("{fork}") };
             let read = Call::read(&params.to_string()).unwrap();
-            let of_nothing = ditto_evm::call(&read, &node.block, node.rules, &ditto_evm::Nothing, &Limits::default());
+            let of_nothing =
+                ditto_evm::call(&read, &node.block, node.rules, &ditto_evm::EmptyState, &Limits::default());
             assert_eq!(of_nothing, Outcome::Returned(hash));
         }
     }
@@ -129,7 +130,7 @@ async fn precompiles_are_the_same() {
 }
 
 #[tokio::test]
-async fn the_trial_of_operations_measures_the_same_gas() {
+async fn a_dry_run_measures_the_same_gas() {
     let mut node = Node::start("prague").await;
     node.anvil.ask("anvil_setCode", json!([TOKEN, DemoToken::DEPLOYED_BYTECODE])).await;
     let from = node.anvil.ask("eth_accounts", json!([])).await[0].clone();
@@ -153,7 +154,7 @@ async fn the_trial_of_operations_measures_the_same_gas() {
     let metered = CallMeter::meterCall::abi_decode_returns(&returned).unwrap();
     assert!(metered.len() == many && metered[1].ok && !metered[many - 1].ok, "{metered:?}");
 
-    // A run names all that it will read, instead of the first missing place.
+    // A run lists all missing state entries, not just the first.
     node.pin("latest").await;
     let (_, rounds) = node.here(&params).await;
     assert!(rounds <= 4, "{rounds} rounds");

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use ditto_chain::{Anchor, ChainConfig, Request, Rpc, RpcError, at};
-use ditto_evm::{Account, Block, Call, Code, Elsewhere, Fork, Limits, Outcome, Place, Rules, State};
+use ditto_evm::{Account, Block, Call, Code, Elsewhere, Fork, Limits, Outcome, Rules, State, StateKey};
 use serde_json::{Value, json};
 
 use crate::proxy::{Anvil, CHAIN};
@@ -12,27 +12,27 @@ use crate::proxy::{Anvil, CHAIN};
 /// More rounds than any test needs.
 const ROUNDS: usize = 64;
 
-/// What has been read of a block's state.
+/// The loaded part of a block's state.
 #[derive(Default)]
-pub struct Known {
+pub struct LoadedState {
     accounts: HashMap<Address, Account>,
     codes: HashMap<B256, Code>,
     slots: HashMap<(Address, U256), U256>,
     block_hashes: HashMap<u64, B256>,
 }
 
-impl Known {
-    /// Whether nothing is at a place that was read.
-    fn is_empty(&self, place: &Place) -> bool {
+impl LoadedState {
+    /// Whether a loaded state entry is empty.
+    fn is_empty(&self, place: &StateKey) -> bool {
         match place {
-            Place::Account(address) => self.accounts.get(address) == Some(&Account::default()),
-            Place::Slot(address, slot) => self.slots.get(&(*address, *slot)) == Some(&U256::ZERO),
-            Place::Code(..) | Place::BlockHash(_) => false,
+            StateKey::Account(address) => self.accounts.get(address) == Some(&Account::default()),
+            StateKey::Slot(address, slot) => self.slots.get(&(*address, *slot)) == Some(&U256::ZERO),
+            StateKey::Code(..) | StateKey::BlockHash(_) => false,
         }
     }
 }
 
-impl State for Known {
+impl State for LoadedState {
     fn account(&self, address: Address) -> Option<Account> {
         self.accounts.get(&address).copied()
     }
@@ -56,7 +56,7 @@ pub struct Node {
     pub rules: Rules,
     pub block: Block,
     pub hash: B256,
-    pub known: Known,
+    pub known: LoadedState,
 }
 
 impl Node {
@@ -66,7 +66,8 @@ impl Node {
         config.timeout_ms = 30_000;
         let rpc = Rpc::new(CHAIN, &config).unwrap();
         let rules = Rules::anvil(CHAIN, Fork::named(fork).unwrap());
-        let mut node = Self { anvil, rpc, rules, block: Block::default(), hash: B256::ZERO, known: Known::default() };
+        let mut node =
+            Self { anvil, rpc, rules, block: Block::default(), hash: B256::ZERO, known: LoadedState::default() };
         for seconds in 1..5 {
             node.anvil.mine(seconds).await;
         }
@@ -79,7 +80,7 @@ impl Node {
         let block = self.anvil.ask("eth_getBlockByNumber", json!([tag, false])).await;
         self.block = Block::read(&block.to_string()).unwrap();
         self.hash = serde_json::from_value(block["hash"].clone()).unwrap();
-        self.known = Known::default();
+        self.known = LoadedState::default();
     }
 
     /// The parameters of a call at the block.
@@ -113,14 +114,14 @@ impl Node {
         self.rpc.ask_for(Request::new("eth_call", params).anchored(Anchor::Hash(self.hash))).await
     }
 
-    /// Runs the call at both places. The results must be the same.
+    /// Runs the call locally and on the node. The results must be the same.
     pub async fn both(&mut self, params: &Value) -> Outcome {
         let there = self.there(params).await;
         let (here, _) = self.here(params).await;
         match (&here, &there) {
             (Outcome::Returned(here), Ok(there)) | (Outcome::Reverted(here), Err(RpcError::Reverted(there)))
                 if here == there => {}
-            // Not an answer for anybody.
+            // Neither side has a result.
             (Outcome::Elsewhere(_), Err(RpcError::Node { .. })) => {}
             // The node runs what needs more memory than this process gives a call.
             (Outcome::Elsewhere(Elsewhere::TooLarge), _) => {}
@@ -129,10 +130,10 @@ impl Node {
         here
     }
 
-    async fn read(&mut self, place: Place) {
+    async fn read(&mut self, place: StateKey) {
         let at = at(self.hash);
         match place {
-            Place::Account(address) => {
+            StateKey::Account(address) => {
                 let nonce: U64 = self.ask("eth_getTransactionCount", json!([address, at])).await;
                 let balance: U256 = self.ask("eth_getBalance", json!([address, at])).await;
                 let code = Code::new(self.ask("eth_getCode", json!([address, at])).await);
@@ -140,12 +141,12 @@ impl Node {
                 self.known.codes.insert(code.hash(), code);
                 assert_eq!(self.known.accounts.insert(address, account), None, "{address} was known");
             }
-            Place::Code(address, hash) => {
+            StateKey::Code(address, hash) => {
                 let code = Code::new(self.ask("eth_getCode", json!([address, at])).await);
                 assert_eq!(code.hash(), hash);
                 self.known.codes.insert(hash, code);
             }
-            Place::Slot(address, slot) => {
+            StateKey::Slot(address, slot) => {
                 let word: B256 = self.ask("eth_getStorageAt", json!([address, slot, at])).await;
                 assert_eq!(
                     self.known.slots.insert((address, slot), word.into()),
@@ -153,7 +154,7 @@ impl Node {
                     "{slot} of {address} was known"
                 );
             }
-            Place::BlockHash(number) => {
+            StateKey::BlockHash(number) => {
                 self.known.block_hashes.insert(number, self.anvil.block(&format!("{number:#x}")).await.hash);
             }
         }

@@ -67,7 +67,7 @@ fn a_block_has_the_documented_fields_and_is_the_one_asked_for() {
 }
 
 #[test]
-fn what_lies_beyond_the_pin_is_answered_without_a_node() {
+fn reads_beyond_the_pin_are_answered_without_a_node() {
     let null = Some(ReadAnswer::Ok("null".into()));
     let logs = |from_block, to_block| {
         known(&Read::Logs { address: vec![Address::ZERO], topics: vec![], from_block, to_block }, &PIN)

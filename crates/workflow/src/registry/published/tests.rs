@@ -30,7 +30,7 @@ fn state() -> Published {
 }
 
 #[test]
-fn what_is_published_and_not_cancelled_is_there() {
+fn published_workflows_are_listed_until_cancelled() {
     let published = state();
     assert_eq!(ids(&published), [3]);
     assert_eq!(published.synced(), Some((200, hash(200))));
@@ -48,7 +48,7 @@ fn going_back_drops_later_publications_and_undoes_later_cancellations() {
 }
 
 #[test]
-fn deeper_than_there_is_a_way_back_everything_is_forgotten() {
+fn a_rewind_below_the_oldest_checkpoint_clears_the_state() {
     let mut published = state();
     assert_eq!(published.rewind(99), None, "the pin is below the oldest checkpoint");
     assert!(ids(&published).is_empty() && published.synced().is_none());
@@ -61,7 +61,7 @@ fn deeper_than_there_is_a_way_back_everything_is_forgotten() {
 }
 
 #[test]
-fn a_way_back_of_the_promised_depth_is_kept_and_no_more() {
+fn checkpoints_cover_the_promised_depth_and_no_more() {
     let mut published = Published::default();
     published.apply(1, publish(1));
     published.apply(2, Change::Cancelled(1));
@@ -87,7 +87,7 @@ fn the_registrys_logs_are_read() {
 proptest! {
     /// Events in block order; some cancel an earlier publication.
     #[test]
-    fn replays_and_ways_back_end_where_reading_once_ends(
+    fn replays_and_rewinds_give_the_same_state_as_one_pass(
         events in proptest::collection::vec((1u64..6, any::<bool>(), 1u64..12), 1..40),
         step in 1usize..5,
         back in 0usize..3,

@@ -237,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn what_returns_too_little_does_not_hold_even_as_unequal() {
+    fn a_short_result_fails_even_an_inequality() {
         for comparison in COMPARISONS {
             let condition = condition(Reading::Unsigned, comparison, vec![word(5)]);
             assert!(!condition.holds(&[]) && !condition.holds(&word(5)[..31]), "{comparison:?}");
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_compared_is_no_trigger() {
+    fn an_invalid_comparison_is_refused() {
         for (condition, cause) in [
             (condition(Reading::Dynamic, Comparison::LessThan, vec![word(1)]), "cannot be ordered"),
             (condition(Reading::Unsigned, Comparison::Equal, vec![]), "0 operands"),
@@ -263,7 +263,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_published_comes_back(kind in 0usize..3, comparison in 0usize..7, position: u8, words in proptest::collection::vec(any::<[u8; 32]>(), 1..4)) {
+        fn a_published_trigger_round_trips(kind in 0usize..3, comparison in 0usize..7, position: u8, words in proptest::collection::vec(any::<[u8; 32]>(), 1..4)) {
             let operands = if comparison == 6 { words.len() } else { 1 };
             let mut some = condition(READINGS[kind], COMPARISONS[comparison], words.iter().take(operands).map(|word| word.to_vec()).collect());
             some.position = position;
@@ -279,7 +279,7 @@ mod tests {
         }
 
         #[test]
-        fn whatever_is_returned_is_compared_or_not(returned in proptest::collection::vec(any::<u8>(), 0..200), position: u8, kind in 0usize..3, comparison in 0usize..7) {
+        fn arbitrary_results_never_panic(returned in proptest::collection::vec(any::<u8>(), 0..200), position: u8, kind in 0usize..3, comparison in 0usize..7) {
             let mut some = condition(READINGS[kind], COMPARISONS[comparison], vec![word(1)]);
             some.position = position;
             let _holds = some.holds(&returned);

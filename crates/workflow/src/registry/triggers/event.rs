@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_place_takes_any_topic_and_a_value_only_itself() {
+    fn an_empty_position_matches_any_topic_and_a_value_only_itself() {
         let [a, b, signature] = [3, 4, 2].map(B256::repeat_byte);
         let some = filter(vec![vec![], vec![a, b]]);
         let matches = |topics: &[B256]| some.matches(some.emitter, topics);
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_is_asked_for_no_more_topics_than_are_said() {
+    fn a_request_omits_trailing_wildcard_topics() {
         let Read::Logs { topics, from_block, to_block, .. } =
             filter(vec![vec![], vec![B256::repeat_byte(3)], vec![]]).read(16, 17)
         else {
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_fire_is_no_trigger() {
+    fn a_filter_that_cannot_fire_is_refused() {
         let word = B256::repeat_byte(9);
         for (filter, cause) in [
             (EventFilter { signature: B256::ZERO, ..filter(vec![]) }, "signature"),
@@ -144,7 +144,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_published_comes_back(values in proptest::collection::vec(proptest::collection::vec(any::<[u8; 32]>(), 0..5), 0..4)) {
+        fn a_published_trigger_round_trips(values in proptest::collection::vec(proptest::collection::vec(any::<[u8; 32]>(), 0..5), 0..4)) {
             let topics = values.into_iter().map(|place| place.into_iter().map(B256::from).collect()).collect();
             let filter = filter(topics);
             prop_assert_eq!(EventFilter::parse(&filter.published().unwrap()).unwrap(), filter);

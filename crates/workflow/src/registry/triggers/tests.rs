@@ -29,7 +29,7 @@ fn errors_say_what_is_wrong() {
 }
 
 #[test]
-fn a_limit_stands_beside_something_that_fires() {
+fn a_limit_needs_another_trigger() {
     let limit = (3u64, 0u64).abi_encode();
     let every = (1u64, 0u64).abi_encode();
     let parse = |triggers: &[(u8, &[u8])]| Trigger::parse_all(triggers.iter().copied());

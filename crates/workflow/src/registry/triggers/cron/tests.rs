@@ -121,7 +121,7 @@ fn a_period_of_slots_fires_when_one_of_them_does() {
 }
 
 #[test]
-fn a_schedule_without_a_day_is_told_from_a_rare_one() {
+fn an_impossible_schedule_is_distinguished_from_a_rare_one() {
     for (schedule, names) in [
         ("0 0 30 2 *", false),
         ("0 0 31 4,6,9,11 *", false),

@@ -1,25 +1,25 @@
-//! How a call's contracts depended on their gas. That can spare its caller a second run with less gas.
+//! Records how a call depended on its gas, which can save the caller a second run with less gas.
 
-/// What a contract needs beyond the gas that it uses, for a moment: SSTORE wants so much to be left (EIP-2200), and a call
-/// with ether pays so much in advance.
+/// Gas that a contract briefly needs beyond its consumption: SSTORE requires this much to be left (EIP-2200), and a
+/// call with value pays it in advance.
 const STIPEND: u64 = 2_300;
 
-/// The course of one call. Its first contract has depth 0.
+/// The gas profile of one call. Its first contract has depth 0.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Course {
+pub struct GasProfile {
     /// The depth of the deepest contract.
     pub(crate) deepest: usize,
     /// The greatest depth at which a contract halted, or read its gas for another purpose than to pass it on.
     pub(crate) heeds_gas: Option<usize>,
 }
 
-impl Course {
-    pub(crate) fn heeded_gas(&mut self, depth: usize) {
+impl GasProfile {
+    pub(crate) fn record_gas_read(&mut self, depth: usize) {
         self.heeds_gas = self.heeds_gas.max(Some(depth));
     }
 
-    /// With this much gas or more, but no more than it had, the contract at `depth` does exactly the same, if it and all that
-    /// it called used `used` gas. `None` when that cannot be known without running it.
+    /// A gas limit from which on (up to the original limit) the contract at `depth` behaves identically, given that it and
+    /// its callees used `used` gas. `None` when that cannot be known without running it.
     #[must_use]
     pub fn enough_gas(&self, depth: usize, used: u64) -> Option<u64> {
         if self.heeds_gas >= Some(depth) {
@@ -41,9 +41,9 @@ mod tests {
     };
 
     use super::*;
-    use crate::{Block, Call, Code, Fork, Limits, Nothing, Outcome, Override, Rules, call_with_course};
+    use crate::{Block, Call, Code, EmptyState, Fork, Limits, Outcome, Override, Rules, call_with_gas_profile};
 
-    /// What a contract does before it calls the next one.
+    /// A contract's actions before it calls the next one.
     #[derive(Clone, Copy, Debug)]
     struct Step {
         stores: u8,
@@ -63,8 +63,8 @@ mod tests {
         [&[PUSH0, PUSH0, PUSH0, PUSH0, PUSH1, wei, PUSH2, high, low], &gas[..], &[CALL]].concat()
     }
 
-    /// Gives these contracts so much gas, from depth 1 on. Returns whether all succeeded, and the course.
-    fn run(steps: &[Step], last: &[u8], gas: u32) -> (bool, Course) {
+    /// Runs these contracts with `gas` from depth 1 on. Returns whether all succeeded, and the gas profile.
+    fn run(steps: &[Step], last: &[u8], gas: u32) -> (bool, GasProfile) {
         let mut codes = vec![[&calls(1, 0, Some(gas))[..], &[PUSH0, MSTORE, PUSH1, 32, PUSH0, RETURN]].concat()];
         for step in steps {
             let mut code: Vec<u8> = (0..step.stores).flat_map(|slot| [PUSH1, 1, PUSH1, slot, SSTORE]).collect();
@@ -82,9 +82,10 @@ mod tests {
         let overrides = codes.into_iter().enumerate().map(contract).collect();
         let call = Call { to: Some(address(0)), gas: Some(20_000_000), overrides, ..Call::default() };
         let rules = Rules::anvil(31_337, Fork::Prague);
-        let (outcome, course) = call_with_course(&call, &Block::default(), rules, &Nothing, &Limits::default());
+        let (outcome, gas_profile) =
+            call_with_gas_profile(&call, &Block::default(), rules, &EmptyState, &Limits::default());
         let Outcome::Returned(succeeded) = outcome else { panic!("{outcome:?}") };
-        (succeeded.last() == Some(&1), course)
+        (succeeded.last() == Some(&1), gas_profile)
     }
 
     /// The gas that these contracts use, by the prices of Prague, and that of a last one that writes nothing new.
@@ -104,20 +105,20 @@ mod tests {
             steps in prop::collection::vec((0u8..4, 0u8..2, prop::option::of(2_000_000u32..9_000_000)), 0..20),
         ) {
             let steps: Vec<_> = steps.into_iter().map(|(stores, wei, offers)| Step { stores, wei, offers }).collect();
-            let (succeeded, course) = run(&steps, &LAST, 10_000_000);
+            let (succeeded, gas_profile) = run(&steps, &LAST, 10_000_000);
             prop_assume!(succeeded);
-            let enough = course.enough_gas(1, used(&steps)).unwrap();
+            let enough = gas_profile.enough_gas(1, used(&steps)).unwrap();
             prop_assert!(run(&steps, &LAST, enough.try_into().unwrap()).0);
             prop_assert!(!run(&steps, &LAST, (used(&steps) - 1).try_into().unwrap()).0);
         }
     }
 
     #[test]
-    fn nothing_is_known_of_a_contract_that_looks_at_its_gas_or_halts() {
+    fn no_gas_limit_is_derived_for_a_contract_that_reads_its_gas_or_halts() {
         let step = [Step { stores: 0, wei: 0, offers: None }];
         for last in [&[GAS, POP][..], &[INVALID]] {
-            let (_, course) = run(&step, last, 100_000);
-            assert_eq!([1, 2, 3].map(|depth| course.enough_gas(depth, 0).is_some()), [false, false, true]);
+            let (_, gas_profile) = run(&step, last, 100_000);
+            assert_eq!([1, 2, 3].map(|depth| gas_profile.enough_gas(depth, 0).is_some()), [false, false, true]);
         }
     }
 }

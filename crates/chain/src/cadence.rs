@@ -1,21 +1,21 @@
-//! When a chain's next block may be there, so that nobody asks before: providers bill each request, and a block takes
-//! twelve seconds on Ethereum.
+//! Predicts the earliest arrival of the next block, to avoid useless polls: providers bill each request, and a block
+//! takes twelve seconds on Ethereum.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
-/// Times between two blocks that are remembered. Until there are so many, the pause is unknown.
+/// Number of block intervals that are remembered. With fewer samples, polling does not pause.
 const GAPS: usize = 32;
 
-/// The times at which a chain's blocks became known here.
+/// The local arrival times of a chain's blocks.
 #[derive(Debug, Default)]
-pub(super) struct Rhythm {
+pub(super) struct BlockCadence {
     last: Option<Instant>,
     gaps: VecDeque<Duration>,
 }
 
-impl Rhythm {
-    /// Notes that a new block became known.
+impl BlockCadence {
+    /// Records the arrival of a new block.
     pub fn came(&mut self, now: Instant) {
         let Some(last) = self.last.replace(now) else { return };
         self.gaps.push_back(now.saturating_duration_since(last));
@@ -36,8 +36,8 @@ impl Rhythm {
 mod tests {
     use super::*;
 
-    /// Follows a chain whose blocks come after these pauses, and asks as `Heads` does. Returns how often it asked, and for
-    /// each answer with a new block how long the oldest unknown one had been there.
+    /// Polls, as `Heads` does, a chain with these block intervals. Returns the number of polls and, for each poll that
+    /// found new blocks, the age of the oldest one.
     fn follow(pauses: impl Iterator<Item = u64>, poll: Duration) -> (u32, Vec<Duration>) {
         let start = Instant::now();
         let blocks = pauses.scan(start, |time, pause| {
@@ -45,15 +45,15 @@ mod tests {
             Some(*time)
         });
         let (mut blocks, mut now, mut asked) = (blocks.peekable(), start, 0);
-        let (mut rhythm, mut late) = (Rhythm::default(), Vec::new());
+        let (mut cadence, mut late) = (BlockCadence::default(), Vec::new());
         while let Some(next) = blocks.peek().copied() {
             asked += 1;
             now += poll;
             if next <= now {
                 late.push(now - next);
-                rhythm.came(now);
+                cadence.came(now);
                 while blocks.next_if(|block| *block <= now).is_some() {}
-                now += rhythm.pause().saturating_sub(poll);
+                now += cadence.pause().saturating_sub(poll);
             }
         }
         (asked, late)

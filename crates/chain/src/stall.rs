@@ -1,4 +1,4 @@
-//! Tells when a chain stands still, and which block it would have by now.
+//! Detects a stalled chain, and estimates the block number that it should have reached.
 //!
 //! A frozen node answers everything, as of its last block. Only the clock shows that.
 
@@ -10,32 +10,32 @@ use chrono::DateTime;
 
 use super::Head;
 
-/// After so many of a chain's longest recent pauses without a block, it stands still.
+/// A chain is stalled after this multiple of its longest recent block interval passes without a block.
 const PAUSES: u32 = 3;
-/// It is given at least this time, because a node may be busy for a moment.
+/// Lower bound of the stall threshold, because a node may be briefly busy.
 const LEAST: Duration = Duration::from_secs(10);
-/// And at most this time, also when its pauses are not known yet. No chain pauses so long in ordinary operation.
+/// Upper bound, also used while the block intervals are unknown. No healthy chain pauses this long.
 const MOST: Duration = Duration::from_secs(90);
 /// Pause between two blocks of the slowest chain.
 const SLOWEST: Duration = Duration::from_secs(12);
-/// So many blocks show how long the pauses are.
+/// Number of blocks needed to estimate the block interval.
 pub(super) const ENOUGH: u64 = 64;
 
-/// A chain whose next block is overdue: the chain or its node stands still.
+/// A stall of the chain or its node: the next block is overdue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Still {
+pub struct Stall {
     /// The newest block.
     pub newest: u64,
     /// Its time, in Unix seconds.
     pub since: u64,
     /// For how long no block has come.
     pub silence: Duration,
-    /// The block that there is by now if the chain goes on elsewhere.
+    /// The estimated current block number, if only the node is stalled.
     pub expected: u64,
 }
 
-impl Still {
-    /// Judges a chain by its recent blocks, when none has come for this long.
+impl Stall {
+    /// Detects a stall from the recent blocks and the time since the last one.
     #[must_use]
     pub fn after(silence: Duration, blocks: &BTreeMap<u64, Head>) -> Option<Self> {
         let (newest, head) = blocks.last_key_value()?;
@@ -46,20 +46,20 @@ impl Still {
     }
 }
 
-impl fmt::Display for Still {
+impl fmt::Display for Stall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&no_block_since(self.since, self.silence.as_secs()))
     }
 }
 
-/// The words for a chain without new blocks.
+/// The message for a chain without new blocks.
 pub(super) fn no_block_since(seconds: u64, age: u64) -> String {
     let time = i64::try_from(seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
     let time = time.map_or_else(|| seconds.to_string(), |time| time.format("%Y-%m-%d %H:%M:%S UTC").to_string());
     format!("no block since {time} ({age} s)")
 }
 
-/// The longest time between two of these blocks; `None` if they are too few to tell.
+/// The longest interval between these blocks; `None` if there are too few.
 fn longest_pause(blocks: &BTreeMap<u64, Head>) -> Option<Duration> {
     let times = || blocks.values().map(|head| head.timestamp);
     let enough = blocks.len() as u64 >= ENOUGH;
@@ -67,12 +67,12 @@ fn longest_pause(blocks: &BTreeMap<u64, Head>) -> Option<Duration> {
     longest.filter(|_| enough).map(Duration::from_secs)
 }
 
-/// How long the next block takes at most, on a chain that does not stand still.
+/// The longest time until the next block, on a chain that is not stalled.
 pub(super) fn next_block(blocks: &BTreeMap<u64, Head>) -> Duration {
     longest_pause(blocks).unwrap_or(SLOWEST).min(SLOWEST) + Duration::from_secs(1)
 }
 
-/// The average time between two of these blocks, in milliseconds. 0: they do not tell.
+/// The average interval between these blocks, in milliseconds; 0 if unknown.
 fn pace_ms(blocks: &BTreeMap<u64, Head>) -> u128 {
     let ends = blocks.first_key_value().zip(blocks.last_key_value());
     let spans = ends.map(|((first, old), (last, new))| (last - first, new.timestamp.saturating_sub(old.timestamp)));
@@ -98,13 +98,13 @@ mod tests {
     }
 
     #[test]
-    fn a_chain_stands_still_when_it_pauses_much_longer_than_usual() {
-        let after = |seconds, count| Still::after(Duration::from_secs(seconds), &blocks(count));
+    fn a_chain_is_stalled_when_it_pauses_much_longer_than_usual() {
+        let after = |seconds, count| Stall::after(Duration::from_secs(seconds), &blocks(count));
         assert_eq!((after(21, ENOUGH), after(90, ENOUGH - 1), after(99, 0)), (None, None, None));
         assert!(after(91, ENOUGH - 1).is_some(), "too few blocks show no usual pause");
-        let still = after(210, ENOUGH).unwrap();
-        assert_eq!((still.newest, still.since, still.expected), (63, 131, 63 + 101));
-        assert_eq!(still.to_string(), "no block since 1970-01-01 00:02:11 UTC (210 s)");
+        let stall = after(210, ENOUGH).unwrap();
+        assert_eq!((stall.newest, stall.since, stall.expected), (63, 131, 63 + 101));
+        assert_eq!(stall.to_string(), "no block since 1970-01-01 00:02:11 UTC (210 s)");
         assert_eq!(after(100, 1).unwrap().expected, 0, "one block shows no pace");
     }
 }

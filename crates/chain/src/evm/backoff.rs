@@ -1,0 +1,72 @@
+//! Backs off from local execution while nodes do not deliver state. Calls wait for each attempt, up to the request
+//! timeout, so a node that runs calls well but limits large requests would otherwise cost slots.
+
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+
+/// Consecutive failures before the first back-off: a block may be reorganised away, or a node restarted.
+const FAILURES: u32 = 3;
+/// The first back-off. Each further failure doubles it.
+const FIRST: Duration = Duration::from_secs(10);
+/// Doublings at most, up to three quarters of an hour.
+const DOUBLINGS: u32 = 8;
+
+/// The back-off after failed state loads.
+#[derive(Debug, Default)]
+pub(super) struct Backoff(Mutex<Loads>);
+
+#[derive(Debug, Default)]
+struct Loads {
+    /// Failures since the last success.
+    failures: u32,
+    until: Option<Instant>,
+}
+
+impl Backoff {
+    pub fn is_active(&self, now: Instant) -> bool {
+        self.lock().until.is_some_and(|until| until > now)
+    }
+
+    /// Records whether a load succeeded. Returns the length of the back-off, if one begins.
+    pub fn note(&self, succeeded: bool, now: Instant) -> Option<Duration> {
+        let mut loads = self.lock();
+        if succeeded {
+            *loads = Loads::default();
+            return None;
+        }
+        // Loads that fail together count as one.
+        if loads.until.is_some_and(|until| until > now) {
+            return None;
+        }
+        loads.failures = loads.failures.saturating_add(1);
+        let backoff = FIRST * 2_u32.pow(loads.failures.checked_sub(FAILURES)?.min(DOUBLINGS));
+        loads.until = Some(now + backoff);
+        Some(backoff)
+    }
+
+    fn lock(&self) -> parking_lot::MutexGuard<'_, Loads> {
+        self.0.lock()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn repeated_failures_lengthen_the_backoff_and_a_success_resets_it() {
+        let (backoff, mut now) = (Backoff::default(), Instant::now());
+        assert_eq!([false, false].map(|succeeded| backoff.note(succeeded, now)), [None; 2]);
+        assert!(!backoff.is_active(now));
+        for seconds in [10, 20, 40] {
+            assert_eq!(backoff.note(false, now), Some(Duration::from_secs(seconds)));
+            assert_eq!(backoff.note(false, now), None, "it began already");
+            assert!(backoff.is_active(now));
+            now += Duration::from_secs(seconds);
+            assert!(!backoff.is_active(now));
+        }
+        assert_eq!([true, false, false].map(|succeeded| backoff.note(succeeded, now)), [None; 3]);
+        assert_eq!(backoff.note(false, now), Some(FIRST));
+    }
+}
