@@ -1,4 +1,4 @@
-//! Messages of commands when output fails or the command line is unsafe.
+//! Handles output failures and unsafe command lines for all commands.
 
 use std::io::{Write, stderr};
 
@@ -44,8 +44,8 @@ pub fn begin(binary: &'static str) {
         exposed::typed(&typed);
         if holds_key(&typed) {
             eprintln!(
-                "{binary}: argument {place} looks like a private key, so nothing was done. Command lines are seen by everybody on this machine, \
-                 and shells write them down: treat that key as exposed, and make a new one. Keys are read from keystores"
+                "{binary}: argument {place} looks like a private key, so nothing was done. Command lines are visible to all users of this machine, \
+                 and shells record them: treat that key as exposed, and make a new one. Keys are read from keystores"
             );
             std::process::exit(2);
         }
@@ -63,15 +63,19 @@ fn holds_key(argument: &str) -> bool {
 
 /// An error for display: without keys, and with advice if it contained one.
 #[must_use]
-pub fn told(error: &str) -> String {
-    let told = without_keys(error);
-    if told.contains(HIDDEN) {
+pub fn display_error(error: &str) -> String {
+    let message = without_keys(error);
+    if message.contains(HIDDEN) {
         return format!(
-            "{told}\nA private key was typed there. Whoever saw the command line or the file has it: treat it as exposed, and make a new one."
+            "{message}\nA private key was typed there. Anyone who saw the command line or the file has it: treat it as exposed, and make a new one."
         );
     }
-    told.into_owned()
+    message.into_owned()
 }
+
+// Released names.
+#[doc(hidden)]
+pub use display_error as told;
 
 #[cfg(test)]
 mod tests {

@@ -1,4 +1,4 @@
-//! Hides private keys and seed phrases that somebody typed in place of a name, path or address.
+//! Hides private keys and seed phrases that a user typed in place of a name, path or address.
 //!
 //! Messages quote the configuration, and end up in logs, tickets and chats. So everything that reads a
 //! configuration or a command line registers text that looks like a private key here, and everything that prints
@@ -16,8 +16,8 @@ use parking_lot::RwLock;
 pub const HIDDEN: &str = "[looks like a private key]";
 /// A private key has 64 digits; one copied by hand may have a few more or less. An address has 40, a public
 /// consensus key 96.
-const LEAST: usize = 56;
-const MOST: usize = 72;
+const MIN_DIGITS: usize = 56;
+const MAX_DIGITS: usize = 72;
 /// Errors shorten their quotes. Fewer digits than this reveal nothing useful of a key.
 const PART: usize = 12;
 
@@ -42,16 +42,16 @@ pub fn is_phrase(text: &str) -> bool {
     matches!(text.split_whitespace().count(), 12 | 15 | 18 | 21 | 24) && text.split_whitespace().all(is_word)
 }
 
-/// Registers whatever looks like a private key or a seed phrase in typed text.
+/// Registers any private key or seed phrase that typed text appears to contain.
 pub fn typed(text: &str) {
     if is_phrase(text) {
         PHRASES.write().insert(text.trim().to_owned());
         ANY.store(true, Ordering::Release);
     }
     let mut found = Vec::new();
-    each_row(text, |digits, after| {
+    each_hex_run(text, |digits, after| {
         // Programs create such directory names, for example for a container's volumes.
-        if (LEAST..=MOST).contains(&digits.len()) && after != Some('/') {
+        if (MIN_DIGITS..=MAX_DIGITS).contains(&digits.len()) && after != Some('/') {
             found.push(digits.to_ascii_lowercase());
         }
     });
@@ -77,7 +77,7 @@ pub fn without_keys(text: &str) -> Cow<'_, str> {
     let typed = TYPED.read();
     let mut shown = String::with_capacity(text.len());
     let mut rest = text;
-    each_row(text, |digits, _| {
+    each_hex_run(text, |digits, _| {
         let is_part = || {
             let digits = digits.to_ascii_lowercase();
             typed.iter().any(|key| key.contains(&digits) || digits.contains(key.as_str()))
@@ -104,12 +104,12 @@ pub fn shown(path: &Path) -> String {
     without_keys(&text).into_owned()
 }
 
-/// Passes each run of hexadecimal digits to `tell`, with the character after it.
-fn each_row<'t>(text: &'t str, mut tell: impl FnMut(&'t str, Option<char>)) {
+/// Passes each run of hexadecimal digits to `visit`, with the character after it.
+fn each_hex_run<'t>(text: &'t str, mut visit: impl FnMut(&'t str, Option<char>)) {
     let mut from = 0;
     while let Some(start) = text[from..].find(|c: char| c.is_ascii_hexdigit()).map(|at| from + at) {
         let end = text[start..].find(|c: char| !c.is_ascii_hexdigit()).map_or(text.len(), |at| start + at);
-        tell(&text[start..end], text[end..].chars().next());
+        visit(&text[start..end], text[end..].chars().next());
         from = end;
     }
 }
@@ -136,7 +136,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_is_known_however_it_is_written() {
+    fn a_key_is_recognised_in_any_notation() {
         let key = "5E".repeat(32);
         for written in [key.clone(), format!("0x{key}"), format!(" '{key}'\n"), format!("\"0X{key}\"")] {
             assert!(is_key(&written), "{written}");
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_typed_is_hidden_whole_or_in_part_and_other_hashes_are_not() {
+    fn typed_keys_and_their_fragments_are_hidden_but_other_hashes_are_not() {
         let (key, hash) = ("a1b2c3d4".repeat(8), "0f".repeat(32));
         let message = format!("no file /etc/{key}, no {}…, in 0x{hash}", &key[..20]);
         assert_eq!(without_keys(&message), message, "nobody has typed the key yet");
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_public_keys_and_directories_are_no_keys() {
+    fn addresses_public_keys_and_directories_are_not_keys() {
         for text in ["1234567890".repeat(4), "1234567890ab".repeat(8), format!("/volumes/{}/_data", "7a".repeat(32))] {
             typed(&text);
             assert_eq!(without_keys(&text), text);

@@ -1,4 +1,4 @@
-//! What the operator's and the aggregator's binaries share: configuration, keys, telemetry and diagnostics.
+//! Code shared by the operator and aggregator binaries: configuration, keys, telemetry and diagnostics.
 //!
 //! - [`config`], [`onchain_config`]: configuration from files, variables and the network's announcement;
 //! - [`keystore`], [`secret`], [`exposed`], [`hardening`]: keys, and keeping them out of any output;

@@ -35,7 +35,7 @@ pub enum AnnouncementError {
         address: Address,
         /// The endpoint's chain.
         chain: u64,
-        /// What went wrong.
+        /// The cause.
         cause: RpcError,
     },
 }
@@ -143,10 +143,11 @@ impl Announcement {
         Ok(unannounced)
     }
 
-    /// Adds the settings to a configuration: certain values override everything, announced ones nothing.
+    /// Adds the settings to a configuration. Values that the contract uses have the highest priority, announced
+    /// values the lowest.
     ///
     /// # Errors
-    /// When the announcement is not a valid configuration, or contains a value that belongs to each node.
+    /// When the announcement is not a valid configuration, or contains a node-specific value.
     pub fn lay(&self, layers: &mut Layers) -> Result<(), ConfigError> {
         layers.certain(self.contract, self.facts.iter().cloned())?.announced(self.contract, &self.text)?;
         Ok(())
@@ -176,7 +177,7 @@ pub fn beyond_defaults(network: &NetworkConfig, target: &ChainConfig) -> Vec<Dif
     beyond.map(|(key, found, told)| Difference { key, found, told }).collect()
 }
 
-/// The chain's number is what we asked for, so errors that mention one would mislead.
+/// The chain id is the value being queried, so an error that mentions one would mislead.
 fn unanswered(error: RpcError) -> AnnouncementError {
     AnnouncementError::Node(match error {
         RpcError::Transport { urls, cause, .. } => format!("{urls} does not answer: {cause}"),
@@ -195,7 +196,7 @@ struct Reader<'a> {
 impl Reader<'_> {
     async fn read<C: SolCall>(&self, call: C) -> Result<C::Return, AnnouncementError> {
         self.rpc.call(self.contract, &call, self.block).await.map_err(|cause| match cause {
-            // The contract lacks the function, or the address has no contract.
+            // The contract has no such function, or the address has no contract.
             cause @ (RpcError::Reverted(_) | RpcError::Shape { .. }) => {
                 AnnouncementError::Contract { address: self.contract, chain: self.rpc.chain(), cause }
             }
@@ -253,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rule_that_the_network_does_not_tell_is_doubted_unless_it_is_the_default() {
+    fn an_unannounced_rule_is_reported_unless_it_is_the_default() {
         let mut target = ChainConfig::new(Vec::new());
         assert_eq!(announced().unannounced(&network(json!({})), &target).unwrap(), []);
         target.pin_lag_seconds = 3;

@@ -1,4 +1,4 @@
-//! Styles and layout of the commands' output. `anstream` removes colours that nobody would see: in files, in pipes,
+//! Styles and layout of the commands' output. `anstream` removes colours in files, in pipes,
 //! and with `NO_COLOR`.
 
 use anstyle::{AnsiColor, Style};
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn a_cause_that_an_error_tells_itself_is_told_once() {
+    fn a_cause_that_an_error_already_contains_is_printed_once() {
         let error = anyhow::Error::new(std::io::Error::other("disk full")).context("no room: disk full");
         assert_eq!(with_causes(&error.context("cannot write x")), "cannot write x: no room: disk full");
         assert_eq!(with_causes(&anyhow::anyhow!("alone")), "alone");

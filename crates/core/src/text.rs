@@ -31,7 +31,7 @@ pub fn of(bytes: &[u8]) -> Result<String> {
         [0xff, 0xfe, ..] => u16::from_le_bytes,
         [0xfe, 0xff, ..] => u16::from_be_bytes,
         _ => {
-            let text = str::from_utf8(bytes).map_err(|_| wrong("it is no text in UTF-8: save it as that"))?;
+            let text = str::from_utf8(bytes).map_err(|_| wrong("it is not UTF-8 text: save it as UTF-8"))?;
             return Ok(text.strip_prefix('\u{feff}').unwrap_or(text).to_owned());
         }
     };
@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn text_is_read_in_every_form_that_has_a_mark_and_plain() {
+    fn text_is_read_with_any_byte_order_mark_or_none() {
         let text = "name = 'Zürich'\r\n";
         let units = |bytes: fn(u16) -> [u8; 2]| -> Vec<u8> {
             std::iter::once(0xfeff).chain(text.encode_utf16()).flat_map(bytes).collect()

@@ -32,17 +32,17 @@ const FLOODER: u8 = 9;
 /// Number of rounds that are measured from the first message on.
 const ROUNDS: u8 = 3;
 /// Number of rounds in which only the time until the ban is measured.
-const MOMENTS: u8 = 12;
+const BAN_ROUNDS: u8 = 12;
 /// How long to measure without a flood, and with each flood.
 const PHASE: Duration = Duration::from_secs(5);
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 const ENV: &str = "DITTO_BENCH_FLOOD";
 /// Prefix of honest messages.
-const SOUND: &[u8] = b"sound";
+const VALID: &[u8] = b"sound";
 /// Prefix of messages that are neither faulty nor new: they are answered like late votes.
 const STALE: &[u8] = b"stale";
 
-/// What a flooder sends per second.
+/// A flooder's messages per second.
 #[derive(Clone, Copy)]
 struct Rates {
     votes: u64,
@@ -52,7 +52,7 @@ struct Rates {
 
 const FAST: Rates = Rates { votes: 5_000, gossip: 5_000, junk: b"junk!" };
 /// A ban begins at twice the accepted rates (`vote_rate_per_second`, `gossip_rate_per_second`).
-const BORNE: Rates = Rates { votes: 490, gossip: 3_900, junk: STALE };
+const TOLERATED: Rates = Rates { votes: 490, gossip: 3_900, junk: STALE };
 
 struct Key(u8);
 
@@ -68,9 +68,9 @@ impl Identity for Key {
     }
 }
 
-struct Everybody;
+struct AdmitAll;
 
-impl Admission for Everybody {
+impl Admission for AdmitAll {
     fn admit(&self, claim: &Claim) -> Result<Role, Refusal> {
         let key = claim.key[0];
         Ok(if key == AGGREGATOR { Role::Aggregator([key; 20]) } else { Role::Operator([key; 20]) })
@@ -87,19 +87,19 @@ fn node(key: u8, bootstrap: &[Multiaddr]) -> (Network, mpsc::Receiver<Event>) {
     let (sender, events) = mpsc::channel(4_096);
     let (keypair, stop) = (Keypair::generate_ed25519(), CancellationToken::new());
     let (network, _) =
-        spawn(config, "bench", 1, keypair, Arc::new(Key(key)), Arc::new(Everybody), sender, stop).unwrap();
+        spawn(config, "bench", 1, keypair, Arc::new(Key(key)), Arc::new(AdmitAll), sender, stop).unwrap();
     (network, events)
 }
 
 async fn address(network: &Network) -> Multiaddr {
     let mut listening = network.watch_listen_addresses();
-    let listening = tokio::time::timeout(PATIENCE, listening.wait_for(|addresses| !addresses.is_empty())).await;
+    let listening = tokio::time::timeout(TIMEOUT, listening.wait_for(|addresses| !addresses.is_empty())).await;
     listening.expect("the node listens").unwrap()[0].clone()
 }
 
 async fn peers(network: &Network, count: usize) {
     let mut peers = network.watch_peers();
-    let there = tokio::time::timeout(PATIENCE, peers.wait_for(|peers| peers.len() >= count)).await;
+    let there = tokio::time::timeout(TIMEOUT, peers.wait_for(|peers| peers.len() >= count)).await;
     there.expect("the peers connect").unwrap();
 }
 
@@ -143,13 +143,13 @@ async fn flood(to: Multiaddr, key: u8, rates: Rates) {
     }
 }
 
-/// A flooder in its own process, and what it reports.
+/// A flooder in its own process, and its report.
 struct Flooder {
     process: Child,
     /// Cancelled when the aggregator has banned it.
-    put_out: CancellationToken,
+    banned: CancellationToken,
     /// Number of messages that it sent until then, and the time in milliseconds.
-    told: Arc<Mutex<Option<(u64, u64)>>>,
+    report: Arc<Mutex<Option<(u64, u64)>>>,
 }
 
 impl Flooder {
@@ -158,8 +158,8 @@ impl Flooder {
         let mut command = Command::new(std::env::current_exe().unwrap());
         let mut process = command.env(ENV, format!("{kind} {key} {to}")).stdout(Stdio::piped()).spawn().unwrap();
         let output = BufReader::new(process.stdout.take().unwrap());
-        let (ready, put_out, told) = (CancellationToken::new(), CancellationToken::new(), Arc::new(Mutex::new(None)));
-        let (is_ready, is_out, tells) = (ready.clone(), put_out.clone(), told.clone());
+        let (ready, banned, report) = (CancellationToken::new(), CancellationToken::new(), Arc::new(Mutex::new(None)));
+        let (is_ready, is_out, tells) = (ready.clone(), banned.clone(), report.clone());
         std::thread::spawn(move || {
             for line in output.lines().map_while(Result::ok) {
                 is_ready.cancel();
@@ -169,8 +169,8 @@ impl Flooder {
                 }
             }
         });
-        tokio::time::timeout(PATIENCE, ready.cancelled()).await.expect("the flooder connects");
-        Self { process, put_out, told }
+        tokio::time::timeout(TIMEOUT, ready.cancelled()).await.expect("the flooder connects");
+        Self { process, banned, report }
     }
 }
 
@@ -183,12 +183,12 @@ impl Drop for Flooder {
 
 /// How long honest messages took, in microseconds: round trip for votes, one way for gossip.
 #[derive(Default)]
-struct Took {
+struct Latencies {
     votes: Vec<u64>,
     gossip: Vec<u64>,
 }
 
-impl Took {
+impl Latencies {
     /// Measures until `over`.
     async fn measure(&mut self, operators: &[Network], arrivals: &Arrivals, over: &CancellationToken) {
         let mut voting = Vec::new();
@@ -197,7 +197,7 @@ impl Took {
             voting.push(tokio::spawn(async move {
                 let mut took = Vec::new();
                 while !over.is_cancelled() {
-                    let vote = [SOUND, &[index as u8], &rand::random::<[u8; 16]>(), &[0; 200]].concat();
+                    let vote = [VALID, &[index as u8], &rand::random::<[u8; 16]>(), &[0; 200]].concat();
                     let began = Instant::now();
                     let taken = network.send_vote(vote).await.is_ok();
                     // A vote that is not accepted counts as the slowest possible one.
@@ -209,7 +209,7 @@ impl Took {
         }
         let mut gossiped = 0;
         while !over.is_cancelled() {
-            let message = [SOUND, &rand::random::<[u8; 16]>(), &[0; 2_000]].concat();
+            let message = [VALID, &rand::random::<[u8; 16]>(), &[0; 2_000]].concat();
             arrivals.lock().unwrap().insert(message.clone(), (Instant::now(), None));
             operators[gossiped % operators.len()].publish(Topic::Proposals, message).await.ok();
             gossiped += 1;
@@ -270,7 +270,7 @@ fn after(time: Duration) -> CancellationToken {
 /// A node's handling of gossip, without cryptography: valid messages are forwarded, junk counts against its sender.
 fn judge(bytes: &[u8]) -> Acceptance {
     match bytes {
-        sound if sound.starts_with(SOUND) => Acceptance::Accept,
+        sound if sound.starts_with(VALID) => Acceptance::Accept,
         stale if stale.starts_with(STALE) => Acceptance::Ignore,
         _ => Acceptance::Reject,
     }
@@ -283,7 +283,7 @@ async fn run() -> Vec<serde_json::Value> {
     tokio::spawn(async move {
         while let Some(event) = events.recv().await {
             match event {
-                Event::Vote { bytes, reply, .. } if bytes.starts_with(SOUND) => reply.accept(),
+                Event::Vote { bytes, reply, .. } if bytes.starts_with(VALID) => reply.accept(),
                 Event::Vote { bytes, reply, .. } if bytes.starts_with(STALE) => reply.refuse(VoteRefusal::Late),
                 Event::Vote { reply, .. } => reply.refuse(VoteRefusal::Malformed),
                 Event::Gossip { bytes, token, .. } => {
@@ -314,36 +314,36 @@ async fn run() -> Vec<serde_json::Value> {
     }
     // The meshes form within a few heartbeats.
     tokio::time::sleep(Duration::from_secs(3)).await;
-    let mut quiet = Took::default();
+    let mut quiet = Latencies::default();
     quiet.measure(&operators, &arrivals, &after(PHASE)).await;
 
-    let (mut fast, mut moment, mut sent, mut ms) = (Took::default(), Took::default(), 0, 0);
-    for round in 0..ROUNDS + MOMENTS {
+    let (mut fast, mut moment, mut sent, mut ms) = (Latencies::default(), Latencies::default(), 0, 0);
+    for round in 0..ROUNDS + BAN_ROUNDS {
         let flooder = Flooder::start(&at, FLOODER + round, "fast").await;
         if round < ROUNDS {
             fast.measure(&operators, &arrivals, &after(PHASE)).await;
         } else {
-            moment.measure(&operators, &arrivals, &flooder.put_out).await;
+            moment.measure(&operators, &arrivals, &flooder.banned).await;
         }
-        let told = flooder.told.lock().unwrap().expect("the node disconnected the flooder");
-        (sent, ms) = (sent + told.0, ms + told.1);
+        let report = flooder.report.lock().unwrap().expect("the node disconnected the flooder");
+        (sent, ms) = (sent + report.0, ms + report.1);
     }
     let offered = FAST.votes + FAST.gossip;
-    let rounds = u64::from(ROUNDS + MOMENTS);
-    let out = format!("it was put out after {} ms and {} messages", ms / rounds, sent / rounds);
+    let rounds = u64::from(ROUNDS + BAN_ROUNDS);
+    let out = format!("it was banned after {} ms and {} messages", ms / rounds, sent / rounds);
     let note = format!(
         "{offered} junk messages a second for {} s, over {ROUNDS} floods; {out}, and went on trying, dialling as every node does",
         PHASE.as_secs()
     );
     let mut rows = fast.rows("flood", &mut quiet, &note);
-    let note = format!("the same, measured only until {out}, over {MOMENTS} floods");
+    let note = format!("the same, measured only until {out}, over {BAN_ROUNDS} floods");
     rows.extend(moment.rows("flood_until_put_out", &mut quiet, &note));
 
-    let flooder = Flooder::start(&at, FLOODER + ROUNDS + MOMENTS, "borne").await;
-    let mut borne = Took::default();
+    let flooder = Flooder::start(&at, FLOODER + ROUNDS + BAN_ROUNDS, "borne").await;
+    let mut borne = Latencies::default();
     borne.measure(&operators, &arrivals, &after(PHASE)).await;
-    assert!(!flooder.put_out.is_cancelled(), "a flood below the limits does not disconnect the peer");
-    let offered = BORNE.votes + BORNE.gossip;
+    assert!(!flooder.banned.is_cancelled(), "a flood below the limits does not disconnect the peer");
+    let offered = TOLERATED.votes + TOLERATED.gossip;
     let note = format!("{offered} messages a second, just below what gets a peer banned");
     rows.extend(borne.rows("borne_flood", &mut quiet, &note));
     rows
@@ -363,7 +363,7 @@ fn main() {
     if let Ok(order) = std::env::var(ENV) {
         on_core(1);
         let [kind, key, to] = order.split(' ').collect::<Vec<_>>()[..] else { panic!("a kind, a key and an address") };
-        let rates = if kind == "fast" { FAST } else { BORNE };
+        let rates = if kind == "fast" { FAST } else { TOLERATED };
         return runtime().block_on(flood(to.parse().unwrap(), key.parse().unwrap(), rates));
     }
     on_core(0);

@@ -18,13 +18,13 @@ use super::config::P2pConfig;
 /// Most addresses kept per peer.
 pub(super) const MAX_ADDRESSES: usize = 8;
 /// Most dials started at once.
-const MAX_DIALS_A_TURN: usize = 8;
+const MAX_DIALS_PER_TICK: usize = 8;
 /// Consecutive failures after which a known peer is dropped, until another peer names it again.
 const MAX_FAILURES: u32 = 12;
 
 /// A dial that is due.
 #[derive(Debug)]
-pub(super) struct Due {
+pub(super) struct DueDial {
     pub entry: Entry,
     pub peer: Option<PeerId>,
     pub addresses: Vec<Multiaddr>,
@@ -46,13 +46,13 @@ pub(super) struct Failed {
 }
 
 #[derive(Debug)]
-struct Pause {
+struct Backoff {
     failures: u32,
     next: Instant,
     dialing: bool,
 }
 
-impl Pause {
+impl Backoff {
     fn new(now: Instant) -> Self {
         Self { failures: 0, next: now, dialing: false }
     }
@@ -82,21 +82,21 @@ struct Bootstrap {
     peer: Option<PeerId>,
     /// The address is this node's own.
     is_self: bool,
-    pause: Pause,
+    pause: Backoff,
 }
 
 #[derive(Debug)]
-struct Known {
+struct KnownPeer {
     addresses: Vec<Multiaddr>,
     role: Option<Role>,
-    pause: Pause,
+    pause: Backoff,
 }
 
 #[derive(Debug)]
 pub(super) struct Book {
     local: PeerId,
     bootstrap: Vec<Bootstrap>,
-    known: HashMap<PeerId, Known>,
+    known: HashMap<PeerId, KnownPeer>,
     dials: HashMap<ConnectionId, Entry>,
     min: Duration,
     max: Duration,
@@ -107,7 +107,7 @@ impl Book {
     pub fn new(config: &P2pConfig, local: PeerId, now: Instant) -> Self {
         let bootstrap = config.bootstrap.iter().cloned().map(|address| {
             let (address, pinned) = split_peer(address);
-            Bootstrap { address, pinned, peer: pinned, is_self: pinned == Some(local), pause: Pause::new(now) }
+            Bootstrap { address, pinned, peer: pinned, is_self: pinned == Some(local), pause: Backoff::new(now) }
         });
         Self {
             local,
@@ -121,13 +121,13 @@ impl Book {
     }
 
     /// Records a peer's addresses; a new peer is dialled after `delay`. The newest addresses come first, except
-    /// `hearsay` about a peer that has connected before: others must not be able to displace its addresses.
+    /// `hearsay` (addresses from a third peer) about a peer that has connected before: it must not displace them.
     pub fn learn(&mut self, peer: PeerId, addresses: Vec<Multiaddr>, hearsay: bool, delay: Duration, now: Instant) {
         if peer == self.local || addresses.is_empty() {
             return;
         }
         if !self.known.contains_key(&peer) && self.known.len() >= self.capacity {
-            // The peer that answered least makes room; so a flood of invented peers displaces only invented peers.
+            // Evict the peer that answered least, so that a flood of invented peers displaces only invented peers.
             let worst = self
                 .known
                 .iter()
@@ -137,9 +137,9 @@ impl Book {
             self.known.remove(&worst);
         }
         let known = self.known.entry(peer).or_insert_with(|| {
-            let mut pause = Pause::new(now);
+            let mut pause = Backoff::new(now);
             pause.next = now + delay;
-            Known { addresses: Vec::new(), role: None, pause }
+            KnownPeer { addresses: Vec::new(), role: None, pause }
         });
         let old = std::mem::take(&mut known.addresses);
         let mut merged =
@@ -223,22 +223,22 @@ impl Book {
 
     /// The dials that are due. Known peers only while there is `room`: some connections stay free for inbound
     /// peers.
-    pub fn due(&self, now: Instant, connected: impl Fn(&PeerId) -> bool, room: usize) -> Vec<Due> {
+    pub fn due(&self, now: Instant, connected: impl Fn(&PeerId) -> bool, room: usize) -> Vec<DueDial> {
         let bootstrap = self.bootstrap.iter().enumerate().filter(|(_, target)| {
             !target.is_self && target.pause.is_due(now) && !target.peer.as_ref().is_some_and(&connected)
         });
-        let bootstrap = bootstrap.map(|(index, target)| Due {
+        let bootstrap = bootstrap.map(|(index, target)| DueDial {
             entry: Entry::Bootstrap(index),
             peer: target.pinned,
             addresses: vec![target.address.clone()],
         });
         let known = self.known.iter().filter(|(peer, known)| known.pause.is_due(now) && !connected(peer));
-        let known = known.take(room).map(|(peer, known)| Due {
+        let known = known.take(room).map(|(peer, known)| DueDial {
             entry: Entry::Known(*peer),
             peer: Some(*peer),
             addresses: known.addresses.clone(),
         });
-        bootstrap.chain(known).take(MAX_DIALS_A_TURN).collect()
+        bootstrap.chain(known).take(MAX_DIALS_PER_TICK).collect()
     }
 
     pub fn dialing(&mut self, entry: Entry, connection: ConnectionId) {

@@ -34,7 +34,7 @@ pub struct Accepted {
 }
 
 impl AcceptedSets {
-    /// Starts empty: everybody but the submitter is refused.
+    /// Starts empty: only the submitter is admitted.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn a_delegated_signer_stands_by_and_a_whitelist_admits_the_listed_only() {
+    fn a_delegated_signer_is_a_standby_and_a_whitelist_admits_only_listed_operators() {
         let (submitter, signer) = (PrivateKeySigner::random(), PrivateKeySigner::random());
         let member = |seed: u8, signer: Address| Member {
             controller: Address::with_last_byte(seed),
@@ -250,8 +250,8 @@ mod tests {
         let mut forged = standby.clone();
         forged.signature = SubmitterIdentity::new(submitter.clone()).sign_binding(DIGEST);
         assert_eq!(open.admit(&forged), Err(Refusal::BadSignature));
-        let stranger = claim(&SubmitterIdentity::new(PrivateKeySigner::random()));
-        assert_eq!(open.admit(&stranger), Err(Refusal::UnknownKey));
+        let unknown = claim(&SubmitterIdentity::new(PrivateKeySigner::random()));
+        assert_eq!(open.admit(&unknown), Err(Refusal::UnknownKey));
 
         let listed = open.clone().among(Some(vec![Address::with_last_byte(2)]));
         let (first, second) = (claim(&ConsensusIdentity::new(secret(1))), claim(&ConsensusIdentity::new(secret(2))));
@@ -270,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn members_with_power_and_the_submitter_are_admitted_and_nobody_else() {
+    fn only_members_with_power_and_the_submitter_are_admitted() {
         let submitter = PrivateKeySigner::random();
         let sets = AcceptedSets::new();
         let admission = SetAdmission::new(sets.clone(), submitter.address());
@@ -282,15 +282,15 @@ mod tests {
             !sets.replace(vec![set(2, &[(1, 5), (2, 0)]), set(1, &[(3, 5)])]),
             "the members with power stay the same"
         );
-        let resting = set(2, &[(1, 5), (2, 0)]).with_resting(&[(Address::with_last_byte(1), 9)].into());
-        assert!(!sets.replace(vec![Arc::new(resting), set(1, &[(3, 5)])]), "who rests is admitted as before");
+        let suspended = set(2, &[(1, 5), (2, 0)]).with_resting(&[(Address::with_last_byte(1), 9)].into());
+        assert!(!sets.replace(vec![Arc::new(suspended), set(1, &[(3, 5)])]), "a suspended performer stays admitted");
         assert_eq!(sets.get().current().unwrap().resting().get(&0), Some(&9));
         assert_eq!(admission.admit(&operator), Ok(Role::Operator(Address::with_last_byte(1).into_array())));
         let previous = claim(&ConsensusIdentity::new(secret(3)));
         assert!(admission.admit(&previous).is_ok(), "the previous set counts during its grace time");
-        for stranger in [2, 4] {
-            let stranger = claim(&ConsensusIdentity::new(secret(stranger)));
-            assert_eq!(admission.admit(&stranger), Err(Refusal::UnknownKey), "the operator is jailed, or in no set");
+        for unknown in [2, 4] {
+            let unknown = claim(&ConsensusIdentity::new(secret(unknown)));
+            assert_eq!(admission.admit(&unknown), Err(Refusal::UnknownKey), "the operator is jailed, or in no set");
         }
         let stolen = Claim { binding: [6; 32], ..operator };
         assert_eq!(admission.admit(&stolen), Err(Refusal::BadSignature), "the signature is for another connection");

@@ -129,7 +129,7 @@ pub enum Refusal {
     #[error("the operator is banned for now")]
     Banned,
     /// No free slot, or too many claims at once; try again.
-    #[error("too busy, or no place left")]
+    #[error("too busy, or no free peer slot")]
     Busy,
     /// An unknown code, from a newer version.
     #[error("refused for a reason this version does not know")]
@@ -186,7 +186,7 @@ pub(super) fn decode_answer(bytes: &[u8]) -> Result<(), Refusal> {
     }
 }
 
-/// Decides who may speak. Implemented by the embedding node, which knows the operator set. Called on a blocking
+/// Decides which peers to admit. Implemented by the embedding node, which knows the operator set. Called on a blocking
 /// thread for every authentication, and for every connected peer at a recheck. Look the key up before verifying the
 /// signature, so that unknown keys cost nothing.
 pub trait Admission: Send + Sync + 'static {
@@ -341,7 +341,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_travel_is_not_claimed() {
+    fn a_key_or_signature_of_invalid_size_produces_no_claim() {
         struct Sized(usize, usize);
         impl Identity for Sized {
             fn consensus_key(&self) -> Vec<u8> {

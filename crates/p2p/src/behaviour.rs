@@ -24,8 +24,8 @@ pub(super) const MAX_STREAMS: usize = 64;
 /// The same for claims, and for liveness requests: one of each is in flight, plus one whose answer was late.
 const FEW_STREAMS: usize = 8;
 /// Most streams of all protocols per TCP connection; yamux ends a connection that exceeds it. yamux accepts 256 KiB
-/// per stream before the first read, so this bounds the memory that a stranger can use. Honest peers need the vote
-/// streams and a dozen others.
+/// per stream before the first read, so this bounds the memory that an unknown peer can use. Honest peers need the
+/// vote streams and a dozen others.
 const MAX_CONNECTION_STREAMS: usize = MAX_STREAMS + 32;
 /// Most unread bytes per QUIC connection, and per stream. Longer messages are read as they arrive.
 const MAX_UNREAD_BYTES: u32 = 2 * 1024 * 1024;

@@ -117,7 +117,7 @@ mod tests {
         }
 
         #[test]
-        fn what_is_written_is_read(bytes in proptest::collection::vec(any::<u8>(), 0..20_000)) {
+        fn frames_round_trip(bytes in proptest::collection::vec(any::<u8>(), 0..20_000)) {
             let mut io = Cursor::new(Vec::new());
             block_on(write_frame(&mut io, 20_000, &bytes)).unwrap();
             io.set_position(0);

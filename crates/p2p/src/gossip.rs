@@ -4,8 +4,8 @@
 //! is the hash of its content, so the same bytes are delivered once, whoever sends them.
 //!
 //! Unadmitted peers have a score below every threshold but the last, and are on gossipsub's blacklist. The
-//! blacklist applies *before* a message is marked as seen. If such messages were ignored later instead, a stranger
-//! could censor a message by sending it first. IDONTWANT is disabled for the same reason: gossipsub sends it for
+//! blacklist applies *before* a message is marked as seen. If such messages were ignored later instead, an unknown
+//! peer could censor a message by sending it first. IDONTWANT is disabled for the same reason: gossipsub sends it for
 //! messages that are not validated yet.
 
 use std::collections::{HashSet, VecDeque};
@@ -58,11 +58,11 @@ pub enum Topic {
     /// Operators' votes on messages to Ditto's own contracts, such as the next operator set. Only nodes that
     /// subscribe to it get them ([`super::Network::subscribe`]).
     Internal,
-    /// What overloaded operators can do in the next slot. Only operators subscribe to it, and they forward nothing.
+    /// Overloaded operators' offers for the next slot. Only operators subscribe to it, and they forward nothing.
     Offers,
 }
 
-/// More than a vote on an internal message has.
+/// An upper bound on the size of a vote on an internal message.
 const MAX_INTERNAL_BYTES: usize = 256;
 
 impl Topic {
@@ -104,7 +104,7 @@ impl Topic {
 pub enum Acceptance {
     /// Valid: forward it.
     Accept,
-    /// Not worth forwarding, but nobody's fault (late, or already known).
+    /// Not worth forwarding, but not the sender's fault (late, or already known).
     Ignore,
     /// Provably invalid: do not forward it, and penalise the sender.
     Reject,
@@ -145,7 +145,7 @@ pub(super) struct Judged {
     pub verdict: Acceptance,
 }
 
-/// The duty to judge one gossiped message. It reserves the verdict's place in the queue, so at most
+/// The obligation to validate one gossiped message. It holds a permit for the verdict queue, so at most
 /// [`P2pConfig::max_pending_validations`] exist, and no verdict is lost. Dropping it means *ignore*.
 #[derive(Debug)]
 pub struct MessageToken(Option<(mpsc::OwnedPermit<Judged>, Pending)>);
@@ -179,7 +179,7 @@ impl Drop for MessageToken {
     }
 }
 
-/// Long messages that are compared before one is hashed: those of a usual slot.
+/// Number of recent long messages that a new one is compared with before it is hashed: those of a typical slot.
 const COMPARED: usize = 8;
 /// Shorter messages are hashed at once.
 const LONG_BYTES: usize = 2_048;

@@ -71,7 +71,7 @@ pub enum OthersRules {
     Unknown,
     /// They have the same rules.
     Same,
-    /// They have others. This is their realm: the network's name and the beginning of its id.
+    /// They have other rules. This is their realm: the network's name and the beginning of its id.
     Other(String),
 }
 

@@ -1,6 +1,6 @@
 //! Transport of messages: libp2p over TCP (noise, yamux) and QUIC.
 //!
-//! **Structure.** One service task owns the libp2p swarm. Everybody else has a [`Network`], a cheap handle with
+//! **Structure.** One service task owns the libp2p swarm. All other code uses a [`Network`], a cheap handle with
 //! bounded channels. Payloads are opaque bytes: `wire` defines their meaning and size, this module their topics and
 //! senders.
 //!
@@ -10,7 +10,7 @@
 //! - *proposals* (and votes that cannot be sent directly) are gossiped: anonymous, content-addressed, and forwarded only after the
 //!   application answered the [`MessageToken`] with [`Acceptance::Accept`];
 //! - *votes* are sent directly to the aggregator and answered at once: queued, duplicate, or refused;
-//! - peers tell each other which peers they know, so operators find each other through the bootstrap node (the aggregator).
+//! - peers exchange peer lists, so operators find each other through the bootstrap node (the aggregator).
 //!
 //! Received messages become [`Event`]s. The service redials a lost or absent peer with increasing pauses, and a
 //! bootstrap node forever.
@@ -18,9 +18,9 @@
 //! **Guarantees.**
 //! - A peer that is not admitted has no influence: its gossip is neither delivered nor forwarded, and does not mark a message as
 //!   seen (so it cannot censor by being first); its votes are refused with a reason.
-//! - Every length is checked before it is used, every queue is bounded, and every dropped message is counted with its reason. What
-//!   one peer can make a node store is limited, even before its admission: streams, unread data on them, and gossip that is being
-//!   judged.
+//! - Every length is checked before it is used, every queue is bounded, and every dropped message is counted with its
+//!   reason. Memory per peer is limited, even before its admission: streams, unread data on them, and gossip under
+//!   validation.
 //! - A message is delivered at most once within [`P2pConfig::seen_seconds`].
 //! - Every token and every [`VoteReply`] is answered exactly once: dropping one is an answer (ignore, busy).
 //! - A ban applies to the peer id and, if known, to the operator behind it under any peer id.

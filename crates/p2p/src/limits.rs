@@ -8,7 +8,7 @@ use libp2p::PeerId;
 /// Most bans kept; when full, the ban that would end first ends early.
 const MAX_BANS: usize = 4_096;
 /// Longest ban, whatever the caller requests: an operator may try again after a day.
-const LONGEST: Duration = Duration::from_secs(24 * 3600);
+const MAX_BAN: Duration = Duration::from_secs(24 * 3600);
 
 /// A token bucket: `rate` tokens per second on average, and a burst of twice as many.
 #[derive(Clone, Copy, Debug)]
@@ -47,15 +47,15 @@ pub(super) struct Bans {
 impl Bans {
     /// Bans a peer; returns the peer whose ban ended early to make room.
     pub fn ban_peer(&mut self, peer: PeerId, length: Duration, now: Instant) -> Option<PeerId> {
-        let crowded_out = crowded_out(&mut self.peers, &peer);
-        extend(&mut self.peers, peer, now + length.min(LONGEST));
-        crowded_out
+        let evict = evict(&mut self.peers, &peer);
+        extend(&mut self.peers, peer, now + length.min(MAX_BAN));
+        evict
     }
 
     /// Bans an operator under every peer id.
     pub fn ban_operator(&mut self, operator: [u8; 20], length: Duration, now: Instant) {
-        crowded_out(&mut self.operators, &operator);
-        extend(&mut self.operators, operator, now + length.min(LONGEST));
+        evict(&mut self.operators, &operator);
+        extend(&mut self.operators, operator, now + length.min(MAX_BAN));
     }
 
     pub fn peer_is_banned(&self, peer: &PeerId, now: Instant) -> bool {
@@ -82,7 +82,7 @@ fn extend<K: std::hash::Hash + Eq>(bans: &mut HashMap<K, Instant>, key: K, until
     bans.entry(key).and_modify(|old| *old = (*old).max(until)).or_insert(until);
 }
 
-fn crowded_out<K: std::hash::Hash + Eq + Copy>(bans: &mut HashMap<K, Instant>, key: &K) -> Option<K> {
+fn evict<K: std::hash::Hash + Eq + Copy>(bans: &mut HashMap<K, Instant>, key: &K) -> Option<K> {
     if bans.len() < MAX_BANS || bans.contains_key(key) {
         return None;
     }

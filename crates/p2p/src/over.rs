@@ -23,7 +23,7 @@ impl Network {
         let (commands, mut asked) = mpsc::channel(WAITING);
         tokio::spawn(async move {
             while let Some(command) = asked.recv().await {
-                tokio::spawn(carry_out(transport.clone(), command));
+                tokio::spawn(execute(transport.clone(), command));
             }
         });
         // Without a receiver, these messages are dropped and counted, as after the service has ended.
@@ -35,7 +35,7 @@ impl Network {
 }
 
 /// The sender of the command may have stopped waiting.
-async fn carry_out(transport: Arc<dyn Transport>, command: Command) {
+async fn execute(transport: Arc<dyn Transport>, command: Command) {
     match command {
         Command::Publish { topic, bytes, reply } => drop(reply.send(transport.publish(topic, bytes).await)),
         Command::Vote { to: Some(to), bytes, reply } => drop(reply.send(transport.send_vote_to(to, bytes).await)),

@@ -1,7 +1,7 @@
 //! Asks the bootstrap nodes whether they have this configuration's rules, without joining the network.
 //!
-//! Both sides of a new connection claim who they are, and a claim contains the beginning of the network's id. So a node answers the
-//! question by connecting; this side proves nothing, and is refused.
+//! Both sides of a new connection send a claim, which contains the beginning of the network's id. So a node reveals its
+//! realm by connecting; this side proves no identity, and is refused.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,8 +15,8 @@ use super::config::P2pConfig;
 use super::handle::OthersRules;
 use super::service::spawn;
 
-/// A node that is there answers within some round trips.
-const PATIENCE: Duration = Duration::from_secs(3);
+/// A running node answers within a few round trips.
+const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The rules of the first bootstrap node that answers, compared with this realm ([`ditto_protocol::network::NetworkConfig::realm`]).
 pub async fn rules_of_bootstrap(config: &P2pConfig, realm: &str, chain_id: u64) -> OthersRules {
@@ -27,22 +27,22 @@ pub async fn rules_of_bootstrap(config: &P2pConfig, realm: &str, chain_id: u64) 
     let stop = CancellationToken::new();
     let _stops = stop.clone().drop_guard();
     let (events, _unheard) = mpsc::channel(1);
-    let (identity, admission) = (Arc::new(Nobody), Arc::new(Nobody));
+    let (identity, admission) = (Arc::new(Anonymous), Arc::new(Anonymous));
     let started = spawn(config, realm, chain_id, Keypair::generate_ed25519(), identity, admission, events, stop);
     // The service itself reports what is wrong with the configuration.
     let Ok((network, _service)) = started else { return OthersRules::Unknown };
     let mut rules = network.watch_others_rules();
     let answered = rules.wait_for(|rules| *rules != OthersRules::Unknown);
-    match tokio::time::timeout(PATIENCE, answered).await {
+    match tokio::time::timeout(TIMEOUT, answered).await {
         Ok(Ok(rules)) => rules.clone(),
         _ => OthersRules::Unknown,
     }
 }
 
-/// Has no key, and admits nobody.
-struct Nobody;
+/// Has no key, and admits no peer.
+struct Anonymous;
 
-impl Identity for Nobody {
+impl Identity for Anonymous {
     fn kind(&self) -> ClaimKind {
         ClaimKind::Submitter
     }
@@ -54,7 +54,7 @@ impl Identity for Nobody {
     }
 }
 
-impl Admission for Nobody {
+impl Admission for Anonymous {
     fn admit(&self, _: &Claim) -> Result<Role, Refusal> {
         Err(Refusal::UnknownKey)
     }

@@ -1,8 +1,8 @@
 //! Attacks by a hostile peer: a bare swarm that speaks our protocols and ignores their rules. `bounds` tests how
-//! much it can make a node hold, `strangers` what an unadmitted peer learns.
+//! much memory it can make a node use, `unadmitted` what an unadmitted peer learns.
 
 mod bounds;
-mod strangers;
+mod unadmitted;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,7 +20,7 @@ use super::behaviour::{self, Behaviour, BehaviourEvent};
 use super::*;
 use ditto_core::telemetry::measured;
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Signs by copying the digest, which is enough to distinguish bindings.
 struct Key(u8);
@@ -80,13 +80,13 @@ async fn node(config: P2pConfig, key: u8, bootstrap: Vec<Multiaddr>) -> Node {
     let (network, _) =
         spawn(config, "test", 7, keypair, Arc::new(Key(key)), Arc::new(Below100), sender, stop.clone()).unwrap();
     let mut listening = network.watch_listen_addresses();
-    let listens = tokio::time::timeout(PATIENCE, listening.wait_for(|addresses| !addresses.is_empty())).await;
+    let listens = tokio::time::timeout(TIMEOUT, listening.wait_for(|addresses| !addresses.is_empty())).await;
     let address = listens.expect("the node listens").unwrap()[0].clone();
     Node { network, events, address, stop }
 }
 
 /// A connection to the node that has sent nothing yet.
-async fn stranger(node: &Node) -> Swarm<Behaviour> {
+async fn unknown_peer(node: &Node) -> Swarm<Behaviour> {
     let mut swarm = behaviour::build(&config(), &realm(), Keypair::generate_ed25519()).unwrap();
     swarm.dial(node.address.clone()).unwrap();
     until(&mut swarm, |event| matches!(event, SwarmEvent::ConnectionEstablished { .. }).then_some(())).await;
@@ -101,7 +101,7 @@ async fn until<T>(swarm: &mut Swarm<Behaviour>, pick: impl Fn(SwarmEvent<Behavio
             }
         }
     };
-    tokio::time::timeout(PATIENCE, found).await.expect("the event arrives")
+    tokio::time::timeout(TIMEOUT, found).await.expect("the event arrives")
 }
 
 /// The claim that this key makes between two peers.
@@ -124,8 +124,7 @@ async fn claim(swarm: &mut Swarm<Behaviour>, to: PeerId, claim: Vec<u8>) -> Resu
 /// Publishes as soon as the swarm knows the node's subscription.
 async fn shout(swarm: &mut Swarm<Behaviour>, topic: Topic, bytes: &[u8]) {
     let topic = topic.name(&realm());
-    // A muted peer's score is below the publish threshold, so nothing would be sent to it; the stranger mutes
-    // nobody.
+    // A muted peer's score is below the publish threshold, so nothing would be sent to it; this swarm mutes no peer.
     while swarm.behaviour_mut().gossip.publish(topic.clone(), bytes.to_vec()).is_err() {
         until(swarm, |event| matches!(event, SwarmEvent::Behaviour(_)).then_some(())).await;
     }
@@ -151,14 +150,14 @@ async fn next_gossip(node: &mut Node) -> Vec<u8> {
             }
         }
     };
-    tokio::time::timeout(PATIENCE, found).await.expect("gossip arrives")
+    tokio::time::timeout(TIMEOUT, found).await.expect("gossip arrives")
 }
 
 #[tokio::test]
-async fn a_stranger_is_not_heard_and_cannot_censor_by_being_first() {
+async fn an_unadmitted_peer_is_ignored_and_cannot_censor_by_being_first() {
     let mut target = node(config(), 1, vec![]).await;
     let id = target.network.local_peer_id();
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     shout(&mut swarm, Topic::Proposals, b"proposal").await;
     shout(&mut swarm, Topic::Proposals, b"nonsense").await;
     // Refused, like the gossip before it on the same connection: the vote's answer shows that the gossip was read.
@@ -171,17 +170,17 @@ async fn a_stranger_is_not_heard_and_cannot_censor_by_being_first() {
 
     let honest = node(config(), 2, vec![target.address.clone()]).await;
     let mut peers = honest.network.watch_peers();
-    tokio::time::timeout(PATIENCE, peers.wait_for(|peers| peers.len() == 1)).await.unwrap().unwrap();
+    tokio::time::timeout(TIMEOUT, peers.wait_for(|peers| peers.len() == 1)).await.unwrap().unwrap();
     let published = async {
         while honest.network.publish(Topic::Proposals, b"proposal".to_vec()).await == Err(PublishError::NoPeers) {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, published).await.expect("the target listens");
-    // The first delivered gossip is the honest peer's, though the stranger sent the same bytes before.
+    tokio::time::timeout(TIMEOUT, published).await.expect("the target listens");
+    // The first delivered gossip is the honest peer's, though the unadmitted peer sent the same bytes before.
     assert_eq!(next_gossip(&mut target).await, b"proposal");
     let mut peers = target.network.watch_peers();
-    tokio::time::timeout(PATIENCE, peers.wait_for(|peers| peers.len() == 1)).await.unwrap().unwrap();
+    tokio::time::timeout(TIMEOUT, peers.wait_for(|peers| peers.len() == 1)).await.unwrap().unwrap();
     driven.abort();
 }
 
@@ -191,33 +190,33 @@ async fn a_claim_that_is_not_ones_own_is_refused() {
     let id = target.network.local_peer_id();
 
     // A copy of another peer's claim: the binding names another peer id.
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     assert_eq!(claim(&mut swarm, id, claimed(2, &PeerId::random(), &id)).await, Err(Refusal::BadSignature));
     // Its own claim, made for another node: the binding names another connection.
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     let local = *swarm.local_peer_id();
     assert_eq!(claim(&mut swarm, id, claimed(2, &local, &PeerId::random())).await, Err(Refusal::BadSignature));
 
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     assert_eq!(claim(&mut swarm, id, b"hello".to_vec()).await, Err(Refusal::Malformed));
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     let ends = Ends { from: swarm.local_peer_id(), to: &id };
     let elsewhere = Realm { chain_id: 8, ..realm() }.own_claim(ends, &Key(2)).unwrap();
     assert_eq!(claim(&mut swarm, id, elsewhere).await, Err(Refusal::WrongNetwork));
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     let local = *swarm.local_peer_id();
     assert_eq!(claim(&mut swarm, id, claimed(200, &local, &id)).await, Err(Refusal::UnknownKey));
     // It is disconnected soon after reading the reason, long before a silent peer's timeout.
     until(&mut swarm, |event| matches!(event, SwarmEvent::ConnectionClosed { .. }).then_some(())).await;
 
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     let local = *swarm.local_peer_id();
     assert_eq!(claim(&mut swarm, id, claimed(3, &local, &id)).await, Ok(()));
-    // The node admits it. It does not admit the node, so the application is not told, but its votes count from now
-    // on.
+    // The node admits the peer. The peer does not admit the node, so the application gets no event, but the peer's
+    // votes count from now on.
     let asked = tokio::spawn(async move { vote(&mut swarm, id, b"vote").await });
     let mut target = target;
-    match tokio::time::timeout(PATIENCE, target.events.recv()).await.unwrap().unwrap() {
+    match tokio::time::timeout(TIMEOUT, target.events.recv()).await.unwrap().unwrap() {
         Event::Vote { bytes, from, role, reply } => {
             assert_eq!((&bytes[..], from, role), (&b"vote"[..], local, Role::Operator([3; 20])));
             reply.accept();
@@ -228,31 +227,31 @@ async fn a_claim_that_is_not_ones_own_is_refused() {
 }
 
 #[tokio::test]
-async fn a_peer_that_says_nothing_is_disconnected() {
+async fn a_silent_peer_is_disconnected() {
     let disconnects = || measured("ditto_p2p_disconnects_total", &[("reason", "not_admitted")]);
     let before = disconnects();
     let target = node(P2pConfig { auth_timeout_ms: 300, ..config() }, 1, vec![]).await;
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     until(&mut swarm, |event| matches!(event, SwarmEvent::ConnectionClosed { .. }).then_some(())).await;
     assert!(disconnects() > before);
 }
 
 #[tokio::test]
-async fn strangers_crowd_out_strangers() {
+async fn unadmitted_peers_evict_each_other() {
     let target = node(P2pConfig { max_unauthenticated: 2, ..config() }, 1, vec![]).await;
-    let mut first = stranger(&target).await;
-    let _others = (stranger(&target).await, stranger(&target).await);
+    let mut first = unknown_peer(&target).await;
+    let _others = (unknown_peer(&target).await, unknown_peer(&target).await);
     until(&mut first, |event| matches!(event, SwarmEvent::ConnectionClosed { .. }).then_some(())).await;
     let member = node(config(), 2, vec![target.address.clone()]).await;
     let mut peers = member.network.watch_peers();
-    tokio::time::timeout(PATIENCE, peers.wait_for(|peers| peers.len() == 1)).await.unwrap().unwrap();
+    tokio::time::timeout(TIMEOUT, peers.wait_for(|peers| peers.len() == 1)).await.unwrap().unwrap();
 }
 
 #[tokio::test]
 async fn votes_beyond_the_rate_are_refused() {
     let mut target = node(P2pConfig { vote_rate_per_second: 1, ..config() }, 1, vec![]).await;
     let id = target.network.local_peer_id();
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     let local = *swarm.local_peer_id();
     assert_eq!(claim(&mut swarm, id, claimed(3, &local, &id)).await, Ok(()));
     let drain = tokio::spawn(async move {
@@ -274,7 +273,7 @@ async fn votes_beyond_the_rate_are_refused() {
 async fn rejected_gossip_silences_its_sender() {
     let mut target = node(config(), 1, vec![]).await;
     let id = target.network.local_peer_id();
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     let local = *swarm.local_peer_id();
     assert_eq!(claim(&mut swarm, id, claimed(3, &local, &id)).await, Ok(()));
     let mut heard = 0;
@@ -298,7 +297,7 @@ async fn rejected_gossip_silences_its_sender() {
 }
 
 /// Two connected swarms that have admitted each other.
-async fn friends() -> (Swarm<Behaviour>, Swarm<Behaviour>) {
+async fn admitted_pair() -> (Swarm<Behaviour>, Swarm<Behaviour>) {
     let swarm = || behaviour::build(&config(), &realm(), Keypair::generate_ed25519()).unwrap();
     let (mut one, mut two) = (swarm(), swarm());
     two.listen_on("/ip4/127.0.0.1/tcp/0".parse().unwrap()).unwrap();
@@ -339,11 +338,11 @@ async fn together(
     }
 }
 
-/// In most slots a peer has nothing to say on a topic, and often its messages are known or late: neither may lower
+/// In most slots a peer sends nothing on a topic, and often its messages are known or late: neither may lower
 /// its score. Provably invalid messages do.
 #[tokio::test]
 async fn honest_peers_on_quiet_topics_keep_their_score() {
-    let (mut one, mut two) = friends().await;
+    let (mut one, mut two) = admitted_pair().await;
     // Several heartbeats of silence, long enough for every delivery window to pass.
     together(&mut one, &mut two, Duration::from_secs(4), Acceptance::Accept).await;
     let (first, second) = (*one.local_peer_id(), *two.local_peer_id());
@@ -357,13 +356,13 @@ async fn honest_peers_on_quiet_topics_keep_their_score() {
     }
     let heard = together(&mut one, &mut two, Duration::from_secs(2), Acceptance::Ignore).await;
     assert_eq!(heard, 30);
-    assert!(score(&two, &first) >= 0.0, "what was ignored cost {}", score(&two, &first));
+    assert!(score(&two, &first) >= 0.0, "ignored messages cost {}", score(&two, &first));
     for round in 0..5u8 {
         one.behaviour_mut().gossip.publish(topic.clone(), vec![round; 41]).unwrap();
     }
     let heard = together(&mut one, &mut two, Duration::from_secs(2), Acceptance::Reject).await;
     assert!(heard > 0);
-    assert!(score(&two, &first) < gossip_threshold(), "what was rejected cost only {}", score(&two, &first));
+    assert!(score(&two, &first) < gossip_threshold(), "rejected messages cost only {}", score(&two, &first));
 }
 
 fn gossip_threshold() -> f64 {
@@ -371,7 +370,7 @@ fn gossip_threshold() -> f64 {
 }
 
 #[tokio::test]
-async fn an_address_that_cannot_be_listened_on_is_told_with_its_reason() {
+async fn a_listen_failure_is_reported_with_its_reason() {
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let port = taken.local_addr().unwrap().port();
     let config = P2pConfig { listen: vec![format!("/ip4/127.0.0.1/tcp/{port}").parse().unwrap()], ..config() };
@@ -387,10 +386,10 @@ async fn an_address_that_cannot_be_listened_on_is_told_with_its_reason() {
 }
 
 #[tokio::test]
-async fn who_goes_on_beyond_the_rate_is_put_out() {
+async fn a_peer_that_keeps_exceeding_the_rate_is_banned() {
     let mut target = node(P2pConfig { vote_rate_per_second: 2, ..config() }, 1, vec![]).await;
     let id = target.network.local_peer_id();
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     let local = *swarm.local_peer_id();
     assert_eq!(claim(&mut swarm, id, claimed(3, &local, &id)).await, Ok(()));
     let drain = tokio::spawn(async move { while target.events.recv().await.is_some() {} });
@@ -411,10 +410,10 @@ async fn who_goes_on_beyond_the_rate_is_put_out() {
 }
 
 #[tokio::test]
-async fn who_sends_junk_is_put_out_long_before_its_rate_tells() {
+async fn a_peer_that_sends_junk_is_banned_before_it_reaches_the_rate_limit() {
     let mut target = node(config(), 1, vec![]).await;
     let id = target.network.local_peer_id();
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     let local = *swarm.local_peer_id();
     assert_eq!(claim(&mut swarm, id, claimed(4, &local, &id)).await, Ok(()));
     let refuses = tokio::spawn(async move {

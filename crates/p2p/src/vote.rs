@@ -92,12 +92,12 @@ pub(super) struct Answered {
     pub answer: VoteAnswer,
 }
 
-/// The duty to answer a vote. Answer soon, because the sender waits; dropping it answers *busy*.
+/// The obligation to answer a vote. Answer soon, because the sender waits; dropping it answers *busy*.
 #[derive(Debug)]
-pub struct VoteReply(Option<Way>);
+pub struct VoteReply(Option<ReplyRoute>);
 
 #[derive(Debug)]
-enum Way {
+enum ReplyRoute {
     /// The permit was taken when the vote arrived, so the answer always has room.
     Network(mpsc::OwnedPermit<Answered>, PeerId, ResponseChannel<Vec<u8>>),
     Detached(oneshot::Sender<VoteAnswer>),
@@ -105,14 +105,14 @@ enum Way {
 
 impl VoteReply {
     pub(super) fn new(permit: mpsc::OwnedPermit<Answered>, from: PeerId, channel: ResponseChannel<Vec<u8>>) -> Self {
-        Self(Some(Way::Network(permit, from, channel)))
+        Self(Some(ReplyRoute::Network(permit, from, channel)))
     }
 
     /// A reply without a connection, and the channel that receives the answer: for tests.
     #[must_use]
     pub fn detached() -> (Self, oneshot::Receiver<VoteAnswer>) {
         let (sender, receiver) = oneshot::channel();
-        (Self(Some(Way::Detached(sender))), receiver)
+        (Self(Some(ReplyRoute::Detached(sender))), receiver)
     }
 
     pub fn answer(mut self, answer: Result<VoteReceipt, VoteRefusal>) {
@@ -136,10 +136,10 @@ impl VoteReply {
 
     fn send(&mut self, answer: VoteAnswer) {
         match self.0.take() {
-            Some(Way::Network(permit, from, channel)) => {
+            Some(ReplyRoute::Network(permit, from, channel)) => {
                 permit.send(Answered { from, channel, answer });
             }
-            Some(Way::Detached(sender)) => {
+            Some(ReplyRoute::Detached(sender)) => {
                 // The test may have stopped waiting.
                 sender.send(answer).ok();
             }

@@ -31,7 +31,7 @@ struct State {
 /// Whether a component works.
 enum Condition {
     Ready,
-    /// It works, and somebody must see to something before it no longer does.
+    /// It works, but needs attention or it will fail.
     Warns(String),
     Fails(String),
 }
@@ -68,7 +68,7 @@ pub struct Report {
 pub struct CheckStatus {
     /// Whether the component can work.
     pub ready: bool,
-    /// Why not; or what needs attention, although it works.
+    /// The reason for a failure or a warning.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// Time in this state.
@@ -113,22 +113,22 @@ impl Readiness {
         self.lock().get(name).is_some_and(|state| state.condition.fails())
     }
 
-    /// The failing checks in one line, and then what needs attention. systemd shows it as the service's status.
+    /// The failing checks in one line, followed by the warnings. systemd shows it as the service's status.
     #[must_use]
     pub fn line(&self) -> String {
         let all = self.lock();
         let begins = |state: &State| state.condition.reason() == Some(STARTING);
         let all_begin = all.values().filter(|state| state.condition.fails()).all(begins);
-        let told = |wanted: fn(&Condition) -> bool| {
-            // What only waits for a failing check would hide it.
+        let summary = |wanted: fn(&Condition) -> bool| {
+            // Checks that only wait for a failing check would hide it.
             let wanted = all.iter().filter(|(_, state)| wanted(&state.condition) && (all_begin || !begins(state)));
             let texts: Vec<String> = wanted
                 .map(|(name, state)| format!("{name}: {}", state.condition.reason().unwrap_or_default()))
                 .collect();
             (!texts.is_empty()).then(|| texts.join("; "))
         };
-        let ready = told(Condition::fails).map_or_else(|| "ready".to_owned(), |why| format!("not ready ({why})"));
-        told(Condition::warns).map_or(ready.clone(), |what| format!("{ready}; warning ({what})"))
+        let ready = summary(Condition::fails).map_or_else(|| "ready".to_owned(), |why| format!("not ready ({why})"));
+        summary(Condition::warns).map_or(ready.clone(), |what| format!("{ready}; warning ({what})"))
     }
 
     /// All checks, with their reasons.
@@ -161,7 +161,7 @@ impl Check {
         self.set(Some(reason.into()));
     }
 
-    /// Reports that the component works, and what somebody must see to before it no longer does.
+    /// Reports that the component works, but needs attention or it will fail.
     pub fn warn(&self, reason: impl Into<String>) {
         self.change(Condition::Warns(reason.into()));
     }
@@ -209,7 +209,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ready_is_when_every_check_is_and_reasons_are_given() {
+    fn readiness_requires_every_check_and_gives_reasons() {
         let readiness = Readiness::new();
         assert!(readiness.is_ready());
         let (rpc, peers) = (readiness.check("rpc"), readiness.check("peers"));
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn what_needs_attention_is_told_and_the_component_stays_ready() {
+    fn a_warning_is_reported_and_the_component_stays_ready() {
         let warned = || ditto_core::telemetry::measured("ditto_warning", &[("check", "attended")]);
         assert!(warned() == 0.0);
         let readiness = Readiness::new();

@@ -1,6 +1,6 @@
 //! Files that root creates belong to the owner of their directory.
 //!
-//! Services run as their own user, and their commands are often run as root. What such a command creates in the
+//! Services run as their own user, and their commands are often run as root. Files that such a command creates in the
 //! service's directory would otherwise belong to root, and the service could not open it.
 
 use std::fs::{self, File, OpenOptions};
@@ -60,12 +60,12 @@ fn hand_over(file: &File, path: &Path) {
         if foreign { fchown(file, Some(directory.uid()), Some(directory.gid())) } else { Ok(()) }
     });
     if let Err(error) = given {
-        // In a container, root may lack this right. Then the service there is root, too.
+        // In a container, root may not have this permission. Then the service there is root, too.
         tracing::debug!(path = %path.display(), %error, "cannot give a new file to the owner of its directory");
     }
 }
 
-/// What to do when a file cannot be opened because it belongs to another user; empty for other errors.
+/// Advice for a file that cannot be opened because it belongs to another user; empty for other errors.
 #[must_use]
 pub fn remedy(path: &Path, error: &io::Error) -> String {
     let owner = |path: &Path| fs::metadata(path).map(|found| found.uid());
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn what_root_creates_belongs_to_the_owner_of_its_directory() {
+    fn files_created_by_root_belong_to_the_owner_of_their_directory() {
         if !geteuid().is_root() {
             return;
         }

@@ -13,6 +13,6 @@ pub fn do_without() {
     NONE.store(true, Ordering::Relaxed);
 }
 
-pub(crate) fn are_there() -> bool {
+pub(crate) fn enabled() -> bool {
     !NONE.load(Ordering::Relaxed)
 }

@@ -1,4 +1,4 @@
-//! Signatures of one message, until they are a certificate.
+//! Collects the signatures of one message until they form a certificate.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,11 +17,11 @@ pub use crate::bindings::handler::InternalTaskHandler::Certificate;
 #[derive(Debug)]
 pub struct Ballot {
     set: Arc<OperatorSet>,
-    /// The set whose power decides. On another chain it is another one, with other numbers for the same keys.
+    /// The set whose power decides. On another chain it is a different set, with other indices for the same keys.
     counted: Arc<OperatorSet>,
-    /// The members' numbers there; `None` for those who are not in it.
+    /// The members' indices in that set; `None` for members that are not in it.
     numbers: Vec<Option<usize>>,
-    /// Weights as the contract counts them: everybody by power, and nobody who is jailed.
+    /// Weights as the contract counts them: by power, and zero for jailed members.
     electorate: Electorate,
     digest: B256,
     votes: BTreeMap<u16, Signature>,
@@ -49,11 +49,11 @@ impl Ballot {
         self.digest
     }
 
-    /// Adds a vote for this message, after checking it; `false` if it was there. There are few messages, so each
+    /// Verifies and adds a vote for this message; `false` for a duplicate. There are few messages, so each
     /// signature is checked alone.
     ///
     /// # Errors
-    /// When it does not count.
+    /// When the vote does not count.
     pub fn add(&mut self, vote: &Vote) -> Result<bool, VoteError> {
         // Repeated votes are usual, and cost nothing.
         if vote.set == self.set.id && self.votes.get(&vote.member) == Some(&vote.signature) {
@@ -86,7 +86,7 @@ impl Ballot {
         })
     }
 
-    /// Who signed, by number in the set that decides.
+    /// The signatures, by member index in the set that decides.
     fn signers(&self) -> BTreeMap<usize, &Signature> {
         let number = |member: &u16| *self.numbers.get(usize::from(*member))?;
         self.votes.iter().filter_map(|(member, signature)| Some((number(member)?, signature))).collect()
@@ -138,7 +138,7 @@ mod tests {
     fn the_same_votes_count_on_another_chain_by_the_power_there() {
         let digest = B256::repeat_byte(7);
         let here = Arc::new(set([100, 100, 100, 100]));
-        // There the members have another order, the second one is none, and somebody else is.
+        // That set has another order, omits the second member, and has an additional one.
         let mut there = set([10, 0, 30, 50]).members;
         there.reverse();
         there[2].key = SecretKey::derive(&[9; 32]).unwrap().public();
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_count_is_refused() {
+    fn invalid_votes_are_refused() {
         let digest = B256::repeat_byte(7);
         // The last one is jailed.
         let mut ballot = Ballot::new(Arc::new(set([1, 1, 1, 1]).without(|index| index == 3)), digest);

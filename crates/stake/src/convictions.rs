@@ -1,9 +1,9 @@
 //! From a conviction on a target chain to a slashing on L1.
 //!
-//! `ChallengeManager` on the target chain convicts an operator by a proof, and has it jailed there. Its stake lies on L1,
-//! where `AvsGovernance` slashes on the word of `MessageHandler`, and that one takes what operators with more than two
-//! thirds of the power on L1 signed. So once a conviction is final, all operators compute the same call from both chains'
-//! finalized states, sign it, and one of them sends it.
+//! `ChallengeManager` on the target chain convicts an operator by a proof, and jails it there. Its stake is on L1,
+//! where `AvsGovernance` slashes when `MessageHandler` calls it. `MessageHandler` accepts calls signed by operators
+//! with more than two thirds of the power on L1. So once a conviction is final, all operators compute the same call
+//! from both chains' finalized states, sign it, and one of them sends it.
 
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
@@ -19,14 +19,14 @@ use crate::{Certified, Domain, L1Block, Message};
 
 pub use crate::bindings::challenges::ChallengeManager::Conviction;
 
-/// Sets that are looked through for the one in force: the newest one may not have settled, and governance may have
+/// Number of sets searched for the one in force: the newest one may not have settled, and governance may have
 /// withdrawn some.
-const LOOKED_BACK: u32 = 4;
+const MAX_SETS_SEARCHED: u32 = 4;
 
-/// Where a set settles for longer, seconds, it has to be made before somebody is convicted: stake leaves in 14 days.
-const SLOW: u64 = 86_400;
+/// Seconds. A set that takes longer to settle must be created before any conviction: stake can leave in 14 days.
+const SLOW_SETTLING_SECONDS: u64 = 86_400;
 
-/// Where a conviction is on its way.
+/// The stage of a conviction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
     /// Governance can still refuse it.
@@ -38,7 +38,7 @@ pub enum Progress {
 }
 
 impl Progress {
-    /// Of a conviction that L1 has not heard of, at this Unix time.
+    /// The stage, at this Unix time, of a conviction that L1 has not processed.
     #[must_use]
     pub fn of(conviction: &Conviction, now: u64) -> Self {
         match conviction {
@@ -49,7 +49,7 @@ impl Progress {
     }
 }
 
-/// The contract that convicts, as the target chain's `InternalTaskHandler` names it; `None` where nobody is convicted.
+/// The contract that convicts, as the target chain's `InternalTaskHandler` names it; `None` if there is none.
 ///
 /// # Errors
 /// When there is no answer.
@@ -81,9 +81,9 @@ pub fn message_id(chain_id: u64, manager: Address, conviction: u64) -> B256 {
     keccak256((U256::from(chain_id), manager, conviction).abi_encode())
 }
 
-/// L1's contracts that act on what operators sign, at one block.
+/// The L1 contracts that execute certified calls, at one block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Court {
+pub struct L1Contracts {
     /// Of `MessageHandler`.
     pub domain: Domain,
     /// L1's OBLS.
@@ -92,7 +92,7 @@ pub struct Court {
     block: L1Block,
 }
 
-impl Court {
+impl L1Contracts {
     /// Finds the contracts, beginning with `AvsGovernance`; `None` when something else may slash.
     ///
     /// # Errors
@@ -110,7 +110,7 @@ impl Court {
     /// When there is no answer.
     pub async fn set_in_force(&self, l1: &Rpc) -> Result<Option<u32>, RpcError> {
         let newest = l1.call(self.obls, &OBLS::currentSetIdCall {}, self.block.hash).await?;
-        for set_id in (newest.saturating_sub(LOOKED_BACK).max(1)..=newest).rev() {
+        for set_id in (newest.saturating_sub(MAX_SETS_SEARCHED).max(1)..=newest).rev() {
             if l1.call(self.obls, &OBLS::isAcceptedCall { setId: set_id }, self.block.hash).await? {
                 return Ok(Some(set_id));
             }
@@ -145,15 +145,15 @@ impl Court {
         Ok((!operator.is_zero()).then_some(call))
     }
 
-    /// Whether a new set would come too late for what waits already.
+    /// Whether a new set would settle too late for calls that are already pending.
     ///
     /// # Errors
     /// When there is no answer.
     pub async fn settles_slowly(&self, l1: &Rpc) -> Result<bool, RpcError> {
-        Ok(l1.call(self.obls, &OBLS::settleSecondsCall {}, self.block.hash).await? > SLOW)
+        Ok(l1.call(self.obls, &OBLS::settleSecondsCall {}, self.block.hash).await? > SLOW_SETTLING_SECONDS)
     }
 
-    /// The call that lets powers on L1 follow the stake there, if they do not.
+    /// The call that updates the powers on L1 to the stake there, if they differ.
     ///
     /// # Errors
     /// When there is no answer.
@@ -161,7 +161,7 @@ impl Court {
         let newest = l1.call(self.obls, &OBLS::currentSetIdCall {}, self.block.hash).await?;
         if newest != 0 {
             let from = l1.call(self.obls, &OBLS::countsFromCall { setId: newest }, self.block.hash).await?;
-            // While a set waits, no other can be committed. A withdrawn one counts from the end of time.
+            // While a set is pending, no other can be committed. A withdrawn one never takes effect.
             if from > self.block.timestamp && from != u64::MAX {
                 return Ok(None);
             }
@@ -173,7 +173,7 @@ impl Court {
     }
 }
 
-/// What a contract answered; `None` when it has no such function, or is none.
+/// A contract's response; `None` when the address has no contract or no such function.
 pub(crate) fn known<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
     match answer {
         Ok(value) => Ok(Some(value)),
@@ -182,12 +182,16 @@ pub(crate) fn known<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcErro
     }
 }
 
+// Released names.
+#[doc(hidden)]
+pub use L1Contracts as Court;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn governance_has_its_time_before_operators_ask_l1() {
+    fn operators_request_slashing_only_after_the_governance_delay() {
         let conviction = |refused| Conviction {
             operator: Address::ZERO,
             keyHash: B256::ZERO,

@@ -1,7 +1,7 @@
 //! The block of L1 that belongs to a round.
 //!
-//! It is the last one at or before the round's time, so every operator finds the same block without asking the
-//! others. The round's time must be further in the past than L1 needs to finalize a block (up to 20 minutes on
+//! It is the last one at or before the round's time, so every operator finds the same block independently.
+//! The round's time must be further in the past than L1 needs to finalize a block (up to 20 minutes on
 //! Ethereum). An operator whose node has not finalized it abstains.
 
 use alloy::eips::BlockNumHash;

@@ -1,4 +1,4 @@
-//! What L1 says about operators, at one block.
+//! The operators' state on L1, at one block.
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::{Rpc, RpcError};
@@ -8,7 +8,7 @@ use crate::bindings::governance::AvsGovernance::{barredCall, operatorsCall, stak
 
 /// Operators whose powers are read with one call. Each costs some 100,000 gas for every strategy, and nodes give a call
 /// 50 million.
-const AT_ONCE: usize = 32;
+const OPERATORS_PER_CALL: usize = 32;
 
 /// An operator's power, by the key that identifies it on all chains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub struct Stake {
     pub power: u128,
 }
 
-/// Everything that decides on powers.
+/// The L1 state that determines powers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct L1State {
     pub block: L1Block,
@@ -42,7 +42,7 @@ impl L1State {
             l1.call(governance, &barredCall {}, block.hash),
         )?;
         let mut stakes = Vec::with_capacity(operators.len());
-        for some in operators.chunks(AT_ONCE) {
+        for some in operators.chunks(OPERATORS_PER_CALL) {
             let call = stakesOfCall { operators_: some.to_vec() };
             let read = l1.call(governance, &call, block.hash).await?;
             stakes.extend(read.iter().map(|stake| Stake { key: stake.keyHash, power: stake.power.to() }));

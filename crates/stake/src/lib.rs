@@ -1,18 +1,18 @@
 //! Voting power that follows stake, without a bridge.
 //!
 //! Operators put up stake on L1. On a target chain, the contract `InternalTaskHandler` gives them the power that a
-//! quorum of them certified. In each round, every operator does the same, and so comes to the same messages:
+//! quorum of them certified. In each round, every operator takes these steps, and so computes the same messages:
 //!
 //! 1. [`finalized_at`] finds the block of L1 that belongs to the round, and makes sure that it is final;
 //! 2. [`L1State::read`] and [`ChainState::read`] read both chains, each at one block;
-//! 3. [`plan`] computes what is to be certified. It is a pure function: equal states give equal bytes;
-//! 4. a [`Round`] signs the [`Message`]s with the operator's consensus key, counts the others' [`Vote`]s, and returns
-//!    the transactions that a quorum certified. Anybody may send them.
+//! 3. [`plan()`] computes the messages to certify. It is a pure function: equal states give equal bytes;
+//! 4. a [`Round`] signs the [`Message`]s with the operator's consensus key, counts other operators' [`Vote`]s, and
+//!    returns the transactions that a quorum certified. Any account may send them.
 //!
-//! What operators owe for a proven fault takes the same way to L1 ([`convictions`]): the same members sign, and their power
-//! on L1 decides. So does the pay for those whose stake it is ([`stakers`]).
+//! Slashings for proven faults reach L1 in the same way ([`convictions`]): the same members sign, and their power on
+//! L1 decides. So do payments to stakers ([`stakers`]).
 //!
-//! Signing two different sets for one number is no fault: each is true at its own block of L1, and the contract takes
+//! Signing two different sets for one number is not a fault: each is true at its own L1 block, and the contract accepts
 //! only one. Reasons: `docs/decisions/0017-power-follows-stake.md`.
 
 mod ballot;
@@ -33,13 +33,17 @@ pub use finalized::{L1Block, finalized_at};
 pub use l1::{L1State, Stake};
 pub use message::{Domain, Message};
 pub use plan::{follows, plan};
-pub use round::{Certified, Elsewhere, Round};
+pub use round::{Certified, RemoteMessages, Round};
 pub use target::{ChainState, Registration, Rescue, Seat};
 pub use vote::{Vote, VoteError};
 
+// Released names.
+#[doc(hidden)]
+pub use round::RemoteMessages as Elsewhere;
+
 use ditto_chain::{RpcError, SetError};
 
-/// Why a round has no result for this operator. The others go on without it.
+/// Why a round has no result for this operator. The other operators continue without it.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum ReadError {
     /// L1 has not finalized the round's block yet.
@@ -53,7 +57,7 @@ pub enum ReadError {
     /// Our endpoints disagree about the block.
     #[error("most endpoints have another block {number} of L1 than the one that was read")]
     Outvoted { number: u64 },
-    /// The event with the last certified earnings is not there, or has others.
+    /// The event with the last certified earnings is missing, or has other earnings.
     #[error("the earnings that were certified for epoch {epoch} cannot be found on the chain")]
     Earnings { epoch: u64 },
     /// The set in force cannot be read.

@@ -1,4 +1,4 @@
-//! What operators certify, and the call that it makes.
+//! The messages that operators certify, and the contract call for each.
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{Eip712Domain, SolCall, SolStruct};
@@ -30,13 +30,13 @@ pub struct Domain {
 /// A message to the contract of a [`Domain`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Message {
-    /// The network lives, and needs no other set.
+    /// Refuses a rescue: the network is live, and needs no replacement set.
     Refuse(RescueRefusal),
-    /// Who is jailed, at once.
+    /// The jailed operators; takes effect immediately.
     Jail(JailList),
-    /// Who has power, once the set has settled.
+    /// The next operator set; takes effect once it has settled.
     Set(NextSet),
-    /// What operators have earned.
+    /// The operators' earnings.
     Rewards(Certifiable),
     /// A call that L1 makes: it slashes, or pays stakers.
     OnL1 {
@@ -44,16 +44,16 @@ pub enum Message {
         /// The set of L1's OBLS whose members certify it.
         set: u32,
     },
-    /// Powers on L1 are to follow the stake there. Anybody may ask for that, so nobody signs it.
+    /// Updates the powers on L1 to the stake there. The call is permissionless, so it is not signed.
     Sync,
     /// An executor that left a turn idle.
     Idle(IdleExecutor),
-    /// A performer most of whose proposals were rejected.
+    /// Suspends a performer most of whose proposals were rejected.
     Rest(PerformerRest),
 }
 
 impl Message {
-    /// Its name, for people.
+    /// A human-readable name.
     #[must_use]
     pub fn name(&self) -> &'static str {
         match self {
@@ -65,11 +65,11 @@ impl Message {
             Self::OnL1 { .. } => "slashing on L1",
             Self::Sync => "operator set of L1",
             Self::Idle(_) => "verdict on an idle executor",
-            Self::Rest(_) => "rest of a performer",
+            Self::Rest(_) => "suspension of a performer",
         }
     }
 
-    /// Whether honest operators may come to different messages. Then it is no fault if none has a quorum.
+    /// Whether honest operators may compute different messages. Then a missing quorum is not a fault.
     #[must_use]
     pub fn is_opinion(&self) -> bool {
         matches!(self, Self::Idle(_) | Self::Rest(_))
@@ -121,7 +121,7 @@ impl Message {
         data.into()
     }
 
-    /// Whether the contract has at a block what this message would bring. Then nobody needs to send it.
+    /// Whether the contract already has this message's effect at a block. Then the message need not be sent.
     ///
     /// # Errors
     /// When there is no answer.

@@ -1,4 +1,4 @@
-//! What is to be certified next: the same on every machine, for the same states of both chains.
+//! Computes the next messages to certify. The result depends only on the states of both chains.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! One round of one operator: what it signs, and what it hears from the others.
+//! One operator's round: the messages that it signs, and the votes that it receives.
 
 use std::sync::Arc;
 
@@ -8,18 +8,18 @@ use ditto_protocol::operators::OperatorSet;
 
 use crate::{Ballot, Certificate, Domain, Message, Vote, VoteError};
 
-/// A message that a quorum signed. Anybody may send it.
+/// A message that a quorum signed. Any account may send it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Certified {
     pub message: Message,
     pub certificate: Certificate,
-    /// The contract that takes it.
+    /// The contract that receives it.
     pub domain: Domain,
 }
 
-/// What there is to do on another chain, where another set decides.
+/// Messages for another chain, where another set decides.
 #[derive(Clone, Debug)]
-pub struct Elsewhere {
+pub struct RemoteMessages {
     pub domain: Domain,
     /// The set in force there.
     pub set: Arc<OperatorSet>,
@@ -41,9 +41,9 @@ impl Certified {
     }
 }
 
-/// A message, and who signed it. Signatures count on after the certificate, because others may still lack them.
+/// A message and its signatures. Votes still count after the certificate, because other operators may need them.
 #[derive(Debug)]
-struct Open {
+struct OpenMessage {
     message: Message,
     domain: Domain,
     ballot: Ballot,
@@ -55,7 +55,7 @@ struct Open {
 #[derive(Debug)]
 pub struct Round {
     set: Arc<OperatorSet>,
-    messages: Vec<Open>,
+    messages: Vec<OpenMessage>,
 }
 
 impl Round {
@@ -65,20 +65,20 @@ impl Round {
     pub fn new(set: Arc<OperatorSet>, messages: Vec<Message>, domain: &Domain) -> Self {
         let open = |message: Message| {
             let digest = message.digest(domain);
-            Open { message, domain: *domain, ballot: Ballot::new(set.clone(), digest), certified: false }
+            OpenMessage { message, domain: *domain, ballot: Ballot::new(set.clone(), digest), certified: false }
         };
         let messages = messages.into_iter().map(open).collect();
         Self { set, messages }
     }
 
-    /// Adds messages for another chain. The same members sign them, because they hear each other; their power there
-    /// decides.
+    /// Adds messages for another chain. The same members sign them, because they are connected to each other; their
+    /// power on that chain decides.
     #[must_use]
-    pub fn and(mut self, elsewhere: Elsewhere) -> Self {
-        let Elsewhere { domain, set, messages } = elsewhere;
+    pub fn and(mut self, elsewhere: RemoteMessages) -> Self {
+        let RemoteMessages { domain, set, messages } = elsewhere;
         self.messages.extend(messages.into_iter().map(|message| {
             let ballot = Ballot::counted_in(set.clone(), self.set.clone(), message.digest(&domain));
-            Open { message, domain, ballot, certified: false }
+            OpenMessage { message, domain, ballot, certified: false }
         }));
         self
     }
@@ -89,12 +89,12 @@ impl Round {
         &self.set
     }
 
-    /// Signs all messages, and returns the votes for the others; none if this key has no power in the set. Send them
-    /// again until [`Self::is_over`], because others may come to their messages later.
+    /// Signs all messages, and returns the votes to gossip; none if this key has no power in the set. Send them
+    /// again until [`Self::is_over`], because other operators may compute their messages later.
     pub fn sign(&mut self, secret: &SecretKey) -> Vec<Vote> {
         let found = self.set.by_key(&secret.public()).filter(|(_, member)| member.power > 0);
         let Some(member) = found.and_then(|(index, _)| u16::try_from(index).ok()) else { return Vec::new() };
-        let vote = |open: &Open| {
+        let vote = |open: &OpenMessage| {
             let digest = open.ballot.digest();
             Vote { set: self.set.id, member, digest, signature: secret.sign(&digest, Purpose::Vote) }
         };
@@ -105,7 +105,7 @@ impl Round {
     /// Counts a vote; `false` if it was counted before.
     ///
     /// # Errors
-    /// When it does not count. Only [`VoteError::Invalid`] is its sender's fault.
+    /// When the vote does not count. Only [`VoteError::Invalid`] is its sender's fault.
     pub fn count(&mut self, vote: &Vote) -> Result<bool, VoteError> {
         let ballot = self.messages.iter_mut().map(|open| &mut open.ballot).find(|one| one.digest() == vote.digest);
         ballot.ok_or(VoteError::Unknown(vote.digest))?.add(vote)
@@ -128,7 +128,7 @@ impl Round {
         self.messages.iter().all(|open| open.certified)
     }
 
-    /// Whether a message is not certified to which all operators should have come.
+    /// Whether a message that all operators should have computed is not certified.
     #[must_use]
     pub fn lacks_quorum(&self) -> bool {
         self.messages.iter().any(|open| !open.certified && !open.message.is_opinion())
@@ -174,7 +174,7 @@ mod tests {
         ours.count(&third[0]).unwrap();
         assert_eq!(ours.certified().len(), 1);
         assert!(!ours.is_over());
-        // Votes that come later still count: others may need to hear of them.
+        // Late votes still count: other operators may need them.
         assert_eq!(ours.count(&third[0]), Ok(false), "counted already");
         assert_eq!(ours.count(&round().sign(&secrets[3])[0]), Ok(true));
         assert!(ours.certified().is_empty(), "certified once");
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn strangers_sign_nothing() {
+    fn non_members_sign_nothing() {
         assert!(round().sign(&SecretKey::derive(&[9; 32]).unwrap()).is_empty());
     }
 }

@@ -1,9 +1,9 @@
-//! Pay for stakers, whose stake the operators work with.
+//! Payments to the stakers who delegate to the operators.
 //!
-//! Operators are paid on the target chains ([`crate::rewards`]), and stakers are on L1. Where governance there wants it, stakers are
-//! paid for the same work: operators pass on the certified sums as a message for L1 ([`crate::Message::OnL1`]), and
-//! `StakerPayments` gives EigenLayer a token for what is new in them. Sums are since the beginning, so a message that is lost,
-//! or comes late, costs nobody anything. Reasons: `docs/decisions/0025-stakers-are-paid-on-l1.md`.
+//! Operators are paid on the target chains ([`crate::rewards`]), and stakers are on L1. If L1 governance enables it,
+//! stakers are paid for the same work: operators relay the certified sums as a message for L1
+//! ([`crate::Message::OnL1`]), and `StakerPayments` pays EigenLayer a token for their increase. Sums are cumulative, so
+//! a lost or late message loses no payment. Reasons: `docs/decisions/0025-stakers-are-paid-on-l1.md`.
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::aliases::U96;
@@ -18,10 +18,10 @@ use crate::bindings::governance::AvsGovernance::stakerPaymentsCall;
 use crate::bindings::messages::MessageHandler::Message as L1Message;
 use crate::bindings::payments::StakerPayments::{Work, costOfCall, dueFromCall, fundsForCall, payCall};
 use crate::bindings::treasury::Rewards::lastCertifiedCall;
-use crate::convictions::{Court, known};
-use crate::rewards::{Books, Earned};
+use crate::convictions::{L1Contracts, known};
+use crate::rewards::{Earned, RewardsReader};
 
-/// The pay for the work that one contract `Rewards` knows, at a block of L1.
+/// The staker payments for the work recorded in one `Rewards` contract, at an L1 block.
 #[derive(Clone, Copy, Debug)]
 pub struct StakerPay<'a> {
     l1: &'a Rpc,
@@ -35,14 +35,14 @@ pub struct StakerPay<'a> {
 /// Tokens for stakers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Funds {
-    /// What governance still gives.
+    /// The remaining amount that governance provides.
     pub available: U256,
-    /// What a payment takes: the one that is due, or else the last one.
+    /// The cost of a payment: the one that is due, or else the last one.
     pub payment: U256,
 }
 
 impl Funds {
-    /// How many payments there is money for; `None` before the first one, as long as there is some.
+    /// How many payments the funds cover; `None` if there are funds but no payment has a known cost yet.
     #[must_use]
     pub fn payments(&self) -> Option<f64> {
         if self.available.is_zero() {
@@ -83,7 +83,7 @@ impl<'a> StakerPay<'a> {
         self.l1.call(self.contract, &dueFromCall { source: self.source }, self.block).await
     }
 
-    /// What there is, and what the last payment took.
+    /// The available funds, and the cost of the last payment.
     ///
     /// # Errors
     /// When there is no answer.
@@ -92,17 +92,17 @@ impl<'a> StakerPay<'a> {
         Ok(Funds { available: funds.available, payment: funds.last })
     }
 
-    /// What operators had certified on the target chain at block `now`, by their addresses on L1, and the Unix time up to which it
-    /// counts; `None` as long as that is before the payment is due. `obls` is the target chain's.
+    /// The work certified on the target chain at block `now`, by the operators' L1 addresses, and the Unix time up to
+    /// which it counts; `None` while that time is before the payment is due. `obls` is the target chain's.
     ///
     /// # Errors
-    /// When there is no answer, or the event does not show what the contract has.
+    /// When there is no answer, or the event does not match the contract's state.
     pub async fn work(
         &self,
         due: u64,
-        books: &Books,
+        books: &RewardsReader,
         (obls, now): (Address, BlockNumHash),
-        court: &Court,
+        court: &L1Contracts,
     ) -> Result<Option<(u64, Vec<Work>)>, ReadError> {
         let target = books.chain.rpc();
         let epoch = target.call(books.rewards, &lastCertifiedCall {}, now.hash).await?.epoch;
@@ -111,7 +111,7 @@ impl<'a> StakerPay<'a> {
             return Ok(None);
         }
         let one = |earned: Earned| async move {
-            // Who submits is paid for its gas, and needs no stake.
+            // A submitter is paid for its gas, and needs no stake.
             let wei = earned.as_performer.saturating_add(earned.as_attester);
             let call = OBLS::operatorOfCall { controller: earned.account };
             let key = target.call(obls, &call, now.hash).await?.member.key;
@@ -127,7 +127,7 @@ impl<'a> StakerPay<'a> {
         Ok(Some((until, work)))
     }
 
-    /// What the payment for this work takes.
+    /// The cost of the payment for this work.
     ///
     /// # Errors
     /// When there is no answer.

@@ -1,4 +1,4 @@
-//! What a target chain says about the same operators, at one block.
+//! The operators' state on a target chain, at one block.
 
 use std::collections::BTreeMap;
 
@@ -38,7 +38,7 @@ pub struct Rescue {
     pub from: u64,
 }
 
-/// Everything on the target chain that decides on the next messages.
+/// The target chain's state that determines the next messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChainState {
     /// The set whose members certify.
@@ -88,7 +88,7 @@ impl ChainState {
         Ok(Self {
             in_force,
             next_set: last.saturating_add(1),
-            // A withdrawn set counts from the end of time.
+            // A withdrawn set never takes effect.
             waits: counts_from > timestamp && counts_from != u64::MAX,
             members: members.collect(),
             registrations: registrations(chain, obls, l1, block).await?,

@@ -16,12 +16,12 @@ pub enum VoteError {
     /// The signature is invalid.
     #[error("the signature is not member {0}'s for this message")]
     Invalid(u16),
-    /// We did not compute this message: the sender is ahead of us or behind, or read something else.
+    /// We did not compute this message: the sender is ahead of us or behind, or read a different state.
     #[error("message {0} is not one of this round")]
     Unknown(B256),
 }
 
-/// A member's signature of one message. It can be checked by anybody who knows the set, also without the message.
+/// A member's signature of one message. Verifying it needs the set, but not the message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Vote {
     /// The set in force, as the signer sees it.
@@ -69,7 +69,7 @@ impl Vote {
     /// Checks that a member with power signed it.
     ///
     /// # Errors
-    /// When it does not count. Only [`VoteError::Invalid`] is its sender's fault.
+    /// When the vote does not count. Only [`VoteError::Invalid`] is its sender's fault.
     pub fn check(&self, set: &OperatorSet) -> Result<(), VoteError> {
         if self.set != set.id {
             return Err(VoteError::OtherSet(self.set));
@@ -112,7 +112,7 @@ mod tests {
     proptest! {
         /// Any peer may send any bytes.
         #[test]
-        fn what_is_read_is_what_was_written(
+        fn decoded_votes_round_trip(
             place in 0..Vote::SIZE,
             value: u8,
             other in proptest::collection::vec(any::<u8>(), 0..200),

@@ -1,5 +1,5 @@
 //! Adds a network's settings from its contract to a configuration. Values that the contract itself uses override
-//! everything, because others would be wrong. Values that governance announced override nothing.
+//! all other sources, because any other value would be wrong. Values that governance announced override nothing.
 
 use std::path::Path;
 
@@ -14,7 +14,7 @@ use ditto_protocol::network::{Later, NetworkConfig};
 const LATER: &str = "#:";
 
 /// Longest announcement that is read, in bytes. A network's rules take a few hundred.
-const LONGEST: usize = 16 * 1024;
+const MAX_BYTES: usize = 16 * 1024;
 
 impl Layers {
     /// Overrides all sources with the values that the contract uses.
@@ -35,7 +35,7 @@ impl Layers {
     /// Adds an announcement below all other sources: TOML with a configuration's keys.
     ///
     /// # Errors
-    /// When it is not TOML, or sets a value that belongs to each node.
+    /// When it is not TOML, or sets a node-specific value.
     pub fn announced(&mut self, contract: Address, text: &str) -> Result<&mut Self, ConfigError> {
         let origin = Origin::Contract(contract);
         let wrong = |key: &str, cause: String| ConfigError::Wrong {
@@ -43,8 +43,8 @@ impl Layers {
             origin: origin.clone(),
             cause: cause.into(),
         };
-        if text.len() > LONGEST {
-            return Err(wrong("announcement", format!("{} bytes; at most {LONGEST} are allowed", text.len())));
+        if text.len() > MAX_BYTES {
+            return Err(wrong("announcement", format!("{} bytes; at most {MAX_BYTES} are allowed", text.len())));
         }
         let source = format!("the announcement of {contract}");
         self.announced_later(&source, text, &origin)?;

@@ -32,7 +32,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slip_finds_its_key_and_another_word_finds_none() {
+    fn a_typo_matches_its_key_and_an_unrelated_word_does_not() {
         assert_eq!(nearest("quue", ["queue", "workers", "overflow"]), Some("queue"));
         assert_eq!(nearest("slot-seconds", ["slot_seconds", "genesis_seconds"]), Some("slot_seconds"));
         assert_eq!(nearest("banana", ["queue", "workers", "overflow"]), None);

@@ -28,7 +28,7 @@ pub enum Origin {
 
 impl Origin {
     /// Whether both were set in the same source: the same file, the environment, or the flags.
-    pub(super) fn is_beside(&self, other: &Self) -> bool {
+    pub(super) fn is_same_source(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::File { path, .. }, Self::File { path: other, .. }) => path == other,
             (one, other) => std::mem::discriminant(one) == std::mem::discriminant(other),
@@ -42,7 +42,7 @@ impl fmt::Display for Origin {
             Self::File { path, line: Some(line) } => write!(f, "set in {}, line {line}", path.display()),
             Self::File { path, line: None } => write!(f, "set in {}", path.display()),
             Self::Preset(name) => write!(f, "set by the preset {name}"),
-            Self::Contract(address) => write!(f, "told by the AttestationCenter {address}"),
+            Self::Contract(address) => write!(f, "read from the AttestationCenter {address}"),
             Self::Environment(name) => write!(f, "set by environment variable {name}"),
             Self::Flag => f.write_str("set by a flag"),
             Self::Default => f.write_str("not set"),
@@ -73,7 +73,7 @@ pub enum ConfigError {
         column: usize,
         /// The line's key or table, if it can be recognised.
         excerpt: Option<String>,
-        /// What is wrong.
+        /// The problem.
         message: String,
     },
     /// An environment variable is not UTF-8.
@@ -105,7 +105,7 @@ pub enum ConfigError {
         origin: Origin,
         /// The key's current name, or the known key that is spelled most like it.
         meant: Option<String>,
-        /// All known keys at this place.
+        /// All known keys at this level.
         known: String,
     },
     /// A key without default is not set.

@@ -89,7 +89,7 @@ impl Layers {
                 found.insert(key.to_lowercase().replace("__", "."), (name.to_owned(), value));
             }
         }
-        // First the variables that name the place of a secret, then all that hold none.
+        // Read the variables that name a secret's location first, then all that do not hold a secret.
         let mut secrets = self.secret_variables();
         secrets.extend(
             found.iter().filter(|(key, _)| names_secret(key)).filter_map(|(_, (_, v))| v.to_str().map(str::to_owned)),
@@ -138,7 +138,7 @@ impl Layers {
     fn today(&mut self, key: &str, origin: &Origin) -> Option<String> {
         let Some(now) = renamed::today(key) else { return Some(key.to_owned()) };
         self.old_names.push(format!("`{key}` ({origin}) is called `{now}` now; both names work"));
-        let both = self.origins.get(&now).is_some_and(|other| other.is_beside(origin));
+        let both = self.origins.get(&now).is_some_and(|other| other.is_same_source(origin));
         (!both).then_some(now)
     }
 

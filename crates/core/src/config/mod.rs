@@ -17,9 +17,9 @@
 mod announced;
 mod changes;
 mod distance;
-mod doubts;
 mod error;
 mod layers;
+mod lints;
 mod magnitude;
 pub mod presets;
 mod read;
@@ -41,11 +41,15 @@ pub use changes::changes;
 /// Environment variables that have the configuration's prefix, but stand for flags of `ditto-operator`.
 pub const OPERATOR_FLAG_VARIABLES: [&str; 3] = ["DITTO_CONFIG", "DITTO_NODE_URL", "DITTO_CONTRACT_ADDR"];
 pub(crate) use distance::nearest;
-pub use doubts::Doubt;
 pub use error::{ConfigError, Origin};
 pub use layers::Layers;
+pub use lints::Lint;
 pub use read::Loaded;
 pub use redact::redacted;
+
+// Released names.
+#[doc(hidden)]
+pub use lints::Lint as Doubt;
 
 /// Loads a configuration: `file`, if given, overridden by the variables that begin with `env_prefix`, overridden by
 /// `overrides` (dotted key and value, from flags).

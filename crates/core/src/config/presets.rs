@@ -1,7 +1,7 @@
 //! Public values of the networks that Ditto's documentation names: `preset = "base"` in the file, `DITTO_PRESET`,
 //! or `--preset base`. Every other source overrides a preset.
 //!
-//! A preset cannot contain what only a network's announcement has: name, genesis, aggregator and the addresses of
+//! A preset omits the values that only a network's announcement has: name, genesis, aggregator and the addresses of
 //! Ditto's contracts stay required. `slot_seconds`, `set_settles_blocks` and the pin's lag are also rules of the
 //! network; if the announcement has other values, set them in the file.
 //!
@@ -191,12 +191,12 @@ impl Layers {
     }
 }
 
-/// Advice on a missing key, beyond that it is missing.
+/// Additional advice for a missing key.
 pub(super) fn hint(key: &str) -> Option<&'static str> {
     let last = key.rsplit('.').next().unwrap_or(key);
     match last {
         "attestation_center" | "obls" | "hook" | "validator_module" | "registry" => Some(
-            "no preset knows it: the addresses of Ditto's contracts are not public, your network's announcement has them",
+            "no preset has it: the addresses of Ditto's contracts are not public, your network's announcement has them",
         ),
         "genesis_seconds" | "aggregator" | "name" if key.starts_with("network.") => {
             Some("your network's announcement has it, equal for every node")

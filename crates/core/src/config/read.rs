@@ -1,4 +1,4 @@
-//! Reads the merged tree into the binary's structs, and describes what is wrong with it.
+//! Deserialises the merged tree into the binary's structs, and describes errors.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -8,12 +8,12 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::distance::nearest;
-use super::doubts::doubts;
+use super::lints::lint;
 use super::magnitude;
 use super::presets::hint;
 use super::redact::unquoted;
 use super::renamed::renamed;
-use super::{ConfigError, Doubt, Layers, Origin, redacted, remedy};
+use super::{ConfigError, Layers, Lint, Origin, redacted, remedy};
 use crate::exposed::{HIDDEN, is_key, is_phrase, without_keys};
 
 /// A configuration and where each of its values came from.
@@ -25,7 +25,7 @@ pub struct Loaded<T> {
     /// Messages about keys that were set by an old name.
     pub old_names: Vec<String>,
     /// Valid values that are probably mistakes.
-    pub doubts: Vec<Doubt>,
+    pub doubts: Vec<Lint>,
 }
 
 impl<T> Loaded<T> {
@@ -35,15 +35,14 @@ impl<T> Loaded<T> {
         origin(&self.origins, key)
     }
 
-    /// Returns the configuration. Prints what its author should rename or correct to standard error, because there
-    /// is no log yet.
+    /// Returns the configuration. Prints renamed keys and lints to standard error, because there is no log yet.
     #[must_use]
     pub fn into_value(self) -> T {
         for old in &self.old_names {
             eprintln!("warning: {}", without_keys(old));
         }
-        for doubt in &self.doubts {
-            eprintln!("warning: {}", without_keys(&doubt.to_string()));
+        for lint in &self.doubts {
+            eprintln!("warning: {}", without_keys(&lint.to_string()));
         }
         self.value
     }
@@ -55,14 +54,14 @@ impl<T> Loaded<T> {
 }
 
 impl Layers {
-    /// Reads the tree as a node's whole configuration. Its doubts include durations and fees with which nothing can work.
+    /// Reads the tree as a node's whole configuration, and also lints unworkable durations and fees.
     ///
     /// # Errors
     /// As [`Self::load`].
     pub fn load_node<T: DeserializeOwned + Serialize>(self) -> Result<Loaded<T>, ConfigError> {
         let tree = Value::Object(self.tree.clone());
         let mut loaded = self.load::<T>()?;
-        loaded.doubts.extend(magnitude::doubts(&tree, &loaded.value, &loaded.origins));
+        loaded.doubts.extend(magnitude::lint(&tree, &loaded.value, &loaded.origins));
         Ok(loaded)
     }
 
@@ -81,8 +80,8 @@ impl Layers {
         loop {
             let (key, error) = match serde_path_to_error::deserialize::<_, T>(&tree) {
                 Ok(value) => {
-                    let doubts = doubts(&tree, &origins);
-                    return Ok(Loaded { value, origins, old_names, doubts });
+                    let lints = lint(&tree, &origins);
+                    return Ok(Loaded { value, origins, old_names, doubts: lints });
                 }
                 Err(error) => (error.path().to_string(), error.into_inner()),
             };
@@ -108,8 +107,8 @@ impl Layers {
     }
 }
 
-/// The configuration key whose value is a private key or a seed phrase. Those that name a secret's place have better messages
-/// of their own, and an endpoint's headers may hold a token that looks like a key.
+/// The configuration key whose value is a private key or a seed phrase. Skips keys that name a secret's location,
+/// which have better messages of their own, and endpoint headers, which may hold a token that looks like a key.
 fn key_itself(tree: &Value, origins: &BTreeMap<String, Origin>) -> Option<String> {
     let is_checked_elsewhere = |key: &str| {
         let names_place = key.ends_with(".env") || key.ends_with(".file");

@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn credentials_go_and_the_rest_stays() {
+    fn only_credentials_are_removed() {
         for (text, shown) in [
             (
                 "invalid type: string \"https://u:SECRET@h/p\", expected a list",
@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn of_a_bad_line_only_its_key_is_shown() {
+    fn only_the_key_of_a_bad_line_is_shown() {
         for (line, shown) in [
             ("rpc = [\"https://u:SECRET@h", Some("rpc = …")),
             ("  chains.1.rpc = https://SECRET", Some("chains.1.rpc = …")),

@@ -1,4 +1,4 @@
-//! Proposes what to write instead, if that follows from the wrong value. The errors of parsers are written for
+//! Suggests a correction if one follows from the wrong value. The errors of parsers are written for
 //! programmers.
 
 use serde_json::Value;
@@ -21,13 +21,13 @@ pub(super) fn of_line(line: &str) -> Option<String> {
         format!("the quotation mark in column {at} is a typographic one: write \" or '")
     } else {
         format!(
-            "the space in column {at} is no plain one (U+{:04X}), probably copied from a web page: type it again",
+            "the space in column {at} is not a plain space (U+{:04X}), probably copied from a web page: type it again",
             u32::from(strange)
         )
     })
 }
 
-/// Whether a number stands outside quotation marks that is larger than TOML's.
+/// Whether the line has an unquoted number that is too large for TOML.
 fn has_large_number(line: &str) -> bool {
     let unquoted = line.split(['"', '\'']).step_by(2);
     let words = unquoted.flat_map(|text| text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_'));
@@ -47,16 +47,16 @@ fn is_odd_space(c: char) -> bool {
 }
 
 /// For a wrong value of `key`, which may end with an entry's index: `p2p.bootstrap[0]`.
-pub(super) fn of_value(key: &str, value: &Value, told: &str) -> Option<String> {
+pub(super) fn of_value(key: &str, value: &Value, message: &str) -> Option<String> {
     let text = value.as_str()?.trim();
     if key.starts_with("p2p.") && !text.starts_with('/') {
         return multiaddr(text).map(|address| format!("write {address}"));
     }
-    if told.contains("socket address") {
+    if message.contains("socket address") {
         let port = text.rsplit(':').next().filter(|port| port.parse::<u16>().is_ok())?;
         return Some(format!("write an IP address and a port, such as 127.0.0.1:{port}"));
     }
-    if told.contains("expected u") {
+    if message.contains("expected u") {
         return whole_number(key, text);
     }
     let digits = text.strip_prefix("0x")?;

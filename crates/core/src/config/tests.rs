@@ -68,13 +68,13 @@ fn refused(file: &str, env: &[(&str, &str)], flags: &[(&str, &str)], parts: &[&s
 }
 
 #[test]
-fn nothing_set_runs_on_defaults() {
+fn an_empty_configuration_uses_the_defaults() {
     let config = read("", &[("PATH", "/bin"), ("OTHER_NAME", "x")], &[]).unwrap().value;
     assert_eq!((config.slot_seconds, config.name.as_str()), (12, "operator"));
 }
 
 #[test]
-fn flags_go_over_environment_over_file_over_defaults() {
+fn flags_override_environment_then_file_then_defaults() {
     let file = "slot_seconds = 1\nratio = 0.1\nname = 'file'\n";
     let env = [("DITTO_RATIO", "0.2"), ("DITTO_NAME", "env")];
     let loaded = read(file, &env, &[("name", "flag")]).unwrap();
@@ -97,7 +97,7 @@ fn chains_are_tables_by_number_from_every_source() {
 }
 
 #[test]
-fn text_is_read_as_what_the_field_wants() {
+fn text_is_parsed_as_the_type_of_its_field() {
     let env = [
         ("DITTO_NAME", "007"),
         ("DITTO_SLOT_SECONDS", "2"),
@@ -155,12 +155,12 @@ fn one_key_of_a_stage_is_enough() {
     assert_eq!(loaded.origin("vote.workers"), Origin::Default);
     assert_eq!(load("").unwrap().value.vote, stage);
     assert_eq!(load("[vote]").unwrap().value.vote, stage);
-    let told = load("vote = 3").unwrap_err().to_string();
-    assert!(told.contains("`vote` (set in x.toml, line 1)"), "{told}");
+    let message = load("vote = 3").unwrap_err().to_string();
+    assert!(message.contains("`vote` (set in x.toml, line 1)"), "{message}");
 }
 
 #[test]
-fn an_old_name_means_the_new_one_in_every_source_and_is_told() {
+fn an_old_name_works_in_every_source_with_a_warning() {
     let file = "[ballot]\nqueue = 4\n[chains.1]\nrpc = 'x'\nlag = 3\n";
     let mut layers = Layers::new();
     // Keys below it have their current names.
@@ -168,11 +168,11 @@ fn an_old_name_means_the_new_one_in_every_source_and_is_told() {
     let loaded = layers.load::<Config>().unwrap();
     assert_eq!((loaded.value.vote, loaded.value.chains[&1].pin_lag), (StageConfig::dropping(4, 3), 3));
     assert_eq!(loaded.origin("chains.1.pin_lag"), Origin::File { path: "x.toml".into(), line: Some(5) });
-    let told = loaded.old_names.join("\n");
-    assert!(told.contains("`chains.1.lag` (set in x.toml, line 5) is called `chains.1.pin_lag` now"), "{told}");
+    let message = loaded.old_names.join("\n");
+    assert!(message.contains("`chains.1.lag` (set in x.toml, line 5) is called `chains.1.pin_lag` now"), "{message}");
     assert!(
-        loaded.old_names.len() == 2 && told.contains("`ballot.queue`") && told.contains("both names work"),
-        "{told}"
+        loaded.old_names.len() == 2 && message.contains("`ballot.queue`") && message.contains("both names work"),
+        "{message}"
     );
 
     // An old name has the same precedence as the new one; where one source sets both, the new one counts.
@@ -188,7 +188,7 @@ fn an_old_name_means_the_new_one_in_every_source_and_is_told() {
 }
 
 #[test]
-fn what_is_missing_is_named() {
+fn a_missing_key_is_named() {
     refused("[chains.31337]\npin_lag = 3", &[], &[], &["`chains.31337.rpc` is not set"]);
     // The error is about the missing key, not about the variable's number.
     refused("", &[("DITTO_VOTE__WORKERS", "16")], &[], &["`vote.queue` is not set"]);
@@ -209,7 +209,7 @@ fn a_value_below_a_value_names_both_sources() {
 }
 
 #[test]
-fn a_file_that_is_not_there_is_named() {
+fn a_missing_file_is_named() {
     let error = load::<Config>(Some(Path::new("/nonexistent/operator.toml")), "DITTO_", &[]).unwrap_err();
     assert!(error.to_string().contains("/nonexistent/operator.toml"), "{error}");
 }
@@ -225,7 +225,7 @@ fn a_variable_that_holds_a_secret_is_never_read_as_a_value() {
 }
 
 #[test]
-fn a_value_that_reads_well_can_still_be_refused_by_name() {
+fn a_value_that_parses_can_still_be_refused_by_name() {
     let loaded = read("slot_seconds = 0", &[], &[]).unwrap();
     let error = loaded.refuse("slot_seconds", "must be at least 1 second").to_string();
     assert_eq!(error, "`slot_seconds` (set in /etc/ditto/operator.toml, line 1): must be at least 1 second");
@@ -243,7 +243,7 @@ fn an_unknown_key_is_found_in_nested_tables_from_every_source() {
 }
 
 #[test]
-fn bad_toml_is_told_without_what_the_line_holds() {
+fn bad_toml_is_reported_without_the_content_of_the_line() {
     for (line, shown) in [
         ("rpc = [\"https://user:SECRET@node/SECRET]", "rpc = …"),
         ("rpc = https://user:SECRET@node", "rpc = …"),
@@ -255,9 +255,12 @@ fn bad_toml_is_told_without_what_the_line_holds() {
         ("name = \"a\"\nname = \"SECRET\"", "duplicate"),
     ] {
         let error = read(&format!("slot_seconds = 1\n[chains.1]\n{line}"), &[], &[]).unwrap_err();
-        let (told, debugged) = (error.to_string(), format!("{error:?}"));
-        assert!(told.contains("operator.toml is not valid TOML: line ") && told.contains(shown), "{line}: {told}");
-        assert!(!told.contains("SECRET") && !debugged.contains("SECRET"), "{line}: {told} {debugged}");
+        let (message, debugged) = (error.to_string(), format!("{error:?}"));
+        assert!(
+            message.contains("operator.toml is not valid TOML: line ") && message.contains(shown),
+            "{line}: {message}"
+        );
+        assert!(!message.contains("SECRET") && !debugged.contains("SECRET"), "{line}: {message} {debugged}");
         // The chain of causes, which binaries print, does not show it either.
         let mut cause: Option<&dyn std::error::Error> = Some(&error);
         while let Some(error) = cause {
@@ -277,8 +280,8 @@ fn a_secret_in_the_wrong_place_is_not_quoted() {
         ("vote = { queue = 1, workers = 1, overflow = 'https://user:SECRET@node' }".to_owned(), "`vote.overflow`"),
     ] {
         let error = read(&file, &[], &[]).unwrap_err();
-        let told = format!("{error} {error:?}");
-        assert!(told.contains(named) && !told.contains("SECRET") && !told.contains(&key), "{told}");
+        let message = format!("{error} {error:?}");
+        assert!(message.contains(named) && !message.contains("SECRET") && !message.contains(&key), "{message}");
     }
     let error = read("", &[("DITTO_CHAINS__1", "https://user:SECRET@node")], &[]).unwrap_err().to_string();
     assert!(error.contains("DITTO_CHAINS__1") && !error.contains("SECRET"), "{error}");
@@ -303,7 +306,7 @@ fn preset(file: &str, flags: &[(&str, &str)]) -> Result<Loaded<Node>, ConfigErro
 }
 
 #[test]
-fn a_preset_lies_under_everything_and_says_so() {
+fn a_preset_has_the_lowest_priority_and_is_named_as_the_origin() {
     let loaded = preset("preset = 'base'\nnetwork.slot_seconds = 4\n", &[("chains.8453.poll_ms", "9")]).unwrap();
     let node = &loaded.value;
     assert_eq!((&node.network["target_chain"], &node.network["slot_seconds"]), (&8_453.into(), &4.into()));
@@ -338,8 +341,11 @@ fn a_preset_lies_under_everything_and_says_so() {
         );
         assert!(preset.slot_seconds * 1_000 >= preset.block_ms, "{}: every slot has at least one block", preset.name);
     }
-    let told = preset("preset = 'bse'", &[]).unwrap_err().to_string();
-    assert!(told.contains("did you mean `base`") && told.contains("line 1") && told.contains("holesky"), "{told}");
+    let message = preset("preset = 'bse'", &[]).unwrap_err().to_string();
+    assert!(
+        message.contains("did you mean `base`") && message.contains("line 1") && message.contains("holesky"),
+        "{message}"
+    );
     assert!(preset("preset = 3", &[]).unwrap_err().to_string().contains("`preset`"));
 }
 
@@ -354,7 +360,7 @@ fn announced(text: &str, file: &str) -> Result<Loaded<Node>, ConfigError> {
 }
 
 #[test]
-fn an_announcement_lies_under_what_is_set_and_facts_over_it() {
+fn local_values_override_announced_ones_but_not_those_the_contract_uses() {
     let text = "[network]\nname = 'ditto'\nranks = 5\nslot_seconds = 9\n[chains.8453]\npin_lag_seconds = 4\n";
     let loaded = announced(text, "network = { ranks = 7, slot_seconds = 8 }\nchains.8453.poll_ms = 9").unwrap();
     let (network, chain) = (&loaded.value.network, &loaded.value.chains[&8_453]);
@@ -368,7 +374,7 @@ fn an_announcement_lies_under_what_is_set_and_facts_over_it() {
 }
 
 #[test]
-fn an_announcement_cannot_say_what_is_each_node_s_own() {
+fn an_announcement_cannot_set_node_specific_values() {
     for text in [
         "state_dir = '/'",
         "[keys.signer]\nfile = '/etc/passwd'",
@@ -379,22 +385,22 @@ fn an_announcement_cannot_say_what_is_each_node_s_own() {
         "standby.submission.max_fee_wei = 1",
         "preset = 'polygon'",
     ] {
-        let told = announced(text, "").unwrap_err().to_string();
-        assert!(told.contains("belongs to each node") && told.contains(&CENTER.to_string()), "{text}: {told}");
+        let message = announced(text, "").unwrap_err().to_string();
+        assert!(message.contains("belongs to each node") && message.contains(&CENTER.to_string()), "{text}: {message}");
     }
-    let told = announced("[network", "").unwrap_err().to_string();
-    assert!(told.contains("the announcement of 0x") && told.contains("line 1"), "{told}");
-    let told = announced(&" ".repeat(20_000), "").unwrap_err().to_string();
-    assert!(told.contains("at most"), "{told}");
+    let message = announced("[network", "").unwrap_err().to_string();
+    assert!(message.contains("the announcement of 0x") && message.contains("line 1"), "{message}");
+    let message = announced(&" ".repeat(20_000), "").unwrap_err().to_string();
+    assert!(message.contains("at most"), "{message}");
 }
 
 #[test]
-fn a_key_with_another_name_is_told_by_it() {
+fn a_renamed_key_is_reported_with_its_new_name() {
     refused("node_url = 'http://x'", &[], &[], &["`node_url`", "line 1", "it is called `chains.<chain id>.rpc` now"]);
 }
 
 #[test]
-fn what_is_shown_says_where_it_came_from_and_reads_back() {
+fn shown_values_have_their_origin_and_round_trip() {
     let loaded =
         preset("preset = 'base'\n[network]\nname = \"a \\\"b\\\"\"\n", &[("chains.1.rpc", "['http://x']")]).unwrap();
     let shown = show::as_toml(&loaded.shown().unwrap());

@@ -1,5 +1,5 @@
-//! Checks each chain endpoint separately: whether it is on the right chain, keeps up, and supports what an operator
-//! needs.
+//! Checks each chain endpoint separately: whether it is on the right chain, keeps up, and supports the methods that
+//! an operator needs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -16,10 +16,10 @@ use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Head, OwnCalls, Request
 const SECTION: &str = "chains";
 /// The configured chains, by EIP-155 id.
 pub type Chains = BTreeMap<u64, ChainConfig>;
-/// The newest block of each chain, of the node that is furthest.
+/// The newest block of each chain, from its most advanced node.
 pub type Heads = BTreeMap<u64, Head>;
-/// Chains without new blocks, as far as their nodes hear.
-pub type StandStill = BTreeSet<u64>;
+/// Chains whose nodes receive no new blocks.
+pub type StalledChains = BTreeSet<u64>;
 /// An endpoint that is this many blocks behind another one of the same chain lags.
 const BEHIND: u64 = 3;
 /// A run may last a second and needs several reads in that time.
@@ -27,7 +27,7 @@ const GOOD_LATENCY: Duration = Duration::from_millis(250);
 /// Blocks per request for events, as the operator uses.
 const LOG_RANGE: u64 = 2_000;
 /// An unused address, where test code is placed.
-const NOWHERE: Address = address!("d177000000000000000000000000000000000001");
+const UNUSED_ADDRESS: Address = address!("d177000000000000000000000000000000000001");
 /// Returns the number 42: PUSH1 42, PUSH1 0, MSTORE, PUSH1 32, PUSH1 0, RETURN.
 const ANSWERS_42: Bytes = bytes!("602a60005260206000f3");
 
@@ -49,17 +49,17 @@ pub(super) struct Block {
     pub base_fee_per_gas: Option<u128>,
 }
 
-/// What was learnt of one node.
+/// The result of checking one node.
 struct Node {
     host: String,
     findings: Findings,
     head: Option<Head>,
-    stands_still: bool,
+    stalled: bool,
 }
 
 /// Checks each endpoint separately. `target`: the chain on which operations execute.
-pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (Heads, StandStill) {
-    let (mut heads, mut still) = (Heads::new(), StandStill::new());
+pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (Heads, StalledChains) {
+    let (mut heads, mut still) = (Heads::new(), StalledChains::new());
     if ARBITRUM.contains(&target) {
         let detail =
             "contracts see Ethereum's block numbers there, and OBLS' sets would take over at once, with a known seed";
@@ -71,7 +71,7 @@ pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (
         let nodes = (0..chain.rpc.len()).map(|index| node(*id, chain, index, contracts));
         let nodes = join_all(nodes).await;
         let newest = nodes.iter().filter_map(|node| node.head).max_by_key(|head| head.number);
-        if newest.is_some() && nodes.iter().all(|node| node.stands_still || node.head.is_none()) {
+        if newest.is_some() && nodes.iter().all(|node| node.stalled || node.head.is_none()) {
             still.insert(*id);
         }
         for node in nodes {
@@ -107,7 +107,7 @@ async fn node(id: u64, chain: &ChainConfig, index: usize, contracts: Option<Cont
         Ok(rpc) => rpc,
         Err(error) => {
             findings.fail(SECTION, what.clone(), error.to_string(), format!("Correct `chains.{id}.rpc`."));
-            return Node { host: what, findings, head: None, stands_still: false };
+            return Node { host: what, findings, head: None, stalled: false };
         }
     };
     let began = Instant::now();
@@ -118,40 +118,40 @@ async fn node(id: u64, chain: &ChainConfig, index: usize, contracts: Option<Cont
         Ok(found) => {
             let fix = format!("Give a node of chain {id} in `chains.{id}.rpc`.");
             findings.fail(SECTION, what.clone(), format!("it is on chain {found}"), fix);
-            return Node { host: what, findings, head: None, stands_still: false };
+            return Node { host: what, findings, head: None, stalled: false };
         }
         Err(error) => {
             findings.fail(SECTION, what.clone(), error.to_string(), remedy(&error.to_string()));
-            return Node { host: what, findings, head: None, stands_still: false };
+            return Node { host: what, findings, head: None, stalled: false };
         }
     }
     let head = match newest(&rpc).await {
         Ok(head) => head,
         Err(error) => {
             findings.fail(SECTION, what.clone(), format!("no newest block: {error}"), "Is it still synchronising?");
-            return Node { host: what, findings, head: None, stands_still: false };
+            return Node { host: what, findings, head: None, stalled: false };
         }
     };
     let took = latency.as_millis();
     let detail = format!("answers in {took} ms, at block {}", head.number);
     let still = still(&rpc).await;
     if let Some(still) = still {
-        let fix = "Compare with an explorer. If the chain goes on, this node is frozen: restart it, or use another one. If the explorer has \
-                   the same block, the chain stands still: there is nothing to mend here.";
+        let fix = "Compare with an explorer. If the chain advances, this node is frozen: restart it, or use another one. If the explorer has \
+                   the same block, the chain has stalled: there is nothing to fix here.";
         findings.fail(SECTION, what.clone(), format!("{still}; it {detail}"), fix);
     } else if latency > GOOD_LATENCY {
-        let fix = "Reads have a second in all: use a node nearby, best your own.";
+        let fix = "A run has one second for all its reads: use a nearby node, preferably your own.";
         findings.warn(SECTION, what.clone(), detail, fix);
     } else {
         findings.ok(SECTION, what.clone(), detail);
     }
     methods(&mut findings, &rpc, &what, &head, contracts).await;
     own_calls(&mut findings, &rpc, &what, &head, chain.evm.calls).await;
-    Node { host: what, findings, head: Some(head), stands_still: still.is_some() }
+    Node { host: what, findings, head: Some(head), stalled: still.is_some() }
 }
 
-/// What to do about an endpoint that does not answer, by its error.
-fn remedy(told: &str) -> &'static str {
+/// Advice for an endpoint that does not answer, chosen by its error.
+fn remedy(message: &str) -> &'static str {
     const REMEDIES: [(&str, &str); 6] = [
         (
             "rate limit",
@@ -161,11 +161,10 @@ fn remedy(told: &str) -> &'static str {
         ("web page", "Copy the URL again: the host is there, and this is not its JSON-RPC."),
         ("plain HTTP", "Correct the URL's scheme."),
         ("certificate", "Do what it says, or use another endpoint until then."),
-        ("in time", "Is a firewall in between, or the node overloaded? `timeout_ms` says how long it is waited for."),
+        ("in time", "Is a firewall in between, or the node overloaded? `timeout_ms` sets the timeout."),
     ];
-    let known = REMEDIES.iter().find(|(cause, _)| told.contains(cause));
-    known
-        .map_or("Is it running, and is the URL right? Until it answers nothing else can be told of it.", |(_, fix)| fix)
+    let known = REMEDIES.iter().find(|(cause, _)| message.contains(cause));
+    known.map_or("Is it running, and is the URL right? No other check is possible until it answers.", |(_, fix)| fix)
 }
 
 async fn newest(rpc: &Rpc) -> Result<Head, RpcError> {
@@ -178,7 +177,8 @@ async fn newest(rpc: &Rpc) -> Result<Head, RpcError> {
 async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, contracts: Option<ContractsConfig>) {
     let block = at(head.hash);
     let mut works = Vec::new();
-    let pair = vec![Request::new("eth_chainId", &json!([])), Request::new("eth_getBalance", &json!([NOWHERE, block]))];
+    let pair =
+        vec![Request::new("eth_chainId", &json!([])), Request::new("eth_getBalance", &json!([UNUSED_ADDRESS, block]))];
     let answers = rpc.ask_all(pair).await;
     match answers.into_iter().find_map(Result::err) {
         None => works.push("batches"),
@@ -187,7 +187,7 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
             findings.fail(SECTION, what, format!("a batch with a read by block hash: {error}"), fix);
         }
     }
-    let full = (0..rpc.batch()).map(|_| Request::new("eth_getBalance", &json!([NOWHERE, block]))).collect();
+    let full = (0..rpc.batch()).map(|_| Request::new("eth_getBalance", &json!([UNUSED_ADDRESS, block]))).collect();
     let refused = rpc.ask_all(full).await.into_iter().find_map(Result::err);
     let (taken, configured) = (rpc.taken_at_once(), rpc.batch());
     if let Some(error) = refused {
@@ -198,7 +198,7 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
         let fix = format!("{write}. A node that takes more answers a slot's reads sooner.");
         findings.warn(SECTION, what, format!("it takes {taken} requests in a batch; {configured} are configured"), fix);
     }
-    let call = json!([{ "to": NOWHERE, "data": "0x" }, block]);
+    let call = json!([{ "to": UNUSED_ADDRESS, "data": "0x" }, block]);
     match rpc.ask_for::<Bytes>(Request::new("eth_call", &call)).await {
         Ok(_) => works.push("eth_call by block hash"),
         Err(error) => {
@@ -211,15 +211,16 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
         findings.ok(SECTION, what, format!("can do {}", works.join(", ")));
         return;
     };
-    let with_code = json!([{ "to": NOWHERE, "data": "0x" }, block, { NOWHERE.to_string(): { "code": ANSWERS_42 } }]);
+    let with_code =
+        json!([{ "to": UNUSED_ADDRESS, "data": "0x" }, block, { UNUSED_ADDRESS.to_string(): { "code": ANSWERS_42 } }]);
     match rpc.ask_for::<Bytes>(Request::new("eth_call", &with_code)).await {
         Ok(answer) if answer.last() == Some(&42) && answer.len() == 32 => works.push("state overrides"),
         Ok(answer) => {
-            let fix = "Operations are tried with overridden code: use a node that takes state overrides in eth_call.";
+            let fix = "Dry runs override contract code: use a node that takes state overrides in eth_call.";
             findings.fail(SECTION, what, format!("it ignores state overrides (it answered {answer})"), fix);
         }
         Err(error) => {
-            let fix = "Operations are tried with overridden code: use a node that takes state overrides in eth_call.";
+            let fix = "Dry runs override contract code: use a node that takes state overrides in eth_call.";
             findings.fail(SECTION, what, format!("state overrides in eth_call: {error}"), fix);
         }
     }
@@ -259,13 +260,13 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
     }
 }
 
-/// Whether the operator can run calls itself on what the node delivers. A problem only if it is meant to.
+/// Checks whether the node serves the state for local EVM calls. A failure matters only if they are configured.
 async fn own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, calls: CallsAt) {
-    let is_meant = calls == CallsAt::Auto;
+    let is_configured = calls == CallsAt::Auto;
     let chain = rpc.chain();
     match rpc.own_calls(head.hash).await {
         Ok(OwnCalls::Run { proofs }) => match proofs {
-            Err(error) if is_meant => {
+            Err(error) if is_configured => {
                 let detail = format!("it does not prove the state on which calls run here (eth_getProof): {error}");
                 let fix = "It works, but a false state is found later: only by comparing some answers. A node with eth_getProof for its \
                            latest blocks is better.";
@@ -273,12 +274,13 @@ async fn own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, 
             }
             proofs => {
                 let proved = if proofs.is_ok() { ", and serves proofs (eth_getProof)" } else { "" };
-                let used = if is_meant { "" } else { &format!(" (`chains.{chain}.evm.calls = \"auto\"` uses it)") };
+                let used =
+                    if is_configured { "" } else { &format!(" (`chains.{chain}.evm.calls = \"auto\"` uses it)") };
                 findings.ok(SECTION, what, format!("delivers the state for calls in this process{proved}{used}"));
             }
         },
         Ok(OwnCalls::UnknownChain) => {}
-        Ok(OwnCalls::UnknownRules) if is_meant => {
+        Ok(OwnCalls::UnknownRules) if is_configured => {
             let detail = "it runs calls by rules that this release does not know, as after a fork of the chain";
             findings.warn(
                 SECTION,
@@ -287,7 +289,7 @@ async fn own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, 
                 "Look for an update. Until then the node runs all calls, which costs more requests.",
             );
         }
-        Ok(OwnCalls::NoState(error)) | Err(error) if is_meant => {
+        Ok(OwnCalls::NoState(error)) | Err(error) if is_configured => {
             let detail = format!("it does not deliver the state for calls in this process: {error}");
             let fix = "It runs them itself then, which costs more requests. Use a node that takes state overrides in eth_call.";
             findings.warn(SECTION, what, detail, fix);
@@ -306,7 +308,7 @@ async fn log_range(rpc: &Rpc, registry: Address, last: u64, wanted: u64) -> Resu
         let logs = json!([{ "address": registry, "fromBlock": from, "toBlock": to }]);
         match rpc.ask(Request::new("eth_getLogs", &logs)).await {
             Ok(_) => return Ok((blocks, refusal)),
-            // Only the answer of a node may be about the range.
+            // Only an error returned by the node can be about the range.
             Err(error @ RpcError::Node { .. }) if blocks > 1 => {
                 blocks /= 2;
                 refusal.get_or_insert(error);
@@ -315,3 +317,7 @@ async fn log_range(rpc: &Rpc, registry: Address, last: u64, wanted: u64) -> Resu
         }
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use StalledChains as StandStill;

@@ -1,6 +1,6 @@
 //! Checks the clock: whether it is synchronised, and whether it matches the chains.
 
-use super::chain::{Heads, StandStill};
+use super::chain::{Heads, StalledChains};
 use super::finding::Findings;
 use crate::telemetry::kernel_clock::KernelClock;
 use ditto_protocol::clock::{Clock, SlotSchedule, SystemClock};
@@ -12,34 +12,34 @@ const GOOD_ERROR_MS: u64 = 100;
 /// The newest block may be this much in the future: its time is a whole second, and block producers may be slightly
 /// ahead.
 const AHEAD_SECONDS: u64 = 2;
-/// An older newest block means that the endpoint lags or the clock is ahead, if the chain does not stand still.
+/// Unless the chain has stalled, an older newest block means that the endpoint lags or the clock is ahead.
 const OLD_SECONDS: u64 = 60;
 
-/// Asks the kernel whether something synchronises its clock.
+/// Asks the kernel whether its clock is synchronised.
 pub fn synchronised(findings: &mut Findings) {
     let fix = "Run a time service, such as systemd-timesyncd or chrony: `timedatectl set-ntp true`.";
     let clock = match KernelClock::read() {
         Ok(clock) => clock,
         Err(cause) => {
-            findings.warn(SECTION, "synchronisation", format!("the kernel does not tell: {cause}"), fix);
+            findings.warn(SECTION, "synchronisation", format!("cannot read the kernel's clock state: {cause}"), fix);
             return;
         }
     };
     let error_ms = clock.max_error_us / 1_000;
     if !clock.synchronised {
         let detail =
-            "the kernel does not know of anything that keeps its clock; in a virtual machine or container the host may";
+            "the kernel reports an unsynchronised clock; in a virtual machine or container the host may synchronise it";
         findings.warn(SECTION, "synchronisation", detail, fix);
     } else if error_ms > GOOD_ERROR_MS {
-        let detail = format!("synchronised, but it may be {error_ms} ms off; proposals early by 200 ms are not heard");
+        let detail = format!("synchronised, but it may be {error_ms} ms off; proposals early by 200 ms are ignored");
         findings.warn(SECTION, "synchronisation", detail, "Use nearer time servers.");
     } else {
-        findings.ok(SECTION, "synchronisation", format!("kept, to {error_ms} ms at worst"));
+        findings.ok(SECTION, "synchronisation", format!("synchronised to within {error_ms} ms"));
     }
 }
 
-/// Compares the clock with the chains' newest blocks. Old ones show nothing about it.
-pub fn against_chains(findings: &mut Findings, schedule: SlotSchedule, heads: &Heads, still: &StandStill) {
+/// Compares the clock with the chains' newest blocks. Stalled chains are skipped.
+pub fn against_chains(findings: &mut Findings, schedule: SlotSchedule, heads: &Heads, still: &StalledChains) {
     let now = SystemClock.now_ms() / 1_000;
     for (chain, head) in heads {
         let what = format!("against chain {chain}");

@@ -1,4 +1,4 @@
-//! Reports whether the configuration can be loaded, and its values that cannot be meant.
+//! Reports whether the configuration loads, and its lints.
 
 use super::finding::Findings;
 use crate::config::Loaded;
@@ -11,14 +11,14 @@ pub fn examine<T>(findings: &mut Findings, config: Result<Loaded<T>, String>) ->
     match config {
         Ok(loaded) => {
             findings.ok(SECTION, WHAT, "it loads");
-            for doubt in &loaded.doubts {
-                let fix = "Correct it: this cannot be meant.";
-                findings.fail(SECTION, doubt.key.clone(), format!("{} ({})", doubt.cause, doubt.origin), fix);
+            for lint in &loaded.doubts {
+                let fix = "Correct it: this is probably a mistake.";
+                findings.fail(SECTION, lint.key.clone(), format!("{} ({})", lint.cause, lint.origin), fix);
             }
             Some(loaded.value)
         }
         Err(error) => {
-            let fix = "Correct it first: nothing below that depends on it was looked at.";
+            let fix = "Correct it first: the checks that depend on it were skipped.";
             findings.fail(SECTION, WHAT, error, fix);
             None
         }

@@ -30,11 +30,11 @@ const NFS: u32 = 0x6969;
 pub fn examine(findings: &mut Findings, state_dir: &Path) {
     let shown = state_dir.display().to_string();
     let Some((there, exists)) = nearest(state_dir) else {
-        findings.fail(SECTION, "state_dir", format!("{shown} cannot be looked at"), "Name another in `state_dir`.");
+        findings.fail(SECTION, "state_dir", format!("{shown} cannot be inspected"), "Name another in `state_dir`.");
         return;
     };
     if exists {
-        rights(findings, state_dir, &shown);
+        permissions(findings, state_dir, &shown);
         owners(findings, state_dir);
     } else {
         findings.ok(SECTION, "state_dir", format!("{shown} does not exist yet; the first start makes it"));
@@ -66,14 +66,14 @@ fn nearest(path: &Path) -> Option<(PathBuf, bool)> {
     Some((there.to_owned(), there == absolute))
 }
 
-fn rights(findings: &mut Findings, state_dir: &Path, shown: &str) {
+fn permissions(findings: &mut Findings, state_dir: &Path, shown: &str) {
     let Ok(metadata) = fs::metadata(state_dir) else { return };
     let mode = metadata.mode() & 0o777;
     if mode & 0o077 == 0 {
         findings.ok(SECTION, "state_dir", format!("{shown}, for its owner alone"));
     } else {
         let fix = format!("`chmod 700 {shown}`: the service alone needs it.");
-        findings.warn(SECTION, "state_dir", format!("others may look into {shown} (mode {mode:03o})"), fix);
+        findings.warn(SECTION, "state_dir", format!("other users can read {shown} (mode {mode:03o})"), fix);
     }
 }
 
@@ -115,14 +115,19 @@ fn room(findings: &mut Findings, there: &Path) {
         }
     }
     match statvfs(there) {
-        Err(cause) => findings.warn(SECTION, "room", format!("it cannot be told: {cause}"), "Look with `df`."),
+        Err(cause) => findings.warn(SECTION, "room", format!("cannot measure free space: {cause}"), "Look with `df`."),
         Ok(found) => {
             let free = found.f_bavail.saturating_mul(found.f_frsize);
             let detail = format!("{} MiB are free", free >> 20);
             if free < disk::LITTLE {
-                findings.fail(SECTION, "room", detail, "Make room. Without it, the service signs and submits nothing.");
+                findings.fail(
+                    SECTION,
+                    "room",
+                    detail,
+                    "Free disk space. Without it, the service signs and submits nothing.",
+                );
             } else if free < GOOD_FREE {
-                findings.warn(SECTION, "room", detail, "Make room soon.");
+                findings.warn(SECTION, "room", detail, "Free disk space soon.");
             } else {
                 findings.ok(SECTION, "room", detail);
             }
@@ -149,7 +154,7 @@ fn durable(findings: &mut Findings, there: &Path, exists: bool) {
         Ok(worst) => {
             findings.ok(SECTION, "durable writes", format!("{:.1} ms at worst", worst.as_secs_f64() * 1_000.0))
         }
-        // If the service manager creates the directory, nobody needs write access to its parent.
+        // If the service manager creates the directory, the service needs no write access to its parent.
         Err(cause) if !exists && !refuses(&cause) => {
             let detail = format!("{} cannot be written to: {cause}", there.display());
             let fix = "Run the doctor as the service's user, or create `state_dir` for that user, as systemd's \
@@ -159,9 +164,9 @@ fn durable(findings: &mut Findings, there: &Path, exists: bool) {
         Err(cause) => {
             let detail = format!("{} cannot be written to: {cause}", there.display());
             let fix = match cause.kind() {
-                ErrorKind::StorageFull | ErrorKind::QuotaExceeded => "Make room on the disk.",
+                ErrorKind::StorageFull | ErrorKind::QuotaExceeded => "Free disk space.",
                 ErrorKind::ReadOnlyFilesystem => {
-                    "It is mounted read-only, as after an error: look at `dmesg`, and mount it to be written."
+                    "It is mounted read-only, as after an error: look at `dmesg`, and remount it read-write."
                 }
                 _ => "Make the service's user the owner of the directory.",
             };
@@ -170,7 +175,7 @@ fn durable(findings: &mut Findings, there: &Path, exists: bool) {
     }
 }
 
-/// Whether the disk refuses a write, whoever asks.
+/// Whether the disk refuses writes from every user.
 #[must_use]
 pub fn refuses(cause: &std::io::Error) -> bool {
     matches!(cause.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::ReadOnlyFilesystem)
@@ -206,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn an_open_directory_is_seen() {
+    fn a_directory_that_others_can_read_is_reported() {
         let dir = tempfile::tempdir().unwrap();
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
         let found = examined(dir.path());
@@ -235,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn a_p2p_key_that_is_none_is_found_before_the_start() {
+    fn an_invalid_p2p_key_is_found_before_the_start() {
         let dir = tempfile::tempdir().unwrap();
         let key = || {
             let mut findings = Findings::default();
@@ -250,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn memory_is_no_place_for_a_journal() {
+    fn a_journal_on_a_memory_file_system_is_reported() {
         // Every Linux system has it; if it is of another type, there is nothing to test.
         let shm = Path::new("/dev/shm");
         if statfs(shm).is_ok_and(|found| found.f_type as u32 == TMPFS) {
@@ -259,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_that_is_not_there_yet_is_no_fault() {
+    fn a_missing_directory_is_not_a_failure() {
         let dir = tempfile::tempdir().unwrap();
         let found = examined(&dir.path().join("a/b"));
         assert_eq!(status(&found, "state_dir"), Some(Status::Ok));

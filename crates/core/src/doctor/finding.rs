@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use crate::exposed::without_keys;
 
-/// How it is.
+/// The result of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Status {
@@ -23,11 +23,11 @@ pub enum Status {
 pub struct Finding {
     /// Section of the report, such as `sandbox`.
     pub section: &'static str,
-    /// What was checked.
+    /// The subject of the check.
     pub what: String,
     pub status: Status,
     pub detail: String,
-    /// What to do, if anything.
+    /// The suggested fix, if any.
     pub fix: Option<String>,
 }
 

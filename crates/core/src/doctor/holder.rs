@@ -6,7 +6,7 @@ use std::path::Path;
 /// The kernel keeps this many characters of a program's name.
 const NAME: usize = 15;
 /// The kernel's number for a TCP socket that listens, and for an unconnected UDP socket.
-const WAITS: [&str; 2] = ["0A", "07"];
+const LISTENING: [&str; 2] = ["0A", "07"];
 
 /// A process that listens.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,7 +19,7 @@ pub(super) struct Holder {
 }
 
 impl Holder {
-    /// The process that listens on this port. `None` if there is none, or if nobody can tell which it is.
+    /// The process that listens on this port. `None` if there is none, or if it cannot be identified.
     pub(super) fn of(port: u16, protocol: &str) -> Option<Self> {
         let tables = [format!("/proc/net/{protocol}"), format!("/proc/net/{protocol}6")];
         let tables = tables.iter().filter_map(|table| fs::read_to_string(table).ok());
@@ -78,12 +78,12 @@ struct Socket {
     uid: String,
 }
 
-/// The sockets that wait at this port, from `/proc/net/tcp` or `udp`.
+/// The sockets that listen on this port, from `/proc/net/tcp` or `udp`.
 fn sockets(table: &str, port: u16) -> Vec<Socket> {
     let port = format!(":{port:04X}");
     let socket = |line: &str| {
         let columns: Vec<&str> = line.split_whitespace().collect();
-        let waits = columns.get(1)?.ends_with(&port) && WAITS.contains(columns.get(3)?);
+        let waits = columns.get(1)?.ends_with(&port) && LISTENING.contains(columns.get(3)?);
         let (uid, inode) = (columns.get(7)?, columns.get(9)?);
         waits.then(|| Socket { name: format!("socket:[{inode}]"), uid: (*uid).to_owned() })
     };
@@ -98,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_listens_is_found_by_its_port() {
+    fn a_listening_process_is_found_by_its_port() {
         let (tcp, udp) = (TcpListener::bind("127.0.0.1:0").unwrap(), UdpSocket::bind("127.0.0.1:0").unwrap());
         for (port, protocol) in [(tcp.local_addr().unwrap().port(), "tcp"), (udp.local_addr().unwrap().port(), "udp")] {
             let holder = Holder::of(port, protocol).unwrap();

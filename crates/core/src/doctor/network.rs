@@ -1,7 +1,7 @@
 //! Compares this configuration's rules and contracts with the network's: with its own contract, and with the nodes that answer. `doctor`,
 //! `config check` and a running operator all show the result of this one comparison.
 //!
-//! Nodes compare only a hash of their rules when they connect. So no message between them can say which rule differs.
+//! Nodes compare only a hash of their rules when they connect, so no message shows which rule differs.
 
 use serde_json::Value;
 
@@ -16,12 +16,12 @@ use ditto_p2p::{OthersRules, P2pConfig, rules_of_bootstrap};
 use ditto_protocol::network::NetworkConfig;
 
 const SECTION: &str = "network";
-/// Where to start without an own configuration of this block.
+/// The key of the block at which a node starts to read the registry.
 const FIRST_BLOCK: &str = "registry_first_block";
-/// Stands for the rules as a whole, if the nodes have others and it is unknown which.
+/// Stands for the rules as a whole, if other nodes differ in an unidentified rule.
 const ALL_RULES: &str = "network";
 
-/// What every node of a network must have equally.
+/// The settings that all nodes of a network must share.
 #[derive(Clone, Copy)]
 pub struct Shared<'a> {
     /// The rules.
@@ -39,7 +39,7 @@ pub struct Compared {
     pub differing: Vec<Difference>,
     /// Rules that differ from the usual value, and that nothing confirms.
     pub unconfirmed: Vec<Difference>,
-    /// What the configuration leaves to the network.
+    /// Rules that the configuration omits and adopts from the network.
     pub adopted: Vec<Difference>,
     /// Whether the network's contract was read.
     pub contract: Contract,
@@ -50,7 +50,7 @@ pub struct Compared {
 /// Whether the network's contract was read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Contract {
-    /// It has told its settings.
+    /// Its settings were read.
     Read,
     /// No endpoint answers, for this reason.
     Silent(String),
@@ -64,7 +64,7 @@ impl Default for Contract {
     }
 }
 
-/// Asks the network's AttestationCenter, by the first node that answers.
+/// Queries the network's AttestationCenter through the first node that answers.
 pub async fn compare(own: Shared<'_>) -> Compared {
     let target = own.network.target_chain;
     let known = own.chains.get(&target).and_then(|chain| Some((chain, chain.contracts?)));
@@ -106,7 +106,7 @@ impl<'a> Shared<'a> {
         self.without_contract(Contract::Stranger(cause))
     }
 
-    /// The result if nobody may be asked: only the differences from the usual values.
+    /// The result without network access: only the differences from the usual values.
     #[must_use]
     pub fn offline(self) -> Compared {
         self.without_contract(Contract::Silent("it was not asked".to_owned()))
@@ -132,7 +132,7 @@ impl<'a> Shared<'a> {
     fn without_contract(self, contract: Contract) -> Compared {
         let preset = Preset::of(self.network.target_chain);
         let mut unconfirmed = self.beyond_defaults();
-        // Whoever uses the preset has its value.
+        // Every node that uses the preset has this value.
         let usual = |one: &Difference| preset.and_then(|preset| preset.rule(&one.key));
         unconfirmed.retain(|one| usual(one).is_none_or(|usual| one.found != usual));
         Compared { unconfirmed, contract, ..Compared::default() }
@@ -152,11 +152,11 @@ impl<'a> Shared<'a> {
 }
 
 impl Compared {
-    /// Adds what other nodes have told of their rules. Finding the rule that differs takes up to a second of processor time.
+    /// Adds the rules that other nodes reported. Finding the rule that differs takes up to a second of CPU time.
     #[must_use]
     pub fn with_nodes(mut self, own: Shared<'_>, nodes: OthersRules) -> Self {
         match (&nodes, own.target()) {
-            // Their id covers all rules that keep nodes apart.
+            // Their id covers all rules that prevent nodes from connecting.
             (OthersRules::Same, _) => self.unconfirmed.retain(|one| !one.keeps_apart()),
             (OthersRules::Other(realm), Some(target)) if !self.differing.iter().any(Difference::keeps_apart) => {
                 let mut suspects = own.beyond_defaults();
@@ -191,7 +191,7 @@ pub fn in_words(difference: &Difference) -> String {
     format!("it is {} here, and {} in the network", plain(&difference.found), plain(&difference.told))
 }
 
-/// What a difference costs.
+/// The consequence of a difference.
 #[must_use]
 pub fn consequence(difference: &Difference) -> &'static str {
     if difference.keeps_apart() {
@@ -205,7 +205,7 @@ pub fn consequence(difference: &Difference) -> &'static str {
 
 /// Describes a rule that nothing confirms.
 #[must_use]
-pub fn untold(difference: &Difference) -> String {
+pub fn describe_unconfirmed(difference: &Difference) -> String {
     format!(
         "it is {}, and {} by default. Every operator must have the same, or its votes are lost",
         plain(&difference.found),
@@ -247,7 +247,7 @@ pub struct Checked {
     pub wrong: Vec<String>,
     /// Rules that nothing confirms.
     pub doubtful: Vec<String>,
-    /// What the rules were compared with.
+    /// The source that the rules were compared with.
     pub asked: String,
 }
 
@@ -262,8 +262,8 @@ impl Compared {
         let wrong = |one| told(one, format!("{}; {}. {}", in_words(one), consequence(one), remedy(one)));
         let mut checked = Checked {
             wrong: self.differing.iter().map(wrong).collect(),
-            doubtful: self.unconfirmed.iter().map(|one| told(one, untold(one))).collect(),
-            asked: "as the network's contract tells them".to_owned(),
+            doubtful: self.unconfirmed.iter().map(|one| told(one, describe_unconfirmed(one))).collect(),
+            asked: "as in the network's contract".to_owned(),
         };
         match (&self.contract, &self.nodes) {
             (Contract::Stranger(cause), _) => {
@@ -293,7 +293,7 @@ impl Compared {
         }
         for one in &self.unconfirmed {
             let fix = "Is it so in your network's announcement?";
-            findings.warn(SECTION, one.key.clone(), untold(one), fix);
+            findings.warn(SECTION, one.key.clone(), describe_unconfirmed(one), fix);
         }
         let name = &own.network.name;
         let id = id(own.network, own.chains);
@@ -308,7 +308,11 @@ impl Compared {
                 findings.ok(SECTION, RULES, format!("as the nodes of {name} have them; network id {id}"))
             }
             (Contract::Read, _) => {
-                findings.ok(SECTION, RULES, format!("as the AttestationCenter of {name} tells them; network id {id}"));
+                findings.ok(
+                    SECTION,
+                    RULES,
+                    format!("as the AttestationCenter of {name} reports them; network id {id}"),
+                );
             }
             (Contract::Silent(cause), _) => {
                 findings.skip(SECTION, RULES, format!("the network's contract cannot be asked: {cause}"));
@@ -327,6 +331,10 @@ pub async fn examine(findings: &mut Findings, own: Shared<'_>, p2p: &P2pConfig) 
 pub fn id(network: &NetworkConfig, chains: &Chains) -> String {
     chains.get(&network.target_chain).map_or_else(String::new, |chain| network.id(chain).to_string())
 }
+
+// Released names.
+#[doc(hidden)]
+pub use describe_unconfirmed as untold;
 
 #[cfg(test)]
 mod tests {
@@ -371,7 +379,7 @@ mod tests {
     }
 
     #[test]
-    fn a_later_rule_keeps_nobody_apart_and_is_not_said_to() {
+    fn a_later_rule_is_not_reported_as_preventing_connections() {
         assert!(consequence(&one("network.ranks")).contains("cannot connect"));
         for key in ["network.edition_2_from", "registry_first_block"] {
             let told = consequence(&one(key));
@@ -380,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn other_nodes_confirm_a_rule_that_the_contract_does_not_tell_or_show_that_it_is_wrong() {
+    fn other_nodes_confirm_or_refute_an_unannounced_rule() {
         let network = rules(&[("attempts", 5)]);
         let chains = Chains::from([(1, ChainConfig::new(Vec::new()))]);
         let own = Shared { network: &network, chains: &chains, first_block: None };
@@ -391,7 +399,7 @@ mod tests {
         assert!(confirmed.wrong.is_empty() && confirmed.doubtful.is_empty(), "{confirmed:?}");
         let wrong = asked(OthersRules::Other(rules(&[]).realm(&chains[&1])));
         assert!(wrong.wrong[0].contains("5 here, and 3 in the network") && wrong.doubtful.is_empty(), "{wrong:?}");
-        // Nothing usual explains it.
+        // No common value explains the difference.
         let unknown = asked(OthersRules::Other(rules(&[("batch_gas", 15_123_457)]).realm(&chains[&1])));
         assert!(unknown.wrong[0].contains("config show") && unknown.doubtful.len() == 1, "{unknown:?}");
     }

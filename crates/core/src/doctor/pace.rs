@@ -1,4 +1,4 @@
-//! Checks how fast the chains produce blocks. Some rules count blocks, and chains change their pace: half an hour
+//! Checks how fast the chains produce blocks. Some rules count blocks, and block times change: half an hour
 //! may have become minutes.
 
 use super::chain::{Block, Chains, Heads};
@@ -12,13 +12,13 @@ const SECTION: &str = "chains";
 /// blocks per second.
 const BETWEEN: u64 = 500;
 /// A chain with fewer blocks is too young to measure.
-const LEAST: u64 = 50;
+const MIN_BLOCKS: u64 = 50;
 
 /// Measures the time between blocks on each chain that answered.
 pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &Chains, heads: &Heads) {
     for (id, head) in heads {
         let between = BETWEEN.min(head.number);
-        let Some(chain) = chains.get(id).filter(|_| between >= LEAST) else { continue };
+        let Some(chain) = chains.get(id).filter(|_| between >= MIN_BLOCKS) else { continue };
         let Ok(rpc) = Rpc::new(*id, chain) else { continue };
         let Ok(earlier) = rpc.ask_for::<Block>(Request::block(head.number - between)).await else { continue };
         let block_ms = head.timestamp.saturating_sub(earlier.timestamp).saturating_mul(1_000) / between;
@@ -39,7 +39,7 @@ fn judge(findings: &mut Findings, chain: u64, block_ms: u64, settles: Option<u64
             let wanted = preset.final_seconds.saturating_mul(1_500) / block_ms.max(1);
             let detail = format!(
                 "{pace}: `network.set_settles_blocks` ({blocks}) is {seconds} s, and the chain is final after {} s. Operators could disagree \
-                 on who is in office",
+                 on which operator set is in force",
                 preset.final_seconds
             );
             let fix = format!(
@@ -52,11 +52,11 @@ fn judge(findings: &mut Findings, chain: u64, block_ms: u64, settles: Option<u64
         }
     }
     match preset {
-        // A change by half is a new pace, and not just a busy hour.
+        // A change by half means a new block time, and not just a busy hour.
         Some(preset) if block_ms * 3 < preset.block_ms * 2 || block_ms * 2 > preset.block_ms * 3 => {
             let usual = preset.block_ms as f64 / 1_000.0;
-            let detail = format!("{pace}; this release reckons with {usual:.1} s");
-            let fix = "Look at what counts blocks: `set_settles_blocks` and `confirmations`. A newer release may have the chain's new pace.";
+            let detail = format!("{pace}; this release assumes {usual:.1} s");
+            let fix = "Check the settings that count blocks: `set_settles_blocks` and `confirmations`. A newer release may have the chain's new pace.";
             findings.warn(SECTION, what, detail, fix);
         }
         _ => findings.ok(SECTION, what, pace),
@@ -70,13 +70,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_chain_that_changed_its_pace_is_told_and_first_what_that_breaks() {
+    fn a_changed_block_time_is_reported_with_broken_rules_first() {
         for (chain, block_ms, settles, status, part) in [
             (8_453, 200, Some(9_000), Status::Ok, "0.2 s"),
             (8_453, 200, Some(900), Status::Warn, "is 180 s"),
-            (8_453, 2_000, Some(9_000), Status::Warn, "reckons with 0.2 s"),
+            (8_453, 2_000, Some(9_000), Status::Warn, "assumes 0.2 s"),
             (137, 1_530, Some(600), Status::Ok, "1.5 s"),
-            (137, 700, None, Status::Warn, "reckons with 1.5 s"),
+            (137, 700, None, Status::Warn, "assumes 1.5 s"),
             (1, 12_050, None, Status::Ok, "12.1 s"),
             (31_337, 1, Some(4), Status::Ok, "0.0 s"),
         ] {

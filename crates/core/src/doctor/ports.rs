@@ -66,7 +66,7 @@ pub async fn answers(binary: &str, at: SocketAddr) -> Option<Status> {
     (status.binary == binary).then_some(status)
 }
 
-/// Problems that the running service itself reports. What only follows from another problem is no fault.
+/// Adds the problems that the running service reports. Consequences of another problem do not count as failures.
 fn works(findings: &mut Findings, service: &str, status: &Status, node_works: bool) {
     let reason = |check: &CheckStatus| check.reason.clone().unwrap_or_default();
     let (starting, failing): (Vec<_>, Vec<_>) =
@@ -81,10 +81,11 @@ fn works(findings: &mut Findings, service: &str, status: &Status, node_works: bo
                 "its node does not answer or has no new block, and it can do nothing without: see \"chains\" below",
             );
         } else if reason.starts_with(NOT_IN_THE_SET) {
-            let fix = "Nothing to mend here: governance takes it in, and \"registration\" below says how it stands.";
+            let fix =
+                "Nothing to fix here: governance admits the operator, and \"registration\" below shows its status.";
             findings.warn(SECTION, what, reason, fix);
         } else if reason.starts_with(SIGNS_SOON) {
-            findings.warn(SECTION, what, reason, "Nothing to mend here: look again in that slot.");
+            findings.warn(SECTION, what, reason, "Nothing to fix here: check again in that slot.");
         } else {
             let fix = match name.as_str() {
                 "peers" => "The runbook says what to do, under DittoPeersLost and DittoAggregatorLost.",
@@ -125,7 +126,7 @@ fn works(findings: &mut Findings, service: &str, status: &Status, node_works: bo
             findings.skip(SECTION, what, "its node does not answer or has no new block: see \"chains\" below");
             continue;
         }
-        let fix = "It votes all the same. The runbook says what to do by check, under DittoNotStandingBy.";
+        let fix = "It still votes. The runbook says what to do by check, under DittoNotStandingBy.";
         findings.warn(SECTION, what, reason, fix);
     }
 }
@@ -176,7 +177,7 @@ fn bind(findings: &mut Findings, what: &str, at: SocketAddr, protocol: Protocol,
         Err(error) => {
             let fix = match error.kind() {
                 io::ErrorKind::AddrInUse => {
-                    "Stop what uses it (`ss -lntup` tells), or choose another port. If it is this service itself, which does not \
+                    "Stop what uses it (see `ss -lntup`), or choose another port. If it is this service itself, which does not \
                      answer, restart it, and start no second one."
                 }
                 io::ErrorKind::AddrNotAvailable => "The address is not this machine's: use 0.0.0.0, or one of its own.",
@@ -236,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_running_operator_cannot_do_is_a_failure_with_its_reason() {
+    fn a_failing_check_of_a_running_operator_is_reported_with_its_reason() {
         let check =
             |ready, reason: Option<&str>| CheckStatus { ready, reason: reason.map(str::to_owned), since_seconds: 9 };
         let why = "it signs for no slot before 900";
@@ -259,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_does_not_answer_is_one_fault_and_not_one_for_each_check_that_waits_for_it() {
+    fn an_unreachable_node_does_not_fail_the_checks_that_depend_on_it() {
         let check = |reason: &str| CheckStatus { ready: false, reason: Some(reason.to_owned()), since_seconds: 9 };
         let waiting =
             ["alone", "journal", "operator_set", "peers", "rules", "signer"].map(|name| (name, check("starting")));

@@ -37,7 +37,7 @@ pub fn show(findings: &[Finding], as_json: bool) -> bool {
     match (failed, warned) {
         (0, 0) => println!("{GOOD}all is well{GOOD:#}"),
         (0, warned) => println!("{WARNING}it can run; {warned} to look at{WARNING:#}"),
-        (failed, _) => println!("{BAD}{failed} to mend before it can run well{BAD:#}"),
+        (failed, _) => println!("{BAD}{failed} to fix before it can run well{BAD:#}"),
     }
     failed == 0
 }

@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_server_that_the_unit_closes_is_told_until_it_is_allowed() {
+    fn a_name_server_that_the_unit_blocks_is_reported_until_it_is_allowed() {
         let found = |resolvers, drop_ins| {
             let mut findings = Findings::default();
             judge(&mut findings, "ditto-operator", resolvers, drop_ins);

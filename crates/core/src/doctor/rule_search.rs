@@ -1,7 +1,7 @@
 //! Finds the rule in which this configuration differs from other nodes, from their network id alone.
 //!
-//! The id is a hash of all rules, so two nodes with different ones see only that they differ. But operators rarely invent a rule: one
-//! has a typing error, or lacks a line. So a rule is found by trying usual values until the id is the others'.
+//! The id is a hash of all rules, so two nodes with different ids see only that they differ. The usual cause is a
+//! typing error or a missing line, so the search tries common values until the id matches that of the other nodes.
 
 use ditto_protocol::contracts::TargetChain;
 use serde_json::{Value, json};
@@ -30,8 +30,8 @@ const NUMBERS: [&str; 14] = [
 /// Most rules that are tried together: each one doubles the attempts.
 const TOGETHER: usize = 10;
 
-/// The differences that explain the others' realm ([`NetworkConfig::realm`]); none if no usual value does. `suspects` are tried together
-/// first. It takes up to a second of processor time.
+/// The differences that explain the other nodes' realm ([`NetworkConfig::realm`]); empty if no common value does.
+/// `suspects` are tried together first. Takes up to a second of CPU time.
 #[must_use]
 pub fn explain(network: &NetworkConfig, target: &ChainConfig, suspects: &[Difference], realm: &str) -> Vec<Difference> {
     let own = Own { network, target: target.into() };
@@ -75,7 +75,7 @@ struct Own<'a> {
 }
 
 impl Own<'_> {
-    /// Whether this configuration would have the realm with the others' values.
+    /// Whether this configuration would have this realm after the differences are applied.
     fn has_with(&self, differences: &[Difference], realm: &str) -> bool {
         let mut target = self.target;
         let Ok(Value::Object(mut rules)) = serde_json::to_value(self.network) else { return false };
@@ -85,7 +85,7 @@ impl Own<'_> {
                 None => target.pin_lag_seconds = told.as_u64().unwrap_or(target.pin_lag_seconds),
             }
         }
-        // A number that does not fit its rule is none of the others' values.
+        // A number that is invalid for its rule cannot be the other nodes' value.
         serde_json::from_value::<NetworkConfig>(Value::Object(rules)).is_ok_and(|rules| rules.realm(target) == realm)
     }
 }
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn the_rule_is_found_whether_the_file_has_one_too_many_or_lacks_one() {
+    fn an_extra_or_missing_rule_is_found() {
         let suspect =
             |name: &str, found: u64, told: u64| Difference { key: name.into(), found: json!(found), told: json!(told) };
         let suspects =
@@ -123,7 +123,7 @@ mod tests {
         let ours = [("attempts", 5), ("ranks", 4), ("batch_tasks", 64)];
         let one = |name: &str, found: u64, told: u64| (format!("network.{name}"), json!(found), json!(told));
         assert_eq!(found(&ours, &[("ranks", 4)], &suspects), [one("attempts", 5, 3), one("batch_tasks", 64, 32)]);
-        assert_eq!(found(&[], &[("attempts", 7)], &[]), [one("attempts", 3, 7)], "the file lacks it");
+        assert_eq!(found(&[], &[("attempts", 7)], &[]), [one("attempts", 3, 7)], "the file omits it");
         assert_eq!(found(&[], &[("verification_gas", 150_000)], &[]), [one("verification_gas", 100_000, 150_000)]);
     }
 }

@@ -11,8 +11,8 @@ use clap::{Args, Subcommand, ValueEnum};
 use zeroize::Zeroizing;
 
 use super::{
-    Cost, FileError, Kept, KeyKind, KeystoreError, MAX_BYTES, PasswordError, PasswordSource, SecretError, SecretSource,
-    describe, generate, open, public_of, replace, seal, write_new,
+    Cost, FileError, KeyKind, KeystoreError, MAX_BYTES, PasswordError, PasswordSource, SecretError, SecretSource,
+    SecretStorage, describe, generate, open, public_of, replace, seal, write_new,
 };
 use crate::exposed::shown;
 use crate::secret::Secret;
@@ -25,7 +25,7 @@ pub enum KeystoreCommand {
     Generate(GenerateOptions),
     /// Put an existing key into a keystore. Asks for the key, or reads it from a file
     Import(ImportOptions),
-    /// Print a keystore's private key, or write it to a file. Whoever has the key can act for you
+    /// Print a keystore's private key, or write it to a file. Anyone with the key can act for you
     Export(ExportOptions),
     /// Change a keystore's password
     Password(PasswordOptions),
@@ -181,7 +181,7 @@ impl CostFlag {
 /// Runs the command.
 ///
 /// # Errors
-/// What is missing or wrong.
+/// When an input is missing or invalid.
 pub fn act(command: &KeystoreCommand) -> Result<(), CommandError> {
     match command {
         KeystoreCommand::Generate(options) => {
@@ -226,7 +226,7 @@ fn import(options: &ImportOptions) -> Result<(), CommandError> {
     };
     keep(&options.file, kind, &secret, &options.password, &options.cost)?;
     if let Some(from) = &options.from {
-        let what = if source(from).kept() == Some(Kept::Keystore) { "The key" } else { "The unencrypted key" };
+        let what = if source(from).kept() == Some(SecretStorage::Keystore) { "The key" } else { "The unencrypted key" };
         println!("{what} is still in {}: remove it when you have tried the keystore.", shown(from));
     }
     Ok(())
@@ -255,7 +255,7 @@ fn export(options: &ExportOptions) -> Result<(), CommandError> {
             println!("the {kind} key of {} is in {}, unencrypted", public_of(kind, &secret)?, shown(out));
         }
         None => {
-            eprintln!("The private key of {}: whoever sees it can act for you.", public_of(kind, &secret)?);
+            eprintln!("The private key of {}: anyone who sees it can act for you.", public_of(kind, &secret)?);
             println!("{}", *text);
         }
     }

@@ -1,5 +1,5 @@
-//! Writes key files atomically, readable only by their owner, and never over an existing file. What root writes belongs to
-//! the owner of the directory ([`ditto_runtime::owner`]).
+//! Writes key files atomically, readable only by their owner, and never over an existing file. Files that root writes
+//! belong to the owner of the directory ([`ditto_runtime::owner`]).
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
@@ -13,7 +13,7 @@ use ditto_runtime::owner;
 #[derive(Debug, thiserror::Error)]
 pub enum FileError {
     /// The path exists already.
-    #[error("{} is there already and is not written over; move it away, or choose another place", shown(.0))]
+    #[error("{} is there already and is not overwritten; move it away, or choose another path", shown(.0))]
     Exists(PathBuf),
     /// The file cannot be written.
     #[error("cannot write {}: {cause}", shown(path))]
@@ -86,7 +86,7 @@ mod tests {
     use std::os::unix::fs::PermissionsExt;
 
     #[test]
-    fn a_key_file_is_its_owner_s_and_is_never_written_over() {
+    fn a_key_file_is_private_and_never_overwritten() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("keys/one.json");
         write_new(&path, b"first").unwrap();

@@ -56,7 +56,7 @@ pub(super) fn derive(
 ) -> Result<Zeroizing<[u8; DERIVED]>, KeystoreError> {
     let number = |name: &str| {
         let found = parameters.get(name).and_then(Value::as_u64);
-        found.ok_or_else(|| KeystoreError::Malformed(format!("its `{name}` is missing, or no whole number")))
+        found.ok_or_else(|| KeystoreError::Malformed(format!("its `{name}` is missing, or not a whole number")))
     };
     let text = |name: &str| {
         let found = parameters.get(name).and_then(Value::as_str);
@@ -71,14 +71,14 @@ pub(super) fn derive(
         "scrypt" => {
             let (n, r, p) = (number("n")?, number("r")?, number("p")?);
             if !n.is_power_of_two() || n < 2 || r == 0 || p == 0 {
-                return unsupported("scrypt parameters are none");
+                return unsupported("scrypt parameters are invalid");
             }
             let memory = n.checked_mul(r).and_then(|product| product.checked_mul(128));
             let work = n.checked_mul(r).and_then(|product| product.checked_mul(p));
             if memory.is_none_or(|memory| memory > MAX_MEMORY) || work.is_none_or(|work| work > MAX_WORK) {
                 return unsupported("scrypt parameters would take more memory or time than any honest keystore");
             }
-            let too_large = || KeystoreError::Unsupported("scrypt parameters are none".into());
+            let too_large = || KeystoreError::Unsupported("scrypt parameters are invalid".into());
             let r = u32::try_from(r).map_err(|_| too_large())?;
             let p = u32::try_from(p).map_err(|_| too_large())?;
             // A power of two below 2^64 has a logarithm below 64.
@@ -90,7 +90,7 @@ pub(super) fn derive(
             }
             let iterations = u32::try_from(number("c")?).ok().filter(|count| (1..=MAX_ITERATIONS).contains(count));
             let Some(iterations) = iterations else {
-                return unsupported("PBKDF2 iterations are none, or more than any honest keystore has");
+                return unsupported("PBKDF2 iterations are zero, or more than any honest keystore has");
             };
             let mut key = Zeroizing::new([0; DERIVED]);
             pbkdf2::pbkdf2_hmac::<Sha256>(password, &salt, iterations, key.as_mut_slice());
@@ -107,7 +107,7 @@ fn scrypt_key(
     r: u32,
     p: u32,
 ) -> Result<Zeroizing<[u8; DERIVED]>, KeystoreError> {
-    let wrong = |_| KeystoreError::Unsupported("scrypt parameters are none".into());
+    let wrong = |_| KeystoreError::Unsupported("scrypt parameters are invalid".into());
     let parameters = scrypt::Params::new(log_n, r, p).map_err(wrong)?;
     let mut key = Zeroizing::new([0; DERIVED]);
     scrypt::scrypt(password, salt, &parameters, key.as_mut_slice())

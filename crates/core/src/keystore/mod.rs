@@ -29,7 +29,11 @@ use zeroize::Zeroizing;
 pub use file::{FileError, replace, write_new, write_new_when};
 pub use kdf::Cost;
 pub use password::{Password, PasswordError, PasswordSource};
-pub use source::{Kept, SecretError, SecretSource};
+pub use source::{SecretError, SecretSource, SecretStorage};
+
+// Released names.
+#[doc(hidden)]
+pub use source::SecretStorage as Kept;
 
 use crate::secret::Secret;
 
@@ -90,7 +94,7 @@ pub enum KeystoreError {
     NotAKey(KeyKind),
 }
 
-/// What a keystore shows without its password.
+/// The fields of a keystore that can be read without its password.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Described {
     /// Curve of its key.

@@ -16,7 +16,7 @@ use super::{SecretError, SecretSource};
 /// The credential that systemd passes to the service: `LoadCredential=keystore-password:…`.
 pub const CREDENTIAL: &str = "keystore-password";
 /// Shorter passwords can be guessed, however much work each guess costs.
-const LEAST: usize = 8;
+const MIN_LENGTH: usize = 8;
 
 /// A password.
 #[derive(Clone)]
@@ -50,7 +50,7 @@ pub enum PasswordError {
     #[error("the two passwords are not the same")]
     Differ,
     /// Too short for a new keystore.
-    #[error("the password has {0} characters; choose at least {LEAST}")]
+    #[error("the password has {0} characters; choose at least {MIN_LENGTH}")]
     Short(usize),
 }
 
@@ -137,7 +137,7 @@ impl PasswordSource {
             }
         };
         match password.0.chars().count() {
-            length if length < LEAST => Err(PasswordError::Short(length)),
+            length if length < MIN_LENGTH => Err(PasswordError::Short(length)),
             _ => Ok(password),
         }
     }

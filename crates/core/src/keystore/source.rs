@@ -1,7 +1,7 @@
 //! Reads secrets from keystores, files or the environment.
 //!
-//! A configuration never contains a secret, only its place ([`SecretSource`]). Flags cannot contain one either,
-//! because process arguments are public. Errors name the field, the place and the fix, never the content.
+//! A configuration never contains a secret, only its location ([`SecretSource`]). Flags cannot contain one either,
+//! because process arguments are public. Errors name the field, the location and the fix, never the content.
 
 use std::fs::File;
 use std::io::Read;
@@ -23,10 +23,10 @@ const MAX_BYTES: u64 = 64 * 1024;
 
 /// The field of a file with a password, in errors.
 pub(super) const PASSWORD: &str = "password file";
-/// Stands for what may be a secret that was typed in the place of its name.
+/// Replaces text that may be a secret typed in place of its name.
 const NOT_SHOWN: &str = "[not shown, as it may be the secret itself]";
 
-/// The place of a secret. If both are given and the environment variable is set, it has priority over the file.
+/// The location of a secret. If both are given and the environment variable is set, it has priority over the file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct SecretSource {
@@ -44,7 +44,7 @@ pub struct SecretSource {
 
 /// How a secret is stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kept {
+pub enum SecretStorage {
     /// In a keystore, encrypted with a password.
     Keystore,
     /// Unencrypted in a file.
@@ -56,19 +56,19 @@ pub enum Kept {
 /// Why a secret cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum SecretError {
-    /// The configuration names no place.
+    /// The configuration names no location.
     #[error(
         "`{field}` is not set: give `{field}.file` (a path) or `{field}.env` (the name of an environment variable)"
     )]
     NoSource { field: String },
-    /// The key itself is in the configuration, instead of its place.
+    /// The key itself is in the configuration, instead of its location.
     #[error(
-        "`{field}`: what looks like a private key stands where the name of {place} belongs. Whoever saw this configuration or command \
+        "`{field}`: what looks like a private key stands where the name of {place} belongs. Anyone who saw this configuration or command \
          line has it: treat it as exposed, and make a new one (`generate`, `keys generate`)"
     )]
     KeyItself {
         field: String,
-        /// What the field should name.
+        /// The kind of location that the field should name.
         place: &'static str,
     },
     /// The variable is not set, and there is no file.
@@ -149,7 +149,7 @@ pub enum SecretError {
     NotAKey {
         field: String,
         place: String,
-        /// What is wrong, without the content.
+        /// The problem, without the content.
         found: &'static str,
     },
 }
@@ -173,13 +173,13 @@ impl SecretSource {
         Self { env: Some(name.into()), file: Some(path.into()), ..Self::default() }
     }
 
-    /// Whether a place is configured.
+    /// Whether a location is configured.
     #[must_use]
     pub fn is_set(&self) -> bool {
         self.env.is_some() || self.file.is_some()
     }
 
-    /// Whether one of these places exists. Its content may still be invalid.
+    /// Whether one of these locations exists. Its content may still be invalid.
     #[must_use]
     pub fn is_there(&self) -> bool {
         self.env.as_ref().is_some_and(|name| std::env::var_os(name).is_some())
@@ -189,7 +189,7 @@ impl SecretSource {
     /// Reads a 32-byte key from a keystore, or in hexadecimal. Errors name `field`, the configuration key.
     ///
     /// # Errors
-    /// Names the field, the place and the fix.
+    /// Names the field, the location and the fix.
     pub fn load(&self, field: &str) -> Result<Secret, SecretError> {
         self.open(field).map(|(_place, _kind, secret)| secret)
     }
@@ -210,7 +210,7 @@ impl SecretSource {
         }
     }
 
-    /// Returns the place of the secret, the curve that a keystore states, and the secret.
+    /// Returns the location of the secret, the curve that a keystore states, and the secret.
     fn open(&self, field: &str) -> Result<(String, Option<KeyKind>, Secret), SecretError> {
         let (place, text) = self.read(field)?;
         if !is_keystore(&text) {
@@ -245,18 +245,18 @@ impl SecretSource {
 
     /// How the secret is stored; `None` when the file cannot be read.
     #[must_use]
-    pub fn kept(&self) -> Option<Kept> {
+    pub fn kept(&self) -> Option<SecretStorage> {
         if self.env.as_ref().is_some_and(|name| std::env::var_os(name).is_some()) {
-            return Some(Kept::Environment);
+            return Some(SecretStorage::Environment);
         }
         let text = self.read_file(String::new, self.file.as_ref()?).ok()?;
-        Some(if is_keystore(&text) { Kept::Keystore } else { Kept::Bare })
+        Some(if is_keystore(&text) { SecretStorage::Keystore } else { SecretStorage::Bare })
     }
 
     /// Reads any secret text, such as a password, without surrounding white space.
     ///
     /// # Errors
-    /// Names the field, the place and the fix.
+    /// Names the field, the location and the fix.
     pub fn load_text(&self, field: &str) -> Result<Zeroizing<String>, SecretError> {
         self.read(field).map(|(_place, text)| text)
     }
@@ -303,7 +303,7 @@ impl SecretSource {
     fn read_file(&self, field: impl Fn() -> String, path: &Path) -> Result<Zeroizing<String>, SecretError> {
         let failed = |cause| SecretError::File { field: field(), path: path.to_owned(), cause };
         let file = File::open(path).map_err(failed)?;
-        // Checked on the opened file, so that nobody can replace it in between.
+        // Checked on the opened file, so that it cannot be replaced in between.
         let mode = file.metadata().map_err(failed)?.permissions().mode() & 0o777;
         if mode & 0o077 != 0 && !self.allow_exposed_file && !is_credential(path) {
             return Err(SecretError::Exposed { field: field(), path: path.to_owned(), mode });
@@ -331,11 +331,11 @@ fn password_file(path: &Path) -> String {
 }
 
 /// Warns in the log. Commands without a log print the warning to the terminal.
-fn warn(told: &str) {
+fn warn(message: &str) {
     if get_default(|log| log.is::<NoSubscriber>()) {
-        eprintln!("warning: {told}");
+        eprintln!("warning: {message}");
     } else {
-        tracing::warn!("{told}");
+        tracing::warn!("{message}");
     }
 }
 
@@ -400,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn it_prints_as_redacted() {
+    fn a_secret_prints_as_redacted() {
         let (_dir, source) = file(KEY, 0o400);
         let secret = source.load("keys.consensus").unwrap();
         assert_eq!(format!("{secret} {secret:?} {secret:#?}"), "[redacted] [redacted] [redacted]");
@@ -418,7 +418,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_name_field_and_place_and_never_the_content() {
+    fn errors_name_field_and_location_and_never_the_content() {
         for content in ["", "deadbeef", &KEY.replace('d', "Z"), &format!("{KEY}00"), "\u{fffd}ä", &"7".repeat(70_000)]
         {
             let (_dir, source) = file(content, 0o600);
@@ -464,7 +464,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_missing_is_named() {
+    fn a_missing_source_is_named() {
         let error = SecretSource::default().load("keys.signer").unwrap_err().to_string();
         assert!(error.contains("`keys.signer.file`"), "{error}");
         let error = SecretSource::env("DITTO_TEST_SURELY_UNSET").load("keys.signer").unwrap_err().to_string();
@@ -490,15 +490,18 @@ mod tests {
     }
 
     #[test]
-    fn what_may_be_the_secret_itself_is_not_shown() {
-        let told = |source: SecretSource| source.load("keys.signer").unwrap_err().to_string();
+    fn a_name_that_may_be_the_secret_itself_is_not_shown() {
+        let message = |source: SecretSource| source.load("keys.signer").unwrap_err().to_string();
         let password = "hunter2-my-password";
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), r#"{"version":3,"crypto":{}}"#).unwrap();
         let source = SecretSource { password_file: Some(password.into()), ..SecretSource::file(file.path()) };
-        for told in [told(source), told(SecretSource::env(password))] {
-            assert!(told.contains("keys.signer") && told.contains(NOT_SHOWN) && !told.contains(password), "{told}");
+        for message in [message(source), message(SecretSource::env(password))] {
+            assert!(
+                message.contains("keys.signer") && message.contains(NOT_SHOWN) && !message.contains(password),
+                "{message}"
+            );
         }
-        assert!(told(SecretSource::env("SIGNER_KEY_2")).contains("SIGNER_KEY_2"));
+        assert!(message(SecretSource::env("SIGNER_KEY_2")).contains("SIGNER_KEY_2"));
     }
 }

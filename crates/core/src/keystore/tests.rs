@@ -67,7 +67,7 @@ fn the_formats_published_vectors_open() {
 }
 
 #[test]
-fn what_is_sealed_opens_with_its_password_alone() {
+fn a_keystore_opens_only_with_its_password() {
     let password = Password::new("correct horse");
     for kind in [KeyKind::Ecdsa, KeyKind::Bls] {
         let secret = generate(kind).unwrap();
@@ -92,7 +92,7 @@ fn changed(json: &str, path: &str, value: Value) -> String {
 }
 
 #[test]
-fn a_keystore_that_asks_for_too_much_is_refused_before_it_gets_it() {
+fn excessive_kdf_parameters_are_refused_before_derivation() {
     let password = Password::new("x");
     for (path, value) in [
         ("/crypto/kdfparams/n", json!(1_u64 << 40)),
@@ -121,7 +121,7 @@ fn a_keystore_that_asks_for_too_much_is_refused_before_it_gets_it() {
 }
 
 #[test]
-fn a_key_that_is_not_the_one_it_says_is_refused() {
+fn a_key_that_does_not_match_the_stated_one_is_refused() {
     let password = Password::new("correct horse");
     for (kind, path, length) in [(KeyKind::Ecdsa, "/address", 40), (KeyKind::Bls, "/pubkey", 192)] {
         let json = seal(kind, &generate(kind).unwrap(), &password, Cost::Light).unwrap();
@@ -138,7 +138,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(256))]
 
     #[test]
-    fn arbitrary_text_is_no_keystore(text: String) {
+    fn arbitrary_text_is_not_a_keystore(text: String) {
         let _refused = open(&text, &Password::new("x")).is_err();
     }
 

@@ -1,7 +1,7 @@
 //! Free space on the disks with the service's state. Without any, an operator signs nothing and an aggregator submits nothing.
 //!
-//! The history may be on another disk than the journal, so the directories in `state_dir` count, too. The one with the least
-//! room is the one that is told.
+//! The history may be on another disk than the journal, so the directories in `state_dir` count, too. The one with the
+//! least free space is reported.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -22,8 +22,8 @@ const FREE: &str = "ditto_disk_free_bytes";
 pub const LITTLE: u64 = 256 << 20;
 /// With less, not even one group of changes is certain to fit.
 const FULL: u64 = 1 << 20;
-/// Pause between two looks.
-const LOOK: Duration = Duration::from_secs(2);
+/// Interval between two measurements.
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 static STATE_DIR: Mutex<Option<PathBuf>> = Mutex::new(None);
 
@@ -43,32 +43,32 @@ pub(super) fn describe() {
 /// Sets the metric, if a directory is set and exists.
 #[allow(clippy::cast_precision_loss)] // half of nine petabytes is as good
 pub(super) fn measure() {
-    if let Some(room) = Room::now() {
+    if let Some(room) = FreeSpace::now() {
         gauge!(FREE).set(room.free as f64);
     }
 }
 
 /// Reports to `check`, until `stop`.
 pub fn follow(check: Check, stop: CancellationToken) {
-    Room::tell(&check);
+    FreeSpace::report(&check);
     tokio::spawn(async move {
         loop {
             tokio::select! {
                 () = stop.cancelled() => return,
-                () = tokio::time::sleep(LOOK) => Room::tell(&check),
+                () = tokio::time::sleep(POLL_INTERVAL) => FreeSpace::report(&check),
             }
         }
     });
 }
 
-/// Waits while the disk is full, because then no store opens. Meanwhile health and status say so, with what is known of this
-/// process; otherwise it would end and start again and again, and nobody could ask it.
+/// Waits while the disk is full, because then no store opens. Meanwhile the health and status routes report the cause
+/// and the `known` status. Otherwise the process would be in a restart loop, and could not be queried.
 ///
 /// # Errors
-/// When it cannot listen for these questions.
-pub async fn wait_for_room(config: &TelemetryConfig, metrics: &Metrics, known: Status) -> Result<(), TelemetryError> {
-    let Some(room) = Room::now().filter(Room::is_full) else { return Ok(()) };
-    tracing::error!("waiting: {}", room.told());
+/// When the telemetry server cannot listen.
+pub async fn wait_for_space(config: &TelemetryConfig, metrics: &Metrics, known: Status) -> Result<(), TelemetryError> {
+    let Some(room) = FreeSpace::now().filter(FreeSpace::is_full) else { return Ok(()) };
+    tracing::error!("waiting: {}", room.message());
     let (readiness, stop) = (Readiness::new(), CancellationToken::new());
     let _stops = stop.clone().drop_guard();
     follow(readiness.check("disk"), stop.clone());
@@ -81,25 +81,25 @@ pub async fn wait_for_room(config: &TelemetryConfig, metrics: &Metrics, known: S
     };
     let serving = serve(config, metrics.clone(), readiness.clone(), Arc::new(status)).await?;
     supervisor::up(readiness, stop);
-    while Room::now().is_some_and(|room| room.is_full()) {
-        tokio::time::sleep(LOOK).await;
+    while FreeSpace::now().is_some_and(|room| room.is_full()) {
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     serving.shutdown().await;
     Ok(())
 }
 
-/// The directory with the least room.
-struct Room {
+/// The directory with the least free space.
+struct FreeSpace {
     path: PathBuf,
     free: u64,
 }
 
-impl Room {
+impl FreeSpace {
     /// `None` if no directory is set, or nothing is known of its disk.
     fn now() -> Option<Self> {
         let state_dir = STATE_DIR.lock().clone()?;
         Self::least(&state_dir, |path| {
-            // Some file systems do not tell their size.
+            // Some file systems do not report their size.
             let found = statvfs(path).ok().filter(|found| found.f_blocks > 0)?;
             Some(found.f_bavail.saturating_mul(found.f_frsize))
         })
@@ -117,15 +117,15 @@ impl Room {
         self.free < FULL
     }
 
-    fn tell(check: &Check) {
+    fn report(check: &Check) {
         match Self::now() {
-            Some(room) if room.is_full() => check.not_ready(room.told()),
-            Some(room) if room.free < LITTLE => check.warn(room.told()),
+            Some(room) if room.is_full() => check.not_ready(room.message()),
+            Some(room) if room.free < LITTLE => check.warn(room.message()),
             Some(_) | None => check.ready(),
         }
     }
 
-    fn told(&self) -> String {
+    fn message(&self) -> String {
         let Self { path, free } = self;
         let (path, state) = (path.display(), if self.is_full() { "is full" } else { "gets full" });
         let free = if self.is_full() { format!("{} KiB", free >> 10) } else { format!("{} MiB", free >> 20) };
@@ -140,16 +140,16 @@ mod tests {
     use crate::telemetry::measured;
 
     #[test]
-    fn the_room_of_the_state_s_disk_is_scraped() {
+    fn the_free_space_of_the_state_disk_is_exported() {
         watch(Path::new("/"));
         assert!(measured("ditto_disk_free_bytes", &[]) > 0.0);
     }
 
     #[test]
-    fn a_disk_is_told_with_its_path_and_what_is_free() {
-        let told = |free| Room { path: "/var/lib/x".into(), free }.told();
-        assert!(told(200 << 20).starts_with("the disk of /var/lib/x gets full: 200 MiB are free. Make room"));
-        assert!(told(12 << 10).starts_with("the disk of /var/lib/x is full: 12 KiB are free"));
+    fn a_disk_is_reported_with_its_path_and_free_space() {
+        let message = |free| FreeSpace { path: "/var/lib/x".into(), free }.message();
+        assert!(message(200 << 20).starts_with("the disk of /var/lib/x gets full: 200 MiB are free. Make room"));
+        assert!(message(12 << 10).starts_with("the disk of /var/lib/x is full: 12 KiB are free"));
     }
 
     #[test]
@@ -159,9 +159,13 @@ mod tests {
         fs::create_dir(&history).unwrap();
         fs::write(state_dir.path().join("journal.redb"), "").unwrap();
         let least =
-            |of_history| Room::least(state_dir.path(), |path| Some(if path == history { of_history } else { 9 }));
+            |of_history| FreeSpace::least(state_dir.path(), |path| Some(if path == history { of_history } else { 9 }));
         assert_eq!(least(9).unwrap().path, state_dir.path());
         assert_eq!(least(8).unwrap().path, history);
-        assert!(Room::least(state_dir.path(), |_| None).is_none());
+        assert!(FreeSpace::least(state_dir.path(), |_| None).is_none());
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use wait_for_space as wait_for_room;

@@ -56,14 +56,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_kernel_tells_or_says_that_it_does_not() {
+    fn the_kernel_returns_its_clock_state_or_an_error() {
         if let Ok(clock) = KernelClock::read() {
             assert!(!clock.synchronised || clock.max_error_us < 60_000_000, "{clock:?}");
         }
     }
 
     #[test]
-    fn what_the_kernel_tells_is_what_is_scraped() {
+    fn the_metrics_match_the_kernel_clock_state() {
         use crate::telemetry::measured;
         let Ok(before) = KernelClock::read() else { return };
         let (kept, error) = (measured("ditto_clock_synchronised", &[]), measured("ditto_clock_max_error_seconds", &[]));

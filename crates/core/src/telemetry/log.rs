@@ -27,7 +27,7 @@ impl Log {
         (self.0)(filter).map_err(TelemetryError::FilterChange)
     }
 
-    /// Of a process without a log.
+    /// A handle for a process without a log.
     #[cfg(test)]
     pub(super) fn none() -> Self {
         Self(Arc::new(|_| Ok(())))

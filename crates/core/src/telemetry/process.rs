@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_process_uses_is_seen_at_the_next_scrape() {
+    fn resource_usage_is_updated_at_each_scrape() {
         let used = |name| crate::telemetry::measured(name, &[]);
         let before = used("process_cpu_seconds_total");
         // Two clock ticks of a hundredth of a second, however long they take.

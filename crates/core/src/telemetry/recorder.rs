@@ -107,7 +107,7 @@ impl Metrics {
     }
 
     /// Sorts the collected values of histograms into their buckets. Otherwise they use more and more memory until
-    /// somebody reads the metrics.
+    /// the metrics are scraped.
     pub(super) fn upkeep(&self) {
         self.0.run_upkeep();
     }

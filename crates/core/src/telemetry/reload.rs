@@ -1,5 +1,5 @@
-//! SIGHUP: reads the configuration again, and applies what can change in a running process. What it refused is told until a
-//! later reload, because the next start would fail, or run with other values than this process.
+//! SIGHUP: reloads the configuration, and applies the values that can change at run time. Refused changes are reported
+//! until a later reload, because the next start would fail, or run with other values than this process.
 
 use std::collections::BTreeMap;
 
@@ -19,18 +19,18 @@ const FILTER: &str = "telemetry.log.filter";
 
 type Chains = BTreeMap<u64, ChainConfig>;
 
-/// What the last reload left as it was. A process has one configuration.
-static LEFT: Mutex<Left> = Mutex::new(Left { told: None, check: None });
+/// The changes that the last reload did not apply. A process has one configuration.
+static UNAPPLIED: Mutex<Unapplied> = Mutex::new(Unapplied { message: None, check: None });
 
-struct Left {
-    told: Option<String>,
+struct Unapplied {
+    message: Option<String>,
     check: Option<Check>,
 }
 
-impl Left {
-    fn tell(&self) {
-        match (&self.check, &self.told) {
-            (Some(check), Some(told)) => check.warn(told.clone()),
+impl Unapplied {
+    fn report(&self) {
+        match (&self.check, &self.message) {
+            (Some(check), Some(message)) => check.warn(message.clone()),
             (Some(check), None) => check.ready(),
             (None, _) => {}
         }
@@ -39,14 +39,14 @@ impl Left {
 
 /// Reports to `check` whether the configuration in the file is the one in force.
 pub fn report_to(check: Check) {
-    let mut left = left();
-    left.check = Some(check);
-    left.tell();
+    let mut unapplied = unapplied();
+    unapplied.check = Some(check);
+    unapplied.report();
 }
 
-fn left() -> MutexGuard<'static, Left> {
+fn unapplied() -> MutexGuard<'static, Unapplied> {
     // Each update is a single assignment, so a panic elsewhere leaves no partial state.
-    LEFT.lock()
+    UNAPPLIED.lock()
 }
 
 /// The configuration in force, for comparison with a new one.
@@ -71,7 +71,7 @@ impl InForce {
         self.clients.clone()
     }
 
-    /// Reads the configuration again with `load`, applies what can change, and logs the result for every changed
+    /// Reads the configuration again with `load`, applies the reloadable values, and logs the result for every changed
     /// key. An invalid configuration changes nothing. Waits for new endpoints to answer.
     pub async fn reload<C: Serialize, E: std::fmt::Display>(
         &mut self,
@@ -81,43 +81,45 @@ impl InForce {
         self.reload_with(load, of, |_| Vec::new()).await;
     }
 
-    /// Like [`Self::reload`]. `lacking` says what else the next start would need and not find, such as the files of
-    /// keys, which the running process does not read again.
+    /// Like [`Self::reload`]. `missing` lists anything else that the next start would need and not find, such as key
+    /// files, which the running process does not read again.
     pub async fn reload_with<C: Serialize, E: std::fmt::Display>(
         &mut self,
         load: impl FnOnce() -> Result<C, E>,
         of: impl FnOnce(&C) -> (&LogConfig, &Chains),
-        lacking: impl FnOnce(&C) -> Vec<String>,
+        missing: impl FnOnce(&C) -> Vec<String>,
     ) {
         supervisor::reloading();
-        let (refused, lacking) = match load() {
+        let (refused, missing) = match load() {
             Err(error) => {
                 tracing::error!(%error, "invalid configuration; nothing changed");
-                let told = format!("{error}. The one that was read before is in force, and the next start would fail");
-                (vec![told], Vec::new())
+                let message =
+                    format!("{error}. The one that was read before is in force, and the next start would fail");
+                (vec![message], Vec::new())
             }
             Ok(config) => {
                 let (log, chains) = of(&config);
-                (self.take(&shown(&config), chains, &log.filter).await, lacking(&config))
+                (self.take(&shown(&config), chains, &log.filter).await, missing(&config))
             }
         };
-        for reason in &lacking {
+        for reason in &missing {
             tracing::error!(reason, "the next start would fail");
         }
-        let told = [("refused at the last reload", refused), ("the next start would fail", lacking)];
-        let told = told.iter().filter(|(_, reasons)| !reasons.is_empty());
-        let told: Vec<String> = told.map(|(what, reasons)| format!("{what}: {}", reasons.join("; "))).collect();
-        let told = (!told.is_empty()).then(|| told.join(". "));
-        let mut left = left();
+        let message = [("refused at the last reload", refused), ("the next start would fail", missing)];
+        let message = message.iter().filter(|(_, reasons)| !reasons.is_empty());
+        let message: Vec<String> = message.map(|(what, reasons)| format!("{what}: {}", reasons.join("; "))).collect();
+        let message = (!message.is_empty()).then(|| message.join(". "));
+        let mut unapplied = unapplied();
         // In one line: messages about a file have several.
-        left.told =
-            told.map(|told| exposed::without_keys(&told.split_whitespace().collect::<Vec<_>>().join(" ")).into_owned());
-        left.tell();
-        drop(left);
+        unapplied.message = message.map(|message| {
+            exposed::without_keys(&message.split_whitespace().collect::<Vec<_>>().join(" ")).into_owned()
+        });
+        unapplied.report();
+        drop(unapplied);
         supervisor::reloaded();
     }
 
-    /// Returns what stays as it was, by key, with the reason and the value in force.
+    /// Returns the refused changes, by key, with the reason and the value in force.
     async fn take(&mut self, new: &Value, chains: &Chains, filter: &str) -> Vec<String> {
         let mut waiting = changes(&self.shown, new);
         let mut changed = !waiting.is_empty();
@@ -220,11 +222,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_a_reload_refuses_is_told_with_what_is_in_force_until_it_is_mended() {
+    async fn a_refused_change_is_reported_with_the_value_in_force_until_it_is_fixed() {
         let readiness = Readiness::new();
         report_to(readiness.check("configuration"));
-        let told = || readiness.report().checks["configuration"].reason.clone();
-        assert_eq!((readiness.is_ready(), told()), (true, None));
+        let message = || readiness.report().checks["configuration"].reason.clone();
+        assert_eq!((readiness.is_ready(), message()), (true, None));
 
         // Nothing answers at either port.
         let before = config(2, "http://127.0.0.1:1/");
@@ -232,20 +234,20 @@ mod tests {
         in_force.clients().start(1, &before.chains[&1]).unwrap();
 
         in_force.reload(|| Err::<Config, _>("`slots`\nis no number"), |config| (&config.log, &config.chains)).await;
-        let said = told().unwrap();
+        let said = message().unwrap();
         assert!(said.contains("`slots` is no number") && said.contains("in force") && readiness.is_ready(), "{said}");
 
         let after = || Ok::<_, String>(config(3, "http://127.0.0.1:2/"));
         in_force.reload(after, |config| (&config.log, &config.chains)).await;
-        let said = told().unwrap();
+        let said = message().unwrap();
         for part in ["`slots`: it needs a restart; 2 is in force", "`chains.1.rpc`: ", "127.0.0.1:1"] {
             assert!(said.contains(part), "no {part:?} in {said}");
         }
         let same = || Ok::<_, String>(config(2, "http://127.0.0.1:1/"));
         let gone = |_: &Config| vec!["`keys.consensus`: there is no file".to_owned()];
         in_force.reload_with(same, |config| (&config.log, &config.chains), gone).await;
-        assert_eq!(told().unwrap(), "the next start would fail: `keys.consensus`: there is no file");
+        assert_eq!(message().unwrap(), "the next start would fail: `keys.consensus`: there is no file");
         in_force.reload(|| Ok::<_, String>(before), |config| (&config.log, &config.chains)).await;
-        assert_eq!(told(), None);
+        assert_eq!(message(), None);
     }
 }

@@ -24,8 +24,8 @@ pub struct Status {
     pub ready: bool,
     /// The readiness checks by name, with a reason where one fails.
     pub checks: BTreeMap<String, CheckStatus>,
-    /// What an operator still needs to act as standby for the aggregator; empty if it is no standby. It can vote
-    /// without.
+    /// The readiness checks of an operator's standby for the aggregator; empty if it is not a standby. Voting does not
+    /// depend on them.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub standby: BTreeMap<String, CheckStatus>,
     pub network: String,
@@ -76,7 +76,7 @@ pub struct Status {
     /// How this operator follows the stake on L1, if it certifies operator sets.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stake: Option<StakeStatus>,
-    /// What this operator earned, if the network pays operators.
+    /// This operator's earnings, if the network pays operators.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub income: Option<IncomeStatus>,
     /// The executor of vaults' workflows, if this operator runs one.
@@ -179,7 +179,7 @@ pub struct StakeStatus {
     pub refusable_convictions: u64,
     /// Final convictions for which L1 has not slashed yet.
     pub unslashed_convictions: u64,
-    /// This operator is convicted, or barred on L1: its votes count nothing.
+    /// This operator is convicted, or barred on L1: its votes do not count.
     pub convicted: bool,
     /// Why it signed nothing in the last round.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -192,9 +192,9 @@ pub struct StakeStatus {
 pub struct IncomeStatus {
     /// The account that earns: the operator's controller.
     pub account: String,
-    /// Everything since the beginning.
+    /// Total earnings.
     pub earned_wei: String,
-    /// What was not paid yet: `ditto-operator rewards claim` has it paid.
+    /// The unpaid part, which `ditto-operator rewards claim` claims.
     pub claimable_wei: String,
     /// The last certified epoch; 0 before the first.
     pub epoch: u64,
@@ -207,7 +207,7 @@ pub struct IncomeStatus {
     pub funded_epochs: Option<u64>,
 }
 
-/// What an executor does at a `DittoEntryPoint`, and did since `since`.
+/// An executor's state at a `DittoEntryPoint`, and its activity since `since`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ExecutorStatus {
@@ -229,16 +229,16 @@ pub struct ExecutorStatus {
     /// Block of the last success.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_run: Option<u64>,
-    /// Own turns that are over.
+    /// This executor's completed turns.
     pub turns: u64,
-    /// Those in which something was due, or could not be found out, and nothing was sent.
+    /// Turns without a transaction, although a workflow was due or could not be checked.
     pub missed_turns: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_missed: Option<MissedTurn>,
 }
 
 impl ExecutorStatus {
-    /// Whether it has had a part at its entry point. If it has none now, it left.
+    /// Whether the executor has ever been active at its entry point. If it is not now, it has left.
     #[must_use]
     pub fn took_part(&self) -> bool {
         self.transactions > 0 || self.turns > 0
@@ -254,7 +254,7 @@ pub struct MissedTurn {
     pub slot: u64,
     /// When it was over, in Unix seconds.
     pub at: u64,
-    /// Why, and what helps.
+    /// The reason and the suggested fix.
     pub reason: String,
 }
 

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use super::Readiness;
 
 /// How often the status line is updated.
-const LOOK: Duration = Duration::from_secs(2);
+const STATUS_INTERVAL: Duration = Duration::from_secs(2);
 /// Whether [`up`] was called: a reload before that must not report readiness.
 static UP: AtomicBool = AtomicBool::new(false);
 
@@ -23,10 +23,11 @@ static UP: AtomicBool = AtomicBool::new(false);
 /// `WatchdogSec`, systemd restarts the process.
 pub fn up(readiness: Readiness, stop: CancellationToken) {
     UP.store(true, Ordering::Relaxed);
-    tell(&[NotifyState::Ready]);
+    notify(&[NotifyState::Ready]);
     let watchdog = sd_notify::watchdog_enabled();
     // Twice as often as systemd requires, as sd_watchdog_enabled(3) recommends.
-    let period = watchdog.map_or(LOOK, |limit| LOOK.min(limit / 2)).max(Duration::from_millis(100));
+    let period =
+        watchdog.map_or(STATUS_INTERVAL, |limit| STATUS_INTERVAL.min(limit / 2)).max(Duration::from_millis(100));
     tokio::spawn(async move {
         let mut every = tokio::time::interval(period);
         let mut said = String::new();
@@ -36,11 +37,11 @@ pub fn up(readiness: Readiness, stop: CancellationToken) {
                 _ = every.tick() => {}
             }
             if watchdog.is_some() {
-                tell(&[NotifyState::Watchdog]);
+                notify(&[NotifyState::Watchdog]);
             }
             let line = readiness.line();
             if line != said {
-                tell(&[NotifyState::Status(&line)]);
+                notify(&[NotifyState::Status(&line)]);
                 said = line;
             }
         }
@@ -49,7 +50,7 @@ pub fn up(readiness: Readiness, stop: CancellationToken) {
 
 /// Reports that the process drains, so that systemd does not take its silence for a hang.
 pub fn stopping() {
-    tell(&[NotifyState::Stopping, NotifyState::Status("draining: finishing the work in progress")]);
+    notify(&[NotifyState::Stopping, NotifyState::Status("draining: finishing the work in progress")]);
 }
 
 /// Reports that a reload starts; [`reloaded`] ends it.
@@ -58,7 +59,7 @@ pub fn reloading() {
         return;
     }
     match NotifyState::monotonic_usec_now() {
-        Ok(now) => tell(&[NotifyState::Reloading, now]),
+        Ok(now) => notify(&[NotifyState::Reloading, now]),
         Err(error) => tracing::debug!(%error, "cannot read the monotonic clock for systemd"),
     }
 }
@@ -66,11 +67,11 @@ pub fn reloading() {
 /// Reports that the reload has ended, successfully or not.
 pub fn reloaded() {
     if UP.load(Ordering::Relaxed) {
-        tell(&[NotifyState::Ready]);
+        notify(&[NotifyState::Ready]);
     }
 }
 
-fn tell(states: &[NotifyState<'_>]) {
+fn notify(states: &[NotifyState<'_>]) {
     // The process continues when the service manager cannot be reached.
     if let Err(error) = sd_notify::notify(states) {
         tracing::debug!(%error, "cannot notify systemd");

@@ -22,7 +22,7 @@ const INDENT: &str = "    ";
 const SLOTS: usize = 8;
 /// A head older than this is highlighted.
 const OLD_SECONDS: u64 = 60;
-/// Columns that are shown only while they have something to say.
+/// Columns that are shown only while they have entries.
 const RARE: [&str; 2] = ["missed", "late"];
 /// The first columns of the slot table, in this order; the others follow by name.
 const FIRST: [&str; 14] = [
@@ -71,9 +71,9 @@ pub fn frame(now: &Sample, before: Option<&Sample>, trouble: &str, width: usize)
     if !trouble.is_empty() {
         lines.push(format!("{BAD}{}{BAD:#}", safe(trouble)));
     }
-    lines.extend(standing(status));
+    lines.extend(node_state(status));
     for (what, checks) in [("not ready", &status.checks), ("not standing by", &status.standby)] {
-        // They wait for the others, which have the reason.
+        // These checks wait for others, which have the reason.
         let starts = |check: &CheckStatus| check.reason.as_deref() == Some("starting");
         let starting: Vec<String> = checks.iter().filter(|(_, one)| starts(one)).map(|(name, _)| safe(name)).collect();
         if !starting.is_empty() {
@@ -109,7 +109,7 @@ fn title(status: &Status) -> String {
 }
 
 /// The state of this node: slot and role, set and power, votes and balance, chains and peers.
-fn standing(status: &Status) -> Vec<String> {
+fn node_state(status: &Status) -> Vec<String> {
     let mut slot = match status.slot {
         Some(slot) => format!("slot {slot}, {:.1} of {} s", status.slot_elapsed_ms as f64 / 1e3, status.slot_seconds),
         None => "before slot 0".to_owned(),
@@ -164,7 +164,7 @@ fn standing(status: &Status) -> Vec<String> {
     lines
 }
 
-/// What it earned.
+/// The operator's earnings.
 fn income(income: &IncomeStatus) -> String {
     let IncomeStatus { earned_wei, claimable_wei, epoch, unpaid_epochs, uncertified_epochs, funded_epochs, .. } =
         income;
@@ -183,7 +183,7 @@ fn income(income: &IncomeStatus) -> String {
     line
 }
 
-/// What it does for vaults.
+/// The executor's activity for vaults.
 fn executor(executor: &ExecutorStatus) -> String {
     let ExecutorStatus { on_duty, succeeded, failed, earned_wei, spent_wei, turns, missed_turns, .. } = executor;
     let duty = if *on_duty { format!("{BOLD}on duty{BOLD:#}") } else { "not on duty".to_owned() };
@@ -195,7 +195,7 @@ fn executor(executor: &ExecutorStatus) -> String {
     )
 }
 
-/// How power follows stake.
+/// The stake and the voting power derived from it.
 fn stake(stake: &StakeStatus) -> String {
     let power = stake.power.as_deref().unwrap_or("none");
     let mut line = format!("stake: gives power {} in the next operator set", safe(power));

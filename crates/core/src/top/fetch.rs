@@ -43,7 +43,7 @@ pub enum FetchError {
 /// When nothing answers, or another program does.
 pub async fn status(url: &RpcUrl) -> Result<Status, FetchError> {
     let silent = |error: reqwest::Error| FetchError::Silent { url: url.clone(), cause: cause(&error) };
-    let stranger = |cause: String| FetchError::Stranger { url: url.clone(), cause };
+    let unknown_server = |cause: String| FetchError::Stranger { url: url.clone(), cause };
     let mut whole: reqwest::Url = url.expose().parse().map_err(|_| FetchError::NotAUrl(url.clone()))?;
     if !matches!(whole.scheme(), "http" | "https") {
         return Err(FetchError::NotAUrl(url.clone()));
@@ -54,20 +54,20 @@ pub async fn status(url: &RpcUrl) -> Result<Status, FetchError> {
     let client = reqwest::Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).no_proxy();
     let mut answer = client.build().map_err(silent)?.get(whole).send().await.map_err(silent)?;
     if !answer.status().is_success() {
-        return Err(stranger(format!("it answers {}", answer.status())));
+        return Err(unknown_server(format!("it answers {}", answer.status())));
     }
     let mut bytes = Vec::new();
     while let Some(chunk) = answer.chunk().await.map_err(silent)? {
         if bytes.len() + chunk.len() > MAX_BYTES {
-            return Err(stranger(format!("its status has more than {MAX_BYTES} bytes")));
+            return Err(unknown_server(format!("its status has more than {MAX_BYTES} bytes")));
         }
         bytes.extend_from_slice(&chunk);
     }
-    let status: Status = serde_json::from_slice(&bytes).map_err(|error| stranger(error.to_string()))?;
+    let status: Status = serde_json::from_slice(&bytes).map_err(|error| unknown_server(error.to_string()))?;
     if status.binary.starts_with("ditto-") {
         Ok(status)
     } else {
-        Err(stranger("its status names no binary of ours".into()))
+        Err(unknown_server("its status names no binary of ours".into()))
     }
 }
 

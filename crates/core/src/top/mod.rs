@@ -1,5 +1,5 @@
 //! `top`: shows the running pipeline in a terminal. [`fetch`] reads a running binary's `/status`, [`draw`] converts
-//! it into a frame, and [`screen`] shows frame after frame until somebody presses `q`.
+//! it into a frame, and [`screen`] shows frame after frame until the user presses `q`.
 //!
 //! A frame consists only of lines of text, so `--once` prints the same for pipes and tests.
 

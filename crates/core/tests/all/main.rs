@@ -1,4 +1,4 @@
-//! What needs neither a node nor a process of its own: one binary, because each one compiles and links the whole crate.
+//! Tests that need no node and no process of their own. They share one binary, because each links the whole crate.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
 mod telemetry;

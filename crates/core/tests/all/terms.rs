@@ -93,7 +93,7 @@ fn daily_budgets_fit_into_the_usual_verification() {
 }
 
 #[test]
-fn the_first_edition_keeps_its_terms_and_an_announcement_goes_before_the_usual() {
+fn the_first_edition_keeps_its_terms_and_an_announcement_overrides_the_defaults() {
     let rules = |more: serde_json::Value| -> NetworkConfig {
         let mut rules = serde_json::json!({
             "name": "n", "target_chain": 137, "genesis_seconds": 0, "slot_seconds": 2, "aggregator": Address::ZERO,
@@ -108,8 +108,8 @@ fn the_first_edition_keeps_its_terms_and_an_announcement_goes_before_the_usual()
         (100_000, 60_000, 1_000_000)
     );
     assert_eq!(plain.terms(Edition::Two).priority_fee_wei, 30_000_000_000);
-    let dearer = rules(serde_json::json!({ "priority_fee_wei": 40_000_000_000u64 }));
-    assert_eq!(dearer.terms(Edition::Two).priority_fee_wei, 40_000_000_000, "more than usual stays");
+    let more_expensive = rules(serde_json::json!({ "priority_fee_wei": 40_000_000_000u64 }));
+    assert_eq!(more_expensive.terms(Edition::Two).priority_fee_wei, 40_000_000_000, "more than usual stays");
     let announced =
         rules(serde_json::json!({ "edition_2_priority_fee_wei": 5, "edition_2_verification_gas": 400_000 }));
     let terms = announced.terms(Edition::Two);
@@ -118,7 +118,7 @@ fn the_first_edition_keeps_its_terms_and_an_announcement_goes_before_the_usual()
 }
 
 #[test]
-fn a_byte_costs_what_the_rollup_says() {
+fn the_price_of_a_byte_comes_from_the_rollup() {
     use alloy::sol_types::SolValue;
     let told = U256::from(4_200_000).abi_encode();
     assert_eq!(DataPrice::OpStack.read(&told), Some(42));

@@ -76,7 +76,7 @@ impl Service {
         if !entry.requests.take(Instant::now()) {
             return self.answer_claim(peer, Some(channel), Err(Refusal::Busy));
         }
-        // Anybody may connect to this node, but it dials only nodes of its network.
+        // Any peer may connect to this node, but it dials only nodes of its network.
         if entry.dialled
             && let Some(realm) = self.realm.claimed(bytes)
         {
@@ -182,7 +182,7 @@ impl Service {
             entry.deadline = entry.deadline.min(Instant::now() + GRACE);
         }
         if let Some(channel) = channel {
-            // Fails when the peer is gone; then nobody waits for the answer.
+            // Fails when the peer is gone, which needs no answer.
             self.swarm.behaviour_mut().auth.send_response(channel, auth::encode_answer(answer)).ok();
         }
     }

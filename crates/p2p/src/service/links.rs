@@ -11,7 +11,7 @@ use libp2p::{Multiaddr, PeerId, identify};
 use super::Service;
 use super::table::Peer;
 use crate::address::{dialable, split_peer};
-use crate::address_book::{Due, MAX_ADDRESSES};
+use crate::address_book::{DueDial, MAX_ADDRESSES};
 use crate::behaviour::BehaviourEvent;
 use crate::gossip;
 use crate::handle::Event;
@@ -20,9 +20,9 @@ use crate::peers::{self, Question};
 /// Unanswered liveness requests after which a connection counts as dead.
 const MAX_UNANSWERED: u32 = 2;
 /// Every n-th liveness request also asks for the peer list.
-const WHO_EVERY: u32 = 3;
+const PEER_LIST_EVERY: u32 = 3;
 /// The peer with the greater id waits this long for the other to dial, which usually avoids a second connection.
-const POLITENESS: Duration = Duration::from_secs(1);
+const DIAL_DELAY: Duration = Duration::from_secs(1);
 
 impl Service {
     pub(super) fn on_link(&mut self, event: SwarmEvent<BehaviourEvent>) {
@@ -131,7 +131,7 @@ impl Service {
     fn dial_due(&mut self, now: Instant) {
         let room = self.config.max_peers.saturating_sub(self.peers.len());
         let taken = |peer: &PeerId| self.peers.contains_key(peer) || self.bans.peer_is_banned(peer, now);
-        for Due { entry, peer, addresses } in self.book.due(now, taken, room) {
+        for DueDial { entry, peer, addresses } in self.book.due(now, taken, room) {
             let options = match (peer, addresses.first()) {
                 (Some(peer), _) => DialOpts::peer_id(peer)
                     .condition(PeerCondition::DisconnectedAndNotDialing)
@@ -182,7 +182,7 @@ impl Service {
     /// Checks that a peer is alive and, now and then, asks for its peer list.
     pub(super) fn ask(&mut self, peer: PeerId) {
         let Some(entry) = self.peers.get_mut(&peer) else { return };
-        let question = if entry.questions.is_multiple_of(WHO_EVERY) { Question::Who } else { Question::Alive };
+        let question = if entry.questions.is_multiple_of(PEER_LIST_EVERY) { Question::Who } else { Question::Alive };
         entry.questions = entry.questions.wrapping_add(1);
         entry.asked_at = Instant::now();
         self.swarm.behaviour_mut().peers.send_request(&peer, question.encode());
@@ -223,7 +223,7 @@ impl Service {
         let now = Instant::now();
         for (id, addresses) in list {
             if !self.peers.contains_key(&id) && !self.bans.peer_is_banned(&id, now) {
-                let delay = if self.local < id { Duration::ZERO } else { POLITENESS };
+                let delay = if self.local < id { Duration::ZERO } else { DIAL_DELAY };
                 let addresses = addresses.into_iter().map(|address| split_peer(address).0).collect();
                 self.book.learn(id, addresses, true, delay, now);
             }

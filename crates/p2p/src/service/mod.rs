@@ -118,11 +118,12 @@ pub fn spawn(
         return Err(P2pError::NetworkName(realm.network));
     }
     let local = keypair.public().to_peer_id();
-    // A trial claim to this node itself: finds an invalid key at the start, not when the first peer connects.
+    // A test claim to this node itself: finds an invalid key at the start, not when the first peer connects.
     realm.own_claim(Ends { from: &local, to: &local }, identity.as_ref()).ok_or(P2pError::Identity)?;
     let mut swarm = behaviour::build(&config, &realm, keypair).map_err(|error| P2pError::Start(error.to_string()))?;
     for address in &config.listen {
-        let listen = |error: &dyn std::error::Error| P2pError::Listen { address: address.clone(), reason: told(error) };
+        let listen =
+            |error: &dyn std::error::Error| P2pError::Listen { address: address.clone(), reason: with_causes(error) };
         swarm.listen_on(address.clone()).map_err(|error| listen(&error))?;
     }
     for address in &config.external {
@@ -173,16 +174,16 @@ pub fn spawn(
 }
 
 /// An error with its causes; libp2p's outermost errors are not specific.
-fn told(error: &dyn std::error::Error) -> String {
+fn with_causes(error: &dyn std::error::Error) -> String {
     let chain = std::iter::successors(Some(error), |error| error.source());
-    let mut said: Vec<String> = Vec::new();
+    let mut messages: Vec<String> = Vec::new();
     for text in chain.map(ToString::to_string).map(|text| text.trim().trim_end_matches(':').to_owned()) {
         // Many errors repeat their cause.
-        if !text.is_empty() && !said.iter().any(|before| before.contains(&text)) {
-            said.push(text);
+        if !text.is_empty() && !messages.iter().any(|before| before.contains(&text)) {
+            messages.push(text);
         }
     }
-    if said.is_empty() { "unknown error".to_owned() } else { said.join(": ") }
+    if messages.is_empty() { "unknown error".to_owned() } else { messages.join(": ") }
 }
 
 impl Service {

@@ -24,7 +24,7 @@ pub(super) struct Peer {
     pub address: Multiaddr,
     /// Whether we dialled it, so that `address` can be dialled again.
     pub dialled: bool,
-    /// The addresses on which it says that it listens.
+    /// The listen addresses that it reports.
     pub listens: Vec<Multiaddr>,
 
     /// Its role, once admitted here, and the claim that proved it.
@@ -38,7 +38,7 @@ pub(super) struct Peer {
     pub own_claim: Option<Vec<u8>>,
     pub claimed_at: Instant,
     pub claim_pending: bool,
-    /// Both sides have admitted each other, and the application was told.
+    /// Both sides have admitted each other, and the application was notified.
     pub announced: bool,
 
     /// Time of the last liveness request; consecutive requests without an answer; requests in total.
@@ -100,7 +100,7 @@ impl Peer {
         self.role.map(|role| (role, self))
     }
 
-    /// Its addresses to dial: the one that we reached, then those on which it says that it listens.
+    /// Its addresses to dial: the one that we reached, then the listen addresses that it reports.
     pub fn dialable(&self) -> Vec<Multiaddr> {
         let reached = self.dialled.then(|| self.address.clone());
         reached.into_iter().chain(self.listens.iter().cloned()).collect()

@@ -112,7 +112,7 @@ impl Service {
 
     fn on_message(&mut self, message: Pending, bytes: Vec<u8>) {
         let Some((role, peer)) = self.peers.get_mut(&message.source).and_then(Peer::speaking) else {
-            // Unreachable, because gossipsub's blacklist comes first; it would still ignore the stranger.
+            // Unreachable, because gossipsub's blacklist comes first; an unadmitted peer would still be ignored.
             dropped("gossip", "not_authenticated");
             return self.settle(Judged { message, verdict: Acceptance::Ignore });
         };
@@ -327,7 +327,7 @@ mod tests {
     use ditto_core::telemetry::measured;
 
     #[test]
-    fn who_does_not_keep_up_with_gossip_is_counted() {
+    fn a_slow_gossip_peer_is_counted() {
         let counted = || measured("ditto_p2p_slow_peers_total", &[]);
         let before = counted();
         slow(PeerId::random());

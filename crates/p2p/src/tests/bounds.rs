@@ -18,14 +18,14 @@ use ditto_protocol::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES};
 
 /// An admitted peer of this node that the test still drives by hand.
 async fn member(target: &Node) -> Swarm<Behaviour> {
-    let (mut swarm, id) = (stranger(target).await, target.network.local_peer_id());
+    let (mut swarm, id) = (unknown_peer(target).await, target.network.local_peer_id());
     let local = *swarm.local_peer_id();
     assert_eq!(claim(&mut swarm, id, claimed(3, &local, &id)).await, Ok(()));
     swarm
 }
 
 #[tokio::test]
-async fn nothing_longer_than_a_vote_is_read_from_a_stranger() {
+async fn reads_from_an_unadmitted_peer_are_limited_to_the_size_of_a_vote() {
     let target = node(config(), 1, vec![]).await;
     let id = target.network.local_peer_id();
     // It speaks only the vote protocol, and ignores its size limit.
@@ -40,12 +40,12 @@ async fn nothing_longer_than_a_vote_is_read_from_a_stranger() {
         .unwrap()
         .with_behaviour(requests)
         .unwrap()
-        .with_swarm_config(|swarm| swarm.with_idle_connection_timeout(PATIENCE))
+        .with_swarm_config(|swarm| swarm.with_idle_connection_timeout(TIMEOUT))
         .build();
     swarm.dial(target.address.clone()).unwrap();
     let connected =
         async { while !matches!(swarm.select_next_some().await, SwarmEvent::ConnectionEstablished { .. }) {} };
-    tokio::time::timeout(PATIENCE, connected).await.expect("the peer connects");
+    tokio::time::timeout(TIMEOUT, connected).await.expect("the peer connects");
     for (length, read) in [(MAX_VOTE_BYTES, true), (MAX_VOTE_BYTES + 1, false), (1 << 18, false)] {
         swarm.behaviour_mut().send_request(&id, vec![7; length]);
         let answered = async {
@@ -61,13 +61,13 @@ async fn nothing_longer_than_a_vote_is_read_from_a_stranger() {
                 }
             }
         };
-        let answer = tokio::time::timeout(PATIENCE, answered).await.expect("answered, or given up");
+        let answer = tokio::time::timeout(TIMEOUT, answered).await.expect("answered, or given up");
         assert_eq!(answer, read.then_some(Err(VoteRefusal::NotAuthenticated)), "{length} bytes");
     }
 }
 
 /// Bytes sent on a stream wait in the node's memory until they are read, and the layers below let a peer send
-/// before anybody reads.
+/// before the first read.
 #[tokio::test]
 async fn a_connection_with_too_many_streams_is_ended() {
     let target = node(config(), 1, vec![]).await;
@@ -89,7 +89,7 @@ async fn a_connection_with_too_many_streams_is_ended() {
         }
         connection.poll_unpin(context).map(|event| event.map(|_| ()))
     });
-    let ended = tokio::time::timeout(PATIENCE, ended).await.expect("the node ends a connection with 200 streams");
+    let ended = tokio::time::timeout(TIMEOUT, ended).await.expect("the node ends a connection with 200 streams");
     assert!(ended.is_err());
 }
 
@@ -114,13 +114,13 @@ async fn gossip_longer_than_its_topic_allows_does_not_reach_the_application() {
 }
 
 #[tokio::test]
-async fn one_peer_does_not_fill_the_memory_for_what_waits_to_be_judged() {
+async fn one_peer_cannot_fill_the_validation_queue() {
     let dropped = || measured("ditto_p2p_dropped_total", &[("what", "gossip"), ("reason", "too_many_pending")]);
     let before = dropped();
     let small = P2pConfig { max_message_bytes: 1024, ..config() };
     let mut target = node(small, 1, vec![]).await;
     let mut swarm = member(&target).await;
-    // 64 of the largest messages may wait; nobody answers for any of them.
+    // 64 of the largest messages may wait; none of them gets a verdict.
     for round in 0..80u8 {
         shout(&mut swarm, Topic::Proposals, &[round; 1024]).await;
     }
@@ -137,14 +137,14 @@ async fn one_peer_does_not_fill_the_memory_for_what_waits_to_be_judged() {
             }
         }
     };
-    tokio::time::timeout(PATIENCE, all).await.expect("all events arrive, although they were sent at once");
+    tokio::time::timeout(TIMEOUT, all).await.expect("all events arrive, although they were sent at once");
     let gossip = waiting.iter().filter(|event| matches!(event, Event::Gossip { .. })).count();
     assert_eq!(gossip, 64);
     driven.abort();
 }
 
-/// Peers count forwarded votes as this node's own, and ban it when there are too many. Nobody may cause that for
-/// others.
+/// Peers count forwarded votes as this node's own, and ban it when there are too many. A third peer must not be able
+/// to cause that.
 #[tokio::test]
 async fn votes_are_not_passed_on_as_fast_as_one_peer_may_send_them() {
     let held_back = || measured("ditto_p2p_dropped_total", &[("what", "vote_passed_on")]);
@@ -171,6 +171,6 @@ async fn votes_are_not_passed_on_as_fast_as_one_peer_may_send_them() {
         }
         sent
     };
-    let sent = tokio::time::timeout(PATIENCE, flood).await.expect("the node holds back some votes");
+    let sent = tokio::time::timeout(TIMEOUT, flood).await.expect("the node holds back some votes");
     assert!(sent > 20, "{sent}: an honest node sends its votes that fast");
 }

@@ -13,7 +13,7 @@ use ditto_protocol::wire::MAX_VOTE_BYTES;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const AGGREGATOR: u8 = 0;
 
 /// Signs by copying the digest. The service must pass the right digest to the right check.
@@ -98,7 +98,7 @@ async fn start_holding(
     let set: Arc<dyn Admission> = Arc::clone(set) as _;
     let (network, task) = spawn(config, name, 31337, keypair, Arc::new(Key(key)), set, sender, stop.clone()).unwrap();
     let mut listening = network.watch_listen_addresses();
-    let addresses = tokio::time::timeout(PATIENCE, listening.wait_for(|addresses| addresses.len() == wanted)).await;
+    let addresses = tokio::time::timeout(TIMEOUT, listening.wait_for(|addresses| addresses.len() == wanted)).await;
     let addresses = addresses.expect("the node listens").unwrap().to_vec();
     Node { network, events, addresses, stop, task: Some(task) }
 }
@@ -122,13 +122,13 @@ async fn whole_network(operators: &[u8], set: &Arc<Set>) -> Vec<Node> {
 }
 
 #[tokio::test]
-async fn a_node_tells_its_rules_to_who_only_asks_and_to_an_operator_with_others() {
+async fn a_node_reports_its_rules_to_a_probe_and_to_an_operator_with_other_rules() {
     let set = Set::of(&[1]);
     let aggregator = start(AGGREGATOR, &set, &[]).await;
     for address in &aggregator.addresses {
         let asking = config(std::slice::from_ref(address));
         for (realm, answer) in [("test", OthersRules::Same), ("test.other", OthersRules::Other("test".into()))] {
-            // A busy machine may take longer than who asks waits.
+            // A busy machine may take longer than the probe's timeout.
             let mut told = OthersRules::Unknown;
             while told == OthersRules::Unknown {
                 told = rules_of_bootstrap(&asking, realm, 31337).await;
@@ -136,20 +136,20 @@ async fn a_node_tells_its_rules_to_who_only_asks_and_to_an_operator_with_others(
             assert_eq!(told, answer);
         }
     }
-    assert!(aggregator.network.peers().is_empty(), "who asks does not join");
+    assert!(aggregator.network.peers().is_empty(), "a probe does not join");
     let keypair = Keypair::generate_ed25519();
     let operator = start_with(config(&aggregator.addresses[..1]), 1, &set, keypair, "test.other").await;
     let mut rules = operator.network.watch_others_rules();
     let told = rules.wait_for(|rules| *rules == OthersRules::Other("test".into()));
-    assert!(tokio::time::timeout(PATIENCE, told).await.is_ok_and(|told| told.is_ok()));
-    // An operator that only connects here tells nothing about the network.
+    assert!(tokio::time::timeout(TIMEOUT, told).await.is_ok_and(|told| told.is_ok()));
+    // An operator that only connects to this node reveals nothing about the network.
     assert_eq!(*aggregator.network.watch_others_rules().borrow(), OthersRules::Unknown);
 }
 
 impl Node {
     async fn has_peers(&self, count: usize) {
         let mut peers = self.network.watch_peers();
-        let reached = tokio::time::timeout(PATIENCE, peers.wait_for(|peers| peers.len() == count)).await;
+        let reached = tokio::time::timeout(TIMEOUT, peers.wait_for(|peers| peers.len() == count)).await;
         assert!(reached.is_ok(), "{count} peers wanted, these are there: {:?}", self.network.peers());
     }
 
@@ -160,13 +160,13 @@ impl Node {
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }
         };
-        tokio::time::timeout(PATIENCE, published).await.expect("somebody listens");
+        tokio::time::timeout(TIMEOUT, published).await.expect("a peer listens");
     }
 
     /// The next gossiped message; skips other events.
     async fn gossip(&mut self) -> (Vec<u8>, Role, ditto_p2p::MessageToken) {
         loop {
-            match tokio::time::timeout(PATIENCE, self.events.recv()).await.expect("gossip arrives").unwrap() {
+            match tokio::time::timeout(TIMEOUT, self.events.recv()).await.expect("gossip arrives").unwrap() {
                 Event::Gossip { bytes, role, token, .. } => return (bytes, role, token),
                 _ => continue,
             }
@@ -239,7 +239,7 @@ async fn a_copy_of_an_operator_meets_the_original() {
 
 /// The aggregator and earlier releases do not know the topic.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn internal_votes_reach_only_who_subscribes_to_them() {
+async fn internal_votes_reach_only_subscribers() {
     let set = Set::of(&[1, 2, 3]);
     let mut nodes = whole_network(&[1, 2, 3], &set).await;
     for node in &nodes[1..3] {
@@ -250,7 +250,7 @@ async fn internal_votes_reach_only_who_subscribes_to_them() {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, published).await.expect("somebody subscribes");
+    tokio::time::timeout(TIMEOUT, published).await.expect("a peer subscribes");
     assert_eq!(nodes[2].gossip().await.0, b"vote");
     nodes[1].publish(b"for all").await;
     for reader in [0, 3] {
@@ -259,7 +259,7 @@ async fn internal_votes_reach_only_who_subscribes_to_them() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_joins_a_network_at_work_hears_everybody_and_is_heard_by_all() {
+async fn a_node_that_joins_a_running_network_exchanges_gossip_with_all_peers() {
     let set = Set::of(&[1, 2, 3]);
     let mut nodes = whole_network(&[1, 2], &set).await;
     nodes[1].publish(b"before").await;
@@ -301,7 +301,7 @@ async fn gossip_travels_over_a_node_that_accepts_and_stops_at_one_that_does_not(
     middle.has_peers(2).await;
     // Forwarding starts when the mesh has formed, some heartbeats after admission, so repeat the message until
     // it arrives.
-    let deadline = tokio::time::Instant::now() + PATIENCE;
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
     for round in 0.. {
         assert!(tokio::time::Instant::now() < deadline, "no gossip is forwarded");
         one.publish(format!("accepted {round}").as_bytes()).await;
@@ -367,7 +367,7 @@ async fn votes_go_straight_to_the_aggregator() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn strangers_and_other_networks_stay_outside() {
+async fn unknown_keys_and_other_networks_are_refused() {
     let set = Set::of(&[1]);
     let mut aggregator = start(AGGREGATOR, &set, &[]).await;
     let everybody = Set::of(&[1, 2, 3]);
@@ -376,16 +376,16 @@ async fn strangers_and_other_networks_stay_outside() {
     let elsewhere = start_with(config(&aggregator.addresses), 3, &everybody, keypair, "other").await;
     let member = start(1, &set, &aggregator.addresses).await;
     member.has_peers(1).await;
-    for stranger in [&unknown, &elsewhere] {
-        assert_eq!(stranger.network.send_vote(b"vote".to_vec()).await, Err(SendError::NotConnected));
-        assert!(stranger.network.publish(Topic::Proposals, b"from outside".to_vec()).await.is_err());
+    for outsider in [&unknown, &elsewhere] {
+        assert_eq!(outsider.network.send_vote(b"vote".to_vec()).await, Err(SendError::NotConnected));
+        assert!(outsider.network.publish(Topic::Proposals, b"from outside".to_vec()).await.is_err());
     }
     member.publish(b"from inside").await;
     assert_eq!(aggregator.gossip().await.0, b"from inside");
     aggregator.has_peers(1).await;
     assert_eq!(aggregator.network.peers()[0].role, Role::Operator([1; 20]));
 
-    // Once it is registered, the stranger is admitted without a restart.
+    // Once it is registered, the outsider is admitted without a restart.
     set.0.lock().unwrap().insert(2, Role::Operator([2; 20]));
     aggregator.has_peers(2).await;
     // Once it is removed from the list, it loses admission at the next check.
@@ -414,7 +414,7 @@ async fn a_bootstrap_node_that_is_down_is_found_when_it_comes_up_and_when_it_com
         operator.has_peers(0).await;
         let mut told = Vec::new();
         while told.len() < 2 {
-            match tokio::time::timeout(PATIENCE, operator.events.recv()).await.unwrap().unwrap() {
+            match tokio::time::timeout(TIMEOUT, operator.events.recv()).await.unwrap().unwrap() {
                 Event::PeerAdmitted { peer, .. } => told.push(("admitted", peer)),
                 Event::PeerLost { peer, .. } => told.push(("lost", peer)),
                 _ => {}
@@ -449,7 +449,7 @@ async fn a_banned_operator_is_out_under_every_peer_id_until_the_ban_ends() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn one_operator_cannot_take_all_places() {
+async fn one_operator_cannot_take_all_peer_slots() {
     let set = Set::of(&[1]);
     let aggregator = start(AGGREGATOR, &set, &[]).await;
     let mut copies = Vec::new();
@@ -475,7 +475,7 @@ async fn an_application_that_does_not_keep_up_costs_messages_and_nothing_else() 
     let mut busy = 0;
     for round in 0..4 {
         let votes = (0..32u32).map(|number| one.network.send_vote((round * 32 + number).to_be_bytes().to_vec()));
-        let outcomes = tokio::time::timeout(PATIENCE, futures::future::join_all(votes)).await.unwrap();
+        let outcomes = tokio::time::timeout(TIMEOUT, futures::future::join_all(votes)).await.unwrap();
         let refused = |outcome: &&_| {
             matches!(
                 outcome,

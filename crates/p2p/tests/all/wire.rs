@@ -91,9 +91,9 @@ fn answer_name<T: std::fmt::Debug, E: std::fmt::Debug>(answer: Result<T, E>) -> 
 }
 
 /// An identity that repeats a claim.
-struct Again<'a>(&'a Claim);
+struct ReplayedClaim<'a>(&'a Claim);
 
-impl Identity for Again<'_> {
+impl Identity for ReplayedClaim<'_> {
     fn kind(&self) -> ClaimKind {
         self.0.kind
     }
@@ -209,13 +209,13 @@ impl Vectors {
             "kind": number(kind), "chain_id": number(chain_id), "realm": plain(realm), "key": plain(&claim.key),
             "signature": plain(&claim.signature),
         });
-        Some((fields, fuzz_api::claim_of(realm, chain_id, ends, &Again(&claim)), Some(claim.binding.into())))
+        Some((fields, fuzz_api::claim_of(realm, chain_id, ends, &ReplayedClaim(&claim)), Some(claim.binding.into())))
     }
 }
 
 /// The format and the signed content define version 3. Any difference needs a new version.
 #[test]
-fn every_message_is_what_other_implementations_make_of_its_fields() {
+fn every_message_matches_the_encoding_of_other_implementations() {
     let vectors = Vectors::new();
     assert_eq!(vectors.all["version"], VERSION);
     let mut seen = std::collections::BTreeMap::new();

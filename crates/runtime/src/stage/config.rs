@@ -11,11 +11,11 @@ pub struct StageConfig {
     pub queue: NonZeroUsize,
     /// Most items handled at once. An actor stage always has one worker.
     pub workers: NonZeroUsize,
-    /// What happens to an item when the queue is full: `wait` or `drop`.
+    /// The policy for a full queue: `wait` or `drop`.
     pub overflow: Overflow,
 }
 
-/// What happens to an item when the queue is full.
+/// The policy for a full queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Overflow {

@@ -13,7 +13,7 @@ pub(super) struct Entry<T> {
     item: T,
     deadline: Deadline,
     span: Span,
-    place: Place,
+    guard: QueueGuard,
 }
 
 /// The record of an item that is being handled.
@@ -26,8 +26,8 @@ pub(super) struct Service {
     ended: bool,
 }
 
-/// An item's place in the queue. Dropping it without taking the item counts the item as abandoned.
-struct Place {
+/// Tracks a queued item. Dropping it without taking the item counts the item as abandoned.
+struct QueueGuard {
     meter: Arc<Meter>,
     since: Instant,
     left: bool,
@@ -36,38 +36,38 @@ struct Place {
 impl<T> Entry<T> {
     pub(super) fn new(meter: Arc<Meter>, item: T, deadline: Deadline) -> Self {
         meter.entered();
-        let place = Place { meter, since: Instant::now(), left: false };
-        Self { item, deadline, span: Span::current(), place }
+        let guard = QueueGuard { meter, since: Instant::now(), left: false };
+        Self { item, deadline, span: Span::current(), guard }
     }
 
     /// The queue refused the item after all.
-    pub(super) fn turned_away(mut self) -> T {
-        self.place.leave();
+    pub(super) fn refused(mut self) -> T {
+        self.guard.leave();
         self.item
     }
 
     /// Takes the item for handling; `None` when its deadline has passed, which is counted.
     pub(super) fn take(mut self) -> Option<(T, Service)> {
-        self.place.leave();
-        let meter = self.place.meter.clone();
+        self.guard.leave();
+        let meter = self.guard.meter.clone();
         if self.deadline.expired() {
             meter.dropped(DropReason::Deadline);
             return None;
         }
         let since = Instant::now();
-        meter.taken(since.duration_since(self.place.since));
+        meter.taken(since.duration_since(self.guard.since));
         Some((self.item, Service { meter, since, deadline: self.deadline, span: self.span, ended: false }))
     }
 }
 
-impl Place {
+impl QueueGuard {
     fn leave(&mut self) {
         self.left = true;
         self.meter.left();
     }
 }
 
-impl Drop for Place {
+impl Drop for QueueGuard {
     fn drop(&mut self) {
         if !self.left {
             self.leave();

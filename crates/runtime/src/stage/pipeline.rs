@@ -129,7 +129,7 @@ impl Pipeline {
     pub fn cpu<W: Work>(&mut self, inbox: Inbox<W::Item>, work: W) -> Result<(), PoolError> {
         let stage = inbox.queue.meter.stage;
         let workers = inbox.workers;
-        if !threads::are_there() {
+        if !threads::enabled() {
             self.stage(inbox, W::OUTCOMES, 1, |inbox| run::cpu_here(inbox, work));
             return Ok(());
         }

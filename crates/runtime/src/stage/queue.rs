@@ -1,8 +1,8 @@
 //! A stage's bounded queue and its two ends.
 //!
-//! Items wait in a crossbeam channel, which threads and tasks can both read. A semaphore with as many permits as the queue
-//! has room for controls the room, so that async and blocking senders wait in one fair line. The channel itself has no
-//! bound: otherwise it would reserve the memory of a full queue at the start.
+//! Items wait in a crossbeam channel, which threads and tasks can both read. A semaphore with one permit per item
+//! enforces the capacity, so that async and blocking senders wait in one fair line. The channel itself is unbounded:
+//! otherwise it would reserve the memory of a full queue at the start.
 
 use std::fmt;
 use std::future::Future;
@@ -183,11 +183,11 @@ impl<T> Outbox<T> {
         }
     }
 
-    /// Uses the room of a permit that was already forgotten.
+    /// Enqueues an item whose permit was already acquired and forgotten.
     fn put(&self, item: T, deadline: Deadline) -> Result<(), Refused<T>> {
         let entry = Entry::new(self.queue.meter.clone(), item, deadline);
         // Fails only when the receiver is gone.
-        self.queue.sender.try_send(entry).map_err(|refused| Refused::Closed(refused.into_inner().turned_away()))?;
+        self.queue.sender.try_send(entry).map_err(|refused| Refused::Closed(refused.into_inner().refused()))?;
         self.queue.arrived.notify_one();
         Ok(())
     }

@@ -27,7 +27,7 @@ pub enum StoreError {
         expected: Box<StoreIdentity>,
     },
     /// An older release wrote the file, and this release cannot convert it.
-    #[error("{} is the {found}, written by an older release; this one needs {expected}: migrate it first", path.display())]
+    #[error("{} is the {found}, written by an older release; this one needs {expected}: there is no migration command; keep the file and report this error", path.display())]
     Older {
         path: PathBuf,
         /// The identity in the file.

@@ -11,7 +11,7 @@ use redb::{
     TableDefinition, TableError, Value, WriteTransaction,
 };
 
-use super::witness::{Distrust, Found, Marks, MarksFile, Witness};
+use super::commit_marker::{CommitMarker, Distrust, Found, Marks, MarksFile};
 use super::{StoreError, StoreIdentity};
 use crate::{owner, panics};
 
@@ -27,7 +27,7 @@ pub struct Store {
     database: RwLock<Option<Database>>,
     new: bool,
     /// Locked from before a commit until its marks are written.
-    witness: Option<Mutex<Witness>>,
+    marker: Option<Mutex<CommitMarker>>,
 }
 
 impl Store {
@@ -54,7 +54,7 @@ impl Store {
     ///
     /// # Errors
     /// As [`Store::open`], and when store and marks contradict each other.
-    pub fn open_witnessed(path: impl Into<PathBuf>, identity: &StoreIdentity) -> Result<Self, StoreError> {
+    pub fn open_with_marks(path: impl Into<PathBuf>, identity: &StoreIdentity) -> Result<Self, StoreError> {
         let path = path.into();
         let found = match fs::symlink_metadata(&path) {
             Ok(_) => Some(Self::existing(path.clone(), identity)?),
@@ -71,13 +71,13 @@ impl Store {
     ///
     /// # Errors
     /// When there is a store, or marks of one that had content: they must be moved away first.
-    pub fn create_witnessed(
+    pub fn create_with_marks(
         path: impl Into<PathBuf>,
         identity: &StoreIdentity,
         within: impl FnOnce(&WriteTransaction) -> Result<(), redb::Error>,
     ) -> Result<Self, StoreError> {
         let path = path.into();
-        match Self::open_witnessed(&path, identity) {
+        match Self::open_with_marks(&path, identity) {
             Ok(_) => return Err(StoreError::Exists { path }),
             Err(StoreError::Distrusted { why: Distrust::Absent, .. }) => {}
             Err(error) => return Err(error),
@@ -90,13 +90,13 @@ impl Store {
         })?;
         let marks = MarksFile::beside(&path);
         let at = marks.path().to_owned();
-        let witness = Witness::create(Box::new(marks), rand::random()).map_err(|cause| StoreError::File {
+        let marker = CommitMarker::create(Box::new(marks), rand::random()).map_err(|cause| StoreError::File {
             action: "write the marks",
             path: at,
             cause,
         })?;
         let Some(mut store) = Self::create(&path, identity)? else { return Err(StoreError::Exists { path }) };
-        store.witness = Some(Mutex::new(witness));
+        store.marker = Some(Mutex::new(marker));
         store.write(within)?;
         Ok(store)
     }
@@ -105,8 +105,8 @@ impl Store {
     /// empty.
     ///
     /// # Errors
-    /// As [`Store::open_witnessed`].
-    pub fn open_witnessed_on(
+    /// As [`Store::open_with_marks`].
+    pub fn open_with_marks_on(
         storage: impl StorageBackend,
         mut marks: Box<dyn Marks>,
         identity: &StoreIdentity,
@@ -117,10 +117,10 @@ impl Store {
         let failed = |cause| StoreError::File { action: "use the marks of", path: "(simulated)".into(), cause };
         let empty = storage.len().map_err(failed)? == 0;
         if empty && marks.read().map_err(failed)?.is_empty() {
-            let witness = Witness::create(marks, rand::random()).map_err(failed)?;
+            let marker = CommitMarker::create(marks, rand::random()).map_err(failed)?;
             let database = builder.create_with_backend(storage).map_err(|cause| from_open(&path, cause))?;
-            let (database, witness) = (RwLock::new(Some(database)), Some(Mutex::new(witness)));
-            let store = Self { path, identity: identity.clone(), database, new: true, witness };
+            let (database, marker) = (RwLock::new(Some(database)), Some(Mutex::new(marker)));
+            let store = Self { path, identity: identity.clone(), database, new: true, marker };
             store.write(|tx| identity.write(tx))?;
             return Ok(store);
         }
@@ -142,10 +142,10 @@ impl Store {
         marks: Box<dyn Marks>,
         failed: impl FnOnce(std::io::Error) -> StoreError,
     ) -> Result<Self, StoreError> {
-        let says = found.as_ref().map(|store| store.read(Found::read)).transpose()?;
-        let witness = Witness::open(marks, says).map_err(failed)?;
-        match (found, witness) {
-            (Some(store), Ok(witness)) => Ok(Self { witness: Some(Mutex::new(witness)), ..store }),
+        let recorded = found.as_ref().map(|store| store.read(Found::read)).transpose()?;
+        let marker = CommitMarker::open(marks, recorded).map_err(failed)?;
+        match (found, marker) {
+            (Some(store), Ok(marker)) => Ok(Self { marker: Some(Mutex::new(marker)), ..store }),
             (_, Err(why)) => Err(StoreError::Distrusted { path, why }),
             (None, Ok(_)) => Err(StoreError::Distrusted { path, why: Distrust::Absent }),
         }
@@ -215,15 +215,15 @@ impl Store {
         self.database().as_ref().map_or(Err(redb::Error::DatabaseClosed), durable)
     }
 
-    /// Lets go of the file, once nobody reads it.
+    /// Closes the file once all reads have ended.
     pub(super) fn close(&self) {
         drop(self.database.write().take());
     }
 
-    /// Goes on with the database of a store that was just opened in this one's place.
+    /// Takes over the database of a store that was just reopened from the same file.
     pub(super) fn adopt(&self, opened: Self) {
-        if let (Some(own), Some(witness)) = (&self.witness, opened.witness) {
-            *own.lock() = witness.into_inner();
+        if let (Some(own), Some(marker)) = (&self.marker, opened.marker) {
+            *own.lock() = marker.into_inner();
         }
         let database = opened.database.into_inner();
         *self.database.write() = database;
@@ -236,12 +236,12 @@ impl Store {
 
     /// Commits. Returns when the change and the marks are on disk.
     pub(super) fn commit(&self, tx: WriteTransaction) -> Result<(), redb::Error> {
-        let Some(witness) = &self.witness else { return Ok(tx.commit()?) };
+        let Some(marker) = &self.marker else { return Ok(tx.commit()?) };
         // A writer that panicked in between left the marks at most one behind, which is corrected here.
-        let mut witness = witness.lock();
-        witness.count(&tx)?;
+        let mut marker = marker.lock();
+        marker.count(&tx)?;
         tx.commit()?;
-        witness.committed()
+        marker.committed()
     }
 
     pub(super) fn failed(&self, action: &'static str, cause: redb::Error) -> StoreError {
@@ -266,7 +266,7 @@ impl Store {
         let file = file.map_err(at("make", &draft))?;
         let database = builder(CACHE_BYTES).create_file(file).map_err(|cause| from_open(&draft, cause))?;
         let database = RwLock::new(Some(database));
-        let store = Self { path: path.to_owned(), identity: identity.clone(), database, new: true, witness: None };
+        let store = Self { path: path.to_owned(), identity: identity.clone(), database, new: true, marker: None };
         store.write(|tx| identity.write(tx))?;
         // Unlike a rename, a link does not replace a file that another process created.
         let linked = fs::hard_link(&draft, path);
@@ -307,9 +307,34 @@ impl Store {
             }
             Some(found) => {
                 let database = RwLock::new(Some(database));
-                Ok(Self { path, identity: found, database, new: false, witness: None })
+                Ok(Self { path, identity: found, database, new: false, marker: None })
             }
         }
+    }
+}
+
+// Released names.
+#[doc(hidden)]
+impl Store {
+    pub fn open_witnessed(path: impl Into<PathBuf>, identity: &StoreIdentity) -> Result<Self, StoreError> {
+        Self::open_with_marks(path, identity)
+    }
+
+    pub fn create_witnessed(
+        path: impl Into<PathBuf>,
+        identity: &StoreIdentity,
+        within: impl FnOnce(&WriteTransaction) -> Result<(), redb::Error>,
+    ) -> Result<Self, StoreError> {
+        Self::create_with_marks(path, identity, within)
+    }
+
+    pub fn open_witnessed_on(
+        storage: impl StorageBackend,
+        marks: Box<dyn Marks>,
+        identity: &StoreIdentity,
+        cache_bytes: usize,
+    ) -> Result<Self, StoreError> {
+        Self::open_with_marks_on(storage, marks, identity, cache_bytes)
     }
 }
 

@@ -18,15 +18,16 @@
 //! - One process at a time.
 //! - A store whose disk failed accepts no changes until it is opened again. It reports that ([`Writer::failed`]), or is opened
 //!   again by itself ([`Writer::reopening`]).
-//! - A *witnessed* store ([`Store::open_witnessed`]) detects by the marks beside it ([`Distrust`]) that it was
-//!   lost, swapped or rolled back, and refuses to open.
+//! - A store with a commit marker ([`Store::open_with_marks`]) uses the marks file beside it to detect that it was
+//!   lost, swapped or rolled back ([`Distrust`]), and refuses to open.
 
+mod commit_marker;
 mod error;
 mod file;
 mod identity;
-mod witness;
 mod writer;
 
+pub use commit_marker::{Distrust, Marks};
 pub use error::StoreError;
 pub use file::Store;
 pub use identity::StoreIdentity;
@@ -35,5 +36,4 @@ pub use identity::StoreIdentity;
 pub use redb::{
     self, ReadTransaction, ReadableDatabase, ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction,
 };
-pub use witness::{Distrust, Marks};
 pub use writer::{Writer, WriterConfig, describe};

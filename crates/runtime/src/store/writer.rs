@@ -1,8 +1,8 @@
 //! Group commit: one thread syncs the changes of many callers together.
 //!
-//! After one failed access to the disk, the database refuses everything until its file is opened again. Whoever must not go
-//! on without the store watches [`Writer::failed`], ends the process, and is started again. For all others,
-//! [`Writer::reopening`] opens the file again by itself.
+//! After one failed disk access, the database refuses all requests until its file is reopened. A process that cannot
+//! work without the store watches [`Writer::failed`], exits, and is restarted. Other callers use
+//! [`Writer::reopening`], which reopens the file automatically.
 
 use std::fmt::Display;
 use std::num::NonZeroUsize;
@@ -22,8 +22,8 @@ use tokio_util::sync::CancellationToken;
 use super::{Store, StoreError};
 use crate::threads;
 
-/// Pause after an attempt to go on with a store whose disk still fails: each one reads the whole file.
-const PAUSE: Duration = Duration::from_secs(10);
+/// Back-off after an attempt to reopen a store whose disk still fails: each attempt reads the whole file.
+const REOPEN_BACKOFF: Duration = Duration::from_secs(10);
 
 /// Limits of a writer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,14 +78,14 @@ impl Writer {
         open: impl Fn() -> Result<Store, StoreError> + Send + Sync + 'static,
     ) -> Result<Self, StoreError> {
         let store = Arc::new(open()?);
-        let again = Some(Again { open: Box::new(open), not_before: Mutex::default() });
+        let again = Some(Reopen { open: Box::new(open), not_before: Mutex::default() });
         Self::over(name, StoreFile { store, failed: CancellationToken::new(), again }, config)
     }
 
     fn over(name: &'static str, file: StoreFile, config: &WriterConfig) -> Result<Self, StoreError> {
         let (file, meter) = (Arc::new(file), Meter::new(name));
         let waiting = meter.waiting.clone();
-        if !threads::are_there() {
+        if !threads::enabled() {
             let (changes, thread, here) = (None, None, Some(meter));
             return Ok(Self(Arc::new(Shared { file, changes, thread, waiting, here })));
         }
@@ -232,15 +232,15 @@ impl<R: Send, F: Fn(&WriteTransaction) -> Result<R, redb::Error> + Send> Change 
     }
 }
 
-/// A store, and what becomes of it after a failure of its disk.
+/// A store, and its recovery from a disk failure.
 struct StoreFile {
     store: Arc<Store>,
     failed: CancellationToken,
-    again: Option<Again>,
+    again: Option<Reopen>,
 }
 
 /// Opens a store again.
-struct Again {
+struct Reopen {
     open: Box<dyn Fn() -> Result<Store, StoreError> + Send + Sync>,
     /// After a failure: when to try.
     not_before: Mutex<Option<Instant>>,
@@ -259,7 +259,7 @@ impl StoreFile {
         let mut pause = Duration::ZERO;
         if let Some(time) = not_before.take() {
             let now = Instant::now();
-            pause = PAUSE;
+            pause = REOPEN_BACKOFF;
             if now < time {
                 *not_before = Some(time);
                 meter.failed.increment(group.len() as u64);
@@ -318,7 +318,7 @@ fn write_group(store: &Store, group: &mut Vec<Box<dyn Change>>, meter: &Meter) -
         });
         if let Some((at, error)) = refused {
             if tx.abort().is_err() {
-                // The change noticed the disk's failure first, and its error says more.
+                // The change noticed the disk's failure first, and its error has more detail.
                 return fail(store, group, &error, meter);
             }
             meter.refused.increment(1);
@@ -431,9 +431,9 @@ mod tests {
     }
 
     #[derive(Clone, Default)]
-    struct Beside(Arc<Mutex<Vec<u8>>>);
+    struct MemoryMarks(Arc<Mutex<Vec<u8>>>);
 
-    impl Marks for Beside {
+    impl Marks for MemoryMarks {
         fn read(&mut self) -> io::Result<Vec<u8>> {
             Ok(self.0.lock().clone())
         }
@@ -454,12 +454,12 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_failed_once_is_written_to_again_when_the_store_is_opened_anew() {
+    fn a_disk_that_failed_once_is_written_to_again_after_reopening() {
         let disk = Disk(Arc::default(), Arc::default());
-        let marks = Beside::default();
+        let marks = MemoryMarks::default();
         let identity = StoreIdentity { network: "test".into(), key: "00".into(), kind: "numbers".into(), schema: 1 };
         let open = || {
-            let store = Store::open_witnessed_on(disk.clone(), Box::new(marks.clone()), &identity, 1 << 20).unwrap();
+            let store = Store::open_with_marks_on(disk.clone(), Box::new(marks.clone()), &identity, 1 << 20).unwrap();
             Writer::start("failing", Arc::new(store), &WriterConfig::default()).unwrap()
         };
         let writer = open();
@@ -487,14 +487,14 @@ mod tests {
 
     #[test]
     fn a_store_that_reopens_works_again_when_its_disk_does() {
-        let (disk, marks) = (Disk(Arc::default(), Arc::default()), Beside::default());
+        let (disk, marks) = (Disk(Arc::default(), Arc::default()), MemoryMarks::default());
         let identity = StoreIdentity { network: "test".into(), key: "00".into(), kind: "numbers".into(), schema: 1 };
         let on = disk.clone();
-        let open = move || Store::open_witnessed_on(on.clone(), Box::new(marks.clone()), &identity, 1 << 20);
+        let open = move || Store::open_with_marks_on(on.clone(), Box::new(marks.clone()), &identity, 1 << 20);
         let writer = Writer::reopening("reopening", &WriterConfig::default(), open).unwrap();
         put(&writer, 1).unwrap();
         disk.1.store(true, Ordering::SeqCst);
-        assert!(put(&writer, 2).is_err(), "nobody may believe that it is on the disk");
+        assert!(put(&writer, 2).is_err(), "a failed write is not confirmed");
         put(&writer, 3).unwrap();
         let kept = |number| writer.store().get(NUMBERS, number, |kept| kept).unwrap();
         assert_eq!((kept(1), kept(3)), (Some(1), Some(3)), "readers see the new one, too");

@@ -1,4 +1,4 @@
-//! Attacks on `core::store`: crashes, foreign files, damage, and confirmations that come too early.
+//! Attacks on `ditto_runtime::store`: crashes, foreign files, damage, and confirmations that come too early.
 
 use std::fs;
 use std::num::NonZeroUsize;
@@ -49,7 +49,7 @@ async fn sign_once(writer: &Writer, occurrence: u64, verdict: &'static [u8]) -> 
 }
 
 #[tokio::test]
-async fn what_was_answered_is_there_after_reopening() {
+async fn confirmed_changes_survive_reopening() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("state/journal.redb");
     let journal = writer(&path);
@@ -134,7 +134,7 @@ async fn a_crash_at_rest_keeps_everything_and_an_uncommitted_change_is_gone() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn many_callers_share_a_sync_and_a_bad_change_takes_no_neighbour_along() {
+async fn many_callers_share_a_sync_and_a_bad_change_fails_alone() {
     let dir = tempfile::tempdir().unwrap();
     let store = Arc::new(open(&dir.path().join("journal.redb")).unwrap());
     let few = NonZeroUsize::new(8).unwrap();
@@ -176,7 +176,7 @@ async fn many_callers_share_a_sync_and_a_bad_change_takes_no_neighbour_along() {
 }
 
 #[test]
-fn threads_write_too_and_what_is_queued_is_written_when_the_writer_is_dropped() {
+fn threads_can_write_and_dropping_the_writer_flushes_its_queue() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("ledger.redb");
     let ledger = writer(&path);
@@ -200,7 +200,7 @@ fn threads_write_too_and_what_is_queued_is_written_when_the_writer_is_dropped() 
 }
 
 #[test]
-fn a_store_of_somebody_else_is_refused_with_both_names() {
+fn a_foreign_store_is_refused_with_both_identities() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("journal.redb");
     drop(open(&path).unwrap());
@@ -240,7 +240,7 @@ fn one_process_at_a_time() {
 }
 
 #[test]
-fn a_database_that_is_not_ours_and_a_file_that_is_none_are_refused() {
+fn foreign_databases_and_other_files_are_refused() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("foreign.redb");
     drop(ditto_runtime::store::redb::Database::create(&path).unwrap());
@@ -318,7 +318,7 @@ async fn damage_is_an_error_and_never_a_panic_or_an_older_state() {
 }
 
 #[test]
-fn what_waits_for_the_disk_is_seen() {
+fn queued_changes_are_measured() {
     let waiting = || ditto_core::telemetry::measured("ditto_store_queue_depth", &[("store", "waiting")]);
     assert!(waiting() < 0.5);
     let dir = tempfile::tempdir().unwrap();

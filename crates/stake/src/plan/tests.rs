@@ -85,7 +85,7 @@ fn set_of(messages: &[Message]) -> Option<&NextSet> {
     messages.iter().find_map(|message| if let Message::Set(next) = message { Some(next) } else { None })
 }
 
-/// What the contracts make of the messages.
+/// The chain's state after the contracts execute the messages.
 fn apply(chain: &ChainState, messages: &[Message]) -> ChainState {
     let mut after = chain.clone();
     for message in messages {
@@ -122,7 +122,7 @@ fn apply(chain: &ChainState, messages: &[Message]) -> ChainState {
 
 proptest! {
     #[test]
-    fn everybody_computes_the_same_in_any_order(operators in vec(operator(), 0..12), most in 1usize..9, turn in 0usize..12) {
+    fn the_plan_does_not_depend_on_the_order_of_operators(operators in vec(operator(), 0..12), most in 1usize..9, turn in 0usize..12) {
         let (l1, chain) = states(&operators, most, false);
         let messages = plan(&l1, &chain, VALID_UNTIL);
         let (mut other_l1, mut other_chain) = (l1, chain);
@@ -135,7 +135,7 @@ proptest! {
     }
 
     #[test]
-    fn a_set_has_the_most_powerful_operators_and_nobody_else(operators in vec(operator(), 0..12), most in 1usize..9) {
+    fn a_set_has_only_the_most_powerful_operators(operators in vec(operator(), 0..12), most in 1usize..9) {
         let (l1, chain) = states(&operators, most, false);
         let messages = plan(&l1, &chain, VALID_UNTIL);
         let Some(next) = set_of(&messages) else { return Ok(()) };
@@ -155,7 +155,7 @@ proptest! {
     /// Once everything was certified, there is nothing to do until something changes. A released operator needs a
     /// second set, because it was still jailed when the first was computed.
     #[test]
-    fn it_comes_to_rest(operators in vec(operator(), 1..12), most in 1usize..9) {
+    fn planning_converges(operators in vec(operator(), 1..12), most in 1usize..9) {
         let (mut l1, mut chain) = states(&operators, most, false);
         for _ in 0..2 {
             chain = apply(&chain, &plan(&l1, &chain, VALID_UNTIL));
@@ -165,7 +165,7 @@ proptest! {
     }
 
     #[test]
-    fn a_set_that_waits_holds_up_sets_and_no_jailing(operators in vec(operator(), 0..12), most in 1usize..9) {
+    fn a_pending_set_blocks_new_sets_but_not_jailing(operators in vec(operator(), 0..12), most in 1usize..9) {
         let (l1, chain) = states(&operators, most, true);
         let jailings = |messages: Vec<Message>| -> Vec<Message> {
             messages.into_iter().filter(|message| matches!(message, Message::Jail(_))).collect()
@@ -203,7 +203,7 @@ fn another_signer_needs_another_set() {
 }
 
 #[test]
-fn a_living_network_refuses_a_rescue() {
+fn a_live_network_refuses_a_rescue() {
     let (l1, mut chain) = states(&[plain(1)], 9, true);
     chain.rescue = Some(Rescue { hash: B256::repeat_byte(3), from: 77 });
     let refusal = RescueRefusal { rescue: B256::repeat_byte(3), from: 77 };

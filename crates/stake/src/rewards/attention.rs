@@ -1,19 +1,19 @@
-//! The attention test: who signs without running is found out.
+//! The attention test: detects attesters that sign without running the workflows.
 //!
-//! Everything that a vote signs travels with the proposal, so a vote alone proves nothing. What the runs *read* does
-//! not travel: the proof of task contains only a hash over it. From that, each attester derives for each batch whether
-//! it has to stay silent, which it must in one of [`super::Rates::attention`] batches. Who has not run the batch cannot
-//! know, and sooner or later signs when it should not. Its bit in the certificate then proves it, once somebody shows
-//! what was read (`Rewards.expose`).
+//! The proposal contains everything that a vote signs, so a vote alone proves no work. The runs' *reads* are not
+//! sent: the proof of task only commits to their hash. From the reads, each attester derives for each batch whether it
+//! must stay silent, which is the case in one of [`super::Rates::attention`] batches. An attester that has not run the
+//! batch cannot know, and eventually signs when it should not. Its bit in the certificate proves this once a reporter
+//! reveals the reads (`Rewards.expose`).
 
 use alloy::primitives::{Address, B256, U256, keccak256};
 
-/// What a proof of task is the hash of: eight words of the run, the evidence's hash, and the terms.
+/// Size of the preimage of a proof of task: eight words of the run, the evidence's hash, and the terms.
 pub const RUN_BYTES: usize = 8 * 32 + 32 + 64;
 /// Where the hash of the reads is among them ([`ditto_protocol::task::ProofOfTask`]).
 const READS: std::ops::Range<usize> = 5 * 32..6 * 32;
 
-/// What only those know who ran all approved tasks of a vote: the hash over their reads, in the batch's order.
+/// The hash over the reads of a vote's approved tasks, in batch order. Computing it requires running all of them.
 #[must_use]
 pub fn secret(reads: impl IntoIterator<Item = B256>) -> B256 {
     let bytes: Vec<u8> = reads.into_iter().flat_map(|reads| reads.0).collect();
@@ -34,7 +34,7 @@ pub fn secret_of(runs: &[u8]) -> Option<B256> {
     rest.is_empty().then(|| secret(runs.iter().map(|run| B256::from_slice(&run[READS]))))
 }
 
-/// The secret of a certificate, from the runs that somebody showed; `None` if they are not the ones that it approved.
+/// The secret of a certificate, from revealed runs; `None` if they are not the ones that it approved.
 #[must_use]
 pub fn shown(runs: &[u8], approved: &[B256]) -> Option<B256> {
     let chunks = runs.as_chunks::<RUN_BYTES>().0;

@@ -1,4 +1,4 @@
-//! Reads a chain's certificates, epoch by epoch, and what was certified about them before.
+//! Reads a chain's certificates, epoch by epoch, and the earnings that are already certified.
 
 use std::sync::Arc;
 
@@ -20,25 +20,25 @@ use crate::{ReadError, finalized_at};
 /// Most epochs in one root. Later ones come with the next, so a network that was not paid for long catches up in steps.
 const EPOCHS: u64 = 16;
 
-/// What operators certified last.
+/// The last certified earnings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Standing {
+pub struct RewardsState {
     /// 0 before the first.
     pub epoch: u64,
     pub last_block: u64,
     pub sums: Sums,
 }
 
-/// What is to be certified: everything that was earned up to an epoch's end.
+/// The next root to certify: all earnings up to an epoch's end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Certifiable {
     pub root: RewardsRoot,
     pub earned: Vec<Earned>,
 }
 
-/// Reads what a chain's certificates pay.
+/// Reads the earnings from a chain's certificates.
 #[derive(Clone, Debug)]
-pub struct Books {
+pub struct RewardsReader {
     pub chain: Batcher,
     pub sets: Arc<SetReader>,
     /// The AttestationCenter whose certificates are paid.
@@ -58,7 +58,7 @@ pub struct Epochs {
 }
 
 impl Epochs {
-    /// The epoch of a moment; 0 before the first.
+    /// The epoch at a Unix time; 0 before the first.
     #[must_use]
     pub fn at(&self, seconds: u64) -> u64 {
         seconds.checked_sub(self.begin).map_or(0, |since| since / self.seconds.max(1) + 1)
@@ -77,23 +77,23 @@ impl Epochs {
     }
 }
 
-impl Books {
-    /// What is certified now.
+impl RewardsReader {
+    /// The currently certified earnings.
     ///
     /// # Errors
-    /// When there is no answer, or the event does not show what the contract has.
-    pub async fn standing(&self) -> Result<Standing, ReadError> {
+    /// When there is no answer, or the event does not match the contract's state.
+    pub async fn standing(&self) -> Result<RewardsState, ReadError> {
         self.standing_at(self.latest().await?).await
     }
 
-    /// What was certified at a recent block, which everybody who reads it there finds alike.
+    /// The certified earnings at a recent block. All operators read the same result for that block.
     ///
     /// # Errors
     /// As [`Self::standing`].
-    pub async fn standing_at(&self, now: BlockNumHash) -> Result<Standing, ReadError> {
+    pub async fn standing_at(&self, now: BlockNumHash) -> Result<RewardsState, ReadError> {
         let last = self.chain.rpc().call(self.rewards, &lastCertifiedCall {}, now.hash).await?;
         if last.epoch == 0 {
-            return Ok(Standing { last_block: last.lastBlock, ..Standing::default() });
+            return Ok(RewardsState { last_block: last.lastBlock, ..RewardsState::default() });
         }
         let logs = self.logs(&[EpochCertified::SIGNATURE_HASH], last.inBlock, last.inBlock, now).await?;
         let certified = logs.iter().filter_map(event::<EpochCertified>).find(|event| event.epoch == last.epoch);
@@ -101,7 +101,7 @@ impl Books {
         if Tree::new(&earned).root() != last.root {
             return Err(ReadError::Earnings { epoch: last.epoch });
         }
-        Ok(Standing { epoch: last.epoch, last_block: last.lastBlock, sums: earned.into_iter().collect() })
+        Ok(RewardsState { epoch: last.epoch, last_block: last.lastBlock, sums: earned.into_iter().collect() })
     }
 
     /// When the contract's epochs begin and end.
@@ -115,7 +115,7 @@ impl Books {
         Ok(Epochs { begin, seconds: seconds.into() })
     }
 
-    /// The last epoch that was over at a Unix time and can be certified; `None` when it is.
+    /// The last certifiable epoch that was over at a Unix time; `None` when it is already certified.
     ///
     /// # Errors
     /// When there is no answer.
@@ -133,12 +133,12 @@ impl Books {
     /// When the chain has not finalized so much, or there is no answer.
     pub async fn next(&self, over_by: u64, valid_until: u64) -> Result<Option<Certifiable>, ReadError> {
         let epochs = self.epochs().await?;
-        let Standing { epoch: certified, last_block: before, mut sums } = self.standing().await?;
+        let RewardsState { epoch: certified, last_block: before, mut sums } = self.standing().await?;
         let last = last_due(epochs, over_by, certified);
         let mut last_block = before;
         for epoch in certified + 1..=last {
             let end = finalized_at(self.chain.rpc(), epochs.last_second(epoch)).await?;
-            // In an epoch without blocks nobody worked.
+            // An epoch without blocks has no earnings.
             if end.number > last_block {
                 let end = BlockNumHash { number: end.number, hash: end.hash };
                 let reading = Reading { books: self, epochs, epoch, end, now: self.latest().await?.hash };
@@ -160,7 +160,7 @@ impl Books {
         Ok(Some(Certifiable { root, earned }))
     }
 
-    /// The latest block. What is read at it is fixed since the epoch's end, and nodes have no old states.
+    /// The latest block. The values read at it are fixed since the epoch's end, and nodes do not keep old states.
     async fn latest(&self) -> Result<BlockNumHash, RpcError> {
         let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]));
         let block: Latest = self.chain.rpc().ask_for(request).await?;

@@ -18,11 +18,11 @@ pub struct Certified {
     pub executed: u32,
     /// One bit per member of the set.
     pub signers: Bytes,
-    /// Who sent the transaction.
+    /// The transaction's sender.
     pub sender: Address,
 }
 
-/// Somebody shows what the runs behind a certificate read.
+/// A report that reveals the reads of the runs behind a certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exposure {
     pub certified: Certified,
@@ -48,12 +48,12 @@ impl Certified {
 
 /// Where a certificate is on the chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct CertificateLocation {
     pub event: BatchCertified,
     pub transaction: B256,
 }
 
-impl Place {
+impl CertificateLocation {
     /// `None` for another event's log.
     #[must_use]
     pub fn of(log: &LogEntry) -> Option<Self> {
@@ -83,7 +83,11 @@ impl Submission {
     ///
     /// # Errors
     /// When there is no answer.
-    pub async fn read(chain: &Batcher, domain: &SigningDomain, place: Place) -> Result<Option<Self>, RpcError> {
+    pub async fn read(
+        chain: &Batcher,
+        domain: &SigningDomain,
+        place: CertificateLocation,
+    ) -> Result<Option<Self>, RpcError> {
         let request = Request::new("eth_getTransactionByHash", &serde_json::json!([place.transaction]));
         let answer = chain.ask(request).await?;
         let shape = |error: serde_json::Error| RpcError::shape(chain.rpc().chain(), error.to_string());

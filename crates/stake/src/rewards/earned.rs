@@ -1,4 +1,4 @@
-//! Sums of earnings since the beginning, by account and role.
+//! Cumulative earnings, by account and role.
 
 use std::collections::BTreeMap;
 
@@ -10,16 +10,16 @@ use crate::bindings::handler::InternalTaskHandler;
 use crate::bindings::treasury::Rewards;
 
 /// The contract stores sums in 96 bits.
-const MOST: u128 = (1 << 96) - 1;
+const MAX_SUM: u128 = (1 << 96) - 1;
 
-/// All that an account has earned, in wei, whether it was paid or not.
+/// An account's total earnings, in wei, whether paid or not.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Earned {
-    /// An operator's controller, or an aggregator that is no operator.
+    /// An operator's controller, or an aggregator that is not an operator.
     pub account: Address,
     pub as_performer: u128,
     pub as_attester: u128,
-    /// For submitting certificates, and for showing who signs without running.
+    /// For submitting certificates, and for exposing attesters that sign without running.
     pub as_aggregator: u128,
 }
 
@@ -67,7 +67,7 @@ impl From<&Rewards::Earned> for Earned {
     }
 }
 
-/// Everybody's earnings.
+/// The earnings of all accounts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sums(BTreeMap<Address, Earned>);
 
@@ -78,7 +78,7 @@ impl Sums {
             return;
         }
         let sum = self.0.entry(more.account).or_insert(Earned { account: more.account, ..Earned::default() });
-        let add = |sum: &mut u128, more: u128| *sum = sum.saturating_add(more).min(MOST);
+        let add = |sum: &mut u128, more: u128| *sum = sum.saturating_add(more).min(MAX_SUM);
         add(&mut sum.as_performer, more.as_performer);
         add(&mut sum.as_attester, more.as_attester);
         add(&mut sum.as_aggregator, more.as_aggregator);
@@ -90,7 +90,7 @@ impl Sums {
         self.0.values().copied().collect()
     }
 
-    /// An account's earnings; zeros for a stranger.
+    /// An account's earnings; zeros for an unknown account.
     #[must_use]
     pub fn of(&self, account: Address) -> Earned {
         self.0.get(&account).copied().unwrap_or(Earned { account, ..Earned::default() })

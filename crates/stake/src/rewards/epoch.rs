@@ -1,4 +1,4 @@
-//! What one epoch's certificates pay.
+//! Computes the earnings from one epoch's certificates.
 
 use std::collections::BTreeMap;
 
@@ -8,11 +8,11 @@ use ditto_protocol::operators::OperatorSet;
 use super::{Certified, Earned, Exposure, Sums, attention};
 use crate::bindings::treasury::Rewards::{self, ratesOfReturn};
 
-/// What a task definition pays for each executed operation, in wei.
+/// A task definition's rates for each executed operation, in wei.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Rates {
     pub performer: u64,
-    /// All attesters together, if everybody signed.
+    /// For all attesters together, if all of them signed.
     pub attesters: u64,
     pub aggregator: u64,
     /// An attester has to stay silent in one of so many batches; 0: never.
@@ -38,14 +38,14 @@ pub struct Epoch {
 }
 
 impl Epoch {
-    /// Adds a certificate that names this set and a task definition with these rates. Of the set, only what was fixed
-    /// when it was committed counts, so the result does not depend on when it is computed.
+    /// Adds a certificate that names this set and a task definition with these rates. Only the set's values that were
+    /// fixed at its commit count, so the result does not depend on when it is computed.
     pub fn add(&mut self, certified: &Certified, set: &OperatorSet, rates: &Rates) {
         let pay = |rate: u64| u128::from(rate) * u128::from(certified.executed);
         if let Some(account) = operator(set, certified.proposal.performer) {
             self.sums.add(Earned { account, as_performer: pay(rates.performer), ..Earned::default() });
         }
-        // The contract lets nobody else submit. So where a stranger's transaction did it by way of a contract, that
+        // Only operators and the aggregator may submit. So if an unknown sender submitted through a contract, that
         // contract is the aggregator.
         let account = operator(set, certified.sender).unwrap_or(certified.proposal.aggregator);
         self.sums.add(Earned { account, as_aggregator: pay(rates.aggregator), ..Earned::default() });
@@ -56,8 +56,8 @@ impl Epoch {
         }
     }
 
-    /// Takes the epoch's earnings as attesters from those who signed this certificate although they had to stay silent.
-    /// Half goes to the witness: the whole would make up for being found out by oneself.
+    /// Confiscates the epoch's attester earnings of members that signed this certificate but had to stay silent. The
+    /// reporter gets half: with the whole amount, an attester could expose itself at no loss.
     pub fn expose(&mut self, exposure: &Exposure, set: &OperatorSet) {
         let Exposure { certified, proofs, witness, runs, attention } = exposure;
         let Some(secret) = attention::shown(runs, proofs) else { return };
@@ -83,13 +83,13 @@ fn operator(set: &OperatorSet, signer: Address) -> Option<Address> {
     set.members.iter().find(|member| member.signer == signer).map(|member| member.controller)
 }
 
-/// How a certificate's pay is shared among attesters. Nobody gets the share of those who did not sign, so nobody gains by
-/// leaving out a vote.
+/// Divides a certificate's pay among attesters. The shares of members that did not sign are not redistributed, so
+/// leaving out a vote gains nothing.
 struct Shares<'a> {
     pot: u128,
     powers: &'a [u128],
     total: U256,
-    /// What a seat earns at least. Who has little power seldom gets one, and over time earns what its power is worth.
+    /// The minimum pay for a seat. A member with little power seldom gets one, and over time earns in proportion to it.
     least: u128,
 }
 

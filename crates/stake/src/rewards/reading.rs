@@ -13,9 +13,9 @@ use ditto_protocol::consent::Proposal;
 use ditto_protocol::operators::OperatorSet;
 use futures::{StreamExt, TryStreamExt};
 
-use super::books::{Books, Epochs};
+use super::books::{Epochs, RewardsReader};
 use super::certified::event;
-use super::{Epoch, Exposure, Place, Rates, Submission};
+use super::{CertificateLocation, Epoch, Exposure, Rates, Submission};
 use crate::ReadError;
 use crate::bindings::treasury::Rewards::{Exposed, ratesOfCall};
 
@@ -27,21 +27,21 @@ const TRANSACTIONS: usize = 16;
 
 /// One epoch, up to its last block.
 pub(super) struct Reading<'a> {
-    pub books: &'a Books,
+    pub books: &'a RewardsReader,
     pub epochs: Epochs,
     pub epoch: u64,
     pub end: BlockNumHash,
-    /// A later block, for what is fixed since then.
+    /// A later block, for reading values that are fixed since the epoch's end.
     pub now: B256,
 }
 
 impl Reading<'_> {
-    /// What the certificates from this block on pay.
+    /// The earnings from the certificates from this block on.
     pub async fn earnings(&self, first: u64) -> Result<Epoch, ReadError> {
         let mut earnings = Epoch::default();
         let (mut rates, mut sets) = (BTreeMap::new(), BTreeMap::new());
         // By batch, for exposures: they come after the certificate.
-        let mut places: BTreeMap<(B256, u16), Vec<Place>> = BTreeMap::new();
+        let mut places: BTreeMap<(B256, u16), Vec<CertificateLocation>> = BTreeMap::new();
         let mut exposed: BTreeMap<(B256, u16), Vec<Exposed>> = BTreeMap::new();
         let step = RANGES * self.books.chain.rpc().limits().log_blocks.max(1);
         let mut from = first;
@@ -52,7 +52,7 @@ impl Reading<'_> {
             for event in logs.iter().filter_map(event::<Exposed>) {
                 exposed.entry((event.proposal, event.index)).or_default().push(event);
             }
-            let found = logs.iter().filter_map(Place::of).map(|place| self.submission(place));
+            let found = logs.iter().filter_map(CertificateLocation::of).map(|place| self.submission(place));
             let mut found = futures::stream::iter(found).buffered(TRANSACTIONS);
             while let Some(submission) = found.try_next().await? {
                 let Some(Submission { event, certified, .. }) = submission.1 else { continue };
@@ -70,7 +70,7 @@ impl Reading<'_> {
             }
             from = to + 1;
         }
-        // Only what is about this epoch's certificates counts, so nobody can make us look for anything else.
+        // Only exposures of this epoch's certificates count, so an attacker cannot trigger other lookups.
         for (batch, exposed) in exposed {
             for place in places.remove(&batch).unwrap_or_default() {
                 self.expose(&mut earnings, place, &exposed).await?;
@@ -79,7 +79,12 @@ impl Reading<'_> {
         Ok(earnings)
     }
 
-    async fn expose(&self, earnings: &mut Epoch, place: Place, exposed: &[Exposed]) -> Result<(), ReadError> {
+    async fn expose(
+        &self,
+        earnings: &mut Epoch,
+        place: CertificateLocation,
+        exposed: &[Exposed],
+    ) -> Result<(), ReadError> {
         let Some(submission) = self.submission(place).await?.1 else { return Ok(()) };
         let Some(proofs) = submission.approved() else { return Ok(()) };
         let certified = submission.certified;
@@ -95,7 +100,10 @@ impl Reading<'_> {
         Ok(())
     }
 
-    async fn submission(&self, place: Place) -> Result<(Place, Option<Submission>), RpcError> {
+    async fn submission(
+        &self,
+        place: CertificateLocation,
+    ) -> Result<(CertificateLocation, Option<Submission>), RpcError> {
         let submission = Submission::read(&self.books.chain, &self.books.domain, place.clone()).await?;
         Ok((place, submission))
     }

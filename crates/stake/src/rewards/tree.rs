@@ -24,7 +24,7 @@ impl Tree {
         Self { levels }
     }
 
-    /// Zero when nobody has earned anything.
+    /// Zero when there are no earnings.
     #[must_use]
     pub fn root(&self) -> B256 {
         self.levels.last().and_then(|top| top.first()).copied().unwrap_or_default()

@@ -1,4 +1,4 @@
-//! Somebody proves that an operator contradicted itself. It is jailed on the target chain, and the others have L1 slash it.
+//! An operator is proven to have contradicted itself. It is jailed on the target chain, and then slashed on L1.
 
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, U256};
@@ -12,8 +12,8 @@ use ditto_protocol::bls::{Purpose, SecretKey};
 use ditto_stake::bindings::challenges::ChallengeManager::{self, Proposal, SignedVote, UserOpConsent};
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler::setChallengesCall;
-use ditto_stake::convictions::{Court, Progress, challenges, convictions, message_id};
-use ditto_stake::{Certified, Elsewhere, Message, finalized_at};
+use ditto_stake::convictions::{L1Contracts, Progress, challenges, convictions, message_id};
+use ditto_stake::{Certified, Message, RemoteMessages, finalized_at};
 
 use crate::network::{Network, OWNER};
 
@@ -21,13 +21,13 @@ use crate::network::{Network, OWNER};
 const REFUSABLE: u64 = 1_000;
 const GUILTY: usize = 2;
 
-struct Courts {
+struct Fixture {
     network: Network,
     center: Address,
     manager: Address,
 }
 
-impl Courts {
+impl Fixture {
     async fn start() -> Self {
         let network = Network::start().await;
         let target = &network.target;
@@ -71,7 +71,7 @@ impl Courts {
             validUntil: Default::default(),
             targetChainId: U256::from(self.network.target.chain),
         };
-        // The contract that operators sign for says what they sign.
+        // The digest to sign comes from the contract that verifies it.
         let same = AttestationCenter::Proposal::abi_decode(&proposal.abi_encode()).unwrap();
         let call = AttestationCenter::proposalDigestCall { proposal: same };
         let proposal_digest = self.network.target.read(self.center, call).await;
@@ -83,8 +83,8 @@ impl Courts {
         SignedVote { proposal, approved: vec![consent], rejected: vec![], index: 0, signature }
     }
 
-    /// What one operator computes for L1, over its own connections.
-    async fn asked_of_l1(&self, operator: usize, time: u64) -> (Option<Elsewhere>, Option<Certified>) {
+    /// The messages that one operator computes for L1, over its own connections.
+    async fn asked_of_l1(&self, operator: usize, time: u64) -> (Option<RemoteMessages>, Option<Certified>) {
         let operator = &self.network.operators[operator];
         let (l1, target) = (&operator.l1, &operator.target);
         let (hash, _) = self.network.target.latest().await;
@@ -95,7 +95,7 @@ impl Courts {
         if Progress::of(conviction, self.network.target.latest().await.1) != Progress::Final {
             return (None, None);
         }
-        let court = Court::find(l1, self.network.governance, block).await.unwrap().unwrap();
+        let court = L1Contracts::find(l1, self.network.governance, block).await.unwrap().unwrap();
         let id = message_id(target.chain(), manager, 1);
         if court.is_delivered(l1, id).await.unwrap() {
             return (None, None);
@@ -105,15 +105,15 @@ impl Courts {
         let Some(set) = court.set_in_force(l1).await.unwrap() else { return (None, sync) };
         let members = SetReader::new(l1.clone(), court.obls, 0).set(set, block.hash).await.unwrap();
         let messages = vec![Message::OnL1 { call, set }];
-        (Some(Elsewhere { domain: court.domain, set: members, messages }), sync)
+        (Some(RemoteMessages { domain: court.domain, set: members, messages }), sync)
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_contradicts_itself_is_jailed_at_once_and_slashed_on_l1() {
-    let courts = Courts::start().await;
-    let (network, guilty) = (&courts.network, &courts.network.operators[GUILTY]);
-    let votes = [courts.vote(&guilty.secret, 1).await, courts.vote(&guilty.secret, 2).await];
+async fn an_equivocating_operator_is_jailed_at_once_and_slashed_on_l1() {
+    let fixture = Fixture::start().await;
+    let (network, guilty) = (&fixture.network, &fixture.network.operators[GUILTY]);
+    let votes = [fixture.vote(&guilty.secret, 1).await, fixture.vote(&guilty.secret, 2).await];
     let challenge = |member, [first, second]: [SignedVote; 2]| ChallengeManager::challengeVotesCall {
         setId: 1,
         member,
@@ -121,22 +121,22 @@ async fn who_contradicts_itself_is_jailed_at_once_and_slashed_on_l1() {
         second,
     };
     let index = network.member(GUILTY).await;
-    network.target.send(OWNER, courts.manager, challenge(index, votes)).await;
+    network.target.send(OWNER, fixture.manager, challenge(index, votes)).await;
     let call = OBLS::operatorOfCall { controller: guilty.controller };
     assert!(network.target.read(network.obls, call).await.jailed);
 
     let time = network.finalize().await;
-    assert!(courts.asked_of_l1(0, time).await.0.is_none(), "governance can refuse it");
+    assert!(fixture.asked_of_l1(0, time).await.0.is_none(), "governance can refuse it");
     network.target.pass(REFUSABLE).await;
-    // Nobody has given L1's members their power yet.
-    let (None, Some(sync)) = courts.asked_of_l1(0, time).await else { panic!("L1 has a set") };
+    // L1's members have no power yet.
+    let (None, Some(sync)) = fixture.asked_of_l1(0, time).await else { panic!("L1 has a set") };
     assert!(network.send_on_l1(&sync).await);
     network.l1.pass(2).await;
     let time = network.finalize().await;
 
     let mut asked = Vec::new();
     for operator in [0, 1, 3] {
-        let (elsewhere, sync) = courts.asked_of_l1(operator, time).await;
+        let (elsewhere, sync) = fixture.asked_of_l1(operator, time).await;
         assert!(sync.is_none(), "the powers are new");
         asked.push((operator, elsewhere.unwrap()));
     }
@@ -147,5 +147,5 @@ async fn who_contradicts_itself_is_jailed_at_once_and_slashed_on_l1() {
     let barred = network.l1.read(network.governance, AvsGovernance::barredCall {}).await;
     assert_eq!(barred.iter().map(|stake| stake.operator).collect::<Vec<_>>(), [guilty.account]);
     let time = network.finalize().await;
-    assert!(courts.asked_of_l1(0, time).await.0.is_none(), "it is done");
+    assert!(fixture.asked_of_l1(0, time).await.0.is_none(), "it is done");
 }

@@ -28,7 +28,7 @@ async fn power_follows_stake() {
     assert_eq!(network.powers().await, [100; 4]);
     assert_eq!(network.round(&[0, 1, 2, 3]).await, 0, "nothing more to do");
 
-    // Somebody joins, somebody gets more stake, somebody leaves; all wait until the set has settled.
+    // One operator joins, one gets more stake, one leaves; all changes wait until the set has settled.
     network.join(5, 300).await;
     network.stake(network.operators[0].account, 150).await;
     network.leave(network.operators[3].account).await;
@@ -52,7 +52,7 @@ async fn power_follows_stake() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_is_slashed_is_jailed_at_once() {
+async fn a_slashed_operator_is_jailed_at_once() {
     let network = Network::start().await;
     assert_eq!(network.round(&[0, 1, 2, 3]).await, 1);
     let guilty = &network.operators[2];
@@ -79,9 +79,9 @@ async fn who_is_slashed_is_jailed_at_once() {
     assert!(jailed.is_empty(), "released");
 }
 
-/// The bytes that operators sign are the ones that the contract checks; what others sign does not count.
+/// Operators sign the bytes that the contract checks; signatures of other bytes do not count.
 #[tokio::test(flavor = "multi_thread")]
-async fn who_reads_something_else_is_not_needed() {
+async fn a_quorum_forms_without_an_operator_on_another_fork() {
     let network = Network::start().await;
     let time = network.finalize().await;
     let (set, messages) = network.plan_of(&network.operators[0], time).await.unwrap();
@@ -105,7 +105,7 @@ async fn who_reads_something_else_is_not_needed() {
     assert!(!network.target.try_send(OWNER, network.handler, call).await, "a second sender comes too late");
 }
 
-/// What three of four say about an executor is on the chain, for whoever pays it.
+/// A verdict on an executor by three of four operators is recorded on the chain, where its payers can read it.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_idle_executor_is_on_record() {
     let network = Network::start().await;
@@ -128,9 +128,9 @@ async fn an_idle_executor_is_on_record() {
     assert!(is_done().await);
 }
 
-/// Everybody elects by what three of four say about the fourth one, until that is over.
+/// Elections skip a performer that the other three operators suspended, until the suspension ends.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_performer_that_the_others_reject_rests() {
+async fn a_rejected_performer_is_suspended() {
     let network = Network::start().await;
     let time = network.finalize().await;
     let (set, _) = network.plan_of(&network.operators[0], time).await.unwrap();

@@ -14,7 +14,7 @@ use ditto_stake::bindings::handler::InternalTaskHandler;
 use ditto_stake::bindings::messages::MessageHandler;
 use ditto_stake::bindings::powers::StakePowers;
 use ditto_stake::{
-    Certified, ChainState, Domain, Elsewhere, L1State, Message, ReadError, Round, Vote, finalized_at, plan,
+    Certified, ChainState, Domain, L1State, Message, ReadError, RemoteMessages, Round, Vote, finalized_at, plan,
 };
 
 use crate::node::{Node, connect};
@@ -115,7 +115,7 @@ impl Network {
         network.target.send(OWNER, obls, OBLS::setVotingPowerCall { controllers, powers }).await;
         network.target.send(OWNER, obls, OBLS::commitSetCall {}).await;
         network.settle().await;
-        // From here on, nobody has a key that gives power.
+        // From here on, no key can assign power.
         network.target.send(OWNER, obls, OBLS::setPowerSourceCall { powerSource_: handler }).await;
         network
     }
@@ -131,8 +131,8 @@ impl Network {
         l1.mine(u64::from(SLASHER_WAITS)).await;
     }
 
-    /// What these operators certify for L1 together, each by what it computed itself.
-    pub async fn certify_on_l1(&self, asked: Vec<(usize, Elsewhere)>) -> Certified {
+    /// The message that these operators certify for L1, each from its own computation.
+    pub async fn certify_on_l1(&self, asked: Vec<(usize, RemoteMessages)>) -> Certified {
         let (hash, _) = self.target.latest().await;
         let members = SetReader::new(self.target.rpc.clone(), self.obls, 0).set(1, hash).await.unwrap();
         let mut rounds = Vec::new();
@@ -145,7 +145,7 @@ impl Network {
         let mut certified = Vec::new();
         for round in &mut rounds {
             for vote in &votes {
-                round.count(&Vote::from_bytes(vote).unwrap()).expect("all come to the same");
+                round.count(&Vote::from_bytes(vote).unwrap()).expect("all operators compute the same messages");
             }
             certified = round.certified();
         }
@@ -229,7 +229,7 @@ impl Network {
         now
     }
 
-    /// What one operator comes to, over its own connections: the set in force, and the messages.
+    /// One operator's result, computed over its own connections: the set in force, and the messages.
     pub async fn plan_of(&self, operator: &Operator, time: u64) -> Result<(Arc<OperatorSet>, Vec<Message>), ReadError> {
         let (hash, timestamp) = self.target.latest().await;
         let block = finalized_at(&operator.l1, time).await?;
@@ -243,8 +243,8 @@ impl Network {
         Domain { chain_id: self.target.chain, handler: self.handler }
     }
 
-    /// A round in which these operators take part, each by itself: they only exchange votes. The last one sends what is
-    /// certified. Returns how many messages there were.
+    /// A round in which these operators take part independently: they only exchange votes. The last one sends the
+    /// certified messages. Returns their number.
     pub async fn round(&self, participants: &[usize]) -> usize {
         let time = self.finalize().await;
         let mut rounds = Vec::new();
@@ -259,7 +259,7 @@ impl Network {
         let mut calls = Vec::new();
         for round in &mut rounds {
             for vote in &votes {
-                round.count(&Vote::from_bytes(vote).unwrap()).expect("all come to the same");
+                round.count(&Vote::from_bytes(vote).unwrap()).expect("all operators compute the same messages");
             }
             calls = round.certified();
             assert!(round.is_over(), "a quorum");

@@ -1,4 +1,4 @@
-//! One chain: anvil, with an account for everybody.
+//! One chain: anvil, on which any account can send.
 
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
@@ -52,7 +52,7 @@ impl Node {
         serde_json::from_str(answer.get()).unwrap()
     }
 
-    /// Mines a transaction of anybody, and returns whether it succeeded.
+    /// Mines a transaction from any account, and returns its receipt.
     async fn transact(&self, transaction: Value) -> Value {
         let hash = self.ask("eth_sendTransaction", json!([transaction])).await;
         // It is mined immediately, but the answer may arrive before the block.

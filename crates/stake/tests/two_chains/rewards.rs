@@ -1,6 +1,6 @@
 //! Operators are paid: certificates on the chain become a certified root, and claims.
 //!
-//! Only the AttestationCenter is played, because real certificates need a whole network. Its stand-in emits the event
+//! Only the AttestationCenter is mocked, because real certificates need a whole network. The mock emits the event
 //! that stands at the end of the call data, so events and transactions come from a real chain.
 
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use ditto_protocol::consent::{Proposal as Signed, SigningDomain};
 use ditto_stake::bindings::handler::InternalTaskHandler::setRewardsCall;
 use ditto_stake::bindings::treasury::Rewards;
 use ditto_stake::rewards::attention::{RUN_BYTES, is_silent, secret};
-use ditto_stake::rewards::{Books, Certifiable, Earned, Tree};
+use ditto_stake::rewards::{Certifiable, Earned, RewardsReader, Tree};
 use ditto_stake::{Message, Round, Vote};
 use serde_json::json;
 
@@ -28,7 +28,7 @@ pub const AGGREGATOR: Address = Address::repeat_byte(0xa9);
 pub const EPOCH: u32 = 1_000;
 const GWEI: u64 = 1_000_000_000;
 
-/// Answers `taskDefinition` with zeros: everybody attests by power. To anything else, emits a log with three topics: call
+/// Answers `taskDefinition` with zeros: all members attest by power. Any other call emits a log with three topics: call
 /// data ends with the log's data, its topics, and the data's length.
 const EMITTER: Bytes = bytes!(
     "36602414602a57"
@@ -111,7 +111,7 @@ impl Paid {
         digest
     }
 
-    /// Every operator reads the chain over its own connection; all come to the same, and certify it.
+    /// Every operator reads the chain over its own connection; all compute the same root, and certify it.
     pub async fn round(&self) -> Option<Certifiable> {
         let target = &self.network.target;
         let (_, now) = target.latest().await;
@@ -135,9 +135,9 @@ impl Paid {
         Some(next)
     }
 
-    pub fn books(&self) -> Books {
+    pub fn books(&self) -> RewardsReader {
         let rpc = connect(self.network.target.chain, &self.network.target.url);
-        Books {
+        RewardsReader {
             chain: Batcher::start(rpc.clone(), 10),
             sets: Arc::new(SetReader::new(rpc, self.network.obls, 0)),
             domain: self.domain,
@@ -176,7 +176,7 @@ async fn certificates_are_paid() {
     assert_eq!(of(&next, AGGREGATOR), [0, 0, 30]);
     assert!(paid.round().await.is_none(), "once");
 
-    // Two epochs at once; sums go on from what the chain shows of the last ones.
+    // Two epochs at once; sums continue from the last certified ones on the chain.
     paid.certify(1_500, everybody, 1, vec![], AGGREGATOR, false).await;
     target.pass(EPOCH.into()).await;
     paid.certify(2_000, everybody, 1, vec![], AGGREGATOR, false).await;
@@ -185,7 +185,7 @@ async fn certificates_are_paid() {
     assert_eq!(next.root.epoch, 5);
     assert_eq!(of(&next, paid.controller(0)), [600, 6_000, 0]);
 
-    // The contract accepts the proofs, and pays each account what it earned, whoever asks.
+    // The contract accepts the proofs from any sender, and pays each account its earnings.
     let tree = Tree::new(&next.earned);
     for (index, earned) in next.earned.iter().enumerate() {
         let balance = || async { target.ask("eth_getBalance", json!([earned.account, "latest"])).await };
@@ -202,7 +202,7 @@ async fn certificates_are_paid() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_signs_without_running_is_found_out() {
+async fn an_attester_that_signs_without_running_is_exposed() {
     let paid = Paid::start().await;
     // Reads under which the first operator has to stay silent, and the second may sign.
     let silent = |reads: B256, operator| is_silent(secret([reads]), paid.controller(operator), 2);

@@ -1,4 +1,4 @@
-//! Work on the target chain pays those whose stake lies on L1: from the certified sums there to EigenLayer's contract here.
+//! Work on the target chain pays stakers on L1: from the certified sums to EigenLayer's contract.
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::aliases::U96;
@@ -7,9 +7,9 @@ use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::SetReader;
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::payments::StakerPayments;
-use ditto_stake::convictions::Court;
+use ditto_stake::convictions::L1Contracts;
 use ditto_stake::stakers::StakerPay;
-use ditto_stake::{Elsewhere, Message, finalized_at};
+use ditto_stake::{Message, RemoteMessages, finalized_at};
 use serde_json::json;
 
 use crate::network::OWNER;
@@ -52,15 +52,15 @@ impl Stakers {
         l1.send(PAYER, self.token, DemoToken::approveCall { spender: self.payments, value }).await;
     }
 
-    /// What one operator computes for L1, over its own connections, and what the payment takes.
-    async fn asked_of_l1(&self, operator: usize, time: u64) -> Option<(Elsewhere, U256)> {
+    /// The message that one operator computes for L1, over its own connections, and the payment's cost.
+    async fn asked_of_l1(&self, operator: usize, time: u64) -> Option<(RemoteMessages, U256)> {
         let network = &self.paid.network;
         let l1 = &network.operators[operator].l1;
         let block = finalized_at(l1, time).await.unwrap();
         let rewards = (network.target.chain, self.paid.rewards);
         let pay = StakerPay::find(l1, network.governance, block.hash, rewards).await.unwrap().unwrap();
         let due = pay.due().await.unwrap();
-        let court = Court::find(l1, network.governance, block).await.unwrap().unwrap();
+        let court = L1Contracts::find(l1, network.governance, block).await.unwrap().unwrap();
         let latest = network.target.ask("eth_getBlockByNumber", json!(["latest", false])).await;
         let number: U64 = serde_json::from_value(latest["number"].clone()).unwrap();
         let now = BlockNumHash { number: number.to(), hash: serde_json::from_value(latest["hash"].clone()).unwrap() };
@@ -69,7 +69,7 @@ impl Stakers {
         let set = court.set_in_force(l1).await.unwrap().unwrap();
         let members = SetReader::new(l1.clone(), court.obls, 0).set(set, block.hash).await.unwrap();
         let messages = vec![Message::OnL1 { call: pay.call(due, until, work), set }];
-        Some((Elsewhere { domain: court.domain, set: members, messages }, cost))
+        Some((RemoteMessages { domain: court.domain, set: members, messages }, cost))
     }
 
     /// An epoch's work, certified on the target chain; L1's time goes on, too.
@@ -80,7 +80,7 @@ impl Stakers {
         self.paid.network.l1.pass(EPOCH.into()).await;
     }
 
-    /// What EigenLayer was given, by operator.
+    /// The amounts paid to EigenLayer, by operator.
     async fn given(&self) -> Vec<(Address, u64)> {
         let event = Coordinator::OperatorDirectedOperatorSetRewardsSubmissionCreated::SIGNATURE_HASH;
         let filter = json!([{ "fromBlock": "0x0", "address": self.coordinator, "topics": [event] }]);
@@ -108,7 +108,7 @@ async fn stakers_are_paid_for_what_their_operators_earned() {
     let time = network.finalize().await;
     let l1 = &network.operators[0].l1;
     let block = finalized_at(l1, time).await.unwrap();
-    let court = Court::find(l1, network.governance, block).await.unwrap().unwrap();
+    let court = L1Contracts::find(l1, network.governance, block).await.unwrap().unwrap();
     assert!(network.send_on_l1(&court.sync(l1).await.unwrap().unwrap()).await);
 
     let ask = async |operators: [usize; 3]| {
@@ -124,12 +124,12 @@ async fn stakers_are_paid_for_what_their_operators_earned() {
     };
     stakers.epoch(1_000).await;
     let (first, cost) = ask([0, 1, 2]).await;
-    assert_eq!(cost, 0, "what was earned before is not paid");
+    assert_eq!(cost, 0, "earlier earnings are not paid");
     assert!(network.send_on_l1(&first).await);
     let time = network.finalize().await;
     assert!(stakers.asked_of_l1(0, time).await.is_none(), "until the next interval");
 
-    // A message that nobody sends is no loss: the next one has its sums.
+    // An unsent message loses nothing: the next one includes its sums.
     stakers.epoch(1_500).await;
     let (lost, _) = ask([0, 1, 3]).await;
     stakers.epoch(2_000).await;

@@ -44,7 +44,7 @@ fn text(lines: &[String]) -> String {
 }
 
 #[test]
-fn a_frame_tells_what_an_operator_asks() {
+fn a_frame_shows_the_state_of_an_operator() {
     let shown = text(&frame(&Sample::now(status(1_000)), None, "", WIDTH));
     for part in [
         "ditto-operator 1.2.3  network devnet  chain 31337  up 100 s  not ready",
@@ -76,7 +76,7 @@ fn a_frame_tells_what_an_operator_asks() {
 }
 
 #[test]
-fn rates_are_of_the_time_between_two_looks() {
+fn rates_cover_the_time_between_two_samples() {
     let before = Sample::now(status(1_000));
     let now = Sample { status: status(1_500), at: before.at + Duration::from_secs(2) };
     assert!(text(&frame(&now, Some(&before), "", WIDTH)).contains("0.0/s         250.0/s"));

@@ -43,7 +43,7 @@ async fn draining_flows_down_and_loses_nothing() {
 }
 
 #[tokio::test]
-async fn a_stage_that_hangs_is_named_and_what_it_held_is_counted() {
+async fn a_stage_that_hangs_is_named_and_its_items_are_counted() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_millis(100));
     let (outbox, inbox) = pipeline.queue("hangs", &StageConfig::waiting(8, 2));
@@ -59,7 +59,7 @@ async fn a_stage_that_hangs_is_named_and_what_it_held_is_counted() {
     let drained = pipeline.shutdown().await;
     assert!(began.elapsed() < Duration::from_secs(2));
     assert_eq!(drained.left_behind, [LeftBehind { stage: "hangs", items: 5 }]);
-    eventually("what was held is counted", || drops("hangs", "abandoned") > 4.5).await;
+    eventually("the held items are counted", || drops("hangs", "abandoned") > 4.5).await;
     assert!(matches!(feedback.send(6, Deadline::none()).await, Err(Refused::Closed(6))));
     assert_conserved("hangs");
 }
@@ -99,7 +99,7 @@ impl Handler for Retry {
 }
 
 #[tokio::test]
-async fn a_way_back_does_not_keep_a_pipeline_from_draining() {
+async fn feedback_does_not_keep_a_pipeline_from_draining() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
     let (first, to_first) = pipeline.queue("back_first", &StageConfig::waiting(8, 1));
@@ -113,7 +113,7 @@ async fn a_way_back_does_not_keep_a_pipeline_from_draining() {
 }
 
 #[tokio::test]
-async fn what_ends_too_early_is_named_and_an_ended_stage_refuses() {
+async fn a_task_that_ends_early_is_named_and_an_ended_stage_refuses_items() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
     let (outbox, inbox) = pipeline.queue("early", &StageConfig::waiting(8, 1));
@@ -132,7 +132,7 @@ async fn what_ends_too_early_is_named_and_an_ended_stage_refuses() {
 }
 
 #[tokio::test]
-async fn neither_a_deaf_source_nor_an_outsider_keeps_a_pipeline_from_draining() {
+async fn a_pipeline_drains_despite_a_stuck_source_and_an_external_outbox() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(4));
     let (outbox, inbox) = pipeline.queue("entered", &StageConfig::waiting(8, 1));

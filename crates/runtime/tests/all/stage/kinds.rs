@@ -1,4 +1,4 @@
-//! What the three kinds of stage have in common (metrics, panics), and what only the actor has: its timer.
+//! Behaviour common to the three kinds of stage (metrics, panics), and the actor's timer.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};

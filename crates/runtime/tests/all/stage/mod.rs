@@ -1,4 +1,4 @@
-//! Attacks on `core::stage`: each test tries to break one of its guarantees.
+//! Attacks on `ditto_runtime::stage`: each test tries to break one of its guarantees.
 
 mod drain;
 mod kinds;

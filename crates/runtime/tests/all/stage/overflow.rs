@@ -87,7 +87,7 @@ impl Handler for Slow {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn back_pressure_bounds_what_exists_and_loses_nothing() {
+async fn back_pressure_bounds_live_items_and_loses_none() {
     metrics();
     let (alive, most) = (Arc::new(AtomicUsize::new(0)), AtomicUsize::new(0));
     let mut pipeline = Pipeline::new("test", Duration::from_secs(20));
@@ -137,7 +137,7 @@ async fn a_sender_waits_until_the_deadline_and_no_longer() {
 }
 
 #[tokio::test]
-async fn what_is_past_its_deadline_is_not_handled() {
+async fn an_expired_item_is_not_handled() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
     let (outbox, inbox) = pipeline.queue("stale", &StageConfig::waiting(8, 1));

@@ -83,7 +83,7 @@ fn earned(cases: &[Case], powers: &[u128], rates: &Rates) -> Sums {
 proptest! {
     /// Compared with a reference that goes from the operator to the certificates, and not the other way round.
     #[test]
-    fn everybody_earns_by_role(
+    fn each_account_earns_by_role(
         cases in vec(case(), 0..30),
         powers in vec(1u128..1 << 80, MEMBERS),
         (performer, attesters, aggregator) in (0u64..1 << 50, 0u64..1 << 50, 0u64..1 << 50),
@@ -161,7 +161,7 @@ fn runs(reads: &[u8]) -> (Vec<u8>, Vec<B256>) {
 }
 
 #[test]
-fn who_signs_without_running_earns_nothing_as_an_attester() {
+fn an_attester_that_signs_without_running_earns_nothing() {
     let (set, rates) = (set(&[1; MEMBERS]), rates(0, 6_000, 0));
     let everybody = Case { performer: 0, signers: vec![true; MEMBERS], sender: None, executed: 1 };
     let (shown_runs, proofs) = runs(&[1, 2, 3]);
@@ -193,7 +193,7 @@ fn who_signs_without_running_earns_nothing_as_an_attester() {
     }
     assert_eq!(sums.of(witness).as_aggregator, 500 * lazy.len() as u128, "half, and once");
 
-    // Who was silent when it had to be is not concerned, and runs of something else show nothing.
+    // An attester that correctly stayed silent is not affected, and unrelated runs prove nothing.
     let silent = Case { signers: (0..MEMBERS).map(|index| !lazy.contains(&index)).collect(), ..everybody.clone() };
     assert_eq!(expose(&shown_runs, silent.certified()).of(witness).total(), 0);
     for other in [runs(&[1, 2, 4]).0, runs(&[1, 2]).0, runs(&[2, 1, 3]).0, [&shown_runs[..], &[0]].concat(), vec![]] {
@@ -202,7 +202,7 @@ fn who_signs_without_running_earns_nothing_as_an_attester() {
     }
 }
 
-/// An epoch may be computed late, when some of its operators were jailed since. Then others must come to the same.
+/// An epoch may be computed late, after some of its operators were jailed. The result must be the same.
 #[test]
 fn later_jailing_changes_nothing() {
     let case = Case { performer: 2, signers: vec![true; MEMBERS], sender: Some(2), executed: 1 };

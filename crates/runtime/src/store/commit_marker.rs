@@ -2,10 +2,10 @@
 //!
 //! A store cannot detect by itself that it was rolled back: by a restored backup, by an old copy, or by damage to
 //! the one header byte that redb does not checksum (it selects which of two commits counts). A rolled-back
-//! sign-once journal would allow contradictory signatures. So a *witnessed* store counts its commits, and a small
-//! file beside it (the marks) does the same, after every commit and before any caller is answered. Both must agree,
-//! except that the store may be one commit ahead: after a crash between the two writes, no caller was told about
-//! that commit.
+//! sign-once journal would allow contradictory signatures. So a store with a [`CommitMarker`] counts its commits, and
+//! a small file beside it (the marks) does the same, after every commit and before any caller is answered. Both must
+//! agree, except that the store may be one commit ahead: after a crash between the two writes, that commit was not
+//! confirmed to any caller.
 //!
 //! The file holds two records, written alternately, each in its own sector, so that a torn write leaves the other
 //! intact:
@@ -33,12 +33,12 @@ const RECORD: usize = 64;
 /// Offset of the second record: a disk writes a sector atomically.
 const SECTOR: u64 = 512;
 /// Longest valid content.
-const LONGEST: usize = SECTOR as usize + RECORD;
+const MAX_BYTES: usize = SECTOR as usize + RECORD;
 
 /// Keys: "id" and "commits".
 const MARKS: TableDefinition<'static, &str, u128> = TableDefinition::new("ditto_witness");
 
-/// Why a witnessed store is not trusted.
+/// Why a store with marks is not trusted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Distrust {
     /// Neither the store nor its marks exist.
@@ -122,9 +122,9 @@ impl Marks for MarksFile {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
             Err(error) => return Err(error),
         };
-        let mut bytes = vec![0; LONGEST];
+        let mut bytes = vec![0; MAX_BYTES];
         let mut read = 0;
-        while read < LONGEST {
+        while read < MAX_BYTES {
             match file.read_at(&mut bytes[read..], read as u64)? {
                 0 => break,
                 more => read += more,
@@ -151,8 +151,8 @@ impl Marks for MarksFile {
     }
 }
 
-/// The commit counts of store and marks, kept while a witnessed store is open.
-pub(super) struct Witness {
+/// The commit counts of store and marks, kept while the store is open.
+pub(super) struct CommitMarker {
     marks: Box<dyn Marks>,
     id: u128,
     /// Commits of the store.
@@ -161,7 +161,7 @@ pub(super) struct Witness {
     marked: u64,
 }
 
-impl Witness {
+impl CommitMarker {
     /// Writes the marks of a new store before the store exists. A crash in between leaves marks with zero commits,
     /// which count as none.
     pub fn create(mut marks: Box<dyn Marks>, id: u128) -> Result<Self, io::Error> {
@@ -288,18 +288,18 @@ mod tests {
     }
 
     fn file(first: [u8; RECORD], second: [u8; RECORD]) -> Vec<u8> {
-        let mut bytes = vec![0; LONGEST];
+        let mut bytes = vec![0; MAX_BYTES];
         bytes[..RECORD].copy_from_slice(&first);
         bytes[SECTOR as usize..].copy_from_slice(&second);
         bytes
     }
 
     fn judge(bytes: Vec<u8>, found: Option<Found>) -> Result<(), Distrust> {
-        Witness::open(Box::new(Memory(bytes)), found).unwrap().map(|_| ())
+        CommitMarker::open(Box::new(Memory(bytes)), found).unwrap().map(|_| ())
     }
 
     #[test]
-    fn both_must_agree() {
+    fn store_and_marks_must_agree() {
         let store = |id, commits| Some(Found::Marks { id, commits });
         let marks = file(record(7, 4), record(7, 5));
         assert_eq!(judge(marks.clone(), store(7, 5)), Ok(()));
@@ -321,7 +321,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_damage_raises_or_panics(at in 0usize..LONGEST, flip in 1u8.., cut in 0usize..LONGEST) {
+        fn no_damage_raises_or_panics(at in 0usize..MAX_BYTES, flip in 1u8.., cut in 0usize..MAX_BYTES) {
             let mut bytes = file(record(7, 4), record(7, 5));
             bytes[at] ^= flip;
             let store = Some(Found::Marks { id: 7, commits: 3 });

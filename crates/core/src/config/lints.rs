@@ -12,7 +12,7 @@ use super::Origin;
 
 /// In seconds since 1970, this is the year 5138; in milliseconds, 1973.
 const MILLISECONDS: u64 = 100_000_000_000;
-/// Peers meet under the network's name and nine more characters, in at most 64 bytes.
+/// A realm is the network's name plus nine characters, and has at most 64 bytes.
 const LONGEST_NAME: usize = 55;
 /// Placeholders for a provider's key in examples, in lower case and without separators.
 const PLACEHOLDERS: [&str; 7] = ["yourapikey", "yourkey", "yourproject", "yourtoken", "apikeyhere", "insertkey", "<"];
@@ -26,43 +26,43 @@ const EXAMPLE: [u8; 19] = {
 
 /// A value that is probably a mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Doubt {
+pub struct Lint {
     pub key: String,
     /// The source of the value.
     pub origin: Origin,
-    /// What is wrong, and what to write.
+    /// The problem and its fix.
     pub cause: String,
 }
 
-impl std::fmt::Display for Doubt {
+impl std::fmt::Display for Lint {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "`{}` ({}): {}", self.key, self.origin, self.cause)
     }
 }
 
 /// Finds probable mistakes in all values. `tree` holds them as they were read.
-pub(super) fn doubts(tree: &Value, origins: &BTreeMap<String, Origin>) -> Vec<Doubt> {
+pub(super) fn lint(tree: &Value, origins: &BTreeMap<String, Origin>) -> Vec<Lint> {
     let mut found = Vec::new();
     let mut contracts: BTreeMap<(&str, Address), &str> = BTreeMap::new();
     for (key, origin) in origins {
         let Some(value) = key.split('.').try_fold(tree, |value, level| value.get(level)) else { continue };
-        let mut doubt = |cause: String| found.push(Doubt { key: key.clone(), origin: origin.clone(), cause });
+        let mut warn = |cause: String| found.push(Lint { key: key.clone(), origin: origin.clone(), cause });
         let levels: Vec<&str> = key.split('.').collect();
         match levels.as_slice() {
             ["network", "genesis_seconds"] => {
                 if let Some(given) = value.as_u64().filter(|given| *given >= MILLISECONDS) {
-                    doubt(format!("{given} are milliseconds; write seconds: {}", given / 1_000));
+                    warn(format!("{given} are milliseconds; write seconds: {}", given / 1_000));
                 }
             }
             ["network", "name"] => {
                 if let Some(cause) = value.as_str().and_then(name) {
-                    doubt(cause);
+                    warn(cause);
                 }
             }
             ["chains", _, "rpc"] => {
                 let urls = value.as_array().into_iter().flatten().filter_map(Value::as_str);
                 for (index, _) in urls.enumerate().filter(|(_, url)| is_placeholder(url)) {
-                    doubt(format!("entry {index} is an example's URL: replace the placeholder by your own key"));
+                    warn(format!("entry {index} is an example's URL: replace the placeholder by your own key"));
                 }
             }
             _ => {}
@@ -71,15 +71,15 @@ pub(super) fn doubts(tree: &Value, origins: &BTreeMap<String, Origin>) -> Vec<Do
             let Ok(parsed) = address.parse::<Address>() else { continue };
             if let ["chains", chain, "contracts", name] = levels.as_slice() {
                 if parsed.is_zero() {
-                    doubt("the zero address is no contract; your network's announcement has the address".into());
+                    warn("the zero address is not a contract; your network's announcement has the address".into());
                 } else if parsed.starts_with(&EXAMPLE) {
-                    doubt("this is the example's address; use the one from your network's announcement".into());
+                    warn("this is the example's address; use the one from your network's announcement".into());
                 } else if let Some(other) = contracts.insert((chain, parsed), name) {
-                    doubt(format!("it is the address of `{other}` as well: two contracts have two addresses"));
+                    warn(format!("it is the address of `{other}` as well: two contracts have two addresses"));
                 }
             }
             if has_typing_error(address) {
-                doubt(format!(
+                warn(format!(
                     "{address} has a typing error: its capitals do not match its digits (EIP-55). Copy it again"
                 ));
             }
@@ -130,14 +130,14 @@ mod tests {
     use super::*;
 
     /// The warnings for a network's file.
-    fn told(file: &str) -> Vec<String> {
+    fn warnings(file: &str) -> Vec<String> {
         let mut layers = Layers::new();
         assert!(layers.text(Path::new("x.toml"), file).is_ok(), "{file}");
-        doubts(&Value::Object(layers.tree), &layers.origins).iter().map(ToString::to_string).collect()
+        lint(&Value::Object(layers.tree), &layers.origins).iter().map(ToString::to_string).collect()
     }
 
     #[test]
-    fn each_value_that_cannot_be_meant_is_told_with_its_key_and_line() {
+    fn each_suspicious_value_is_reported_with_its_key_and_line() {
         let contracts = "chains.1.contracts";
         for (file, parts) in [
             ("network.genesis_seconds = 1797967148000", ["`network.genesis_seconds`", "seconds: 1797967148"]),
@@ -158,13 +158,13 @@ mod tests {
             ("chains.1.rpc = ['http://a', 'https://x.io/v3/YOUR-API-KEY']", ["`chains.1.rpc`", "entry 1"]),
             ("chains.1.rpc = ['https://x.io/v3/<key>']", ["`chains.1.rpc`", "entry 0"]),
         ] {
-            let told = told(file);
-            assert!(told.len() == 1 && parts.iter().all(|part| told[0].contains(part)), "{file}: {told:?}");
+            let warnings = warnings(file);
+            assert!(warnings.len() == 1 && parts.iter().all(|part| warnings[0].contains(part)), "{file}: {warnings:?}");
         }
     }
 
     #[test]
-    fn what_can_be_meant_is_not_doubted() {
+    fn plausible_values_cause_no_warning() {
         let one = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8";
         for file in [
             format!("network = {{ name = 'devnet-7', genesis_seconds = 1700000000, aggregator = '{one}' }}"),
@@ -173,7 +173,7 @@ mod tests {
             format!("chains.1.contracts.obls = '{one}'\nchains.2.contracts.hook = '{one}'"),
             "chains.1.rpc = ['https://mainnet.example/v3/9aa3d95b3bc440fa88ea12eaa4456161']".to_owned(),
         ] {
-            assert_eq!(told(&file), [""; 0], "{file}");
+            assert_eq!(warnings(&file), [""; 0], "{file}");
         }
     }
 }

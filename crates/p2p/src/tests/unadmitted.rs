@@ -22,15 +22,15 @@ async fn publish(node: &Node, number: u32) {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, published).await.expect("a member listens");
+    tokio::time::timeout(TIMEOUT, published).await.expect("a member listens");
 }
 
 #[tokio::test]
-async fn who_is_not_admitted_hears_no_gossip_and_of_no_peer() {
+async fn an_unadmitted_peer_receives_no_gossip_and_no_peer_list() {
     let target = node(config(), 1, vec![]).await;
     let mut member = node(config(), 2, vec![target.address.clone()]).await;
     let id = target.network.local_peer_id();
-    let mut swarm = stranger(&target).await;
+    let mut swarm = unknown_peer(&target).await;
     let subscribed = |event: SwarmEvent<BehaviourEvent>| match event {
         SwarmEvent::Behaviour(BehaviourEvent::Gossip(gossipsub::Event::Subscribed { .. })) => Some(()),
         _ => None,
@@ -51,7 +51,7 @@ async fn who_is_not_admitted_hears_no_gossip_and_of_no_peer() {
     // The answer to its vote shows that everything before it would have arrived.
     swarm.behaviour_mut().votes.send_request(&id, b"vote".to_vec());
     let refused = |event: SwarmEvent<BehaviourEvent>| {
-        assert!(!is_gossip(&event) && !is_list(&event), "the stranger heard gossip or a peer list");
+        assert!(!is_gossip(&event) && !is_list(&event), "the unadmitted peer received gossip or a peer list");
         matches!(event, SwarmEvent::Behaviour(BehaviourEvent::Votes(Exchange::Message { .. }))).then_some(())
     };
     until(&mut swarm, refused).await;
