@@ -134,7 +134,7 @@ fn alternate<const K: usize>(mut runs: [&mut dyn FnMut() -> Duration; K]) -> [Du
     })
 }
 
-/// Our way: screens and verifies every vote as the stages do, until the certificate exists.
+/// Our implementation: screens and verifies every vote as the stages do, until the certificate exists.
 fn certify(bench: &mut Bench, attesters: &Attesters, wire: &[Vec<u8>]) -> (Duration, Verified) {
     let peers: Vec<PeerId> = wire.iter().map(|_| PeerId::random()).collect();
     let governance = bench.verify.governance.clone();

@@ -165,7 +165,7 @@ fn main() -> ExitCode {
     let done = match Cli::parse().command {
         Command::Run(source) => run(&source),
         Command::Config { what: ConfigCommand::Check { source, offline } } => check(&source, offline),
-        Command::Doctor { source, json } => look(&source, json),
+        Command::Doctor { source, json } => run_doctor(&source, json),
         Command::Config { what: ConfigCommand::Show { source, json } } => show(&source, json),
         Command::Top { source, url, once, every } => watch(&source, url, once, every),
         Command::Metrics => {
@@ -185,7 +185,7 @@ fn main() -> ExitCode {
     };
     match done {
         Ok(code) => code,
-        // The reader of a list has read enough, as `head` does.
+        // The reader closed the pipe, as `head` does.
         Err(error) if error.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == ErrorKind::BrokenPipe) => {
             ExitCode::SUCCESS
         }
@@ -224,7 +224,7 @@ fn run(source: &Source) -> anyhow::Result<ExitCode> {
     Ok(if clean { ExitCode::SUCCESS } else { ExitCode::from(2) })
 }
 
-fn look(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
+fn run_doctor(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     let findings = runtime.block_on(doctor::examine(source.loaded()));
     Ok(if show_findings(&findings, json) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
@@ -247,7 +247,7 @@ fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
         Rpc::new(*id, chain)?;
     }
     let signer = config.submitter()?;
-    anyhow::ensure!(doubts == 0, "correct what is warned of above: it reads well, and cannot be meant");
+    anyhow::ensure!(doubts == 0, "fix the warnings above: the values are well-formed, but almost certainly mistakes");
     if let Some(told) = &told {
         told.doubtful.iter().for_each(|doubtful| eprintln!("warning: {doubtful}"));
         anyhow::ensure!(told.wrong.is_empty(), "{}", told.wrong.join("\n"));
@@ -330,8 +330,8 @@ fn faults(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
 fn list(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     let config = source.load()?;
     let domain = config.domain().ok_or(node::StartError::NoTarget)?;
-    // A standby has its own ledger. For the aggregator's, the configured address is enough, because whoever lists
-    // it may not be allowed to read the key.
+    // A standby has its own ledger. For the aggregator's, the configured address is enough, because the user who
+    // lists it may not be allowed to read the key.
     let submitter = if config.standby.rank == 0 { config.network.aggregator } else { config.submitter()?.address() };
     let identity = ledger::identity(&config.network.name, &domain, submitter);
     let tasks = ledger::list(&config.state_dir, &identity)?;

@@ -53,7 +53,7 @@ pub enum StartError {
     /// The ledger's disk failed while the aggregator ran.
     #[error(
         "the ledger (in `state_dir`) accepts no more changes; the log above says why: is the disk full, or broken? Start \
-         again: what is unfinished goes on"
+         again: unfinished work will resume"
     )]
     LedgerFailed,
 }

@@ -47,8 +47,8 @@ fn ends(chain: &Chain, state: &Path) -> BTreeMap<(u64, String), usize> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn jailed_signers_and_a_full_disk_cost_no_task() {
     let chain = Chain::start_with(4, 4, Rules { validity_slots: 60, ..Rules::default() }).await;
-    lost_power::others_certify_anew(&chain).await;
-    full_disk::the_next_start_goes_on(&chain).await;
+    lost_power::other_signers_certify_again(&chain).await;
+    full_disk::the_next_start_resumes(&chain).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
@@ -204,7 +204,7 @@ async fn proposed(chain: &Chain, set: &OperatorSet, account: usize, by: &Network
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn stake_that_moves_leaves_the_set_before_its_votes_until_the_grace_is_over() {
+async fn votes_under_the_previous_set_count_until_the_grace_period_ends() {
     // Votes are held back here until a set takes over, which takes seconds.
     let chain = Chain::start_with(4, 4, Rules { validity_slots: 30, ..Rules::default() }).await;
     let state = tempfile::tempdir().unwrap();

@@ -54,7 +54,7 @@ fn configuration(directory: &Path) -> String {
 }
 
 #[test]
-fn what_is_in_force_says_where_it_came_from_and_shows_no_secret() {
+fn the_effective_config_shows_its_sources_and_no_secret() {
     let directory = tempfile::tempdir().unwrap();
     let config = configuration(directory.path());
     let checked = run(&["config", "check", "--config", &config]);
@@ -85,7 +85,7 @@ fn what_is_in_force_says_where_it_came_from_and_shows_no_secret() {
 }
 
 #[test]
-fn its_doctor_names_what_is_missing_and_shows_no_secret() {
+fn doctor_reports_missing_prerequisites_and_shows_no_secret() {
     let directory = tempfile::tempdir().unwrap();
     let config = configuration(directory.path());
     let output = run(&["doctor", "--json", "--config", &config]);
@@ -109,7 +109,7 @@ fn its_doctor_names_what_is_missing_and_shows_no_secret() {
 }
 
 #[test]
-fn while_it_runs_no_secret_shows_in_log_or_arguments_and_no_core_is_dumped() {
+fn a_running_aggregator_leaks_no_secret_in_log_arguments_or_core_dumps() {
     let directory = tempfile::tempdir().unwrap();
     let (config, log) = (configuration(directory.path()), directory.path().join("log"));
     let mut aggregator = Command::new(BINARY)
@@ -154,7 +154,7 @@ fn while_it_runs_no_secret_shows_in_log_or_arguments_and_no_core_is_dumped() {
 }
 
 #[test]
-fn a_list_ends_quietly_when_its_reader_has_seen_enough() {
+fn a_listing_exits_quietly_on_a_closed_pipe() {
     let directory = tempfile::tempdir().unwrap();
     let config = configuration(directory.path());
     for list in ["ledger", "evidence"] {
@@ -168,7 +168,7 @@ fn a_list_ends_quietly_when_its_reader_has_seen_enough() {
 }
 
 #[test]
-fn top_says_when_nothing_answers() {
+fn top_reports_an_unreachable_aggregator() {
     let output = run(&["top", "--once", "--url", "http://user:SECRET@127.0.0.1:1"]);
     let told = said(&output);
     assert!(!output.status.success() && told.contains("nothing answers") && !told.contains("SECRET"), "{told}");

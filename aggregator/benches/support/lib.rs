@@ -225,7 +225,7 @@ pub fn batch(slot: u64, performer: u64, tasks: u64) -> Arc<Batch> {
     Arc::new(Batch::new(&domain, id, proposed, now_ms(slot)))
 }
 
-/// The stage that verifies, and what it shares with the others.
+/// The verify stage, and the state that it shares with the other stages.
 pub struct Bench {
     /// Screening.
     pub screening: Screening,

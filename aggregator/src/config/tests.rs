@@ -70,7 +70,7 @@ fn every_error_names_the_field() {
 }
 
 #[test]
-fn a_key_of_somebody_else_is_refused_with_both_addresses() {
+fn a_wrong_key_is_refused_with_both_addresses() {
     let mut config = load(EXAMPLE, &[]).unwrap();
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("key");

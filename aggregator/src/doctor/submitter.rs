@@ -31,7 +31,7 @@ pub async fn balance(findings: &mut Findings, config: &AggregatorConfig, address
     let chain = config.network.target_chain;
     let Some(rpc) = config.chains.get(&chain).and_then(|table| Rpc::new(chain, table).ok()) else { return };
     match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([address, at(head.hash)]))).await {
-        Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Look at the node."),
+        Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Check the node."),
         Ok(wei) => {
             let has = format_ether(wei);
             let detail =

@@ -22,7 +22,7 @@ fn lines(table: impl serde::Serialize) -> String {
     values.as_object().unwrap().iter().map(|(key, value)| format!("{key} = {value}\n")).collect()
 }
 
-pub async fn the_next_start_goes_on(chain: &Chain) {
+pub async fn the_next_start_resumes(chain: &Chain) {
     let (directory, state, http) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap(), free_port());
     // A batch that nobody votes on is recorded as failed when its time is over.
     let (domain, slot) = (chain.domain(), chain.slot());

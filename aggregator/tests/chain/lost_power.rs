@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 use crate::support::{Chain, free_port};
 use crate::whole::{Aggregator, elected, fresh_slot, join_all, operator_set, vote};
 
-pub async fn others_certify_anew(chain: &Chain) {
+pub async fn other_signers_certify_again(chain: &Chain) {
     let state = tempfile::tempdir().unwrap();
     let p2p = free_port();
     let aggregator = Aggregator::start(chain, state.path(), p2p);

@@ -1,11 +1,10 @@
-//! What this executor would have run while others were on duty, by block.
+//! Per-block records of the workflows that were due while other executors were on duty.
 //!
-//! An executor may run anything in its turn, or nothing, and the chain does not tell what was due. The others know it from
-//! their own checks at the same blocks. So a question about its performance can be answered later, from these records.
+//! An executor may run any workflows in its turn, or none, and the chain does not record which were due. The other
+//! executors run the same checks at the same blocks, so their records allow its performance to be judged later.
 //!
-//! A record is one value of a redb file, and on the disk before the next one begins. The oldest go when all together are too
-//! large. [`SCHEMA`] counts the versions of the format. What the executor itself has done is in the same
-//! file.
+//! Each record is one value in a redb file, and is synced before the next one is written. The oldest records are pruned
+//! when the total size exceeds the limit. [`SCHEMA`] is the format version. The file also holds the executor's totals.
 
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
@@ -38,16 +37,16 @@ alloy::sol! {
     }
 }
 
-/// What would have succeeded in a block.
+/// The workflows that would have succeeded in a block.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Check {
     /// The block that the transaction could have been in.
     pub block: u64,
-    /// The hash of the block before, whose state was asked.
+    /// The hash of the parent block, whose state was used.
     pub parent: B256,
-    /// The turn with this block.
+    /// The turn that contains this block.
     pub slot: Slot,
-    /// The signer on duty, and whom it serves; zeros if nobody was.
+    /// The signer on duty and its operator; zeros if no executor was on duty.
     pub executor: Address,
     pub operator: Address,
     pub due: Vec<Workflow>,
@@ -81,7 +80,7 @@ impl Checks {
     /// Opens the records of a signer, below a directory.
     ///
     /// # Errors
-    /// When the disk refuses, or the file belongs to another executor or a later release.
+    /// On a disk error, or if the file belongs to another executor or a later release.
     pub fn open(
         directory: &Path,
         chain: u64,
@@ -96,7 +95,7 @@ impl Checks {
             kind: "executor's checks".into(),
             schema: SCHEMA,
         };
-        // Nothing stops when its disk fails, so it has to go on by itself when the disk works again.
+        // A disk failure does not stop the executor, so the store must recover by itself.
         let writer = Writer::reopening("executor_checks", &WriterConfig::default(), move || open(&path, &identity))?;
         let bytes = writer.store().read(|tx| match tx.open_table(CHECKS) {
             Ok(table) => table.iter()?.try_fold(0, |sum, entry| Ok(sum + entry?.1.value().len() as u64)),
@@ -112,10 +111,10 @@ impl Checks {
         self.writer.clone()
     }
 
-    /// Keeps a check, in place of an earlier one for a block that a reorganisation removed.
+    /// Stores a check, replacing an earlier one for a block that a reorganisation removed.
     ///
     /// # Errors
-    /// When it is not on the disk.
+    /// If the write fails.
     pub async fn keep(&mut self, check: &Check) -> Result<(), StoreError> {
         let (block, record, before, most) = (check.block, check.encode(), self.bytes, self.most);
         self.bytes = self.writer.write(move |tx| put(tx, block, &record, before, most)).await?;
@@ -132,11 +131,11 @@ impl Checks {
     }
 }
 
-/// Opens the file. A damaged one is put aside: nothing but an answer depends on it.
+/// Opens the file. A damaged file is moved aside, because execution does not depend on it.
 fn open(path: &Path, identity: &StoreIdentity) -> Result<Store, StoreError> {
     match Store::open(path, identity) {
         Err(error @ StoreError::Damaged { .. }) => {
-            tracing::warn!(%error, "the record of checks starts again");
+            tracing::warn!(%error, "the checks database is damaged; starting a new one");
             // If it cannot be renamed, opening reports the error again.
             drop(std::fs::rename(path, path.with_extension("damaged")));
             Store::open(path, identity)
@@ -151,7 +150,7 @@ fn open(path: &Path, identity: &StoreIdentity) -> Result<Store, StoreError> {
 pub struct Records(Arc<OnceLock<Writer>>);
 
 impl Records {
-    /// Shows these checks from now on. Only the first call counts: a process has one executor.
+    /// Exposes these checks to readers. Only the first call has an effect: a process has one executor.
     pub fn show(&self, checks: &Checks) {
         self.0.get_or_init(|| checks.writer.clone());
     }
@@ -181,7 +180,7 @@ impl Records {
     }
 }
 
-/// Returns the bytes of all records afterwards.
+/// Stores a record, and returns the new total size in bytes.
 fn put(tx: &WriteTransaction, block: u64, record: &[u8], before: u64, most: u64) -> Result<u64, redb::Error> {
     let mut table = tx.open_table(CHECKS)?;
     // A new file, in place of one that was damaged.
@@ -217,7 +216,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_check_is_there_after_a_restart_and_the_latest_counts() {
+    async fn checks_survive_a_restart_and_the_latest_wins() {
         let directory = tempfile::tempdir().unwrap();
         let mut checks = open(directory.path(), 1 << 20).unwrap();
         checks.keep(&check(10, 2)).await.unwrap();
@@ -235,7 +234,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn the_oldest_make_room() {
+    async fn the_oldest_records_are_pruned() {
         let directory = tempfile::tempdir().unwrap();
         let size = check(0, 4).encode().len() as u64;
         let mut checks = open(directory.path(), 3 * size).unwrap();
@@ -252,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_file_is_put_aside_and_a_strangers_is_not() {
+    fn a_damaged_file_is_moved_aside_and_a_foreign_file_is_refused() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join(SIGNER.to_string()).join(FILE);
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();

@@ -1,4 +1,4 @@
-//! The second stage: finds what would succeed in the next block, and checks exactly the transaction that will be sent.
+//! The second stage: finds the workflows that would succeed in the next block, and simulates the exact transaction.
 
 use std::sync::Arc;
 
@@ -9,26 +9,26 @@ use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 
 use ditto_settlement::tx::Fees;
 
+use crate::backoff::RefusalBackoff;
 use crate::config::ExecutorConfig;
 use crate::contracts::DittoEntryPoint::runMultipleWorkflowsCall;
 use crate::contracts::Workflow;
-use crate::doubts::Doubts;
 use crate::flight::{InFlight, Outlook, Payload, Purpose};
-use crate::hindrance::Hindrance;
 use crate::node::Node;
-use crate::observe::Sighting;
+use crate::observe::ObservedBlock;
 use crate::order::Order;
 use crate::packing::{MOST_GAS, Packed, affordable, pack, smallest};
 use crate::prices::{MORE, asked, earns};
 use crate::situation::{Role, Situation};
+use crate::skip_reason::SkipReason;
 use crate::trial::{check, try_each};
 use crate::turn::Turn;
 use crate::workflows::Workflows;
 
-/// Gas of the workflows that are found before the rest is left to the next blocks: twice what a transaction takes, because
-/// some fail in the last check.
+/// The search stops once the workflows found use this much gas. It is twice a transaction's limit, because some
+/// workflows fail the final simulation.
 const ENOUGH: u64 = 2 * MOST_GAS;
-/// How often a list is checked again without those that would fail in it.
+/// Maximum number of times that a list is simulated again after removing its failing workflows.
 const ROUNDS: usize = 4;
 
 pub struct Choose {
@@ -36,12 +36,12 @@ pub struct Choose {
     pub heads: Heads,
     pub config: ExecutorConfig,
     pub workflows: Workflows,
-    pub doubts: Doubts,
+    pub doubts: RefusalBackoff,
     pub flying: InFlight,
     pub send: Outbox<Order>,
     pub turn: Turn,
-    /// Where other executors' turns are checked, if that is kept.
-    pub observe: Option<Outbox<Sighting>>,
+    /// The stage that checks other executors' turns, if enabled.
+    pub observe: Option<Outbox<ObservedBlock>>,
 }
 
 impl Actor for Choose {
@@ -62,22 +62,22 @@ impl Actor for Choose {
         if self.heads.latest().is_some_and(|latest| latest.number > now.head.number) {
             return "overtaken";
         }
-        // Also while others are on duty, so that the list is there when the turn begins.
+        // Sync the list even while off duty, so that it is ready when the turn begins.
         if let Err(error) = self.workflows.follow(&self.node, &self.heads, &now, self.config.max_workflows).await {
             tracing::warn!(%error, "cannot read the active workflows");
-            self.turn.hindered(Hindrance::Silent(error.to_string()));
+            self.turn.hindered(SkipReason::Silent(error.to_string()));
             return "unanswered";
         }
         if let (Role::Waiting, Some(observe)) = (now.role, &self.observe) {
             let workflows = self.workflows.from_place(now.head.number);
-            observe.offer_now(Sighting { now: now.clone(), workflows }, Deadline::NONE);
+            observe.offer_now(ObservedBlock { now: now.clone(), workflows }, Deadline::NONE);
         }
         if now.role != Role::OnDuty {
             return "not_on_duty";
         }
         let Some(fees) = asked(&now, &self.config).filter(|fees| earns(&now, fees)) else {
-            // Nobody runs anything then, so no turn is missed.
-            tracing::info!(base_fee = now.head.base_fee, "the chain is so dear that no run earns anything");
+            // No executor runs anything at this fee, so the turn does not count as missed.
+            tracing::info!(base_fee = now.head.base_fee, "base fee too high: no run is profitable");
             return "no_pay";
         };
         let fees = match self.flying.outlook(now.nonce, now.head.number, self.config.patience_blocks) {
@@ -94,9 +94,9 @@ impl Actor for Choose {
                 tracing::warn!(
                     max_fee_wei = fees.max,
                     most,
-                    "something is due, and the chain is dearer than `executor.max_fee_wei`"
+                    "workflows are due, but the required fee exceeds `executor.max_fee_wei`"
                 );
-                self.turn.hindered(Hindrance::TooDear { asked: fees.max, most });
+                self.turn.hindered(SkipReason::TooDear { asked: fees.max, most });
                 "too_dear"
             }
             Ok(Some(packed)) => {
@@ -116,12 +116,12 @@ impl Actor for Choose {
             Err(NotFound::Funds { needed }) => {
                 let signer = self.node.signer;
                 tracing::error!(%signer, balance = %now.balance, %needed, "too little ether for a transaction; send it some");
-                self.turn.hindered(Hindrance::NoFunds { signer, balance: now.balance, needed });
+                self.turn.hindered(SkipReason::NoFunds { signer, balance: now.balance, needed });
                 "no_funds"
             }
             Err(NotFound::Rpc(error)) => {
                 tracing::warn!(block = now.head.number, %error, "cannot simulate the next block");
-                self.turn.hindered(Hindrance::NotSimulated(error.to_string()));
+                self.turn.hindered(SkipReason::NotSimulated(error.to_string()));
                 "unanswered"
             }
         }
@@ -130,7 +130,7 @@ impl Actor for Choose {
 
 enum NotFound {
     Rpc(RpcError),
-    /// The signer cannot pay for the smallest transaction: it must own this much.
+    /// The signer cannot pay for the smallest transaction, which requires this balance.
     Funds {
         needed: U256,
     },
@@ -151,7 +151,7 @@ impl Choose {
                 return Ok(None);
             }
             match check(&self.node, now, fees, &packed.workflows, packed.gas).await {
-                // What was checked is what is sent, in this order.
+                // Send exactly the simulated list, in the same order.
                 Ok(done) if done.len() == packed.workflows.len() && done.iter().all(|done| *done) => {
                     return Ok(Some(packed));
                 }
@@ -169,7 +169,7 @@ impl Choose {
     }
 }
 
-/// Those that succeeded.
+/// The workflows that succeeded.
 fn kept(workflows: Vec<Workflow>, done: &[bool]) -> Vec<Workflow> {
     workflows.into_iter().zip(done).filter_map(|(workflow, done)| done.then_some(workflow)).collect()
 }

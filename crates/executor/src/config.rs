@@ -1,4 +1,4 @@
-//! What an executor's owner can set.
+//! The executor's configuration.
 
 use alloy::primitives::Address;
 use serde::{Deserialize, Serialize};
@@ -11,18 +11,18 @@ pub struct ExecutorConfig {
     /// With `run --contract-addr`, the flag names it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub entry_point: Option<Address>,
-    /// Highest fee, in wei per gas. While the chain's is higher, nothing is sent.
+    /// Maximum fee, in wei per gas. Nothing is sent while the chain requires more.
     pub max_fee_wei: u64,
-    /// Lowest tip, in wei per gas. A transaction offers what the node suggests, up to what the contract pays back.
+    /// Minimum tip, in wei per gas. A transaction offers the node's suggestion, up to the reimbursement limit.
     pub min_priority_fee_wei: u64,
     /// Blocks that a transaction may wait before it is replaced.
     pub patience_blocks: u64,
     /// Blocks after which a transaction's result counts.
     pub confirmations: u64,
-    /// Most workflows that are followed. Anybody can register any number.
+    /// Maximum number of tracked workflows. Registration is permissionless and unlimited.
     pub max_workflows: usize,
-    /// Most bytes on disk for what was due while others were on duty: some 300 per block, and 64 per due workflow. 0: none,
-    /// and no checks either.
+    /// Maximum bytes on disk for checks of other executors' turns: about 300 per block, plus 64 per due workflow.
+    /// 0 disables these checks.
     pub checks_bytes: u64,
     /// Whether this executor activates itself while it runs.
     pub activates: bool,

@@ -1,4 +1,4 @@
-//! The first stage: what each block says about this executor, and who has to know.
+//! The first stage: reads this executor's role at each block, and dispatches work to the other stages.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,15 +13,15 @@ use crate::config::ExecutorConfig;
 use crate::contracts::DittoEntryPoint::{DittoEntryPointErrors as Errors, activateExecutorCall};
 use crate::epochs::{self, Progress};
 use crate::flight::{InFlight, Outlook, Payload, Purpose};
-use crate::hindrance::Hindrance;
 use crate::node::Node;
 use crate::order::Order;
 use crate::schedule;
 use crate::situation::{Role, Situation};
+use crate::skip_reason::SkipReason;
 use crate::tally::Tally;
 use crate::turn::{Ended, Turn};
 
-/// Slots whose turns are known in advance: of the shortest slots, half an hour on a chain with a block every two seconds.
+/// Number of slots to look ahead: half an hour with the shortest slots and two-second blocks.
 const AHEAD: u64 = 128;
 
 pub struct Duty {
@@ -31,9 +31,9 @@ pub struct Duty {
     pub config: ExecutorConfig,
     /// The last role that was logged, and in which slot.
     pub said: Option<(Role, u64)>,
-    /// Whether the last block could not be read, either.
+    /// Whether reading the previous block failed.
     pub blind: bool,
-    /// What the last block that could be read said.
+    /// The state at the last block that was read successfully.
     pub last: Option<Arc<Situation>>,
     /// Up to which block the next turns are known, and in which epoch.
     pub ahead: Option<(u32, u64)>,
@@ -56,8 +56,8 @@ impl Actor for Duty {
             Ok(now) => Arc::new(now),
             Err(error) => {
                 tracing::warn!(block = head.number, %error, "cannot read this executor's role");
-                let why = Hindrance::Silent(error.to_string());
-                // A block that was replaced a moment ago cannot be read, either.
+                let why = SkipReason::Silent(error.to_string());
+                // Reading also fails for a block that was just reorganised away.
                 if std::mem::replace(&mut self.blind, true) {
                     self.turn.blind(why);
                 } else {
@@ -70,7 +70,7 @@ impl Actor for Duty {
         if let Some(before) = self.last.replace(now.clone()) {
             self.catch_up(&before, &now).await;
         }
-        self.say(&now);
+        self.log_role(&now);
         drop(self.send.send(Order::Look(now.clone()), Deadline::NONE).await);
         let activation = self.activation(&now).await;
         match &activation {
@@ -79,11 +79,11 @@ impl Actor for Duty {
                  take `executor.entry_point` out of the configuration, or configure that signer's key"
             )),
             _ => {
-                let refusal = activation.as_ref().err().map(|why| Hindrance::Inactive(why.to_string()));
-                self.turn.foresee(Hindrance::foreseen(&now, &self.config, self.node.signer).or(refusal));
+                let refusal = activation.as_ref().err().map(|why| SkipReason::Inactive(why.to_string()));
+                self.turn.foresee(SkipReason::foreseen(&now, &self.config, self.node.signer).or(refusal));
             }
         }
-        // One transaction at a time, and these are due first.
+        // Only one transaction is in flight at a time, and these calls have priority.
         if self.flying.outlook(now.nonce, head.number, u64::MAX) == Outlook::Clear {
             if let Ok(Some(payload)) = activation {
                 drop(self.send.send(Order::Call(now, payload), Deadline::NONE).await);
@@ -112,11 +112,11 @@ impl Actor for Duty {
 }
 
 impl Duty {
-    /// Counts the turns of which no block was seen: the node was frozen or down, or this machine slept.
+    /// Counts the turns in which no block was seen: the node was frozen or down, or this machine slept.
     async fn catch_up(&self, before: &Situation, now: &Situation) {
         let unseen = match schedule::unseen(&self.node, before, now).await {
             Ok(unseen) => unseen,
-            Err(error) => return tracing::warn!(%error, "cannot tell which turns have passed without a block here"),
+            Err(error) => return tracing::warn!(%error, "cannot determine which turns passed while no block arrived"),
         };
         if unseen.is_empty() {
             return;
@@ -124,14 +124,14 @@ impl Duty {
         let (old, new) = (before.head, now.head);
         let silence = Duration::from_secs(new.timestamp.saturating_sub(old.timestamp));
         let still = Still { newest: old.number, since: old.timestamp, silence, expected: new.number };
-        let why = Hindrance::Silent(format!("there was {still}, until number {}", new.number));
+        let why = SkipReason::Silent(format!("there was {still}, until number {}", new.number));
         self.end(self.turn.at(None));
         for turn in unseen {
             self.end(Some(self.turn.unseen(turn.slot, why.clone())));
         }
     }
 
-    /// Learns the next turns, so that they count also if no block comes any more.
+    /// Fetches the upcoming turns, so that they are counted even if blocks stop arriving.
     async fn look_ahead(&mut self, now: &Situation) {
         let (next, epoch) = (now.next_slot(), now.epoch.number);
         let size = next.last - next.first + 1;
@@ -157,8 +157,8 @@ impl Duty {
         }
     }
 
-    /// Once in a slot, and when it changes. To wait is no error, and no reason to ask again for the same block.
-    fn say(&mut self, now: &Situation) {
+    /// Logs the role once per slot, and whenever it changes. Waiting is not an error and needs no retry.
+    fn log_role(&mut self, now: &Situation) {
         let slot = now.slot();
         let on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
         self.end(self.turn.at(on_duty.then_some((now.epoch.number, slot))));
@@ -173,7 +173,7 @@ impl Duty {
         gauge!("ditto_executor_balance_wei").set(f64::from(now.balance));
     }
 
-    /// The call that activates this executor, unless it is active. An error says why the contract refuses.
+    /// The call that activates this executor, unless it is active. The error is the contract's reason for refusing.
     async fn activation(&self, now: &Situation) -> Result<Option<Payload>, Refusal> {
         if !self.config.activates || now.active {
             return Ok(None);
@@ -215,7 +215,7 @@ impl Duty {
     }
 }
 
-/// Why the contract does not activate a signer, and what helps.
+/// Why the contract refuses to activate a signer, and the remedy.
 #[derive(Debug, thiserror::Error)]
 enum Refusal {
     #[error("{0} is no operator's delegated signer at the DittoEntryPoint; `ditto-operator set-signer` makes it one")]

@@ -1,7 +1,7 @@
 //! Arranging and beginning epochs.
 //!
-//! Nobody is paid for it, and without it joiners wait. The executor on duty does it. When it does not, the others take
-//! turns by block, so that they rarely send the same call twice.
+//! These calls are unpaid, but new executors cannot join without them. The executor on duty sends them. If it does
+//! not, the other executors rotate by block, so that they rarely send the same call twice.
 
 use alloy::primitives::{Address, Bytes, U256, keccak256};
 use alloy::rpc::types::Block;
@@ -13,22 +13,22 @@ use crate::contracts::DittoEntryPoint::{arrangeExecutorsCall, beginEpochCall};
 use crate::node::{Node, read};
 use crate::situation::{Role, Situation};
 
-/// How far back the contract sees a block's hash.
+/// Number of recent blocks whose hashes the contract can read.
 const HASHES: u64 = 256;
 /// The start of an epoch that did not begin: the largest number of 40 bits.
 const NOT_BEGUN: u64 = (1 << 40) - 1;
 /// Blocks that the executor on duty has before others step in.
 const FIRST: u64 = 4;
 
-/// What an epoch needs next.
+/// The next call that an epoch needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
     Arrange,
-    /// Bring the header of this block.
+    /// Submit the header of this block.
     Begin(u64),
 }
 
-/// How far the next epoch is.
+/// The progress of the next epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Progress {
     /// It can be arranged from this block on.
@@ -75,7 +75,7 @@ pub fn overdue_slots(now: &Situation) -> u64 {
     now.slot().saturating_sub(of_epoch)
 }
 
-/// Whether this executor does it in the next block.
+/// Whether this executor should send the call in the next block.
 #[must_use]
 pub fn is_ours(now: &Situation, since: u64, signer: Address) -> bool {
     let block = now.head.number + 1;
@@ -106,7 +106,7 @@ pub async fn call(node: &Node, step: Step) -> Result<Bytes, RpcError> {
 /// The gas of a call. Unlike a run, these revert when they fail, so that nodes can estimate them.
 ///
 /// # Errors
-/// When it would revert: somebody else was quicker.
+/// If the call would revert, because another executor sent it first.
 pub async fn gas(node: &Node, data: &Bytes) -> Result<u64, RpcError> {
     let call = json!([{ "from": node.signer, "to": node.entry_point, "data": data }]);
     let gas: U256 =

@@ -7,7 +7,7 @@ use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_settlement::tx::{self, Account, Fees, Signed};
 use parking_lot::Mutex;
 
-/// What a transaction is for.
+/// The purpose of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
     /// Runs workflows.
@@ -52,7 +52,7 @@ impl Payload {
     }
 }
 
-/// A nonce, and everything that was signed for it.
+/// A nonce, and all transactions signed for it.
 #[derive(Clone, Debug)]
 pub struct Flight {
     pub nonce: u64,
@@ -63,7 +63,7 @@ pub struct Flight {
     pub since: u64,
 }
 
-/// What a newly found list of workflows may do.
+/// Whether a new list of workflows may be sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outlook {
     /// Nothing is in flight: a new transaction.
@@ -88,7 +88,7 @@ impl InFlight {
         *self.0.lock() = flight;
     }
 
-    /// What may be done at a block at which the signer has this nonce.
+    /// The allowed action at a block where the signer has this nonce.
     #[must_use]
     pub fn outlook(&self, nonce: u64, block: u64, patience: u64) -> Outlook {
         match self.get() {

@@ -1,28 +1,29 @@
 //! Runs the workflows that vaults register at the `DittoEntryPoint`, and is paid for it.
 //!
-//! In every slot of blocks one executor is on duty. At each block it finds what would succeed in the next one, and sends
-//! that in one transaction. The flow is in [`pipeline`]; the contract's side is in `docs/entry-point.md`.
+//! One executor is on duty in each slot of blocks. At every block it finds the workflows that would succeed in the next
+//! one, and sends them in one transaction. See [`pipeline`] for the flow, `docs/executors-guide.md` for running an
+//! executor, and `docs/entry-point.md` for the contract.
 //!
-//! Two rules keep every workflow from running twice:
+//! Two rules prevent a workflow from running twice:
 //!
-//! - There is one transaction at a time. One that is not mined is replaced, never followed.
-//! - What was found at a block goes out only if no earlier transaction was mined since: that one may have run the same.
+//! - Only one transaction is in flight. A stuck transaction is replaced, never followed by another.
+//! - A list of workflows is sent only if no earlier transaction was mined since its simulation, because that
+//!   transaction may have run the same workflows.
 //!
-//! Modules, in the order of the flow: [`situation`] (what a block says about this executor), [`epochs`] (arranging the next
-//! epoch), [`workflows`] (the list), [`trial`] (simulations), [`packing`] (what fits a transaction), [`choose`], [`send`],
-//! [`receipt`] (what it brought). While others are on duty: [`observe`] and [`checks`]; afterwards
-//! [`verdict`]. [`turn`] notices a missed turn, and [`hindrance`] has the causes. [`schedule`] knows the turns that pass while no block
-//! comes.
+//! Modules, in the order of the flow: [`situation`] (the executor's state at a block), [`epochs`] (arranging the next
+//! epoch), [`workflows`] (the active list), [`trial`] (simulation), [`packing`] (filling a transaction), [`choose`],
+//! [`send`] and [`receipt`] (results). [`observe`] and [`checks`] record other executors' turns, and [`verdict`] judges
+//! them. [`turn`] detects missed turns, and [`skip_reason`] lists the causes. [`schedule`] tracks the turns that pass
+//! while no block arrives.
 
+pub mod backoff;
 pub mod checks;
 pub mod choose;
 pub mod config;
 pub mod contracts;
-pub mod doubts;
 pub mod duty;
 pub mod epochs;
 pub mod flight;
-pub mod hindrance;
 pub mod metrics;
 pub mod node;
 pub mod observe;
@@ -35,9 +36,14 @@ pub mod schedule;
 pub mod send;
 pub mod service;
 pub mod situation;
-pub mod standing;
+pub mod skip_reason;
+pub mod status;
 pub mod tally;
 pub mod trial;
 pub mod turn;
 pub mod verdict;
 pub mod workflows;
+
+// Released names.
+#[doc(hidden)]
+pub use {backoff as doubts, skip_reason as hindrance, status as standing};

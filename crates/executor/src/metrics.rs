@@ -1,4 +1,4 @@
-//! What the executor's metrics mean.
+//! Descriptions of the executor's metrics.
 
 use metrics::{counter, describe_counter, describe_gauge};
 

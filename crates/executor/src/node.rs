@@ -1,4 +1,4 @@
-//! The entry point as this executor sees it: calls at a block, from the signer's address.
+//! Read access to the entry point: calls at a block, from the signer's address.
 
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
@@ -20,7 +20,7 @@ pub struct Node {
 }
 
 impl Node {
-    /// Asks the entry point for its fees' contract.
+    /// Reads the address of the `ProtocolFees` contract from the entry point.
     ///
     /// # Errors
     /// When the node does not answer, or this address has another contract.
@@ -31,14 +31,14 @@ impl Node {
         Ok(Self { chain, entry_point, fees, signer })
     }
 
-    /// A call at a block. `isExecutor` judges its sender, so every call has one.
+    /// A call at a block. Every call sets the sender, because `isExecutor` depends on it.
     #[must_use]
     pub fn call<C: SolCall>(&self, to: Address, call: &C, block: B256) -> Request {
         let call = json!({ "from": self.signer, "to": to, "data": Bytes::from(call.abi_encode()) });
         Request::new("eth_call", &json!([call, at(block)])).anchored(Anchor::Hash(block))
     }
 
-    /// Asks for something about the signer's account at a block.
+    /// A request about the signer's account at a block.
     #[must_use]
     pub fn account(&self, method: &'static str, block: B256) -> Request {
         Request::new(method, &json!([self.signer, at(block)])).anchored(Anchor::Hash(block))
@@ -48,7 +48,7 @@ impl Node {
 /// Decodes a call's answer.
 ///
 /// # Errors
-/// When there is none, or it has another form.
+/// If the response is missing or malformed.
 pub fn decoded<C: SolCall>(chain: u64, answer: Option<Answer>) -> Result<C::Return, RpcError> {
     let returned: Bytes = read(chain, answer)?;
     C::abi_decode_returns(&returned)
@@ -58,7 +58,7 @@ pub fn decoded<C: SolCall>(chain: u64, answer: Option<Answer>) -> Result<C::Retu
 /// Reads an answer.
 ///
 /// # Errors
-/// When there is none, or it has another form.
+/// If the response is missing or malformed.
 pub fn read<T: DeserializeOwned>(chain: u64, answer: Option<Answer>) -> Result<T, RpcError> {
     let answer = answer.unwrap_or_else(|| Err(RpcError::shape(chain, "no answer")))?;
     serde_json::from_str(answer.get()).map_err(|error| RpcError::shape(chain, error.to_string()))

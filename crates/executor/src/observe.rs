@@ -1,4 +1,4 @@
-//! The stage of a passive executor: the checks of the one on duty, at the same blocks.
+//! The off-duty stage: repeats the checks of the executor on duty, at the same blocks.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use crate::trial::try_each;
 
 /// A block in another executor's turn, with the active workflows.
 #[derive(Clone, Debug)]
-pub struct Sighting {
+pub struct ObservedBlock {
     pub now: Arc<Situation>,
     pub workflows: Vec<Workflow>,
 }
@@ -28,12 +28,12 @@ pub struct Observe {
 }
 
 impl Actor for Observe {
-    type Item = Sighting;
+    type Item = ObservedBlock;
     const OUTCOMES: &'static [Outcome] = &["kept", "nobody_on_duty", "unanswered", "not_kept"];
 
-    async fn handle(&mut self, sighting: Sighting, _deadline: Deadline) -> Outcome {
-        let block = sighting.now.head.number + 1;
-        let check = match self.check(sighting).await {
+    async fn handle(&mut self, observed: ObservedBlock, _deadline: Deadline) -> Outcome {
+        let block = observed.now.head.number + 1;
+        let check = match self.check(observed).await {
             Ok(check) => check,
             Err(error) => {
                 tracing::debug!(block, %error, "cannot check another executor's turn");
@@ -41,7 +41,7 @@ impl Actor for Observe {
             }
         };
         if let Err(error) = self.checks.keep(&check).await {
-            tracing::warn!(block, %error, "cannot keep what was due in another executor's turn");
+            tracing::warn!(block, %error, "cannot store the check of another executor's turn");
             return "not_kept";
         }
         if check.executor.is_zero() { "nobody_on_duty" } else { "kept" }
@@ -49,8 +49,8 @@ impl Actor for Observe {
 }
 
 impl Observe {
-    /// Everything as the one on duty sees it: vaults may treat senders differently.
-    async fn check(&self, Sighting { now, workflows }: Sighting) -> Result<Check, RpcError> {
+    /// Simulates as the executor on duty, because vaults may treat senders differently.
+    async fn check(&self, ObservedBlock { now, workflows }: ObservedBlock) -> Result<Check, RpcError> {
         let block = now.head.number + 1;
         let (parent, slot) = (now.head.hash, now.next_slot());
         let executor = self.ask(&executorAtCall { blockNumber: U256::from(block) }, &now).await?;
@@ -74,3 +74,7 @@ impl Observe {
         decoded::<C>(self.node.chain.rpc().chain(), Some(answer))
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use ObservedBlock as Sighting;

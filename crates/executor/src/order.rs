@@ -1,4 +1,4 @@
-//! What the last stage is told.
+//! Messages to the last stage.
 
 use std::sync::Arc;
 
@@ -7,10 +7,10 @@ use ditto_settlement::tx::Fees;
 use crate::flight::Payload;
 use crate::situation::Situation;
 
-/// What to do at a block.
+/// The action to take at a block.
 #[derive(Clone, Debug)]
 pub enum Order {
-    /// Look what became of the transaction in flight.
+    /// Poll the transaction in flight.
     Look(Arc<Situation>),
     /// Run workflows, checked at this block and with these fees.
     Run(Arc<Situation>, Payload, Fees),

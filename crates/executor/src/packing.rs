@@ -1,28 +1,28 @@
-//! Which workflows go into one transaction, and with how much gas. Pure.
+//! Selects the workflows of one transaction and computes its gas limit. Pure functions.
 //!
-//! The entry point begins a workflow only with the gas for its whole limit, and for what follows. Unused gas costs nothing,
-//! but a signer must own the price of all of it, and no transaction may have more than EIP-7825 allows. So a transaction
-//! asks for what its workflows have used in the simulation, and for the limit of whichever is running: not for the sum of
-//! all limits. Those with the highest limits run first, while there is the most gas.
+//! The entry point starts a workflow only if enough gas remains for its whole limit plus a reserve. Unused gas is free,
+//! but the signer's balance must cover the full limit, which EIP-7825 also caps. A transaction therefore requests the
+//! gas used in the simulation plus the limit of the running workflow, not the sum of all limits. Workflows with the
+//! highest limits run first, while the most gas remains.
 //!
-//! `eth_estimateGas` would be of no use: a run that is left out for lack of gas reverts nothing, so it finds the gas with
-//! which none runs.
+//! `eth_estimateGas` does not work here: a run that is skipped for lack of gas does not revert, so the estimate would
+//! be a limit at which no workflow runs.
 
 use alloy::primitives::U256;
 
 use crate::contracts::Workflow;
 
-/// Most gas of a transaction (EIP-7825).
+/// Maximum gas of a transaction (EIP-7825).
 pub const MOST_GAS: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GAS;
 
 /// Gas of a transaction without workflows, and of paying the executor.
 const BASE: u64 = 60_000;
-/// Gas that the entry point keeps for what follows a run, and that it wants before it asks a vault.
+/// Gas that the entry point reserves for the work after a run, and gas that it requires before calling a vault.
 const RESERVE: u64 = 120_000;
 const TO_BEGIN: u64 = 230_000;
 /// The least gas with which a transaction runs anything.
 pub const LEAST_GAS: u64 = BASE + TO_BEGIN;
-/// What runs may use more than in the simulation, in percent.
+/// Margin over the simulated gas usage, in percent.
 const MARGIN: u64 = 10;
 
 /// A workflow that succeeded in the simulation.
@@ -74,12 +74,12 @@ fn sorted<'a>(taken: &[&'a Success]) -> Vec<&'a Success> {
     taken
 }
 
-/// The gas limit with which all of them can begin, whatever the last one uses of its limit.
+/// The gas limit at which every workflow can start, even if the last one uses its whole limit.
 fn needed(taken: &[&Success]) -> u64 {
     let mut used = BASE;
     let mut most = 0;
     for success in taken {
-        // EIP-150 keeps back a 64th of what is left.
+        // EIP-150 withholds 1/64 of the remaining gas.
         let run = success.gas_limit.saturating_add(RESERVE);
         let run = success.gas_used.saturating_add(run + run / 63);
         most = most.max(used.saturating_add(run.max(TO_BEGIN)));
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn it_stays_within_the_cap_and_the_signers_balance() {
+    fn packing_stays_within_the_cap_and_the_signers_balance() {
         let all: Vec<_> = (0..500).map(|id| found(id, 60_000, 200_000)).collect();
         let packed = pack(&all, MOST_GAS);
         assert!(packed.gas <= MOST_GAS && packed.workflows.len() > 200 && packed.workflows.len() < 500);
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_does_not_fit_keeps_nobody_else_out() {
+    fn an_oversized_workflow_does_not_block_others() {
         let all = [found(1, 60_000, 200_000), found(2, 60_000, 10_000_000), found(3, 60_000, 300_000)];
         assert_eq!(ids(&pack(&all, 2_000_000)), [3, 1]);
         assert_eq!(ids(&pack(&all, MOST_GAS)), [2, 3, 1], "the highest limit runs first");

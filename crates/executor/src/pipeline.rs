@@ -8,15 +8,15 @@
 //!            │          ▲                 ▲ │
 //!            └──────────┼── every block ──┘ │
 //!                       └──── in flight, ───┘
-//!                             doubts
+//!                             back-off
 //! ```
 //!
-//! - **duty** reads what the block says about this executor: its role in the next blocks, its nonce and balance;
-//! - **choose** follows the list of workflows, simulates the next block, and checks exactly what will be sent;
-//! - **send** has one transaction in flight at a time, replaces or cancels it, and counts what it brought;
-//! - **observe**, not in the picture, gets the list from *choose* while others are on duty, and keeps what would succeed.
+//! - **duty** reads this executor's state at the block: its role in the next blocks, its nonce and balance;
+//! - **choose** tracks the active workflows, simulates the next block, and checks the exact transaction;
+//! - **send** keeps one transaction in flight, replaces or cancels it, and records its results;
+//! - **observe** (not shown) gets the list from *choose* while off duty, and records the workflows that would succeed.
 //!
-//! Each stage handles one block at a time, and leaves out a block that a later one has overtaken.
+//! Each stage handles one block at a time, and skips a block once a later one has arrived.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,10 +27,10 @@ use ditto_runtime::stage::{Deadline, Outbox, Pipeline, StageConfig};
 use ditto_settlement::tx::{Account, Broadcast};
 use tokio_util::sync::CancellationToken;
 
+use crate::backoff::RefusalBackoff;
 use crate::checks::Checks;
 use crate::choose::Choose;
 use crate::config::ExecutorConfig;
-use crate::doubts::Doubts;
 use crate::duty::Duty;
 use crate::flight::InFlight;
 use crate::node::Node;
@@ -40,32 +40,32 @@ use crate::tally::Tally;
 use crate::turn::Turn;
 use crate::workflows::Workflows;
 
-/// Longest duration of a shutdown. What is in flight is found again after a start, by its nonce.
+/// Shutdown timeout. A transaction still in flight is found by its nonce after the next start.
 const DRAIN: Duration = Duration::from_secs(5);
 /// A block waits only while the one before it is handled.
 const ONE: StageConfig = StageConfig::waiting(1, 1);
 
-/// Nobody waits for a check of others' turns: the next block brings another one.
+/// Checks of other executors' turns may be dropped: the next block triggers another one.
 const DROPPING: StageConfig = StageConfig::dropping(1, 1);
 
-/// Pause between two looks at a head that does not move.
-const LOOK: Duration = Duration::from_secs(2);
+/// Interval between checks for a stalled head.
+const STALL_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
-/// What the pipeline needs from its process.
+/// The pipeline's dependencies.
 pub struct Parts {
     pub config: ExecutorConfig,
     pub node: Node,
     pub heads: Heads,
     /// The delegated signer. Others in this process may send from it, too.
     pub account: Arc<Account>,
-    /// Whether nobody else uses up a nonce whose transaction a reorganisation has lost.
+    /// Whether this executor must fill the nonce gap when a reorganisation drops a transaction.
     pub fills_gaps: bool,
     pub broadcast: Broadcast,
     pub turn: Turn,
     pub tally: Tally,
     /// The transaction in flight.
     pub flying: InFlight,
-    /// Where to keep what was due while others were on duty, if anywhere.
+    /// The store for checks of other executors' turns, if enabled.
     pub checks: Option<Checks>,
 }
 
@@ -73,7 +73,7 @@ pub struct Parts {
 #[must_use]
 pub fn start(parts: Parts) -> Pipeline {
     let Parts { config, node, heads, account, fills_gaps, broadcast, turn, tally, flying, checks } = parts;
-    let doubts = Doubts::default();
+    let doubts = RefusalBackoff::default();
     let mut pipeline = Pipeline::new("executor", DRAIN);
 
     let (duty, to_duty) = pipeline.queue("executor_duty", &ONE);
@@ -136,7 +136,7 @@ pub fn start(parts: Parts) -> Pipeline {
     pipeline
 }
 
-/// Passes each new head on, and tells when none comes.
+/// Forwards each new head, and reports a stall.
 async fn follow(mut heads: Heads, duty: Outbox<Head>, turn: Turn, stopping: CancellationToken) {
     let mut last = None;
     loop {
@@ -149,7 +149,7 @@ async fn follow(mut heads: Heads, duty: Outbox<Head>, turn: Turn, stopping: Canc
         tokio::select! {
             () = stopping.cancelled() => return,
             changed = heads.changed() => if !changed { return },
-            () = tokio::time::sleep(LOOK) => {
+            () = tokio::time::sleep(STALL_CHECK_INTERVAL) => {
                 let now = SystemClock.now_ms();
                 if let Some(why) = heads.stalled(now) {
                     turn.still(why, heads.still(now));

@@ -1,4 +1,4 @@
-//! What a transaction brought, read from its receipt.
+//! Reads a transaction's results from its receipt.
 
 use alloy::primitives::{Address, LogData, U256};
 use alloy::sol_types::SolEvent;
@@ -12,38 +12,42 @@ use crate::contracts::Workflow;
 
 /// The result of a transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Brought {
+pub struct TxOutcome {
     pub reverted: bool,
     pub succeeded: Vec<Workflow>,
     pub failed: Vec<Workflow>,
-    /// Their vaults refused to pay.
+    /// Workflows whose vaults refused to pay.
     pub refused: Vec<Workflow>,
     /// Wei that the entry point paid.
     pub earned: U256,
-    /// Wei that the gas cost: what was used, not what was allowed.
+    /// Wei paid for the gas used.
     pub spent: U256,
 }
 
-impl Brought {
+impl TxOutcome {
     /// Reads the entry point's events.
     #[must_use]
     pub fn read(receipt: &Receipt, entry_point: Address) -> Self {
         let gas = U256::from(receipt.gas_used) * U256::from(receipt.effective_gas_price);
         let spent = gas + U256::from(receipt.l1_fee.unwrap_or_default());
-        let mut brought = Self { reverted: receipt.status == 0, spent, ..Self::default() };
+        let mut outcome = Self { reverted: receipt.status == 0, spent, ..Self::default() };
         for log in receipt.logs.iter().filter(|log| log.address == entry_point) {
             let data = LogData::new_unchecked(log.topics.clone(), log.data.clone());
             let workflow = |vault, id| Workflow { vaultAddress: vault, workflowId: id };
             if let Ok(event) = Succeeded::decode_log_data(&data) {
-                brought.succeeded.push(workflow(event.vault, event.workflowId));
+                outcome.succeeded.push(workflow(event.vault, event.workflowId));
             } else if let Ok(event) = Failed::decode_log_data(&data) {
-                brought.failed.push(workflow(event.vault, event.workflowId));
+                outcome.failed.push(workflow(event.vault, event.workflowId));
             } else if let Ok(event) = Refused::decode_log_data(&data) {
-                brought.refused.push(workflow(event.vault, event.workflowId));
+                outcome.refused.push(workflow(event.vault, event.workflowId));
             } else if let Ok(event) = Paid::decode_log_data(&data) {
-                brought.earned += event.amount;
+                outcome.earned += event.amount;
             }
         }
-        brought
+        outcome
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use TxOutcome as Brought;

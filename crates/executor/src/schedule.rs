@@ -1,7 +1,7 @@
 //! An executor's own turns, as the contract has drawn them.
 //!
-//! They are known in advance until another epoch begins. So turns that pass while no block comes, because a node is frozen or
-//! down, are counted by the clock, and exactly when blocks come again.
+//! Turns are known in advance until the next epoch begins. While no block arrives, because a node is frozen or down,
+//! passed turns are estimated from the clock. They are counted exactly once blocks resume.
 
 use std::ops::Range;
 
@@ -12,12 +12,12 @@ use crate::contracts::DittoEntryPoint::{Epoch, isValidExecutorCall};
 use crate::node::{Node, decoded};
 use crate::situation::Situation;
 
-/// Most slots that are asked for at once. Of a longer outage, the last ones count.
+/// Maximum number of slots queried at once. After a longer outage, only the latest ones count.
 pub const MOST: u64 = 2_048;
 
-/// An own turn.
+/// One of this executor's turns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Own {
+pub struct OwnTurn {
     /// Its epoch, and the slot in it.
     pub slot: (u32, u64),
     /// Its first block.
@@ -26,14 +26,14 @@ pub struct Own {
     pub last: u64,
 }
 
-/// The slots that begin in these blocks, by an epoch's grid. The first block begins one.
-fn slots(epoch: &Epoch, blocks: Range<u64>) -> impl Iterator<Item = Own> {
+/// The epoch's slots that begin in this block range. The range must start at a slot boundary.
+fn slots(epoch: &Epoch, blocks: Range<u64>) -> impl Iterator<Item = OwnTurn> {
     let (number, start, size) = (epoch.number, epoch.startBlock.to::<u64>(), u64::from(epoch.blockSlotSize));
     // Before the first epoch there are none.
     let count = if size == 0 { 0 } else { blocks.end.saturating_sub(blocks.start).div_ceil(size) };
     (count.saturating_sub(MOST)..count).map(move |index| {
         let first = blocks.start + index * size;
-        Own { slot: (number, first.saturating_sub(start) / size), first, last: first + size - 1 }
+        OwnTurn { slot: (number, first.saturating_sub(start) / size), first, last: first + size - 1 }
     })
 }
 
@@ -41,9 +41,9 @@ fn slots(epoch: &Epoch, blocks: Range<u64>) -> impl Iterator<Item = Own> {
 ///
 /// # Errors
 /// When the node does not answer.
-pub async fn own(node: &Node, epoch: &Epoch, at: B256, blocks: Range<u64>) -> Result<Vec<Own>, RpcError> {
-    let slots: Vec<Own> = slots(epoch, blocks).collect();
-    let asked = |slot: &Own| isValidExecutorCall { blockNumber: U256::from(slot.first), executor: node.signer };
+pub async fn own(node: &Node, epoch: &Epoch, at: B256, blocks: Range<u64>) -> Result<Vec<OwnTurn>, RpcError> {
+    let slots: Vec<OwnTurn> = slots(epoch, blocks).collect();
+    let asked = |slot: &OwnTurn| isValidExecutorCall { blockNumber: U256::from(slot.first), executor: node.signer };
     let questions = slots.iter().map(|slot| node.call(node.entry_point, &asked(slot), at)).collect();
     let mut own = Vec::new();
     for (slot, answer) in slots.into_iter().zip(node.chain.rpc().ask_all(questions).await) {
@@ -58,17 +58,21 @@ pub async fn own(node: &Node, epoch: &Epoch, at: B256, blocks: Range<u64>) -> Re
 ///
 /// # Errors
 /// When the node does not answer.
-pub async fn unseen(node: &Node, before: &Situation, now: &Situation) -> Result<Vec<Own>, RpcError> {
+pub async fn unseen(node: &Node, before: &Situation, now: &Situation) -> Result<Vec<OwnTurn>, RpcError> {
     let (from, to) = (before.next_slot().last + 1, now.next_slot().first);
     if from >= to {
         return Ok(Vec::new());
     }
-    // Epochs begin with a slot of the one before.
+    // An epoch begins at a slot boundary of the previous epoch.
     let begins = now.epoch.startBlock.to::<u64>().clamp(from, to);
     let mut unseen = own(node, &before.epoch, now.head.hash, from..begins).await?;
     unseen.extend(own(node, &now.epoch, now.head.hash, begins..to).await?);
     Ok(unseen)
 }
+
+// Released names.
+#[doc(hidden)]
+pub use OwnTurn as Own;
 
 #[cfg(test)]
 mod tests {
@@ -88,8 +92,8 @@ mod tests {
             seed: B256::ZERO,
         };
         let of = |blocks| slots(&epoch, blocks).collect::<Vec<_>>();
-        let last = Own { slot: (3, 3), first: 130, last: 139 };
-        assert_eq!(of(120..131), [Own { slot: (3, 2), first: 120, last: 129 }, last]);
+        let last = OwnTurn { slot: (3, 3), first: 130, last: 139 };
+        assert_eq!(of(120..131), [OwnTurn { slot: (3, 2), first: 120, last: 129 }, last]);
         assert_eq!(of(130..130), []);
         let long = of(100..100 + 10 * (MOST + 5));
         assert_eq!((long.len() as u64, long[0].slot), (MOST, (3, 5)), "the last ones");

@@ -1,4 +1,4 @@
-//! The last stage: one transaction at a time, and what it brought.
+//! The last stage: sends one transaction at a time, and records its results.
 //!
 //! The account may have other senders in this process, such as the standby for the aggregator. So a new transaction gets its
 //! nonce from the account, behind theirs, and a replacement keeps it.
@@ -12,39 +12,39 @@ use ditto_settlement::tx::{Account, Broadcast, Fees, NodeReply, Receipt};
 use metrics::counter;
 use serde_json::json;
 
+use crate::backoff::RefusalBackoff;
 use crate::config::ExecutorConfig;
-use crate::doubts::Doubts;
 use crate::flight::{Flight, InFlight, Outlook, Payload, Purpose};
-use crate::hindrance::Hindrance;
 use crate::node::{Node, read};
 use crate::order::Order;
 use crate::prices::{MORE, fees};
-use crate::receipt::Brought;
+use crate::receipt::TxOutcome;
 use crate::situation::{Role, Situation};
+use crate::skip_reason::SkipReason;
 use crate::tally::Tally;
 use crate::turn::Turn;
 
 /// Gas of an empty transfer.
 const TRANSFER_GAS: u64 = 21_000;
-/// Most transactions that wait for their confirmations. A slot has a few.
+/// Maximum number of transactions awaiting confirmation. A slot has only a few.
 const UNCONFIRMED: usize = 64;
 
 pub struct Transactions {
     pub node: Node,
     /// Signs, and gives every sender of this process its nonces.
     pub account: Arc<Account>,
-    /// Whether nobody else uses up a nonce whose transaction a reorganisation has lost.
+    /// Whether this executor must fill the nonce gap when a reorganisation drops a transaction.
     pub fills_gaps: bool,
     pub broadcast: Broadcast,
     pub config: ExecutorConfig,
     pub flying: InFlight,
-    pub doubts: Doubts,
+    pub doubts: RefusalBackoff,
     pub turn: Turn,
     pub tally: Tally,
     /// Mined transactions that wait for their confirmations, with their blocks.
     pub mined: Vec<(B256, u64)>,
-    /// The block at which the last transaction was seen as mined. What was checked before it does not count any more: the
-    /// same workflows would run again.
+    /// The block at which the last transaction was seen as mined. Earlier simulations are stale: sending them would run
+    /// the same workflows again.
     pub landed_at: u64,
 }
 
@@ -56,7 +56,7 @@ impl Actor for Transactions {
     async fn handle(&mut self, order: Order, _deadline: Deadline) -> Outcome {
         match order {
             Order::Look(now) => {
-                self.look(&now).await;
+                self.poll(&now).await;
                 "looked"
             }
             Order::Run(now, payload, fees) => self.order(&now, payload, fees).await,
@@ -69,14 +69,14 @@ impl Actor for Transactions {
 }
 
 impl Transactions {
-    /// Sends what was checked at a block, unless an earlier transaction was mined since.
+    /// Sends a payload that was simulated at a block, unless an earlier transaction was mined since.
     async fn order(&mut self, now: &Situation, payload: Payload, fees: Fees) -> Outcome {
         if now.head.number < self.landed_at {
             return "overtaken";
         }
         if self.turn.has_twin() {
             if payload.purpose == Purpose::Run {
-                self.turn.hindered(Hindrance::Twin);
+                self.turn.hindered(SkipReason::Twin);
             }
             return "not_alone";
         }
@@ -96,8 +96,8 @@ impl Transactions {
         let turn = match account.turn(self.node.chain.rpc()).await {
             Ok(turn) => turn,
             Err(error) => {
-                tracing::warn!(%error, "the node does not tell the signer's nonce");
-                self.turn.hindered(Hindrance::Silent(error.to_string()));
+                tracing::warn!(%error, "cannot fetch the signer's nonce");
+                self.turn.hindered(SkipReason::Silent(error.to_string()));
                 return "unanswered";
             }
         };
@@ -136,7 +136,7 @@ impl Transactions {
             self.note(now, reply, payload.gas, fees);
         }
         let outcome = match reply {
-            // Without an answer, the node may have it. One that is too cheap tells what the next has to exceed.
+            // After a timeout the node may have the transaction. An underpriced one sets the next one's minimum.
             NodeReply::Yes | NodeReply::No | NodeReply::Underpriced => {
                 flight.signed.push(signed);
                 self.flying.set(Some(Flight { payload, since: now.head.number, ..flight }));
@@ -147,23 +147,23 @@ impl Transactions {
         (outcome, Some(reply))
     }
 
-    /// What a node's reply to a run means for the turn.
+    /// Updates the turn's state from the node's reply to a run.
     fn note(&self, now: &Situation, reply: NodeReply, gas: u64, fees: Fees) {
         let signer = self.node.signer;
         match reply {
             NodeReply::Yes | NodeReply::Underpriced => self.turn.sent(),
             NodeReply::NoFunds => {
                 let needed = U256::from(gas).saturating_mul(U256::from(fees.max));
-                self.turn.hindered(Hindrance::NoFunds { signer, balance: now.balance, needed });
+                self.turn.hindered(SkipReason::NoFunds { signer, balance: now.balance, needed });
             }
             // It may be mined all the same, and then the turn is not missed.
             NodeReply::No | NodeReply::NonceTaken | NodeReply::TooDear => {
-                self.turn.hindered(Hindrance::NotTaken { signer });
+                self.turn.hindered(SkipReason::NotTaken { signer });
             }
         }
     }
 
-    async fn look(&mut self, now: &Situation) {
+    async fn poll(&mut self, now: &Situation) {
         match self.flying.get() {
             Some(flight) if now.nonce > flight.nonce => self.landed(now, &flight).await,
             _ if self.turn.has_twin() => {}
@@ -206,7 +206,7 @@ impl Transactions {
             _ => return,
         };
         let Some(last) = flight.signed.last() else { return };
-        // While the chain is too dear for runs, no more is offered than a replacement needs.
+        // While fees are too high for runs, offer only the minimum that a replacement needs.
         let current = fees(now, &self.config).unwrap_or(Fees { max: 0, priority: 0 });
         // A run in its turn is replaced with a new list, by the stage that finds it.
         let replaced = payload.purpose != Purpose::Run;
@@ -221,7 +221,7 @@ impl Transactions {
         }
     }
 
-    /// The nonce is used: finds out by which transaction.
+    /// Finds the transaction that used the nonce.
     async fn landed(&mut self, now: &Situation, flight: &Flight) {
         let hashes: Vec<_> = flight.signed.iter().map(|signed| signed.hash).collect();
         let Some(receipts) = self.receipts(&hashes).await else { return };
@@ -245,7 +245,7 @@ impl Transactions {
         }
     }
 
-    /// Counts what is deep enough. A transaction that a reorganisation removed counts for nothing.
+    /// Counts the transactions with enough confirmations. A transaction that a reorganisation removed is not counted.
     async fn confirm(&mut self, now: &Situation) {
         let deep = |block: u64| block + self.config.confirmations <= now.head.number;
         let due: Vec<_> = self.mined.iter().filter(|(_, block)| deep(*block)).map(|(hash, _)| *hash).collect();
@@ -263,27 +263,27 @@ impl Transactions {
     }
 
     fn count(&self, receipt: &Receipt) {
-        let brought = Brought::read(receipt, self.node.entry_point);
-        for workflow in &brought.refused {
+        let outcome = TxOutcome::read(receipt, self.node.entry_point);
+        for workflow in &outcome.refused {
             self.doubts.refused(workflow, receipt.block_number);
         }
-        for workflow in brought.succeeded.iter().chain(&brought.failed) {
+        for workflow in outcome.succeeded.iter().chain(&outcome.failed) {
             self.doubts.ran(workflow);
         }
-        self.tally.add(&brought, receipt.block_number);
+        self.tally.add(&outcome, receipt.block_number);
         for (result, workflows) in
-            [("succeeded", &brought.succeeded), ("failed", &brought.failed), ("refused", &brought.refused)]
+            [("succeeded", &outcome.succeeded), ("failed", &outcome.failed), ("refused", &outcome.refused)]
         {
             counter!("ditto_executor_runs_total", "result" => result).increment(workflows.len() as u64);
         }
         // In wei, a counter of 64 bits would overflow after 18 ether.
         let gwei = |wei: U256| (wei / U256::from(1_000_000_000)).saturating_to::<u64>();
-        counter!("ditto_executor_earned_gwei_total").increment(gwei(brought.earned));
-        counter!("ditto_executor_spent_gwei_total").increment(gwei(brought.spent));
+        counter!("ditto_executor_earned_gwei_total").increment(gwei(outcome.earned));
+        counter!("ditto_executor_spent_gwei_total").increment(gwei(outcome.spent));
         tracing::info!(
-            tx = %receipt.transaction_hash, block = receipt.block_number, reverted = brought.reverted,
-            succeeded = brought.succeeded.len(), failed = brought.failed.len(), refused = brought.refused.len(),
-            earned_wei = %brought.earned, spent_wei = %brought.spent, "mined"
+            tx = %receipt.transaction_hash, block = receipt.block_number, reverted = outcome.reverted,
+            succeeded = outcome.succeeded.len(), failed = outcome.failed.len(), refused = outcome.refused.len(),
+            earned_wei = %outcome.earned, spent_wei = %outcome.spent, "mined"
         );
     }
 

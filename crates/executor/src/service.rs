@@ -1,4 +1,4 @@
-//! An executor as a process runs it: chain client, pipeline, and its farewell to the contract.
+//! The executor service: chain client, pipeline, and deactivation at shutdown.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -19,16 +19,16 @@ use crate::checks::{Checks, Records};
 use crate::config::ExecutorConfig;
 use crate::contracts::DittoEntryPoint::{deactivateExecutorCall, protocolFeesCall};
 use crate::flight::{InFlight, Payload, Purpose};
-use crate::hindrance::Hindrance;
 use crate::node::Node;
 use crate::pipeline::{self, Parts};
 use crate::prices::{MORE, fees};
 use crate::situation::Situation;
+use crate::skip_reason::SkipReason;
 use crate::tally::Tally;
 use crate::turn::Turn;
 
 /// How long a stopping executor tries to deactivate. A container gets ten seconds before it is killed.
-const FAREWELL: Duration = Duration::from_secs(8);
+const DEACTIVATION_TIMEOUT: Duration = Duration::from_secs(8);
 /// Pause between two of these attempts.
 const PAUSE: Duration = Duration::from_millis(500);
 /// Gas of a deactivation, with a reserve.
@@ -65,25 +65,25 @@ pub async fn entry_point_at(node: &RpcUrl, address: Address) -> Result<Option<u6
     }
 }
 
-/// What an executor shares with the other parts of its process.
+/// Resources that an executor shares with the rest of its process.
 #[derive(Clone)]
 pub struct Shared {
     pub chain: Batcher,
     pub heads: Heads,
     /// The delegated signer's account: the only source of its nonces in this process.
     pub account: Arc<Account>,
-    /// Whether nobody else uses up a nonce whose transaction a reorganisation has lost.
+    /// Whether this executor must fill the nonce gap when a reorganisation drops a transaction.
     pub fills_gaps: bool,
-    /// Directory for what was due while others were on duty, and for what it has done. `None`: the first is not checked, and the
-    /// second is forgotten at the end.
+    /// Directory for the checks of other executors' turns, and for the totals. With `None`, the checks are disabled and
+    /// the totals are not persisted.
     pub directory: Option<PathBuf>,
-    /// Where to tell what keeps it from its work.
+    /// Receives the reasons why the executor cannot work.
     pub turn: Turn,
-    /// Where others in this process read that.
+    /// Gives the rest of the process read access to the checks.
     pub records: Records,
 }
 
-/// What an executor does and did, for `/status`.
+/// Returns the executor's state and totals, for `/status`.
 pub type Report = Arc<dyn Fn() -> ExecutorStatus + Send + Sync>;
 
 /// A running executor.
@@ -97,12 +97,12 @@ pub struct Executor {
     broadcast: Broadcast,
     config: ExecutorConfig,
     flying: InFlight,
-    /// Ends what it does not share.
+    /// Stops the resources that it does not share.
     _stop: DropGuard,
 }
 
 impl Executor {
-    /// Starts one that is alone in its process. An endpoint that fails later is waited for.
+    /// Starts a fixture-alone executor. It waits for an endpoint that fails later.
     ///
     /// # Errors
     /// When the configuration is invalid, or the node does not answer at the start.
@@ -130,7 +130,7 @@ impl Executor {
         Ok(Self { _stop: stop.drop_guard(), ..executor })
     }
 
-    /// Starts one beside others.
+    /// Starts an executor that shares its process with other duties.
     ///
     /// # Errors
     /// When the node does not answer, or another contract has this address.
@@ -141,11 +141,13 @@ impl Executor {
         let checks = directory.and_then(|directory| {
             let (chain, signer) = (node.chain.rpc().chain(), node.signer);
             let opened = Checks::open(&directory, chain, entry_point, signer, config.checks_bytes);
-            // Runs are more important.
-            opened.inspect_err(|error| tracing::error!(%error, "what is due in others' turns is not kept")).ok()
+            // Running workflows matters more than recording checks, so continue without them.
+            opened
+                .inspect_err(|error| tracing::error!(%error, "checks of other executors' turns are not persisted"))
+                .ok()
         });
         let tally = checks.as_ref().map(|checks| Tally::kept_in(checks.writer())).transpose().unwrap_or_else(|error| {
-            tracing::warn!(%error, "earnings are counted from now on");
+            tracing::warn!(%error, "cannot load the saved totals; earnings are counted from now on");
             None
         });
         let (tally, flying) = (tally.unwrap_or_default(), InFlight::default());
@@ -153,7 +155,7 @@ impl Executor {
         if let Some(checks) = &checks {
             records.show(checks);
         }
-        // What hinders it will show with the first block.
+        // Any skip reason is detected at the first block.
         turn.foresee(None);
         let pipeline = pipeline::start(Parts {
             config: config.clone(),
@@ -171,7 +173,7 @@ impl Executor {
         Ok(Self { tally, turn, heads, pipeline, node, account, broadcast, config, flying, _stop })
     }
 
-    /// What it does and has done.
+    /// The source of its status report.
     #[must_use]
     pub fn report(&self) -> Report {
         let (tally, turn, Node { signer, entry_point, .. }) =
@@ -197,7 +199,7 @@ impl Executor {
         })
     }
 
-    /// How full its stages are.
+    /// The queue depths of its stages.
     #[must_use]
     pub fn depths(&self) -> Depths {
         self.pipeline.depths()
@@ -208,25 +210,25 @@ impl Executor {
         self.pipeline.first_to_end().await
     }
 
-    /// Drains the pipeline; and deactivates the executor, so that its slots are not waited for. Not if another process goes on
-    /// with its keys.
+    /// Drains the pipeline. With `deactivates`, also deactivates the executor, so that its slots do not stay idle.
+    /// Pass `false` if another process continues with the same keys.
     pub async fn shutdown(self, deactivates: bool) {
         let Self { pipeline, node, account, broadcast, config, heads, flying, tally, turn, _stop } = self;
         pipeline.shutdown().await;
-        // A disk that hangs is no reason to stay.
+        // A hanging disk must not block the shutdown.
         tokio::time::timeout(PAUSE, tally.keep()).await.ok();
         if deactivates && !turn.has_twin() {
-            let farewell = Farewell { node, account, broadcast, config, heads, flying };
+            let deactivation = Deactivation { node, account, broadcast, config, heads, flying };
             let leaving = async {
-                while let Err(error) = farewell.say().await {
-                    if let NotLeft::NoFunds(why) = &error {
+                while let Err(error) = deactivation.submit().await {
+                    if let DeactivationError::NoFunds(why) = &error {
                         return tracing::error!("this executor stays active: {why}");
                     }
                     tracing::warn!(%error, "cannot deactivate this executor yet; retrying");
                     tokio::time::sleep(PAUSE).await;
                 }
             };
-            if tokio::time::timeout(FAREWELL, leaving).await.is_err() {
+            if tokio::time::timeout(DEACTIVATION_TIMEOUT, leaving).await.is_err() {
                 tracing::error!("this executor was not deactivated in time: run `ditto-operator deactivate`");
             }
         }
@@ -235,22 +237,22 @@ impl Executor {
 
 /// Why a deactivation is not sent yet.
 #[derive(Debug, thiserror::Error)]
-enum NotLeft {
+enum DeactivationError {
     #[error(transparent)]
     Node(#[from] RpcError),
     #[error("no block is known")]
     NoHead,
-    #[error("the chain is dearer than `executor.max_fee_wei`")]
+    #[error("the required fee exceeds `executor.max_fee_wei`")]
     TooDear,
-    /// Nobody sends it some within these seconds.
+    /// The signer has too little ether. Not retried, because funds will not arrive within seconds.
     #[error("{0}")]
-    NoFunds(Hindrance),
+    NoFunds(SkipReason),
     #[error("the node did not accept the transaction")]
     Refused,
 }
 
 /// The deactivation of an executor whose pipeline has ended.
-struct Farewell {
+struct Deactivation {
     node: Node,
     account: Arc<Account>,
     broadcast: Broadcast,
@@ -259,10 +261,10 @@ struct Farewell {
     flying: InFlight,
 }
 
-impl Farewell {
-    /// Sends it, in place of a run that is still in flight.
-    async fn say(&self) -> Result<(), NotLeft> {
-        let now = Situation::read(&self.node, self.heads.latest().ok_or(NotLeft::NoHead)?).await?;
+impl Deactivation {
+    /// Sends the deactivation, replacing a run that is still in flight.
+    async fn submit(&self) -> Result<(), DeactivationError> {
+        let now = Situation::read(&self.node, self.heads.latest().ok_or(DeactivationError::NoHead)?).await?;
         if !now.active {
             return Ok(());
         }
@@ -272,9 +274,9 @@ impl Farewell {
             data: deactivateExecutorCall {}.abi_encode().into(),
             gas: DEACTIVATION_GAS,
         };
-        let fees = fees(&now, &self.config).ok_or(NotLeft::TooDear)?;
-        if let Some(why) = Hindrance::unpaid(&now, self.node.signer, payload.gas, fees.max) {
-            return Err(NotLeft::NoFunds(why));
+        let fees = fees(&now, &self.config).ok_or(DeactivationError::TooDear)?;
+        if let Some(why) = SkipReason::unpaid(&now, self.node.signer, payload.gas, fees.max) {
+            return Err(DeactivationError::NoFunds(why));
         }
         let flight = self.flying.get().filter(|flight| flight.nonce >= now.nonce);
         let Some((nonce, last)) = flight.and_then(|flight| Some((flight.nonce, flight.signed.last()?.clone()))) else {
@@ -286,15 +288,16 @@ impl Farewell {
                 }
                 Some(NodeReply::NonceTaken) => {
                     turn.taken(now.nonce);
-                    Err(NotLeft::Refused)
+                    Err(DeactivationError::Refused)
                 }
-                _ => Err(NotLeft::Refused),
+                _ => Err(DeactivationError::Refused),
             };
         };
-        let fees = fees.replacing(&last, payload.gas, MORE, self.config.max_fee_wei).ok_or(NotLeft::TooDear)?;
+        let fees =
+            fees.replacing(&last, payload.gas, MORE, self.config.max_fee_wei).ok_or(DeactivationError::TooDear)?;
         match self.send(&payload, nonce, fees).await {
             Some(NodeReply::Yes) => Ok(()),
-            _ => Err(NotLeft::Refused),
+            _ => Err(DeactivationError::Refused),
         }
     }
 

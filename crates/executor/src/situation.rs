@@ -1,4 +1,4 @@
-//! What a block says about this executor, read in one batch.
+//! This executor's on-chain state at a block, read in one batch.
 
 use alloy::primitives::{U64, U256};
 use ditto_chain::{Head, Request, RpcError};
@@ -11,10 +11,10 @@ use crate::contracts::DittoEntryPoint::{
 use crate::contracts::fees::ProtocolFees::{ExecutionTerms, executionTermsCall};
 use crate::node::{Node, decoded, read};
 
-/// An executor's part in the next block.
+/// An executor's role in the next block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// No part in this epoch: it is inactive, or waits for the next arrangement.
+    /// No role in this epoch: it is inactive, or waits for the next arrangement.
     NotExecutor,
     /// Another executor is on duty.
     Waiting,
@@ -25,7 +25,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// The words of the operator's guide.
+    /// The log message for this role, as quoted in the operator's guide.
     #[must_use]
     pub fn said(self) -> &'static str {
         match self {
@@ -53,7 +53,7 @@ pub struct Situation {
     pub active: bool,
     /// The signer's next nonce.
     pub nonce: u64,
-    /// The signer's wei.
+    /// The signer's balance, in wei.
     pub balance: U256,
     /// The tip that the node suggests, in wei per gas.
     pub tip: u64,
@@ -63,7 +63,7 @@ pub struct Situation {
     /// Number of active executors.
     pub executors: u64,
     pub epoch: Epoch,
-    /// The next one, if it is arranged.
+    /// The next epoch, if it is arranged.
     pub next: Epoch,
 }
 

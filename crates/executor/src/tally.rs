@@ -1,4 +1,4 @@
-//! What this executor has done. It outlasts restarts if there is a file for it.
+//! This executor's totals. They survive restarts if a database file is configured.
 
 use std::sync::Arc;
 
@@ -10,8 +10,8 @@ use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex as AsyncMutex;
 
-use crate::hindrance::Hindrance;
-use crate::receipt::Brought;
+use crate::receipt::TxOutcome;
+use crate::skip_reason::SkipReason;
 use crate::turn::{ByClock, Ended};
 
 /// The only entry: [`Totals`] as JSON.
@@ -33,14 +33,14 @@ pub struct Totals {
     pub spent: U256,
     /// Block of the last run.
     pub last_run: Option<u64>,
-    /// Own turns that are over.
+    /// Number of its finished turns.
     pub turns: u64,
     pub missed_turns: u64,
     pub last_missed: Option<MissedTurn>,
 }
 
 impl Totals {
-    /// Whether the executor has had a part. If it has none now, it left.
+    /// Whether the executor has ever taken part. If so, and it has no role now, it has left.
     #[must_use]
     pub fn took_part(&self) -> bool {
         self.transactions > 0 || self.turns > 0
@@ -54,9 +54,9 @@ impl Totals {
         }
     }
 
-    /// The totals with the turns that the clock says have passed while no block comes. The blocks to come decide.
+    /// The totals including the turns that passed, by the clock, while no block arrived. Later blocks correct this.
     #[must_use]
-    pub fn while_silent(mut self, by_clock: Option<(ByClock, Hindrance)>) -> Self {
+    pub fn while_silent(mut self, by_clock: Option<(ByClock, SkipReason)>) -> Self {
         if let Some((told, why)) = by_clock {
             for (epoch, slot) in told.missed {
                 self.end(Ended { epoch, slot, missed: Some(why.clone()) });
@@ -66,7 +66,7 @@ impl Totals {
     }
 }
 
-/// The totals, shared with whoever reports them. Cheap to clone.
+/// Shared handle to the totals. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Tally {
     totals: Arc<Mutex<Totals>>,
@@ -76,7 +76,7 @@ pub struct Tally {
 }
 
 impl Default for Tally {
-    /// Begins now, and is forgotten at the end.
+    /// Starts at zero, and is not persisted.
     fn default() -> Self {
         Self::from(Totals { since: now(), ..Totals::default() })
     }
@@ -89,7 +89,7 @@ impl From<Totals> for Tally {
 }
 
 impl Tally {
-    /// Goes on with the totals of this file.
+    /// Continues from the totals in this file.
     ///
     /// # Errors
     /// When the database fails.
@@ -104,15 +104,15 @@ impl Tally {
     }
 
     /// Adds a confirmed transaction.
-    pub fn add(&self, brought: &Brought, block: u64) {
+    pub fn add(&self, outcome: &TxOutcome, block: u64) {
         let mut totals = self.lock();
         totals.transactions += 1;
-        totals.succeeded += brought.succeeded.len() as u64;
-        totals.failed += brought.failed.len() as u64;
-        totals.refused += brought.refused.len() as u64;
-        totals.earned = totals.earned.saturating_add(brought.earned);
-        totals.spent = totals.spent.saturating_add(brought.spent);
-        if !brought.succeeded.is_empty() {
+        totals.succeeded += outcome.succeeded.len() as u64;
+        totals.failed += outcome.failed.len() as u64;
+        totals.refused += outcome.refused.len() as u64;
+        totals.earned = totals.earned.saturating_add(outcome.earned);
+        totals.spent = totals.spent.saturating_add(outcome.spent);
+        if !outcome.succeeded.is_empty() {
             totals.last_run = Some(block);
         }
         drop(totals);
@@ -125,12 +125,12 @@ impl Tally {
         self.save();
     }
 
-    /// Writes them, without waiting: runs are more important than their record.
+    /// Saves the totals in the background, so that runs never wait for the disk.
     fn save(&self) {
         if self.writer.is_none() {
             return;
         }
-        // While the disk is slow, the next change writes this one, too.
+        // If the disk is slow, the next save includes this change.
         if let Ok(writing) = self.writing.clone().try_lock_owned() {
             let tally = self.clone();
             tokio::spawn(async move {
@@ -140,18 +140,18 @@ impl Tally {
         }
     }
 
-    /// Writes them, and returns when they are on the disk.
+    /// Saves the totals, and waits until they are on disk.
     pub async fn keep(&self) {
         let Some(writer) = &self.writer else { return };
         let totals = self.totals.clone();
         let written = writer.write(move |tx| {
-            // The latest ones, whatever order the changes come in. They always serialise.
+            // Always write the latest totals, whatever the order of the changes. Serialisation cannot fail.
             let json = serde_json::to_vec(&*locked(&totals)).unwrap_or_default();
             tx.open_table(TOTALS)?.insert((), json.as_slice())?;
             Ok(())
         });
         if let Err(error) = written.await {
-            tracing::warn!(%error, "cannot keep what this executor has done");
+            tracing::warn!(%error, "cannot save the executor's totals");
         }
     }
 
@@ -181,17 +181,17 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let open = || Checks::open(directory.path(), 1, Address::ZERO, Address::ZERO, 0).unwrap();
         let tally = Tally::kept_in(open().writer()).unwrap();
-        let brought = Brought { earned: U256::MAX, ..Brought::default() };
-        tally.add(&brought, 7);
+        let outcome = TxOutcome { earned: U256::MAX, ..TxOutcome::default() };
+        tally.add(&outcome, 7);
         tally.end(Ended { epoch: 1, slot: 2, missed: None });
-        tally.end(Ended { epoch: 1, slot: 5, missed: Some(Hindrance::Twin) });
+        tally.end(Ended { epoch: 1, slot: 5, missed: Some(SkipReason::Twin) });
         tally.keep().await;
-        let silent = (ByClock { missed: vec![(1, 6), (1, 7)], on_duty: false }, Hindrance::Late);
+        let silent = (ByClock { missed: vec![(1, 6), (1, 7)], on_duty: false }, SkipReason::Late);
         assert_eq!(tally.read().while_silent(Some(silent)).missed_turns, 3);
         let before = tally.read();
         assert_eq!((before.turns, before.missed_turns, before.earned), (2, 1, U256::MAX));
         assert!(before.last_missed.as_ref().unwrap().reason.contains("another process"));
-        // Whoever writes still has the file open.
+        // The writer still has the file open.
         drop(tally.writing.clone().lock_owned().await);
         drop(tally);
         assert_eq!(Tally::kept_in(open().writer()).unwrap().read(), before);

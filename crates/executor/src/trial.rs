@@ -1,7 +1,7 @@
 //! Simulations of the next block.
 //!
-//! Everything is tried as it will happen: with the price that the transaction offers, from the signer on duty, and in a
-//! block with the next number. Without a price, a vault's highest price and most of its prefund would not be tried.
+//! Simulations match the real transaction: the offered gas price, the signer on duty, and the next block number.
+//! Without a gas price, a vault's price limit and most of its prefund would not be checked.
 
 use alloy::primitives::{Address, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolError, SolValue};
@@ -17,17 +17,17 @@ use crate::node::{Node, decoded};
 use crate::packing::{MOST_GAS, Success};
 use crate::situation::Situation;
 
-/// Workflows that are tried in one call. Most are not due, and use some 20,000 gas.
+/// Workflows simulated per call. Most are not due, and use about 20,000 gas.
 const TOGETHER: usize = 100;
-/// Calls at once.
+/// Number of concurrent calls.
 const AT_ONCE: usize = 4;
-/// Sends the call that measures: the signer's address has code in it, and so cannot send.
+/// The sender of the measuring call. The signer's address has code in that call, and so cannot be the sender.
 const CALLER: Address = address!("d177000000000000000000000000000000000002");
-/// Wei of a simulated sender: nodes want it to own the whole gas limit's price.
+/// Balance of a simulated sender, in wei: nodes require it to cover the whole gas limit.
 const PLENTY: U256 = U256::from_limbs([0, 0, 1, 0]);
 
-/// Tries workflows, each on the state that those before it in its group leave, until the successful ones use more than
-/// `enough` gas. What makes a whole call fail is found by halving.
+/// Simulates workflows, each on the state left by the earlier ones in its group, until the successful ones use more
+/// than `enough` gas. A workflow that makes a whole call fail is found by bisection.
 ///
 /// # Errors
 /// When no endpoint answers.
@@ -69,7 +69,7 @@ async fn try_group(node: &Node, now: &Situation, fees: Fees, group: Vec<Workflow
                 continue;
             }
         };
-        // The first one had all the gas there is. What came later, and had too little, is tried again.
+        // The first workflow had all the available gas. Later ones that ran short are simulated again.
         let short = |one: &RunMeter::Tried| !one.ok && one.result.starts_with(&NotEnoughGas::SELECTOR);
         let enough = tried.iter().skip(1).position(short).map_or(tried.len(), |place| place + 1).max(1);
         found.extend(group.iter().zip(&tried).take(enough).filter_map(|(workflow, one)| success(workflow, one)));
@@ -90,7 +90,7 @@ fn success(workflow: &Workflow, one: &RunMeter::Tried) -> Option<Success> {
     Some(Success { workflow: workflow.clone(), gas_used, gas_limit: gas_limit.saturating_to() })
 }
 
-/// What would become of a workflow's run.
+/// The predicted result of a workflow's run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Forecast {
     /// It would succeed, and its vault would pay so many wei.
@@ -99,7 +99,7 @@ pub enum Forecast {
     Fails(Bytes),
 }
 
-/// Tries one workflow in the next block, from the signer on duty, and says why it would not run.
+/// Simulates one workflow in the next block, from the signer on duty, and returns the reason if it would not run.
 ///
 /// # Errors
 /// When the node does not answer, or cannot try it.
@@ -112,7 +112,7 @@ pub async fn forecast(node: &Node, now: &Situation, fees: Fees, workflow: Workfl
     })
 }
 
-/// Lets the `RunMeter` try them, at the signer's address.
+/// Simulates the workflows with the `RunMeter`, placed at the signer's address.
 async fn measure(
     node: &Node,
     now: &Situation,
@@ -130,7 +130,7 @@ async fn measure(
     decoded::<RunMeter::tryRunsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
 
-/// Tries exactly the transaction that would be sent.
+/// Simulates the exact transaction that would be sent.
 ///
 /// # Errors
 /// When the node does not answer, or the whole call fails.

@@ -1,11 +1,11 @@
-//! Who left a turn idle: what operators certify about each other's executors.
+//! Detects executors that left a turn idle. Operators certify these verdicts about each other's executors.
 //!
-//! Operators judge from the checks that they kept ([`Records`]), and these differ a little: a block came late, or a process
-//! restarted. So the question is a coarse one. A turn was left idle if
+//! Each operator judges from its own checks ([`Records`]), which differ slightly when a block arrives late or a
+//! process restarts. The criteria are therefore coarse. A turn was left idle if
 //!
-//! - the same workflow was due in the whole second half of it, in each check that was made then;
-//! - its executor tried to run nothing in that half;
-//! - somebody else ran the workflow later, so it would have paid.
+//! - the same workflow was due in every check of the turn's second half;
+//! - its executor attempted no run in that half;
+//! - another executor ran the workflow later, which shows that the run would have paid.
 //!
 //! The last two follow from the chain. Reasons: `docs/decisions/0021-operators-judge-executors.md`.
 
@@ -24,11 +24,11 @@ use crate::contracts::DittoEntryPoint::{
 };
 use crate::situation::Slot;
 
-/// How long a turn is judged, in blocks: some rounds of the operators, and time for others to run what was left.
+/// Blocks for which a turn can be judged: several operator rounds, plus time for others to run the skipped workflows.
 const WINDOW: u64 = 2_048;
-/// Most verdicts at a time. Each is a transaction.
+/// Maximum number of verdicts at a time. Each costs a transaction.
 const MOST: usize = 8;
-/// Most left workflows that are looked for later. One is enough for a verdict.
+/// Maximum number of skipped workflows to search for in later blocks. One is enough for a verdict.
 const LOOKED_FOR: usize = 64;
 
 /// An operator whose executor left a turn idle.
@@ -47,7 +47,7 @@ pub enum JudgeError {
     Rpc(#[from] RpcError),
 }
 
-/// Who left a turn idle that was over a while before this final block.
+/// The operators that left idle a turn that ended some time before this final block.
 ///
 /// # Errors
 /// When the records cannot be read, or the node does not answer.
@@ -69,7 +69,7 @@ pub async fn idle(
     Ok(idle)
 }
 
-/// The second half of a turn, in which something was due all the time.
+/// The second half of a turn, throughout which a workflow was due.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Half {
     slot: Slot,
@@ -80,8 +80,8 @@ struct Half {
 }
 
 impl Half {
-    /// Of a turn's checks. `None` if nothing was due all the time, if somebody else took over or nobody was on duty, or if
-    /// less than half of the blocks were checked.
+    /// Builds it from a turn's checks. `None` if no workflow was due throughout, if the executor changed or none was on
+    /// duty, or if fewer than half of the blocks were checked.
     fn of(turn: &[Check]) -> Option<Self> {
         let slot = turn.first()?.slot;
         let from = slot.first + (slot.last + 1 - slot.first) / 2;
@@ -97,13 +97,13 @@ impl Half {
         (!due.is_empty()).then_some(Self { slot, from, operator, due })
     }
 
-    /// Whether the chain shows no attempt of the executor, and later a success of somebody else.
+    /// Whether the chain shows no attempt by this executor, and a later success by another one.
     async fn was_idle(&self, chain: &Batcher, entry_point: Address, until: BlockNumHash) -> Result<bool, RpcError> {
         if self.slot.last >= until.number {
             return Ok(false);
         }
         let address = vec![entry_point];
-        // Nobody but the one on duty can cause these.
+        // Only the executor on duty can emit these events.
         let topics = vec![vec![Succeeded::SIGNATURE_HASH, Failed::SIGNATURE_HASH, Refused::SIGNATURE_HASH]];
         let attempts = LogFilter { address: address.clone(), topics, from: self.from, to: self.slot.last };
         if !chain.logs(until, &attempts).await?.is_empty() {
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_due_in_the_whole_second_half_counts() {
+    fn workflows_due_throughout_the_second_half_count() {
         let whole: Vec<Check> = (100..110).map(|block| check(block, if block < 105 { &[] } else { &[1, 2] })).collect();
         assert_eq!(due(Half::of(&whole)), Some(vec![1, 2]));
         let mut late = whole.clone();
@@ -155,7 +155,7 @@ mod tests {
         assert_eq!(due(Half::of(&late)), None, "it has run, or waits for something");
     }
 
-    /// Others may have seen a little more or less, and have to come to the same.
+    /// Operators with slightly different checks must reach the same verdict.
     #[test]
     fn some_missing_checks_change_nothing() {
         let of = |blocks: &[u64]| Half::of(&blocks.iter().map(|block| check(*block, &[7])).collect::<Vec<_>>());
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_not_on_duty_to_the_end_is_not_judged() {
+    fn an_executor_not_on_duty_to_the_end_is_not_judged() {
         let mut turn: Vec<Check> = (100..110).map(|block| check(block, &[7])).collect();
         turn[8] = Check { operator: Address::ZERO, executor: Address::ZERO, ..check(108, &[]) };
         assert_eq!(Half::of(&turn), None);

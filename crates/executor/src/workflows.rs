@@ -1,4 +1,4 @@
-//! The active workflows: read by pages at one block, and then by events.
+//! The active workflows: loaded in pages at one block, and then updated from events.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ use crate::situation::Situation;
 
 /// Workflows per page: 32 KB of an answer.
 const PAGE: u64 = 500;
-/// Most blocks that are caught up by events. After a longer pause, pages are quicker.
+/// Maximum number of blocks to catch up from events. After a longer gap, reloading the pages is faster.
 const FOLLOWED: u64 = 200;
 
 /// The list as of a block.
@@ -93,7 +93,7 @@ impl Workflows {
         }
     }
 
-    /// All of them, beginning at another place for every block: if not all fit a transaction, none is always last.
+    /// All workflows, starting at a different index for each block, so that none is always last when not all fit.
     #[must_use]
     pub fn from_place(&self, block: u64) -> Vec<Workflow> {
         let first = usize::try_from(block.wrapping_mul(0x9e37_79b9_7f4a_7c15) % (self.active.len() as u64).max(1));

@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_operations_on_one_nonce_the_second_waits_for_the_first_to_fail() {
+    fn a_second_operation_on_a_nonce_waits_for_the_first_to_fail() {
         let on_the_nonce = |performer, calls: u8| {
             let mut decided = task(1);
             decided.op.call_data = vec![calls].into();

@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fees_that_the_chain_asks_are_compared_with_what_may_be_paid() {
+    fn chain_fees_are_compared_with_the_configured_limits() {
         const GWEI: u64 = 1_000_000_000;
         let polygon = (5_000 * GWEI, 30 * GWEI);
         for (chain, (most, tip), paid, base, expected) in [

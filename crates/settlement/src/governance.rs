@@ -1,4 +1,4 @@
-//! Reads from the target chain who may vote and what a quorum is: the accepted operator sets and the quorum rule.
+//! Reads the accepted operator sets and the quorum rule from the target chain.
 //!
 //! [`Governance`] holds the last state; [`follow`] updates it with every head. If the chain cannot be read, the
 //! last state remains in force, and the readiness checks say why.
@@ -95,7 +95,7 @@ impl Governance {
 
 /// Why sets or rule could not be read.
 #[derive(Debug, thiserror::Error)]
-enum Unread {
+enum ReadError {
     #[error("the endpoint is on chain {found}; `chains.{expected}.rpc` must point to chain {expected}")]
     WrongChain { found: u64, expected: u64 },
     #[error("task definition {id} is not active in the AttestationCenter; see `network.task_definition`")]
@@ -136,7 +136,7 @@ pub async fn follow(mut following: Following, governance: Governance, stop: Canc
         let looked = match following.heads.latest() {
             Some(head) if last != Some(head) => {
                 last = Some(head);
-                Some(following.look(&sets, &governance, head, &mut chain_known).await)
+                Some(following.refresh(&sets, &governance, head, &mut chain_known).await)
             }
             Some(_) => None,
             None => {
@@ -154,7 +154,7 @@ pub async fn follow(mut following: Following, governance: Governance, stop: Canc
             Some(Err(error)) => {
                 let reason = error.to_string();
                 match &error {
-                    Unread::Sets(SetError::Rpc(_)) | Unread::Rpc(_) | Unread::WrongChain { .. } => {
+                    ReadError::Sets(SetError::Rpc(_)) | ReadError::Rpc(_) | ReadError::WrongChain { .. } => {
                         following.chain_check.not_ready(&*reason);
                     }
                     _ => {
@@ -188,19 +188,19 @@ pub async fn follow(mut following: Following, governance: Governance, stop: Canc
 }
 
 impl Following {
-    async fn look(
+    async fn refresh(
         &self,
         sets: &SetReader,
         governance: &Governance,
         head: Head,
         chain_known: &mut bool,
-    ) -> Result<(), Unread> {
+    ) -> Result<(), ReadError> {
         if !*chain_known {
             let found: alloy::primitives::U64 =
                 self.rpc.ask_for(Request::new("eth_chainId", &serde_json::json!([]))).await?;
             let (found, expected) = (found.to::<u64>(), self.rpc.chain());
             if found != expected {
-                return Err(Unread::WrongChain { found, expected });
+                return Err(ReadError::WrongChain { found, expected });
             }
             *chain_known = true;
         }
@@ -209,7 +209,7 @@ impl Following {
         let rule = task_rule(self.task_definition, &definition);
         governance.set_rule(definition.active.then_some(rule));
         if !definition.active {
-            return Err(Unread::Inactive { id: self.task_definition });
+            return Err(ReadError::Inactive { id: self.task_definition });
         }
         let (current, before) = sets.accepted(&head).await?;
         if governance.accept(std::iter::once(current.clone()).chain(before).collect()) {
@@ -229,7 +229,7 @@ mod tests {
     use ditto_core::telemetry::measured;
 
     #[test]
-    fn an_electorate_is_drawn_once_and_anew_when_set_or_rule_change() {
+    fn an_electorate_is_cached_until_the_set_or_rule_changes() {
         let (sets, set) = (AcceptedSets::new(), operator_set(&[1; 9]));
         let governance = Governance::new(sets.clone());
         assert!(governance.electorate(1, SLOT).is_none());

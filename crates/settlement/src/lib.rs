@@ -1,16 +1,16 @@
 //! From votes to executed operations: collects votes, aggregates them into certificates, submits the certificates to
-//! the chain, and confirms what became of every task.
+//! the chain, and confirms the outcome of every task.
 //!
 //! Two daemons run it: `ditto-aggregator`, and every operator that stands by for the aggregator. Each brings its own
 //! p2p service, chain client and telemetry, and hands them to [`service`].
 //!
-//! Begin with [`pipeline`]: it reads like the diagram, and each stage is the module of its name: [`collect`], [`verify`],
-//! [`aggregate`], [`submit`], [`confirm`]. Between them travel a [`batch::Batch`] and what was found out about it. Around
-//! them are what the chain says of operators and quorum ([`governance`]), the durable [`ledger`] of what became of every
-//! proposed task, and what is shown of it ([`report`]).
+//! Start with [`pipeline`], which wires the stages together. Each stage has its own module: [`collect`], [`verify`],
+//! [`aggregate`], [`submit`], [`confirm`]. They pass along a [`batch::Batch`] and their results for it. [`governance`]
+//! reads the operator sets and the quorum rule from the chain, the [`ledger`] persists the state of every proposed
+//! task, and [`report`] produces metrics, logs and status.
 //!
-//! It guarantees that only checked votes count; that exactly what was checked is submitted; that nothing is sent
-//! before it is on disk; and that every task recorded as proposed ends exactly once, even after a crash.
+//! Guarantees: only verified votes count; exactly the verified sum is submitted; nothing is sent before it is on disk;
+//! and every task recorded as proposed ends exactly once, even after a crash.
 
 pub mod aggregate;
 pub mod ask;

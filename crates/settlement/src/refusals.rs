@@ -6,7 +6,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::DittoValidato
 
 /// Longest text from another contract that is shown.
 const SHOWN: usize = 300;
-/// `FailedCall()`: what OpenZeppelin's library, which accounts use, reverts with for a call that reverted without data.
+/// `FailedCall()`: the error of OpenZeppelin's library, which accounts use, for a call that reverted without data.
 const FAILED_CALL: [u8; 4] = [0xd6, 0xbd, 0xa2, 0x75];
 
 /// Explains an error of the EntryPoint or of the validator module; `None` for other data.
@@ -60,7 +60,7 @@ pub fn of_module(data: &[u8]) -> Option<String> {
     Some(match &refusal {
         Refusal::BudgetExceeded(of) => format!(
             "BudgetExceeded: the run would spend more than budget {} of the session allows, {} (counted: {}). A day's budget begins \
-             anew at 00:00 UTC",
+             again at 00:00 UTC",
             of.budget, of.limit, of.amount
         ),
         Refusal::CallOutOfLimits(of) => format!(
@@ -95,8 +95,8 @@ pub fn of_module(data: &[u8]) -> Option<String> {
         Refusal::SessionWindowEmpty(_) => "SessionWindowEmpty: the session would end before it begins".into(),
         // Debug repeats the name: `SignatureLength(SignatureLength { length: 3 })`.
         other => {
-            let told = format!("{other:?}");
-            told.split_once('(').map_or(told.as_str(), |(_, rest)| rest.trim_end_matches(')')).to_owned()
+            let message = format!("{other:?}");
+            message.split_once('(').map_or(message.as_str(), |(_, rest)| rest.trim_end_matches(')')).to_owned()
         }
     })
 }
@@ -120,11 +120,14 @@ mod tests {
     }
 
     #[test]
-    fn a_used_up_budget_is_told_in_words() {
+    fn an_exhausted_budget_is_explained() {
         let (budget, amount, limit) = (U256::from(2), U256::from(30), U256::from(25));
         let exceeded = Module::BudgetExceeded { budget, amount, limit }.abi_encode();
-        for told in [refused(exceeded.clone()), in_words(&exceeded).unwrap()] {
-            assert!(told.contains("budget 2") && told.contains("25") && told.contains("00:00 UTC"), "{told}");
+        for message in [refused(exceeded.clone()), in_words(&exceeded).unwrap()] {
+            assert!(
+                message.contains("budget 2") && message.contains("25") && message.contains("00:00 UTC"),
+                "{message}"
+            );
         }
         let account = Address::repeat_byte(1);
         assert!(refused(Module::SessionUnknown { account, sessionKey: account }.abi_encode()).contains("revoked"));

@@ -21,7 +21,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::batch::Certified;
 use crate::ledger::TaskTransition;
-use crate::submit::Hindrance;
+use crate::submit::SubmitError;
 use crate::task_state::TaskState;
 use crate::tx::costs;
 use crate::{evidence, vote_metrics};
@@ -63,7 +63,7 @@ pub struct Report {
     schedule: SlotSchedule,
     slots: Arc<Mutex<BTreeMap<Slot, SlotReport>>>,
     last: Arc<Mutex<Last>>,
-    /// Where to tell that this submitter cannot pay.
+    /// The readiness check that reports when this submitter cannot pay.
     funds: Arc<OnceLock<(Address, Check)>>,
 }
 
@@ -73,7 +73,7 @@ pub struct Last {
     certificate: Option<(Done, Instant)>,
     submission: Option<(Done, Instant)>,
     balance: Option<(U256, Instant)>,
-    /// What the last certificate that could not be paid for needed.
+    /// The balance needed by the last certificate that could not be paid for.
     needed: U256,
 }
 
@@ -175,7 +175,7 @@ impl Report {
         (last.submission, last.needed) = (Some((done, Instant::now())), U256::ZERO);
     }
 
-    /// Tells this check from now on whether the submitter can pay. (A second call changes nothing.)
+    /// Registers the check that reports whether the submitter can pay. A second call has no effect.
     pub fn tell_funds(&self, submitter: Address, check: Check) {
         check.ready();
         self.funds.get_or_init(|| (submitter, check));
@@ -190,7 +190,7 @@ impl Report {
             last.needed
         };
         let Some((submitter, check)) = self.funds.get() else { return };
-        // Somebody may have sent it some since.
+        // The account may have been funded since.
         check.set((wei < needed.max(U256::ONE)).then(|| {
             let needs = if needed.is_zero() { String::new() } else { format!(", and needs {}", format_ether(needed)) };
             format!(
@@ -317,7 +317,7 @@ fn describe() {
         Unit::Count,
         "Attempts to submit a certificate that sent no transaction, by reason; most are repeated."
     );
-    for hindrance in Hindrance::LABELS {
+    for hindrance in SubmitError::LABELS {
         counter!("ditto_aggregator_hindrances_total", "hindrance" => hindrance).increment(0);
     }
     describe_counter!("ditto_aggregator_gas_used_total", Unit::Count, "Gas of mined submissions.");
@@ -345,26 +345,26 @@ mod tests {
     }
 
     #[test]
-    fn a_slot_is_told_in_its_turn_when_all_of_its_tasks_have_ended_or_patience_has() {
+    fn slots_are_reported_in_order_once_complete_or_timed_out() {
         let report = Report::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 2 });
-        let told = |next, current| -> Vec<(Slot, u64)> {
+        let reported = |next, current| -> Vec<(Slot, u64)> {
             report.settled(next, current, 3).iter().map(|(slot, report)| (*slot, report.open())).collect()
         };
         report.proposed(5, 2);
         report.proposed(6, 1);
-        assert_eq!(told(4, 7), [(4, 0)], "slot 4 has no proposals, and two tasks of slot 5 are open");
+        assert_eq!(reported(4, 7), [(4, 0)], "slot 4 has no proposals, and two tasks of slot 5 are open");
         let executed = || TaskState::Executed { tx: B256::ZERO };
         report.ended(&[moved(5, 1, executed()), moved(6, 3, executed())], 14_000);
-        assert!(told(5, 8).is_empty(), "slot 6 waits for slot 5");
-        assert_eq!(told(5, 9), [(5, 1), (6, 0), (7, 0)], "slot 5 has waited long enough");
+        assert!(reported(5, 8).is_empty(), "slot 6 waits for slot 5");
+        assert_eq!(reported(5, 9), [(5, 1), (6, 0), (7, 0)], "slot 5 has waited long enough");
         report.ended(&[moved(5, 2, TaskState::Expired { reason: "no_quorum".into() })], 14_000);
-        assert_eq!(told(5, 8), [(5, 0), (6, 0)]);
-        assert!(told(7, 8).is_empty(), "the rest of slot 7 may still be proposed");
-        assert_eq!(told(5, 1_000).len(), 3, "the machine slept");
+        assert_eq!(reported(5, 8), [(5, 0), (6, 0)]);
+        assert!(reported(7, 8).is_empty(), "the rest of slot 7 may still be proposed");
+        assert_eq!(reported(5, 1_000).len(), 3, "the machine slept");
     }
 
     #[test]
-    fn a_submitter_that_cannot_pay_is_told_until_it_can() {
+    fn an_underfunded_submitter_is_reported_until_funded() {
         let report = Report::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 2 });
         let ready = ditto_core::telemetry::Readiness::new();
         report.balance(U256::ZERO);
@@ -382,7 +382,7 @@ mod tests {
     }
 
     #[test]
-    fn slots_are_counted_apart_and_only_the_last_are_kept() {
+    fn slots_are_counted_separately_and_only_the_latest_are_kept() {
         let report = Report::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 2 });
         for slot in 0..100 {
             report.proposed(slot, 2);

@@ -57,7 +57,7 @@ mod tests {
     use ditto_protocol::quorum::TaskRule;
 
     #[test]
-    fn all_when_that_is_cheap_and_few_with_margin_when_not() {
+    fn selection_takes_all_signers_if_cheaper_or_else_a_quorum_with_margin() {
         let everybody = electorate(&operator_set(&[1; 12]));
         let approves = |signed| everybody.suffices(true, signed);
         let all: BTreeSet<usize> = (0..12).collect();
@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn power_decides_and_who_has_none_never_signs() {
+    fn power_decides_and_members_without_power_are_never_selected() {
         let available: BTreeSet<usize> = (0..4).collect();
         let heavy = electorate(&operator_set(&[0, 10, 1, 1]));
         let chosen = cheapest(&heavy, &available, |signed| heavy.suffices(true, signed), 0);
@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn by_seats_the_heaviest_go_first_and_nobody_without_one() {
+    fn members_with_most_seats_go_first_and_unseated_ones_are_excluded() {
         // Five seats among eight: the first member has at least three of them.
         let set = operator_set(&[100, 10, 10, 10, 10, 10, 10, 10]);
         let rule = TaskRule { max_attesters: 5, ..TaskRule::default() };

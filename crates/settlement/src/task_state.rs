@@ -36,7 +36,7 @@ pub enum TaskState {
     /// Its validity ended first.
     Expired {
         /// `no_quorum` or `abstained`, with how the votes were divided, if there were any; `not_submitted`, with
-        /// the hindrance, if known; or `other_release`, for batches that this release cannot read.
+        /// the submit error, if known; or `other_release`, for batches that this release cannot read.
         reason: String,
     },
 }

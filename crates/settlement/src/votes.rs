@@ -1,4 +1,4 @@
-//! What the stages tell each other about votes.
+//! The messages about votes that the stages exchange.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;

@@ -4,10 +4,10 @@
 
 #[path = "submission/at_once.rs"]
 mod at_once;
-#[path = "submission/for_nothing.rs"]
-mod for_nothing;
 #[path = "submission/late.rs"]
 mod late;
+#[path = "submission/missing_data.rs"]
+mod missing_data;
 #[path = "submission/nonces.rs"]
 mod nonces;
 #[path = "support/proxy.rs"]
@@ -19,8 +19,8 @@ mod reorganised;
 #[path = "support/rig.rs"]
 mod rig;
 mod support;
-#[path = "submission/untold.rs"]
-mod untold;
+#[path = "submission/useless.rs"]
+mod useless;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -40,14 +40,14 @@ use support::{CHAIN, Chain, Rules, now_ms};
 const ALL: [usize; 3] = [0, 1, 2];
 
 /// A chain that mines on demand, its operator set, and the number of its executed operations.
-struct Ground {
+struct Fixture {
     chain: Chain,
     set: Arc<OperatorSet>,
     executed: u64,
     account: usize,
 }
 
-impl Ground {
+impl Fixture {
     async fn new(rules: Rules) -> Self {
         let chain = Chain::start_with(3, 12, rules).await;
         chain.ask("evm_setIntervalMining", json!([0])).await;
@@ -135,29 +135,29 @@ fn notes(rig: &Rig, certified: &Certified) -> String {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nonces_fees_and_funds_heal_without_a_restart() {
-    let mut ground = Ground::new(Rules { validity_slots: 60, ..Rules::default() }).await;
-    at_once::several_are_in_flight(&mut ground).await;
-    a_stuck_transaction_pays_more_up_to_the_ceiling(&mut ground).await;
-    a_forgotten_transaction_is_sent_again(&mut ground).await;
-    untold::without_receipts_it_is_sent_again(&mut ground).await;
-    nonces::foreign_transactions_take_nonces(&mut ground).await;
-    nonces::gaps_are_filled(&mut ground).await;
-    an_empty_account_waits_for_funds(&mut ground).await;
-    what_a_crash_left_prepared_is_sent(&mut ground).await;
-    late::a_base_fee_above_the_ceiling_is_waited_for(&mut ground).await;
-    late::what_is_too_dear_for_a_node_holds_up_no_other(&mut ground).await;
-    let (over, before) = late::what_is_not_mined_in_time_is_cancelled(&mut ground).await;
-    late::what_happened_while_it_was_away_is_found(&ground, &over[0], before).await;
-    untold::who_has_not_seen_a_block_is_not_asked_what_happened(&ground, &over[0], before).await;
-    untold::a_forgotten_time_holds_up_no_other(&ground, over, before).await;
+    let mut fixture = Fixture::new(Rules { validity_slots: 60, ..Rules::default() }).await;
+    at_once::several_submissions_are_in_flight(&mut fixture).await;
+    a_stuck_transaction_pays_more_up_to_the_ceiling(&mut fixture).await;
+    a_forgotten_transaction_is_sent_again(&mut fixture).await;
+    missing_data::a_transaction_without_a_receipt_is_resent(&mut fixture).await;
+    nonces::foreign_transactions_take_nonces(&mut fixture).await;
+    nonces::gaps_are_filled(&mut fixture).await;
+    an_empty_account_waits_for_funds(&mut fixture).await;
+    a_transaction_prepared_before_a_crash_is_sent(&mut fixture).await;
+    late::a_base_fee_above_the_ceiling_is_waited_for(&mut fixture).await;
+    late::a_transaction_above_the_nodes_fee_cap_blocks_no_other(&mut fixture).await;
+    let (over, before) = late::a_transaction_not_mined_in_time_is_cancelled(&mut fixture).await;
+    late::outcomes_from_a_downtime_are_found(&fixture, &over[0], before).await;
+    missing_data::a_node_without_the_block_is_not_searched_for_outcomes(&fixture, &over[0], before).await;
+    missing_data::pruned_history_of_one_batch_blocks_no_other(&fixture, over, before).await;
 }
 
-async fn a_stuck_transaction_pays_more_up_to_the_ceiling(ground: &mut Ground) {
+async fn a_stuck_transaction_pays_more_up_to_the_ceiling(fixture: &mut Fixture) {
     let ceiling = 3_000_000_000;
     let config =
         SubmissionConfig { stuck_ms: 150, fee_bump_percent: 30, max_fee_wei: ceiling, rebroadcast_ms: 100, ..quick() };
-    let rig = Rig::start(&ground.chain, &Setting { config, ..Setting::of(&ground.chain) });
-    let certificate = ground.certificate();
+    let rig = Rig::start(&fixture.chain, &Setting { config, ..Setting::of(&fixture.chain) });
+    let certificate = fixture.certificate();
     rig.submit(&certificate).await;
     let fees = || -> Vec<u64> {
         rig.submission(&certificate).map(|s| s.signed.iter().map(|signed| signed.max_fee).collect()).unwrap_or_default()
@@ -171,54 +171,54 @@ async fn a_stuck_transaction_pays_more_up_to_the_ceiling(ground: &mut Ground) {
     assert!(fees.windows(2).all(|pair| pair[1] * 100 >= pair[0] * 129), "{fees:?}");
     assert!(fees.iter().all(|fee| *fee <= ceiling));
     let nonces = rig.submission(&certificate).unwrap().nonce;
-    assert_eq!(nonces, ground.nonce().await, "all replacements use one nonce");
-    ground.executes(&rig, &certificate).await;
+    assert_eq!(nonces, fixture.nonce().await, "all replacements use one nonce");
+    fixture.executes(&rig, &certificate).await;
 }
 
-async fn a_forgotten_transaction_is_sent_again(ground: &mut Ground) {
-    let rig = Rig::start(&ground.chain, &Setting::of(&ground.chain));
-    let certificate = ground.certificate();
+async fn a_forgotten_transaction_is_sent_again(fixture: &mut Fixture) {
+    let rig = Rig::start(&fixture.chain, &Setting::of(&fixture.chain));
+    let certificate = fixture.certificate();
     rig.submit(&certificate).await;
     until_sent(&rig, &certificate).await;
-    ground.chain.ask("anvil_dropAllTransactions", json!([])).await;
-    ground.executes(&rig, &certificate).await;
+    fixture.chain.ask("anvil_dropAllTransactions", json!([])).await;
+    fixture.executes(&rig, &certificate).await;
     let signed = rig.submission(&certificate).map(|s| s.signed.len());
     assert!(signed.is_none_or(|signed| signed == 1), "the same bytes are sent again: {signed:?}");
 }
 
-async fn an_empty_account_waits_for_funds(ground: &mut Ground) {
-    let rig = Rig::start(&ground.chain, &Setting::of(&ground.chain));
-    let submitter = ground.chain.submitter.address();
-    let next = ground.nonce().await;
-    ground.chain.ask("anvil_setBalance", json!([submitter, U256::ZERO])).await;
-    let certificate = ground.certificate();
+async fn an_empty_account_waits_for_funds(fixture: &mut Fixture) {
+    let rig = Rig::start(&fixture.chain, &Setting::of(&fixture.chain));
+    let submitter = fixture.chain.submitter.address();
+    let next = fixture.nonce().await;
+    fixture.chain.ask("anvil_setBalance", json!([submitter, U256::ZERO])).await;
+    let certificate = fixture.certificate();
     rig.submit(&certificate).await;
     rig.until("the reason is noted", || notes(&rig, &certificate).contains("send it funds")).await;
     assert!(rig.submission(&certificate).is_none(), "no nonce is used");
-    ground.chain.fund(submitter).await;
-    ground.executes(&rig, &certificate).await;
-    assert_eq!(ground.nonce().await, next + 1);
+    fixture.chain.fund(submitter).await;
+    fixture.executes(&rig, &certificate).await;
+    assert_eq!(fixture.nonce().await, next + 1);
 
     // The account was emptied while a transaction was in flight, and the endpoint forgot the transaction: it is
     // sent again until it can be paid for.
-    let signed = ground.certificate();
+    let signed = fixture.certificate();
     rig.submit(&signed).await;
     until_sent(&rig, &signed).await;
-    ground.chain.ask("anvil_setBalance", json!([submitter, U256::ZERO])).await;
-    ground.chain.ask("anvil_dropAllTransactions", json!([])).await;
+    fixture.chain.ask("anvil_setBalance", json!([submitter, U256::ZERO])).await;
+    fixture.chain.ask("anvil_dropAllTransactions", json!([])).await;
     tokio::time::sleep(Duration::from_millis(600)).await;
-    ground.mine(1).await;
-    assert_eq!(ground.nonce().await, next + 1, "no node accepts the transaction");
-    ground.chain.fund(submitter).await;
-    ground.executes(&rig, &signed).await;
-    assert_eq!(ground.nonce().await, next + 2);
+    fixture.mine(1).await;
+    assert_eq!(fixture.nonce().await, next + 1, "no node accepts the transaction");
+    fixture.chain.fund(submitter).await;
+    fixture.executes(&rig, &signed).await;
+    assert_eq!(fixture.nonce().await, next + 2);
 }
 
-async fn what_a_crash_left_prepared_is_sent(ground: &mut Ground) {
-    let proxy = Proxy::start(&ground.chain.anvil.url).await;
-    let setting = Setting { endpoints: vec![proxy.url.clone()], timeout_ms: 300, ..Setting::of(&ground.chain) };
-    let rig = Rig::start(&ground.chain, &setting);
-    let (sent, waiting) = (ground.certificate(), ground.certificate());
+async fn a_transaction_prepared_before_a_crash_is_sent(fixture: &mut Fixture) {
+    let proxy = Proxy::start(&fixture.chain.anvil.url).await;
+    let setting = Setting { endpoints: vec![proxy.url.clone()], timeout_ms: 300, ..Setting::of(&fixture.chain) };
+    let rig = Rig::start(&fixture.chain, &setting);
+    let (sent, waiting) = (fixture.certificate(), fixture.certificate());
     rig.submit(&sent).await;
     until_sent(&rig, &sent).await;
     // The transaction is recorded, and its answer never arrives: nobody knows whether an endpoint has it.
@@ -226,83 +226,83 @@ async fn what_a_crash_left_prepared_is_sent(ground: &mut Ground) {
     rig.submit(&waiting).await;
     rig.until("it is prepared", || rig.submission(&waiting).is_some()).await;
     let directory = rig.crash().await;
-    ground.chain.ask("anvil_dropAllTransactions", json!([])).await;
+    fixture.chain.ask("anvil_dropAllTransactions", json!([])).await;
     proxy.set(Fault::None);
-    let rig = Rig::in_directory(&ground.chain, &setting, directory);
+    let rig = Rig::in_directory(&fixture.chain, &setting, directory);
     rig.resume().await;
-    let next = ground.certificate();
+    let next = fixture.certificate();
     rig.submit(&next).await;
     until_sent(&rig, &next).await;
     let nonces = [&sent, &waiting, &next].map(|c| rig.submission(c).map(|s| s.nonce));
     let [Some(a), Some(b), Some(c)] = nonces else { panic!("{nonces:?}") };
     assert!(a < b && b < c, "an open nonce is not used twice: {nonces:?}");
-    ground.executed += 2;
-    ground.executes(&rig, &next).await;
+    fixture.executed += 2;
+    fixture.executes(&rig, &next).await;
     rig.until_executed(&sent).await;
     rig.until_executed(&waiting).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_that_are_down_slow_deaf_or_behind_lose_nothing() {
-    let mut ground = Ground::new(Rules { validity_slots: 60, ..Rules::default() }).await;
-    let (first, second) = (Proxy::start(&ground.chain.anvil.url).await, Proxy::start(&ground.chain.anvil.url).await);
+    let mut fixture = Fixture::new(Rules { validity_slots: 60, ..Rules::default() }).await;
+    let (first, second) = (Proxy::start(&fixture.chain.anvil.url).await, Proxy::start(&fixture.chain.anvil.url).await);
     let endpoints = vec![first.url.clone(), second.url.clone()];
-    let setting = Setting { endpoints, timeout_ms: 400, ..Setting::of(&ground.chain) };
+    let setting = Setting { endpoints, timeout_ms: 400, ..Setting::of(&fixture.chain) };
 
     // One endpoint is down, or hangs: the other one is used.
     for fault in [Fault::Down, Fault::Hangs] {
         first.set(fault);
-        let rig = Rig::start(&ground.chain, &setting);
-        let certificate = ground.certificate();
+        let rig = Rig::start(&fixture.chain, &setting);
+        let certificate = fixture.certificate();
         rig.submit(&certificate).await;
-        ground.executes(&rig, &certificate).await;
+        fixture.executes(&rig, &certificate).await;
     }
 
     // Both are down, before the certificate arrives and while it is in flight.
     first.set(Fault::None);
-    let rig = Rig::start(&ground.chain, &setting);
-    let early = ground.certificate();
+    let rig = Rig::start(&fixture.chain, &setting);
+    let early = fixture.certificate();
     rig.submit(&early).await;
     until_sent(&rig, &early).await;
     first.set(Fault::Down);
     second.set(Fault::Down);
-    let late = ground.certificate();
+    let late = fixture.certificate();
     rig.submit(&late).await;
     rig.until("the reason is noted", || !notes(&rig, &late).is_empty()).await;
     assert!(rig.submission(&late).is_none());
-    ground.mine(1).await;
-    ground.executed += 1;
+    fixture.mine(1).await;
+    fixture.executed += 1;
     first.set(Fault::None);
     second.set(Fault::None);
-    ground.executes(&rig, &late).await;
+    fixture.executes(&rig, &late).await;
     rig.until_executed(&early).await;
     drop(rig);
 
     // Transactions arrive and their answers are lost; the other endpoint already has them, or has them mined.
     first.set(Fault::LosesTheAnswerToTransactions);
-    let rig = Rig::start(&ground.chain, &setting);
-    let certificate = ground.certificate();
-    let next = ground.nonce().await;
+    let rig = Rig::start(&fixture.chain, &setting);
+    let certificate = fixture.certificate();
+    let next = fixture.nonce().await;
     rig.submit(&certificate).await;
-    ground.executes(&rig, &certificate).await;
-    assert_eq!(ground.nonce().await, next + 1, "the transaction is mined once");
+    fixture.executes(&rig, &certificate).await;
+    assert_eq!(fixture.nonce().await, next + 1, "the transaction is mined once");
     drop(rig);
 
-    at_once::the_next_one_does_not_wait_for_a_nodes_answer(&mut ground, &first).await;
+    at_once::the_next_submission_does_not_wait_for_a_nodes_answer(&mut fixture, &first).await;
 
     // The first endpoint knows only the first block, and reports it as the latest: the second one is used.
     first.set(Fault::BehindAt(0));
     let config = SubmissionConfig { max_head_age_seconds: 2, ..quick() };
-    let born = seconds_of(&ground.chain, "0x0").await * 1000;
+    let born = seconds_of(&fixture.chain, "0x0").await * 1000;
     tokio::time::sleep(Duration::from_millis((born + 4_000).saturating_sub(now_ms()).min(4_000))).await;
-    let rig = Rig::start(&ground.chain, &Setting { config, ..setting });
-    let certificate = ground.certificate();
+    let rig = Rig::start(&fixture.chain, &Setting { config, ..setting });
+    let certificate = fixture.certificate();
     rig.submit(&certificate).await;
     rig.until("the reason is noted", || {
         notes(&rig, &certificate).contains("behind") || rig.submission(&certificate).is_some()
     })
     .await;
-    ground.executes(&rig, &certificate).await;
+    fixture.executes(&rig, &certificate).await;
 }
 
 async fn chain_seconds(chain: &Chain) -> u64 {
@@ -315,124 +315,125 @@ async fn seconds_of(chain: &Chain, block: &str) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_settles_nothing_is_sent_by_nobody() {
-    nothing_is_sent_for_nothing(false).await;
+async fn a_submission_that_settles_nothing_is_not_sent() {
+    useless_submissions_are_not_sent(false).await;
 }
 
 /// Its `submit` also succeeds when every operation failed.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_settles_nothing_at_the_first_deployment_is_sent_by_nobody() {
-    nothing_is_sent_for_nothing(true).await;
+async fn a_submission_that_settles_nothing_is_not_sent_to_the_first_deployment() {
+    useless_submissions_are_not_sent(true).await;
 }
 
-async fn nothing_is_sent_for_nothing(first_deployment: bool) {
-    let mut ground = Ground::new(Rules { validity_slots: 60, first_deployment, ..Rules::default() }).await;
-    for_nothing::a_used_nonce_costs_nobody_anything(&mut ground).await;
-    for_nothing::an_empty_deposit_is_waited_for(&mut ground).await;
-    for_nothing::a_small_batch_waits_and_goes(&mut ground).await;
-    relay::a_relay_gets_the_transactions_and_nothing_else(&mut ground).await;
-    for_nothing::a_revoked_session_ends_as_failed(&mut ground).await;
+async fn useless_submissions_are_not_sent(first_deployment: bool) {
+    let mut fixture = Fixture::new(Rules { validity_slots: 60, first_deployment, ..Rules::default() }).await;
+    useless::a_used_nonce_costs_nobody_anything(&mut fixture).await;
+    useless::an_empty_deposit_is_waited_for(&mut fixture).await;
+    useless::a_small_batch_waits_and_goes(&mut fixture).await;
+    relay::a_relay_gets_the_transactions_and_nothing_else(&mut fixture).await;
+    useless::a_revoked_session_ends_as_failed(&mut fixture).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reorganisations_are_recovered_from() {
-    let mut ground = Ground::new(Rules { validity_slots: 60, deadline: 3, ..Rules::default() }).await;
-    reorganised::within_the_confirmations_it_is_sent_again(&mut ground).await;
-    reorganised::after_a_deeper_one_the_operation_is_attempted_again(&mut ground).await;
-    reorganised::a_standby_waits_until_what_it_found_is_deep(&mut ground).await;
+    let mut fixture = Fixture::new(Rules { validity_slots: 60, deadline: 3, ..Rules::default() }).await;
+    reorganised::a_transaction_is_resent_after_a_shallow_reorganisation(&mut fixture).await;
+    reorganised::an_operation_is_retried_after_a_deep_reorganisation(&mut fixture).await;
+    reorganised::a_standby_waits_for_confirmations_of_another_submission(&mut fixture).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_would_revert_is_dropped_and_a_standby_submits_only_what_the_chain_lacks() {
+async fn reverting_submissions_are_dropped_and_a_standby_submits_only_missing_ones() {
     let deadline = 3;
-    let mut ground = Ground::new(Rules { validity_slots: 60, deadline, ..Rules::default() }).await;
-    what_would_revert_is_dropped(&mut ground).await;
-    a_held_back_certificate_steps_in(&mut ground).await;
-    a_standby_waits_for_the_deadline(&mut ground, u64::from(deadline)).await;
+    let mut fixture = Fixture::new(Rules { validity_slots: 60, deadline, ..Rules::default() }).await;
+    a_reverting_submission_is_dropped(&mut fixture).await;
+    a_held_back_certificate_steps_in(&mut fixture).await;
+    a_standby_waits_for_the_deadline(&mut fixture, u64::from(deadline)).await;
 }
 
-async fn what_would_revert_is_dropped(ground: &mut Ground) {
-    let rig = Rig::start(&ground.chain, &Setting::of(&ground.chain));
-    let before = ground.nonce().await;
-    let thin = ground.signed_by(&[0]);
+async fn a_reverting_submission_is_dropped(fixture: &mut Fixture) {
+    let rig = Rig::start(&fixture.chain, &Setting::of(&fixture.chain));
+    let before = fixture.nonce().await;
+    let thin = fixture.signed_by(&[0]);
     rig.submit(&thin).await;
     rig.until("the reason is noted", || notes(&rig, &thin).contains("QuorumNotReached")).await;
     assert!(rig.submission(&thin).is_none());
-    let good = ground.certificate();
+    let good = fixture.certificate();
     rig.submit(&good).await;
-    ground.executes(&rig, &good).await;
-    assert_eq!(ground.nonce().await, before + 1, "only the transaction that succeeds is sent");
+    fixture.executes(&rig, &good).await;
+    assert_eq!(fixture.nonce().await, before + 1, "only the transaction that succeeds is sent");
     assert_eq!(rig.state(&thin), "certified", "the certificate has yet to be written off");
 }
 
-async fn a_held_back_certificate_steps_in(ground: &mut Ground) {
+async fn a_held_back_certificate_steps_in(fixture: &mut Fixture) {
     // Whatever endpoints say about the past.
-    let node = Proxy::start(&ground.chain.anvil.url).await;
+    let node = Proxy::start(&fixture.chain.anvil.url).await;
     node.set(Fault::ForgotAllBefore(u64::MAX));
-    let rig = Rig::start(&ground.chain, &Setting { endpoints: vec![node.url.clone()], ..Setting::of(&ground.chain) });
-    let slot = ground.chain.slot();
-    let task = ground.chain.record(0, slot);
-    let failing = certified(&ground.chain, &ground.set, vec![task.clone()], &[1], 0);
-    let twin = certified(&ground.chain, &ground.set, vec![task], &ALL, 1);
+    let rig = Rig::start(&fixture.chain, &Setting { endpoints: vec![node.url.clone()], ..Setting::of(&fixture.chain) });
+    let slot = fixture.chain.slot();
+    let task = fixture.chain.record(0, slot);
+    let failing = certified(&fixture.chain, &fixture.set, vec![task.clone()], &[1], 0);
+    let twin = certified(&fixture.chain, &fixture.set, vec![task], &ALL, 1);
     assert_eq!(failing.batch.hashes, twin.batch.hashes);
     rig.record(&twin).await;
     rig.submit(&failing).await;
-    ground.executes(&rig, &twin).await;
+    fixture.executes(&rig, &twin).await;
     rig.until("the first is superseded", || rig.state(&failing) == "superseded").await;
 
     // The other way round: it is certified when the first one has already failed.
-    let task = ground.chain.record(5, ground.chain.slot());
-    let failing = certified(&ground.chain, &ground.set, vec![task.clone()], &[1], 0);
-    let twin = certified(&ground.chain, &ground.set, vec![task], &ALL, 1);
+    let task = fixture.chain.record(5, fixture.chain.slot());
+    let failing = certified(&fixture.chain, &fixture.set, vec![task.clone()], &[1], 0);
+    let twin = certified(&fixture.chain, &fixture.set, vec![task], &ALL, 1);
     let tries = || measured("ditto_aggregator_hindrances_total", &[("hindrance", "no_quorum")]);
     let before = tries();
     rig.submit(&failing).await;
     rig.until("it is tried again", || tries() > before + 2.5).await;
     rig.record(&twin).await;
-    ground.executes(&rig, &twin).await;
+    fixture.executes(&rig, &twin).await;
 }
 
-async fn a_standby_waits_for_the_deadline(ground: &mut Ground, deadline: u64) {
-    let signer = ground.chain.operators[1].signer.clone();
-    ground.chain.fund(signer.address()).await;
+async fn a_standby_waits_for_the_deadline(fixture: &mut Fixture, deadline: u64) {
+    let signer = fixture.chain.operators[1].signer.clone();
+    fixture.chain.fund(signer.address()).await;
     let standby = StandbyConfig { rank: 1, step_seconds: 2 };
-    let active = Rig::start(&ground.chain, &Setting::of(&ground.chain));
-    let second = Rig::start(&ground.chain, &Setting { signer: signer.clone(), standby, ..Setting::of(&ground.chain) });
+    let active = Rig::start(&fixture.chain, &Setting::of(&fixture.chain));
+    let second =
+        Rig::start(&fixture.chain, &Setting { signer: signer.clone(), standby, ..Setting::of(&fixture.chain) });
 
     // Both are running: the aggregator submits, and the standby finds the operation executed.
-    let shared = ground.certificate();
+    let shared = fixture.certificate();
     active.submit(&shared).await;
     second.submit(&shared).await;
-    ground.executes(&active, &shared).await;
-    ground.mines_until_executed(&second, &shared).await;
-    assert_eq!(nonce(&ground.chain, signer.address()).await, 0, "the standby sent nothing");
+    fixture.executes(&active, &shared).await;
+    fixture.mines_until_executed(&second, &shared).await;
+    assert_eq!(nonce(&fixture.chain, signer.address()).await, 0, "the standby sent nothing");
 
     // Blocks are late: the aggregator's transaction is still in the pool at the standby's turn.
-    let late = chain_seconds(&ground.chain).await - deadline - ground.chain.network.genesis_seconds;
-    let task = ground.chain.record(4, late / 2);
-    let pooled = certified(&ground.chain, &ground.set, vec![task], &ALL, 0);
+    let late = chain_seconds(&fixture.chain).await - deadline - fixture.chain.network.genesis_seconds;
+    let task = fixture.chain.record(4, late / 2);
+    let pooled = certified(&fixture.chain, &fixture.set, vec![task], &ALL, 0);
     active.submit(&pooled).await;
     until_sent(&active, &pooled).await;
     second.submit(&pooled).await;
     tokio::time::sleep(Duration::from_millis(500)).await;
     assert!(second.submission(&pooled).is_none(), "both would be mined, and one for nothing");
-    ground.executes(&active, &pooled).await;
-    ground.mines_until_executed(&second, &pooled).await;
-    assert_eq!(nonce(&ground.chain, signer.address()).await, 0, "the standby sent nothing");
+    fixture.executes(&active, &pooled).await;
+    fixture.mines_until_executed(&second, &pooled).await;
+    assert_eq!(nonce(&fixture.chain, signer.address()).await, 0, "the standby sent nothing");
 
     // The aggregator is gone: the standby waits for the deadline, and then submits.
     active.crash().await;
-    let slot = chain_seconds(&ground.chain).await.saturating_sub(ground.chain.network.genesis_seconds) / 2 + 1;
-    let start = ground.chain.network.schedule().start_seconds(slot);
-    let task = ground.chain.record(3, slot);
-    let orphan = certified(&ground.chain, &ground.set, vec![task], &ALL, 0);
+    let slot = chain_seconds(&fixture.chain).await.saturating_sub(fixture.chain.network.genesis_seconds) / 2 + 1;
+    let start = fixture.chain.network.schedule().start_seconds(slot);
+    let task = fixture.chain.record(3, slot);
+    let orphan = certified(&fixture.chain, &fixture.set, vec![task], &ALL, 0);
     second.submit(&orphan).await;
     tokio::time::sleep(Duration::from_millis(500)).await;
-    if chain_seconds(&ground.chain).await < start + deadline {
+    if chain_seconds(&fixture.chain).await < start + deadline {
         assert!(second.submission(&orphan).is_none(), "it is not the second one's turn");
     }
-    ground.executes(&second, &orphan).await;
-    let sent = tokio::time::timeout(PATIENCE, nonce(&ground.chain, signer.address())).await.unwrap();
+    fixture.executes(&second, &orphan).await;
+    let sent = tokio::time::timeout(PATIENCE, nonce(&fixture.chain, signer.address())).await.unwrap();
     assert_eq!(sent, 1);
-    assert_eq!(CHAIN, ground.chain.network.target_chain);
+    assert_eq!(CHAIN, fixture.chain.network.target_chain);
 }

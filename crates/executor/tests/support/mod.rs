@@ -19,7 +19,7 @@ use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint as Dep;
 use ditto_executor::node::Node;
 use ditto_executor::pipeline::{self, Parts};
-use ditto_executor::standing::Standing;
+use ditto_executor::status::ExecutorStatus;
 use ditto_executor::tally::{Tally, Totals};
 use ditto_executor::turn::Turn;
 use ditto_executor::verdict::{self, Idle};
@@ -56,7 +56,7 @@ fn chain_config(url: &str) -> ChainConfig {
 }
 
 impl Anvil {
-    /// Makes blocks only when told to.
+    /// Starts an anvil that mines only on demand.
     async fn start() -> Self {
         let port = ditto_runtime::ports::free_port().unwrap();
         let child = Command::new(npm::foundry("anvil").unwrap())
@@ -117,13 +117,13 @@ impl Anvil {
 }
 
 /// The deployed contracts.
-pub struct Stand {
+pub struct Fixture {
     pub anvil: Anvil,
     pub dep: Address,
     pub signers: Vec<PrivateKeySigner>,
 }
 
-impl Stand {
+impl Fixture {
     /// Deploys everything, with this many executors of equal stake.
     pub async fn new(executors: u8) -> Self {
         let anvil = Anvil::start().await;
@@ -131,29 +131,31 @@ impl Stand {
         // Answers every question with [1e18]: one strategy with one share.
         let code = "0x60205f526001602052670de0b6b3a764000060405260605ff3";
         anvil.ask::<Value>("anvil_setCode", json!([RESTAKING, code])).await;
-        let mut stand = Self { anvil, dep: Address::ZERO, signers: Vec::new() };
-        let fees = stand.deploy(entry_point::protocol_fees(OWNER)).await;
-        stand.dep = stand.deploy(entry_point::entry_point(OWNER, RESTAKING)).await;
-        stand.call(OWNER, stand.dep, entry_point::initialize(OWNER, fees)).await;
-        stand.call(OWNER, stand.dep, entry_point::start(SLOT, 10, RESTAKING, RESTAKING)).await;
+        let mut fixture = Self { anvil, dep: Address::ZERO, signers: Vec::new() };
+        let fees = fixture.deploy(entry_point::protocol_fees(OWNER)).await;
+        fixture.dep = fixture.deploy(entry_point::entry_point(OWNER, RESTAKING)).await;
+        fixture.call(OWNER, fixture.dep, entry_point::initialize(OWNER, fees)).await;
+        fixture.call(OWNER, fixture.dep, entry_point::start(SLOT, 10, RESTAKING, RESTAKING)).await;
         for index in 0..executors {
             let (operator, signer) = (Address::repeat_byte(0xb0 + index), PrivateKeySigner::random());
             for account in [operator, signer.address()] {
-                stand.anvil.set_balance(account, U256::from(GWEI) * U256::from(GWEI)).await;
+                fixture.anvil.set_balance(account, U256::from(GWEI) * U256::from(GWEI)).await;
             }
             let signature = Dep::SignatureWithSaltAndExpiry {
                 signature: Bytes::new(),
                 salt: Default::default(),
                 expiry: U256::ZERO,
             };
-            stand
-                .send(operator, stand.dep, Dep::registerOperatorToAVSCall { operator, operatorSignature: signature })
+            fixture
+                .send(operator, fixture.dep, Dep::registerOperatorToAVSCall { operator, operatorSignature: signature })
                 .await;
-            stand.send(operator, stand.dep, Dep::setDelegatedSignerCall { newDelegatedSigner: signer.address() }).await;
-            stand.send(signer.address(), stand.dep, Dep::activateExecutorCall {}).await;
-            stand.signers.push(signer);
+            fixture
+                .send(operator, fixture.dep, Dep::setDelegatedSignerCall { newDelegatedSigner: signer.address() })
+                .await;
+            fixture.send(signer.address(), fixture.dep, Dep::activateExecutorCall {}).await;
+            fixture.signers.push(signer);
         }
-        stand
+        fixture
     }
 
     async fn transact(&self, call: Value) -> Value {
@@ -224,8 +226,8 @@ impl Stand {
         vault
     }
 
-    /// What the chain says about an executor.
-    pub async fn standing(&self, index: usize) -> Standing {
+    /// An executor's status, read from the chain.
+    pub async fn status(&self, index: usize) -> ExecutorStatus {
         let rpc = Arc::new(Rpc::new(CHAIN, &chain_config(&self.anvil.url)).unwrap());
         let stop = CancellationToken::new();
         let mut heads = Heads::follow(rpc.clone(), Duration::from_millis(10), stop.clone());
@@ -233,12 +235,12 @@ impl Stand {
         let signer = self.signers[index].address();
         let node = Node::connect(Batcher::start(rpc, 100), self.dep, signer).await.unwrap();
         let head = heads.latest().unwrap();
-        let standing = Standing::read(&node, head, head.number).await.unwrap();
+        let status = ExecutorStatus::read(&node, head, head.number).await.unwrap();
         stop.cancel();
-        standing
+        status
     }
 
-    /// Whom an executor's records show to have left a turn idle, as of the latest block.
+    /// The operators that left a turn idle according to these records, as of the latest block.
     pub async fn idle(&self, records: &Records) -> Vec<Idle> {
         let rpc = Arc::new(Rpc::new(CHAIN, &chain_config(&self.anvil.url)).unwrap());
         let block: Value = self.anvil.ask("eth_getBlockByNumber", json!(["latest", false])).await;
@@ -248,12 +250,12 @@ impl Stand {
         idle.into_iter().collect()
     }
 
-    /// Whom a signer serves.
+    /// The operator of a signer.
     pub async fn operator(&self, index: usize) -> Address {
         self.view(Dep::getAssignedOperatorCall { delegatedSigner: self.signers[index].address() }).await
     }
 
-    /// What an executor has kept in this directory.
+    /// The checks that an executor stored in this directory.
     pub fn checks(&self, index: usize, directory: Option<&Path>) -> Option<Checks> {
         directory.map(|path| Checks::open(path, CHAIN, self.dep, self.signers[index].address(), 1 << 20).unwrap())
     }
@@ -293,7 +295,7 @@ impl Stand {
         Running { tally, ready, alone, records, pipeline: pipeline::start(parts), _stop: stop.drop_guard() }
     }
 
-    /// Makes blocks until something holds.
+    /// Mines blocks until the condition holds.
     pub async fn mine_until(&self, what: &str, mut holds: impl AsyncFnMut() -> bool) {
         let started = Instant::now();
         while !holds().await {
@@ -331,3 +333,7 @@ impl Running {
         self.tally.read()
     }
 }
+
+/// The name that `tests/all/vaults_guide.rs` uses.
+#[allow(unused_imports)]
+pub use Fixture as Stand;

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use alloy::primitives::Address;
 use serde_json::{Value, json};
 
-use super::{GWEI, Running, SLOT, Stand};
+use super::{Fixture, GWEI, Running, SLOT};
 
 const PAYEE: Address = Address::repeat_byte(0x77);
 /// Workflows that are due in every measured block, and how many blocks are measured.
@@ -13,26 +13,26 @@ const DUE: u32 = 300;
 const BLOCKS: u32 = 100;
 /// More than a turn can carry.
 const MANY: u32 = 3_000;
-/// The first moment at which something is due, and the seconds until it is again.
+/// The first due time, and the interval in seconds.
 const FIRST: u64 = 4_000_000_000;
 const EVERY: u64 = 1_000_000_000;
 
 /// An executor that is always on duty, with so many vaults. Their payments are due together, again and again.
-async fn stand(vaults: u32) -> (Stand, Running) {
-    let stand = Stand::new(1).await;
+async fn fixture(vaults: u32) -> (Fixture, Running) {
+    let fixture = Fixture::new(1).await;
     for _ in 0..vaults {
-        stand.vault_that_pays(BLOCKS, PAYEE, FIRST, 100 * GWEI).await;
+        fixture.vault_that_pays(BLOCKS, PAYEE, FIRST, 100 * GWEI).await;
     }
-    let executor = stand.executor(0).await;
-    stand.mine_until("the epoch's transactions are counted", async || executor.totals().transactions == 2).await;
-    (stand, executor)
+    let executor = fixture.executor(0).await;
+    fixture.mine_until("the epoch's transactions are counted", async || executor.totals().transactions == 2).await;
+    (fixture, executor)
 }
 
 /// Makes a block, and returns how long it takes until a transaction is sent.
-async fn answer(stand: &Stand) -> Duration {
-    stand.anvil.mine().await;
+async fn answer(fixture: &Fixture) -> Duration {
+    fixture.anvil.mine().await;
     let mined = Instant::now();
-    while stand.anvil.pending().await == 0 {
+    while fixture.anvil.pending().await == 0 {
         assert!(mined.elapsed() < Duration::from_secs(30), "nothing is sent");
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
@@ -41,13 +41,13 @@ async fn answer(stand: &Stand) -> Duration {
 
 /// Times from a block with due workflows to the transaction.
 pub async fn answers() -> Vec<Duration> {
-    let (stand, executor) = stand(DUE).await;
+    let (fixture, executor) = fixture(DUE).await;
     let mut times = Vec::new();
     for round in 0..BLOCKS {
-        stand.anvil.ask::<Value>("evm_setNextBlockTimestamp", json!([FIRST + u64::from(round) * EVERY])).await;
-        times.push(answer(&stand).await);
+        fixture.anvil.ask::<Value>("evm_setNextBlockTimestamp", json!([FIRST + u64::from(round) * EVERY])).await;
+        times.push(answer(&fixture).await);
         let done = u64::from((round + 1) * DUE);
-        stand.mine_until("all have run", async || executor.totals().succeeded == done).await;
+        fixture.mine_until("all have run", async || executor.totals().succeeded == done).await;
     }
     times.sort();
     times
@@ -55,18 +55,18 @@ pub async fn answers() -> Vec<Duration> {
 
 /// How many workflows run in one turn, and the longest time until a transaction is sent in it.
 pub async fn turn() -> (u64, Duration) {
-    let (stand, _executor) = stand(MANY).await;
-    stand.anvil.ask::<Value>("evm_setNextBlockTimestamp", json!([FIRST])).await;
+    let (fixture, _executor) = fixture(MANY).await;
+    fixture.anvil.ask::<Value>("evm_setNextBlockTimestamp", json!([FIRST])).await;
     let mut longest = Duration::ZERO;
     // Nothing is sent for a turn's last block.
     for _ in 1..SLOT {
-        longest = longest.max(answer(&stand).await);
+        longest = longest.max(answer(&fixture).await);
     }
-    stand.anvil.mine().await;
-    (stand.anvil.balance(PAYEE).await.to(), longest)
+    fixture.anvil.mine().await;
+    (fixture.anvil.balance(PAYEE).await.to(), longest)
 }
 
-/// Everything, as `scripts/bench.sh` wants it.
+/// All results, in the format of `scripts/bench.sh`.
 pub async fn rows() -> Vec<Value> {
     let row = |name: &str, value: f64, unit: &str, note: &str| {
         println!("{name} {value:.1} {unit}");

@@ -26,8 +26,8 @@ use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
 pub use conflict::contradict;
-pub use proposal::Unfit;
-pub use screening::{NoRoom, Screening};
+pub use proposal::ProposalRejection;
+pub use screening::{AdmissionError, Screening};
 
 use crate::batch::Batch;
 use crate::config::CollectionConfig;
@@ -127,7 +127,7 @@ impl Actor for Collect {
                     }
                 }
             }
-            // Another aggregator's requests do not concern this one, nor what operators settle among themselves.
+            // Ignore other aggregators' requests, and messages between operators.
             Event::Gossip { topic: Topic::Splits | Topic::Internal | Topic::Offers, token, .. } => {
                 token.answer(Acceptance::Ignore);
                 "ignored"
@@ -189,12 +189,12 @@ impl Collect {
         };
         match self.screening.room_for(id, performer, slot) {
             Ok(()) => {}
-            Err(NoRoom::Known) => return refused("duplicate", Acceptance::Ignore),
-            Err(NoRoom::Equivocation) => {
+            Err(AdmissionError::Known) => return refused("duplicate", Acceptance::Ignore),
+            Err(AdmissionError::Equivocation) => {
                 tracing::warn!(slot, batch = %id, %performer, "the performer signed too many different proposals for this slot");
                 return refused("equivocation", Acceptance::Ignore);
             }
-            Err(NoRoom::Full) => return refused("no_room", Acceptance::Ignore),
+            Err(AdmissionError::Full) => return refused("no_room", Acceptance::Ignore),
         }
         let hashes = hashes.iter().map(|task| task.operation).collect();
         let batch = Batch::hashed(&self.domain, id, proposed, hashes, now_ms);
@@ -229,7 +229,7 @@ impl Collect {
             }
         }
         for waiting in self.screening.open(batch) {
-            // Refusals are counted there; the sender was already told that the vote waits.
+            // Refusals are counted there; the sender was already notified that the vote is parked.
             self.screen(waiting.vote, waiting.origin, waiting.sender).await.ok();
         }
         ("batch_taken", Acceptance::Accept)
@@ -274,6 +274,12 @@ impl Collect {
         }
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use AdmissionError as NoRoom;
+#[doc(hidden)]
+pub use ProposalRejection as Unfit;
 
 #[cfg(test)]
 mod tests;

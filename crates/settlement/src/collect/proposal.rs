@@ -12,7 +12,7 @@ use ditto_protocol::task::TaskHashes;
 
 /// Why a batch is refused. The label counts it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unfit {
+pub enum ProposalRejection {
     /// It is inconsistent.
     #[error(transparent)]
     Malformed(#[from] Malformed),
@@ -37,7 +37,7 @@ pub enum Unfit {
     Limits,
 }
 
-impl Unfit {
+impl ProposalRejection {
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
@@ -77,24 +77,24 @@ pub fn check(
     accepted: &Accepted,
     now_ms: u64,
     slots_ahead: u64,
-) -> Result<(BatchId, Vec<TaskHashes>), Unfit> {
+) -> Result<(BatchId, Vec<TaskHashes>), ProposalRejection> {
     let proposal = &proposed.proposal;
     let slot = proposal.slot;
     if proposal.aggregator != network.aggregator || proposal.taskDefinitionId != network.task_definition {
-        return Err(Unfit::OtherNetwork);
+        return Err(ProposalRejection::OtherNetwork);
     }
     let now = network.schedule().slot_at_ms(now_ms).unwrap_or_default();
     if slot > now.saturating_add(slots_ahead) {
-        return Err(Unfit::Early(slot));
+        return Err(ProposalRejection::Early(slot));
     }
     let valid_until = network.valid_until(slot);
     if valid_until.saturating_mul(1000) <= now_ms {
-        return Err(Unfit::Late(slot));
+        return Err(ProposalRejection::Late(slot));
     }
-    let set = accepted.set(proposal.setId).ok_or(Unfit::UnknownSet(proposal.setId))?;
+    let set = accepted.set(proposal.setId).ok_or(ProposalRejection::UnknownSet(proposal.setId))?;
     let elected = candidates(set, slot, network.ranks);
     if !elected.iter().filter_map(|index| set.members.get(*index)).any(|member| member.signer == proposal.performer) {
-        return Err(Unfit::NotElected { performer: proposal.performer, slot });
+        return Err(ProposalRejection::NotElected { performer: proposal.performer, slot });
     }
     // Operations that are valid for longer than the slot would keep the ledger waiting for as long as a performer
     // likes.
@@ -104,7 +104,7 @@ pub fn check(
             && network.may_attempt(task.occurrence, slot)
     });
     if !network.fits(&proposed.tasks) || !tasks_fit {
-        return Err(Unfit::Limits);
+        return Err(ProposalRejection::Limits);
     }
     Ok(proposed.check_and_hash(domain)?)
 }
@@ -120,18 +120,18 @@ mod tests {
     use ditto_protocol::election::performers;
     use ditto_protocol::operators::OperatorSet;
 
-    fn judge(proposed: &ProposedBatch, now_ms: u64) -> Result<BatchId, Unfit> {
+    fn judge(proposed: &ProposedBatch, now_ms: u64) -> Result<BatchId, ProposalRejection> {
         judge_by(operator_set(&[1; 6]), proposed, now_ms)
     }
 
-    fn judge_by(set: Arc<OperatorSet>, proposed: &ProposedBatch, now_ms: u64) -> Result<BatchId, Unfit> {
+    fn judge_by(set: Arc<OperatorSet>, proposed: &ProposedBatch, now_ms: u64) -> Result<BatchId, ProposalRejection> {
         let sets = AcceptedSets::new();
         sets.replace(vec![set]);
         check(proposed, &network(), &domain(), &sets.get(), now_ms, 1).map(|(id, _)| id)
     }
 
     #[test]
-    fn an_elected_performers_batch_is_taken_and_nothing_else() {
+    fn only_an_elected_performers_batch_is_accepted() {
         let set = operator_set(&[1; 6]);
         let ranks = performers(&set, SLOT, 6);
         let good = propose(ranks[0], vec![task(1), task(2)]);
@@ -140,29 +140,29 @@ mod tests {
         let outsider = judge(&propose(ranks[3], vec![task(1)]), now_ms()).unwrap_err();
         assert_eq!((outsider.label(), outsider.acceptance()), ("not_elected", Acceptance::Ignore));
 
-        assert_eq!(judge(&good, now_ms() + 10_000), Err(Unfit::Late(SLOT)));
-        assert_eq!(judge(&good, now_ms() - 4_000), Err(Unfit::Early(SLOT)));
+        assert_eq!(judge(&good, now_ms() + 10_000), Err(ProposalRejection::Late(SLOT)));
+        assert_eq!(judge(&good, now_ms() - 4_000), Err(ProposalRejection::Early(SLOT)));
         let mut forged = good.clone();
         forged.signature = propose(ranks[1], vec![task(1)]).signature;
-        assert_eq!(judge(&forged, now_ms()), Err(Unfit::Malformed(Malformed::Signature)));
+        assert_eq!(judge(&forged, now_ms()), Err(ProposalRejection::Malformed(Malformed::Signature)));
         let mut passed_on = good.clone();
         passed_on.tasks[0].terms.valid_until -= 1;
         assert_eq!(
             judge(&passed_on, now_ms()),
-            Err(Unfit::Malformed(Malformed::BatchHash)),
+            Err(ProposalRejection::Malformed(Malformed::BatchHash)),
             "the votes sign the changed terms"
         );
         let mut other = good.clone();
         other.proposal.setId = 9;
-        assert_eq!(judge(&other, now_ms()), Err(Unfit::UnknownSet(9)));
+        assert_eq!(judge(&other, now_ms()), Err(ProposalRejection::UnknownSet(9)));
         let mut other = good;
         other.proposal.aggregator = Address::ZERO;
-        assert_eq!(judge(&other, now_ms()), Err(Unfit::OtherNetwork));
+        assert_eq!(judge(&other, now_ms()), Err(ProposalRejection::OtherNetwork));
     }
 
     /// The operators elect by an earlier block.
     #[test]
-    fn a_rest_that_operators_do_not_know_yet_loses_no_batch() {
+    fn a_suspension_that_operators_have_not_seen_yet_loses_no_batch() {
         let set = operator_set(&[1; 6]);
         let ranks = performers(&set, SLOT, 6);
         let resting = [(set.members[ranks[0]].controller, u64::MAX)].into();
@@ -184,7 +184,7 @@ mod tests {
         foreign.occurrence.slot = SLOT - 1;
         for tasks in [vec![long], vec![heavy], vec![foreign], (1..=33).map(task).collect()] {
             let unfit = judge(&propose(performer, tasks), now_ms()).unwrap_err();
-            assert_eq!((&unfit, unfit.acceptance()), (&Unfit::Limits, Acceptance::Ignore));
+            assert_eq!((&unfit, unfit.acceptance()), (&ProposalRejection::Limits, Acceptance::Ignore));
         }
     }
 }

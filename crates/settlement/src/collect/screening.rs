@@ -27,15 +27,15 @@ use crate::config::CollectionConfig;
 use crate::governance::Governance;
 use crate::votes::{Contradiction, RequestedParts, ScreenedVote, SignedStatement, VoteOrigin, VoteRejection};
 
-struct Known {
+struct OpenBatch {
     batch: Arc<Batch>,
-    heard: HashMap<usize, Heard>,
+    heard: HashMap<usize, ReceivedVotes>,
 }
 
 /// The votes received in an attester's name on one batch. Direct: one vote, plus one per requested part. Gossiped:
 /// a few of each.
 #[derive(Default)]
-struct Heard {
+struct ReceivedVotes {
     direct: Vec<(VerdictVector, [u8; 96])>,
     gossiped: Vec<Gossiped>,
     /// A contradiction in the attester's direct votes was passed on; one is enough.
@@ -65,7 +65,7 @@ pub struct Screening {
     config: CollectionConfig,
     bans: Bans,
     requested: RequestedParts,
-    known: HashMap<BatchId, Known>,
+    known: HashMap<BatchId, OpenBatch>,
     twins: Twins,
     contradictions: Vec<Contradiction>,
     contradictions_left: usize,
@@ -85,7 +85,7 @@ pub struct Waiting {
 
 /// Why a valid batch is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NoRoom {
+pub enum AdmissionError {
     /// Already known.
     Known,
     /// The performer already signed too many other proposals for this slot.
@@ -142,9 +142,9 @@ impl Screening {
     ///
     /// # Errors
     /// When there is none.
-    pub fn room_for(&self, id: BatchId, performer: Address, slot: Slot) -> Result<(), NoRoom> {
+    pub fn room_for(&self, id: BatchId, performer: Address, slot: Slot) -> Result<(), AdmissionError> {
         if self.known.contains_key(&id) {
-            return Err(NoRoom::Known);
+            return Err(AdmissionError::Known);
         }
         let mut others: Vec<_> = self
             .known
@@ -156,10 +156,10 @@ impl Screening {
         others.sort_unstable();
         others.dedup();
         if others.len() >= self.config.max_proposals_per_performer {
-            return Err(NoRoom::Equivocation);
+            return Err(AdmissionError::Equivocation);
         }
         if self.known.len() >= self.config.max_batches {
-            return Err(NoRoom::Full);
+            return Err(AdmissionError::Full);
         }
         Ok(())
     }
@@ -169,7 +169,7 @@ impl Screening {
         let id = batch.id;
         if !self.known.contains_key(&id) {
             self.twins.open(&batch);
-            self.known.insert(id, Known { batch, heard: HashMap::new() });
+            self.known.insert(id, OpenBatch { batch, heard: HashMap::new() });
         }
         let mut waiting = Vec::new();
         for parked in std::mem::take(&mut self.parked) {
@@ -195,7 +195,7 @@ impl Screening {
         governance: &Governance,
         now_ms: u64,
     ) -> Result<ScreenedVote, VoteRejection> {
-        // Only the author could be checked before the batch is known, and a stranger cannot name a valid one.
+        // Only the author can be checked before the batch is known, and an unknown peer cannot name a valid one.
         let Some(known) = self.known.get(&vote.batch) else { return Err(self.park(vote, origin, sender, now_ms)) };
         if vote.set_id != known.batch.set_id() {
             return Err(VoteRejection::WrongSet);
@@ -261,7 +261,7 @@ impl Screening {
         let new =
             SignedStatement { batch: known.batch.clone(), verdicts: vote.verdicts.clone(), signature: vote.signature };
         let batches = std::iter::once(vote.batch).chain(self.twins.of(vote.batch));
-        let others: Vec<&Known> = batches.filter_map(|id| self.known.get(&id)).collect();
+        let others: Vec<&OpenBatch> = batches.filter_map(|id| self.known.get(&id)).collect();
         let heard = || others.iter().filter_map(|other| Some((&other.batch, other.heard.get(&attester)?)));
         let own = heard().flat_map(|(batch, heard)| heard.direct.iter().map(move |(v, s)| (batch, v, s)));
         let gossiped =
@@ -323,7 +323,7 @@ impl Screening {
     }
 }
 
-impl Heard {
+impl ReceivedVotes {
     /// Whether such a vote may be added, given those already received.
     fn admits(&self, vote: &Vote, direct: bool, asked: bool, gossiped: usize) -> Result<(), VoteRejection> {
         // The attester already sent these verdicts directly; gossip adds nothing.

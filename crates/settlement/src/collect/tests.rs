@@ -42,7 +42,7 @@ fn stage(state: &std::path::Path) -> Collect {
 }
 
 #[tokio::test]
-async fn a_performers_second_proposal_is_shown_to_everybody_and_kept_as_evidence() {
+async fn a_performers_second_proposal_is_forwarded_and_kept_as_evidence() {
     let state = tempfile::tempdir().unwrap();
     let mut collect = stage(state.path());
     let performer = performers(&operator_set(&[1; 6]), SLOT, 1)[0];
@@ -70,7 +70,7 @@ async fn a_performers_second_proposal_is_shown_to_everybody_and_kept_as_evidence
 }
 
 #[tokio::test]
-async fn nobody_is_blamed_for_passing_on_a_vote_that_only_who_knows_its_batch_can_refuse() {
+async fn forwarders_are_not_penalised_for_faults_that_need_the_batch_to_detect() {
     let state = tempfile::tempdir().unwrap();
     let mut collect = stage(state.path());
     collect.governance.set_rule(Some(TaskRule::default()));
@@ -82,7 +82,7 @@ async fn nobody_is_blamed_for_passing_on_a_vote_that_only_who_knows_its_batch_ca
     short.verdicts.0.pop();
     pointless.signature = [7; 96];
     let nothing = vote(&batch, 1, &[255, 255]);
-    let mut told =
+    let mut acceptance_of =
         async |bytes: &[u8]| passed_on(collect.on_vote(bytes, VoteOrigin::ByGossip, PeerId::random()).await).1;
     for (vote, verdict) in [
         (short, Acceptance::Ignore),
@@ -90,7 +90,7 @@ async fn nobody_is_blamed_for_passing_on_a_vote_that_only_who_knows_its_batch_ca
         (nothing, Acceptance::Ignore),
         (good, Acceptance::Accept),
     ] {
-        assert_eq!(told(&vote.encode().unwrap()).await, verdict);
+        assert_eq!(acceptance_of(&vote.encode().unwrap()).await, verdict);
     }
-    assert_eq!(told(b"no vote").await, Acceptance::Reject);
+    assert_eq!(acceptance_of(b"no vote").await, Acceptance::Reject);
 }

@@ -42,7 +42,7 @@ impl Confirm {
         let mined = |flight: &&Flight| matches!(flight.flight.submission.stage, Stage::Mined { .. });
         let mined: HashSet<PartId> =
             self.watched.flights.iter().filter(mined).filter_map(|flight| flight.flight.batch()).collect();
-        let due = self.watched.untold.due(self.ledger.overdue(before), Instant::now());
+        let due = self.watched.backoff.due(self.ledger.overdue(before), Instant::now());
         for id in due.into_iter().filter(|id| !mined.contains(id)).take(WRITTEN_OFF_AT_ONCE) {
             let Some(unfinished) = self.ledger.batch(id)? else { continue };
             match self.end(&unfinished, deep).await {
@@ -54,7 +54,7 @@ impl Confirm {
                     | RpcError::Shape { .. }
                     | RpcError::Transport { .. }),
                 )) => {
-                    let pause = self.watched.untold.again(id, Instant::now());
+                    let pause = self.watched.backoff.again(id, Instant::now());
                     tracing::warn!(batch = %id, %error, ?pause, "cannot read a batch's outcome from the nodes: it stays open and will be retried");
                     // A timeout takes long, and nodes that are down cannot answer for other batches either: those
                     // follow at the next poll.
@@ -68,7 +68,7 @@ impl Confirm {
         Ok(())
     }
 
-    /// Ends a part whose validity is over: with its on-chain outcome, or else with what this node knows.
+    /// Ends an expired part: with its on-chain outcome, or else with the locally recorded reason.
     async fn end(&mut self, left: &Unfinished, deep: Head) -> Result<(), PollError> {
         let mut outcomes = self.search(left, deep).await?;
         outcomes.notes.extend(left.notes.clone());
@@ -161,7 +161,7 @@ impl Confirm {
         let topics =
             [EntryPoint::UserOperationEvent::SIGNATURE_HASH, EntryPoint::UserOperationRevertReason::SIGNATURE_HASH];
         let accounts: BTreeSet<B256> = left.batch.nonces().map(|nonce| nonce.account.into_word()).collect();
-        let mut at_once = self.watched.untold.blocks(left.id(), self.rpc.limits().log_blocks);
+        let mut at_once = self.watched.backoff.blocks(left.id(), self.rpc.limits().log_blocks);
         let mut logs = Vec::new();
         loop {
             let to = from.saturating_add(at_once - 1).min(until);

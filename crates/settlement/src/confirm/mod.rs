@@ -1,4 +1,4 @@
-//! The last stage: reads from the chain what became of each submission.
+//! The last stage: reads the outcome of each submission from the chain.
 //!
 //! With every block it asks for the receipts of everything in flight, together with the account's nonce. A receipt
 //! with enough confirmations settles its batch's tasks. A receipt that is missing for long leads to a replacement.
@@ -9,7 +9,6 @@
 //! whoever sent the operations, and records the tasks that were not executed as failed. So every recorded task ends
 //! here exactly once, if the chain answers, and is forgotten after a while. `docs/submission.md` describes the
 //! states and the transitions between them.
-//! answers; and after a while it is forgotten. `docs/submission.md` has the states and what leads from one to the next.
 
 mod ends;
 pub(crate) mod outcome;
@@ -40,7 +39,7 @@ use crate::submit::{self, InFlight, Order, Watch};
 use crate::tx::{Account, Broadcast, Costs, NodeReply, Receipt, Seen, Signed, Stage, Submission, TxResult};
 use crate::verify::SharedVotePool;
 use outcome::read;
-use watched::{Flight, Lack};
+use watched::{Flight, Missing};
 
 pub use watched::Watched;
 
@@ -48,12 +47,12 @@ pub use watched::Watched;
 const BALANCE_EVERY: Duration = Duration::from_secs(10);
 /// Pause between two searches for gaps among the nonces, and before an endpoint that is behind is replaced by the
 /// next one.
-const HEAL_EVERY: Duration = Duration::from_secs(1);
-/// Nodes behind one address know a block at different times, so they are asked again so long after it came, and then rarely.
+const GAP_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// Load-balanced nodes see a block at different times, so they are polled again this long after it, and then rarely.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 const ASK_RARELY: Duration = Duration::from_secs(10);
 /// Number of consecutive checks in which a used nonce may have no receipt of ours.
-const LOST_LOOKS: u8 = 4;
+const POLLS_UNTIL_LOST: u8 = 4;
 /// Pause between two searches of the ledger for tasks that ended long ago.
 const FORGET_EVERY: Duration = Duration::from_secs(10);
 
@@ -93,10 +92,10 @@ pub struct Confirm {
 }
 
 /// The nodes' answer about everything in flight.
-struct Look {
+struct PollResponse {
     receipts: BTreeMap<B256, Receipt>,
     /// Transactions for which the endpoint does not say whether they are in a block.
-    untold: HashSet<B256>,
+    unknown: HashSet<B256>,
     /// Number of the account's mined transactions.
     mined: u64,
 }
@@ -117,7 +116,7 @@ impl Actor for Confirm {
     async fn handle(&mut self, watch: Watch, _deadline: Deadline) -> Outcome {
         match watch {
             Watch::Flight(flight) => {
-                self.watched.told = None;
+                self.watched.last_response = None;
                 // Other batches may have waited for this part, or for one whose signers lost their power.
                 if let Some(id) = flight.batch() {
                     self.watched.ordered.remove(&id);
@@ -137,14 +136,14 @@ impl Actor for Confirm {
     }
 
     fn next_tick(&self) -> Option<Instant> {
-        Some(self.watched.look_at)
+        Some(self.watched.poll_at)
     }
 
     async fn tick(&mut self) {
-        self.watched.look_at = Instant::now() + self.config.poll();
+        self.watched.poll_at = Instant::now() + self.config.poll();
         let Some(head) = self.heads.latest() else { return };
         let looks = [
-            ("receipts", self.look(head).await),
+            ("receipts", self.poll(head).await),
             ("expiries", self.write_off().await),
             ("old tasks", self.forget().await.map_err(PollError::from)),
         ];
@@ -167,33 +166,33 @@ impl Actor for Confirm {
 
 impl Confirm {
     /// Checks everything in flight.
-    async fn look(&mut self, head: Head) -> Result<(), PollError> {
+    async fn poll(&mut self, head: Head) -> Result<(), PollError> {
         let now = Instant::now();
         if now >= self.watched.age_at {
-            self.watched.age_at = now + HEAL_EVERY;
-            self.leave_a_node_that_is_behind(head);
+            self.watched.age_at = now + GAP_CHECK_INTERVAL;
+            self.rotate_stale_endpoint(head);
         }
-        let known = self.watched.told.take().filter(|(at, look)| *at == head.hash && self.says_all(look));
-        let rests = self.watched.flights.is_empty() && self.account.rests();
-        let look = match known {
-            known if rests && now < self.watched.ask_at => {
-                self.watched.told = known;
+        let known = self.watched.last_response.take().filter(|(at, poll)| *at == head.hash && self.is_conclusive(poll));
+        let idle = self.watched.flights.is_empty() && self.account.rests();
+        let poll = match known {
+            known if idle && now < self.watched.ask_at => {
+                self.watched.last_response = known;
                 return Ok(());
             }
-            Some((_, look)) if now < self.watched.ask_at => look,
+            Some((_, poll)) if now < self.watched.ask_at => poll,
             known => {
                 // Without an answer, no receipt counts as missing.
-                let look = self.ask().await?;
-                self.heal(look.mined);
-                // Later than the next chance to heal, which needs a new answer.
-                self.watched.ask_at = Instant::now() + if rests || known.is_some() { ASK_RARELY } else { ASK_AGAIN };
-                look
+                let poll = self.ask().await?;
+                self.fill_gaps(poll.mined);
+                // Later than the next search for nonce gaps, which needs a fresh response.
+                self.watched.ask_at = Instant::now() + if idle || known.is_some() { ASK_RARELY } else { ASK_AGAIN };
+                poll
             }
         };
         let mut failed = None;
         for mut flight in std::mem::take(&mut self.watched.flights) {
             let batch = flight.flight.span();
-            match self.look_at(&mut flight, &look, head).instrument(batch).await {
+            match self.update_flight(&mut flight, &poll, head).instrument(batch).await {
                 Ok(true) => self.watched.flights.push(flight),
                 Ok(false) => {}
                 Err(error) => {
@@ -202,29 +201,29 @@ impl Confirm {
                 }
             }
         }
-        self.watched.told = Some((head.hash, look));
+        self.watched.last_response = Some((head.hash, poll));
         self.send_again().await;
         failed.map_or(Ok(()), Err)
     }
 
     /// Whether the nodes need not be asked again about the same head.
-    fn says_all(&self, look: &Look) -> bool {
-        look.untold.is_empty() && self.watched.flights.iter().all(|flight| flight.lost_looks == 0)
+    fn is_conclusive(&self, poll: &PollResponse) -> bool {
+        poll.unknown.is_empty() && self.watched.flights.iter().all(|flight| flight.lost_polls == 0)
     }
 
     /// Fills gaps among the nonces.
-    fn heal(&mut self, mined: u64) {
+    fn fill_gaps(&mut self, mined: u64) {
         if Instant::now() < self.watched.heal_at {
             return;
         }
-        self.watched.heal_at = Instant::now() + HEAL_EVERY;
+        self.watched.heal_at = Instant::now() + GAP_CHECK_INTERVAL;
         for nonce in self.account.gaps(mined) {
             tracing::warn!(nonce, "none of our transactions uses this nonce, and later ones wait for it");
             self.submit.offer_now(Order::Fill { nonce }, Deadline::NONE);
         }
     }
 
-    async fn ask(&self) -> Result<Look, PollError> {
+    async fn ask(&self) -> Result<PollResponse, PollError> {
         let signed = self.watched.flights.iter().flat_map(|flight| &flight.flight.submission.signed);
         let hashes: Vec<B256> = signed.map(|signed| signed.hash).collect();
         // In this order the nonce has the state of the receipts or a later one. So a nonce that was used a moment
@@ -236,35 +235,34 @@ impl Confirm {
         let shape = |cause: serde_json::Error| RpcError::Shape { chain: self.rpc.chain(), cause: cause.to_string() };
         let last = answers.pop().unwrap_or_else(|| Err(shape(serde::de::Error::custom("no answer"))))?;
         let mined = serde_json::from_str::<U64>(last.get()).map_err(shape)?.to();
-        let (mut receipts, mut untold) = (BTreeMap::new(), HashSet::new());
+        let (mut receipts, mut unknown) = (BTreeMap::new(), HashSet::new());
         for (hash, answer) in hashes.into_iter().zip(answers) {
             // Geth answers this for transactions that it does not find while it indexes its blocks. Transactions
             // that it finds count.
             if matches!(answer, Err(RpcError::Node { .. })) {
-                untold.insert(hash);
+                unknown.insert(hash);
             } else if let Some(receipt) = serde_json::from_str::<Option<Receipt>>(answer?.get()).map_err(shape)? {
                 receipts.insert(hash, receipt);
             }
         }
-        Ok(Look { receipts, untold, mined })
+        Ok(PollResponse { receipts, unknown, mined })
     }
 
     /// Updates a submission in flight. Returns `false` when it is over, or back in the submit stage.
-    async fn look_at(&mut self, flight: &mut Flight, look: &Look, head: Head) -> Result<bool, PollError> {
+    async fn update_flight(&mut self, flight: &mut Flight, poll: &PollResponse, head: Head) -> Result<bool, PollError> {
         let submission = &flight.flight.submission;
-        let receipt = submission.signed.iter().find_map(|signed| look.receipts.get(&signed.hash));
-        let used = look.mined > submission.nonce;
+        let receipt = submission.signed.iter().find_map(|signed| poll.receipts.get(&signed.hash));
+        let used = poll.mined > submission.nonce;
         let seen = match receipt {
             Some(receipt) => self.receipt(&flight.flight, receipt, head).await,
-            // The endpoint does not say which transaction used the nonce: nothing is known, and nothing may be
-            // sent.
-            None if used && submission.signed.iter().any(|signed| look.untold.contains(&signed.hash)) => {
+            // The endpoint does not report which transaction used the nonce, so nothing may be sent.
+            None if used && submission.signed.iter().any(|signed| poll.unknown.contains(&signed.hash)) => {
                 flight.sent_at = Instant::now();
                 return Ok(true);
             }
             None => {
-                flight.lost_looks = if used { flight.lost_looks.saturating_add(1) } else { 0 };
-                if flight.lost_looks >= LOST_LOOKS { Seen::NonceUsed } else { Seen::NoReceipt }
+                flight.lost_polls = if used { flight.lost_polls.saturating_add(1) } else { 0 };
+                if flight.lost_polls >= POLLS_UNTIL_LOST { Seen::NonceUsed } else { Seen::NoReceipt }
             }
         };
         let stage = submission.stage.after(&seen);
@@ -290,7 +288,7 @@ impl Confirm {
             self.account.settled(flight.flight.submission.nonce);
             return Ok(false);
         }
-        Ok(receipt.is_some() || !self.goes_back(flight))
+        Ok(receipt.is_some() || !self.requests_replacement(flight))
     }
 
     async fn receipt(&self, flight: &InFlight, receipt: &Receipt, head: Head) -> Seen {
@@ -342,7 +340,7 @@ impl Confirm {
                     && let Some(left) = self.ledger.part_of(certified)?
                     && let Err(error) = self.settle_found(&left).await
                 {
-                    tracing::debug!(%error, "it is not known yet which operations took the nonces");
+                    tracing::debug!(%error, "cannot determine yet which operations used the nonces");
                 }
                 if starved {
                     self.again(certified, ended.attempt);
@@ -399,14 +397,14 @@ impl Confirm {
     }
 
     /// Orders a replacement for a stuck submission; `true` when the order was sent.
-    fn goes_back(&self, flight: &Flight) -> bool {
+    fn requests_replacement(&self, flight: &Flight) -> bool {
         // Never waits: otherwise the two stages could wait for each other.
         Instant::now() >= flight.replace_at
             && self.submit.try_send(Order::Replace(flight.flight.clone()), Deadline::NONE).is_ok()
     }
 
     /// An endpoint that is behind would show an old state, so the next one is used.
-    fn leave_a_node_that_is_behind(&self, head: Head) {
+    fn rotate_stale_endpoint(&self, head: Head) {
         let age = (self.clock.now_ms() / 1000).saturating_sub(head.timestamp);
         if age > self.config.max_head_age_seconds && self.rpc.ask_another_first() {
             tracing::warn!(age_seconds = age, "the endpoint knows no recent block; using the next one");
@@ -435,22 +433,22 @@ impl Confirm {
         if let Ok(balance) = self.rpc.ask_for::<U256>(Request::new("eth_getBalance", &asked)).await {
             self.report.balance(balance);
             let account = self.account.address();
-            let lack = Lack::of(account, balance, self.watched.is_operators, self.governance.sets());
+            let lack = Missing::of(account, balance, self.watched.is_operators, self.governance.sets());
             // Logged when it changes, and once at the start.
             let before = std::mem::replace(&mut self.watched.lack, lack);
             match lack {
                 _ if lack == before => {}
-                Some(Lack::Funds) => tracing::error!(%account, "this account has no funds, so this node submits no \
+                Some(Missing::Funds) => tracing::error!(%account, "this account has no funds, so this node submits no \
                     certificates; votes do not need any. Send it some (an operator's is its delegated signer)"),
-                Some(Lack::Operator) => {
+                Some(Missing::Operator) => {
                     tracing::warn!(%account, "no member of the operator set has this signer, so this \
                     node submits no certificates. If this operator is a member, `keys.signer` is the wrong key: restore \
                     the registered one, and send this one nothing")
                 }
-                Some(Lack::Nothing) if before == Some(Lack::Funds) => {
+                Some(Missing::Nothing) if before == Some(Missing::Funds) => {
                     tracing::info!(%account, %balance, "the submitter has funds again");
                 }
-                Some(Lack::Nothing) | None => {}
+                Some(Missing::Nothing) | None => {}
             }
         }
     }

@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn what_did_not_happen_is_written_off_with_its_reason() {
+    fn unexecuted_tasks_are_written_off_with_a_reason() {
         let label = |state: TaskState| match state {
             TaskState::Expired { reason } | TaskState::FailedOnChain { reason } | TaskState::Rejected { reason } => {
                 reason

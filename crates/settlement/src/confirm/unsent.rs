@@ -11,7 +11,7 @@ use super::outcome::NOT_SUBMITTED;
 use super::{Confirm, PollError, count};
 use crate::batch::{Certified, PartId};
 use crate::ledger::{LedgerError, Unfinished};
-use crate::submit::{Hindrance, Order};
+use crate::submit::{Order, SubmitError};
 
 impl Confirm {
     /// Submits the certificate again if that still makes sense; otherwise frees another batch with its operations.
@@ -70,14 +70,14 @@ impl Confirm {
         &mut self,
         certified: Arc<Certified>,
         attempt: u32,
-        hindrance: &Hindrance,
+        hindrance: &SubmitError,
     ) -> Result<(), PollError> {
         let id = certified.id();
         let head = self.heads.latest().map_or(0, |head| head.number);
-        if let Hindrance::Funds { balance, needed, .. } = hindrance {
+        if let SubmitError::Funds { balance, needed, .. } = hindrance {
             self.report.unpaid(*balance, *needed);
         }
-        if matches!(hindrance, Hindrance::NotYet(_) | Hindrance::Small { .. }) {
+        if matches!(hindrance, SubmitError::NotYet(_) | SubmitError::Small { .. }) {
             // A newer certificate may carry these operations together with others in the meantime.
             self.claims.release(id);
             self.watched.waiting.hindered(certified, attempt, hindrance, &self.config, head);
@@ -100,24 +100,24 @@ impl Confirm {
         let notes = notes(&certified, hindrance);
         if notes.iter().any(|(place, note)| left.notes.get(place) != Some(note)) {
             // Accounts without funds and revoked sessions are no fault of this node.
-            if hindrance.reverts() && !matches!(hindrance, Hindrance::SettlesNothing(_)) {
+            if hindrance.reverts() && !matches!(hindrance, SubmitError::SettlesNothing(_)) {
                 count("dropped");
             }
             tracing::warn!(batch = %id, attempt, reason = %hindrance, "cannot submit a certificate");
             self.ledger.note(id, notes).await?;
         }
-        if matches!(hindrance, Hindrance::TooLate) {
+        if matches!(hindrance, SubmitError::TooLate) {
             // Certificates that waited for it may be valid for longer.
             self.step_in(&certified)?;
         }
-        if matches!(hindrance, Hindrance::NoQuorum(_)) {
+        if matches!(hindrance, SubmitError::NoQuorum(_)) {
             // On disk first: a certificate by other signers will replace it there.
             if !left.powerless {
                 self.ledger.lost_power(&certified).await?;
             }
             self.vote_pool.reopen(&certified.batch, certified.part, &certified.verdicts, &self.governance);
         }
-        // Usually somebody else was faster, and the operations are already on the chain.
+        // Usually another submitter was faster, and the operations are already on the chain.
         if done || hindrance.reverts() {
             let settled = self.settle_found(&left).await;
             // At every attempt, because others may have been certified and held back since. They are freed whether
@@ -148,11 +148,11 @@ impl Confirm {
 
 /// The reason recorded for each task that was not sent, by index. It becomes the task's end if nothing better
 /// happens: *failed* if the chain refuses the operation, otherwise *never submitted*.
-fn notes(certified: &Certified, hindrance: &Hindrance) -> BTreeMap<u16, String> {
+fn notes(certified: &Certified, hindrance: &SubmitError) -> BTreeMap<u16, String> {
     match hindrance {
-        // The earlier reason says more.
-        Hindrance::TooLate | Hindrance::Done | Hindrance::Superseded => BTreeMap::new(),
-        Hindrance::SettlesNothing(reasons) if !reasons.is_empty() => reasons.clone(),
+        // The earlier reason is more informative.
+        SubmitError::TooLate | SubmitError::Done | SubmitError::Superseded => BTreeMap::new(),
+        SubmitError::SettlesNothing(reasons) if !reasons.is_empty() => reasons.clone(),
         hindrance => {
             let reason =
                 if hindrance.reverts() { hindrance.to_string() } else { format!("{NOT_SUBMITTED}: {hindrance}") };

@@ -8,7 +8,7 @@ use ditto_chain::Head;
 
 use crate::batch::{Certified, PartId};
 use crate::config::SubmissionConfig;
-use crate::submit::Hindrance;
+use crate::submit::SubmitError;
 
 /// A waiting certificate.
 #[derive(Clone, Debug)]
@@ -39,23 +39,23 @@ enum Until {
 pub(super) struct Waiting(HashMap<PartId, Wait>);
 
 impl Waiting {
-    /// Schedules the next attempt for when the hindrance may be gone.
+    /// Schedules the next attempt for when the cause of the error may be gone.
     pub fn hindered(
         &mut self,
         certified: Arc<Certified>,
         attempt: u32,
-        hindrance: &Hindrance,
+        hindrance: &SubmitError,
         config: &SubmissionConfig,
         head: u64,
     ) {
         let soon = Duration::from_millis(config.poll_ms.max(100));
         let later = Duration::from_millis(config.retry_ms);
         let until = match hindrance {
-            Hindrance::NotYet(second) => Until::Chain(*second),
+            SubmitError::NotYet(second) => Until::Chain(*second),
             // Nothing changes before the next block.
-            Hindrance::SettlesNothing(_) => Until::Block(head.saturating_add(1), Instant::now() + later),
-            Hindrance::Small { wait_ms, .. } => Until::Here(Instant::now() + Duration::from_millis(*wait_ms)),
-            Hindrance::Node(_) | Hindrance::Behind(_) | Hindrance::Nonce | Hindrance::Ledger(_) => {
+            SubmitError::SettlesNothing(_) => Until::Block(head.saturating_add(1), Instant::now() + later),
+            SubmitError::Small { wait_ms, .. } => Until::Here(Instant::now() + Duration::from_millis(*wait_ms)),
+            SubmitError::Node(_) | SubmitError::Behind(_) | SubmitError::Nonce | SubmitError::Ledger(_) => {
                 Until::Here(Instant::now() + soon.min(later))
             }
             _ => Until::Here(Instant::now() + later),
@@ -113,7 +113,7 @@ mod tests {
     use ditto_protocol::verdict::VerdictVector;
 
     #[test]
-    fn each_waits_for_its_own_reason_and_not_beyond_its_validity() {
+    fn a_certificate_waits_according_to_its_error_and_not_beyond_its_validity() {
         let certified = |performer| {
             Arc::new(Certified {
                 batch: batch(performer, 1),
@@ -127,8 +127,8 @@ mod tests {
         let config = SubmissionConfig { retry_ms: 3_600_000, ..SubmissionConfig::default() };
         let mut waiting = Waiting::default();
         waiting.at_once(certified(0), 2);
-        waiting.hindered(certified(1), 1, &Hindrance::NotYet(50), &config, 8);
-        waiting.hindered(certified(2), 5, &Hindrance::WouldRevert("why".into()), &config, 8);
+        waiting.hindered(certified(1), 1, &SubmitError::NotYet(50), &config, 8);
+        waiting.hindered(certified(2), 5, &SubmitError::WouldRevert("why".into()), &config, 8);
         waiting.until_block(certified(3), 4, 9);
         let head = |number, timestamp| Head { number, hash: B256::ZERO, parent: B256::ZERO, timestamp, base_fee: 0 };
         let mut due = |head, at_ms| waiting.due(head, at_ms).iter().map(|wait| wait.attempt).collect::<Vec<_>>();
@@ -138,7 +138,7 @@ mod tests {
         assert!(due(head(9, 50), now_ms()).is_empty());
         assert_eq!(due(head(9, 50), network().valid_until(SLOT) * 1000), [5], "the batch's validity is over");
         let config = SubmissionConfig { retry_ms: 0, ..config };
-        waiting.hindered(certified(2), 6, &Hindrance::SettlesNothing(Default::default()), &config, 9);
+        waiting.hindered(certified(2), 6, &SubmitError::SettlesNothing(Default::default()), &config, 9);
         let mut due = |number| waiting.due(head(number, 50), now_ms()).len();
         assert_eq!((due(9), due(10)), (0, 1), "it is due again with the next block");
     }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use alloy::primitives::{Address, B256, U256};
 use ditto_p2p::admission::AcceptedSets;
 
-use super::Look;
+use super::PollResponse;
 use super::waiting::Waiting;
 use crate::batch::PartId;
 use crate::config::SubmissionConfig;
@@ -14,20 +14,20 @@ use crate::submit::InFlight;
 use crate::tx::Stage;
 
 /// Pause before retrying a batch whose outcome the nodes cannot provide. Doubles with every attempt.
-const LEFT_ALONE: Duration = Duration::from_secs(1);
-const LEFT_ALONE_LONGEST: Duration = Duration::from_secs(64);
+const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
+const MAX_BACKOFF: Duration = Duration::from_secs(64);
 
 pub struct Watched {
     pub(super) flights: Vec<Flight>,
     pub(super) waiting: Waiting,
     /// Waiting certificates that were passed back to the submit stage, which answers for each.
     pub(super) ordered: HashSet<PartId>,
-    pub(super) untold: Untold,
+    pub(super) backoff: OutcomeBackoff,
     /// The nodes' last answer, and the head at that time.
-    pub(super) told: Option<(B256, Look)>,
+    pub(super) last_response: Option<(B256, PollResponse)>,
     /// When to ask them again without a new head.
     pub(super) ask_at: Instant,
-    pub(super) look_at: Instant,
+    pub(super) poll_at: Instant,
     pub(super) balance_at: Instant,
     pub(super) heal_at: Instant,
     /// When to check the age of the head.
@@ -35,8 +35,8 @@ pub struct Watched {
     pub(super) forget_at: Instant,
     /// Whether the account is an operator's signer, which submits only for a member of the operator set.
     pub(super) is_operators: bool,
-    /// What the account lacked at the last poll; `None` until that is known.
-    pub(super) lack: Option<Lack>,
+    /// The account's problem at the last poll; `None` until it is known.
+    pub(super) lack: Option<Missing>,
 }
 
 impl Default for Watched {
@@ -46,10 +46,10 @@ impl Default for Watched {
             flights: Vec::new(),
             waiting: Waiting::default(),
             ordered: HashSet::new(),
-            untold: Untold::default(),
-            told: None,
+            backoff: OutcomeBackoff::default(),
+            last_response: None,
             ask_at: now,
-            look_at: now,
+            poll_at: now,
             balance_at: now,
             heal_at: now,
             age_at: now,
@@ -60,17 +60,17 @@ impl Default for Watched {
     }
 }
 
-/// What an account lacks to submit certificates.
+/// The prerequisite that an account is missing to submit certificates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Lack {
+pub(super) enum Missing {
     Nothing,
     Funds,
     /// No operator has this signer, so funds would not help.
     Operator,
 }
 
-impl Lack {
-    /// `None` while it cannot be told.
+impl Missing {
+    /// `None` while it cannot be determined.
     pub fn of(account: Address, balance: U256, is_operators: bool, sets: &AcceptedSets) -> Option<Self> {
         if !balance.is_zero() {
             return Some(Self::Nothing);
@@ -89,7 +89,7 @@ pub(super) struct Flight {
     pub flight: InFlight,
     pub sent_at: Instant,
     pub replace_at: Instant,
-    pub lost_looks: u8,
+    pub lost_polls: u8,
 }
 
 impl Flight {
@@ -102,7 +102,7 @@ impl Flight {
         let last = flight.submission.signed.last().filter(|_| flight.submission.stage != Stage::Prepared);
         let age = last.map_or(rebroadcast, |last| Duration::from_millis(now_ms.saturating_sub(last.at_ms)));
         let sent_at = now.checked_sub(age.min(rebroadcast)).unwrap_or(now);
-        Self { flight, sent_at, replace_at: now + Duration::from_millis(config.stuck_ms), lost_looks: 0 }
+        Self { flight, sent_at, replace_at: now + Duration::from_millis(config.stuck_ms), lost_polls: 0 }
     }
 
     /// Its block was reorganised away. The same transaction is sent again at this poll, and gets the full time
@@ -115,7 +115,7 @@ impl Flight {
 }
 
 impl Watched {
-    /// Of an operator's signer, or of an account that is a submitter only.
+    /// Creates the state for an operator's signer, or for an account that only submits.
     pub(crate) fn by(is_operators: bool) -> Self {
         Self { is_operators, ..Self::default() }
     }
@@ -135,9 +135,9 @@ impl Watched {
 
 /// Overdue parts of batches whose outcome the nodes cannot provide: the next attempt, and the current pause.
 #[derive(Debug, Default)]
-pub(super) struct Untold(HashMap<PartId, (Instant, Duration)>);
+pub(super) struct OutcomeBackoff(HashMap<PartId, (Instant, Duration)>);
 
-impl Untold {
+impl OutcomeBackoff {
     /// The overdue parts to check now, new ones first. Parts that are no longer overdue have ended, and are
     /// removed.
     pub fn due(&mut self, overdue: Vec<PartId>, now: Instant) -> Vec<PartId> {
@@ -166,7 +166,7 @@ impl Untold {
 
     /// Records a failed attempt; returns the pause before the next one.
     pub fn again(&mut self, id: PartId, now: Instant) -> Duration {
-        let pause = self.0.get(&id).map_or(LEFT_ALONE, |(_, pause)| pause.saturating_mul(2).min(LEFT_ALONE_LONGEST));
+        let pause = self.0.get(&id).map_or(INITIAL_BACKOFF, |(_, pause)| pause.saturating_mul(2).min(MAX_BACKOFF));
         self.0.insert(id, (now + pause, pause));
         pause
     }
@@ -179,20 +179,20 @@ mod tests {
     use crate::tx::{Signed, Submission};
 
     #[test]
-    fn funds_are_lacking_only_where_they_would_help() {
+    fn missing_funds_are_reported_only_where_funds_would_help() {
         let (sets, set) = (AcceptedSets::new(), operator_set(&[1; 2]));
         let (registered, wrong) = (set.members[0].signer, Address::repeat_byte(0xee));
-        let lack = |account, wei, is_operators| Lack::of(account, U256::from(wei), is_operators, &sets);
+        let lack = |account, wei, is_operators| Missing::of(account, U256::from(wei), is_operators, &sets);
         assert_eq!(lack(wrong, 0, true), None, "no set is known yet");
         sets.replace(vec![set]);
-        assert_eq!(lack(wrong, 0, true), Some(Lack::Operator));
-        assert_eq!(lack(registered, 0, true), Some(Lack::Funds));
-        assert_eq!(lack(wrong, 0, false), Some(Lack::Funds), "the aggregator's account is no operator's");
-        assert_eq!(lack(registered, 1, true), Some(Lack::Nothing));
+        assert_eq!(lack(wrong, 0, true), Some(Missing::Operator));
+        assert_eq!(lack(registered, 0, true), Some(Missing::Funds));
+        assert_eq!(lack(wrong, 0, false), Some(Missing::Funds), "the aggregator's account is no operator's");
+        assert_eq!(lack(registered, 1, true), Some(Missing::Nothing));
     }
 
     #[test]
-    fn what_was_signed_long_ago_is_sent_again_however_often_it_went_back() {
+    fn an_old_transaction_is_rebroadcast_despite_repeated_replacement_attempts() {
         let config = SubmissionConfig { rebroadcast_ms: 2_000, stuck_ms: 1_000, ..SubmissionConfig::default() };
         let rebroadcast = Duration::from_millis(config.rebroadcast_ms);
         let is_due = |stage, at_ms| {
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_reorganisation_put_back_is_sent_at_once_and_not_replaced_at_once() {
+    fn a_reorganised_transaction_is_rebroadcast_at_once_but_not_replaced() {
         let config = SubmissionConfig::default();
         let flight = InFlight { certified: None, submission: Submission::prepared(7, 21_000, 1) };
         let mut flight = Flight::new(flight, &config, 0);
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_in_no_block_is_sent_again_in_the_order_of_its_nonces() {
+    fn unmined_transactions_are_rebroadcast_in_nonce_order() {
         let (mut watched, now) = (Watched::default(), Instant::now());
         let later = now + Duration::from_secs(2);
         let mined = Stage::Mined { tx: Default::default(), block: 1 };
@@ -240,7 +240,7 @@ mod tests {
         ] {
             let submission = Submission { stage, ..Submission::prepared(nonce, 21_000, 1) };
             let flight = InFlight { certified: None, submission };
-            watched.flights.push(Flight { flight, sent_at, replace_at: later, lost_looks: 0 });
+            watched.flights.push(Flight { flight, sent_at, replace_at: later, lost_polls: 0 });
         }
         let due = watched.due_again(Duration::from_secs(1), later);
         let nonces: Vec<u64> = due.iter().map(|flight| flight.flight.submission.nonce).collect();
@@ -248,19 +248,19 @@ mod tests {
     }
 
     #[test]
-    fn whose_end_nobody_tells_comes_last_and_ever_more_seldom_and_is_forgotten_when_it_has_ended() {
-        let (mut untold, mut now) = (Untold::default(), Instant::now());
+    fn parts_with_unknown_outcomes_come_last_and_back_off_until_they_end() {
+        let (mut backoff, mut now) = (OutcomeBackoff::default(), Instant::now());
         let (old, new) = (PartId::from(batch(0, 1).id), PartId::from(batch(1, 1).id));
-        assert_eq!(untold.due(vec![old, new], now), [old, new]);
+        assert_eq!(backoff.due(vec![old, new], now), [old, new]);
         for seconds in [1, 2, 4, 8, 16, 32, 64, 64] {
             let pause = Duration::from_secs(seconds);
-            assert_eq!(untold.again(old, now), pause);
-            assert_eq!((untold.blocks(old, 2_000), untold.blocks(new, 2_000)), (1_000 / seconds, 2_000));
-            assert_eq!(untold.due(vec![old, new], now), [new], "the old batch is not asked for so soon");
+            assert_eq!(backoff.again(old, now), pause);
+            assert_eq!((backoff.blocks(old, 2_000), backoff.blocks(new, 2_000)), (1_000 / seconds, 2_000));
+            assert_eq!(backoff.due(vec![old, new], now), [new], "the old batch is not asked for so soon");
             now += pause;
-            assert_eq!(untold.due(vec![old, new], now), [new, old]);
+            assert_eq!(backoff.due(vec![old, new], now), [new, old]);
         }
-        assert_eq!(untold.due(vec![new], now), [new]);
-        assert_eq!(untold.again(old, now), LEFT_ALONE, "the batch had ended, so its pauses start again");
+        assert_eq!(backoff.due(vec![new], now), [new]);
+        assert_eq!(backoff.again(old, now), INITIAL_BACKOFF, "the batch had ended, so its pauses start again");
     }
 }

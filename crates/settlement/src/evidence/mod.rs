@@ -8,4 +8,8 @@ mod record;
 mod store;
 
 pub use record::{Consent, Evidence, Fault, Header, Rejection, SignedProposal, SignedVote, Unproven};
-pub use store::{Kept, Listed, Store, StoreError, describe, directory, list, read};
+pub use store::{Listed, Store, StoreError, StoreOutcome, describe, directory, list, read};
+
+// Released names.
+#[doc(hidden)]
+pub use StoreOutcome as Kept;

@@ -38,7 +38,7 @@ pub struct StoreError {
 
 /// The result of storing a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kept {
+pub enum StoreOutcome {
     /// It is on the disk.
     New,
     /// It was already there.
@@ -100,32 +100,32 @@ impl Store {
     }
 
     /// Stores a record durably if it is new and there is room. Counts every new fault, stored or not.
-    pub fn keep(&self, evidence: &Evidence) -> Kept {
+    pub fn keep(&self, evidence: &Evidence) -> StoreOutcome {
         let kept = self.put(evidence).unwrap_or_else(|error| {
             tracing::error!(operator = %evidence.operator, %error, "cannot store a proven fault");
-            Kept::Failed
+            StoreOutcome::Failed
         });
-        if kept != Kept::Known {
+        if kept != StoreOutcome::Known {
             metrics::counter!(COUNTER, "fault" => evidence.label()).increment(1);
         }
-        if kept == Kept::Full {
+        if kept == StoreOutcome::Full {
             tracing::warn!(operator = %evidence.operator, slot = evidence.slot, "no room for more evidence (`per_operator` and `max_bytes` in `[evidence]`, or an operator's `[standby.evidence]`)");
         }
         kept
     }
 
-    fn put(&self, evidence: &Evidence) -> io::Result<Kept> {
+    fn put(&self, evidence: &Evidence) -> io::Result<StoreOutcome> {
         let Inner { directory, config, index } = &*self.0;
         let (name, operator) = (name(evidence), format!("{:x}", evidence.operator));
         let mut index = index.lock();
         if index.names.contains(&name) {
-            return Ok(Kept::Known);
+            return Ok(StoreOutcome::Known);
         }
         let bytes = serde_json::to_vec_pretty(evidence)?;
         let size = bytes.len() as u64;
         let full = index.by_operator.get(&operator).is_some_and(|count| *count >= config.per_operator);
         if full || index.bytes.saturating_add(size) > config.max_bytes {
-            return Ok(Kept::Full);
+            return Ok(StoreOutcome::Full);
         }
         let draft = directory.join(format!(".{name}"));
         // Left over from a failed write.
@@ -136,7 +136,7 @@ impl Store {
         fs::rename(&draft, directory.join(&name))?;
         File::open(directory)?.sync_all()?;
         index.add(name, size);
-        Ok(Kept::New)
+        Ok(StoreOutcome::New)
     }
 }
 

@@ -58,7 +58,7 @@ pub enum LedgerError {
     Damaged {
         /// The file.
         path: PathBuf,
-        /// What is wrong.
+        /// The cause.
         cause: String,
     },
     /// An error of the store.
@@ -321,7 +321,7 @@ impl Ledger {
         record.map(|bytes| self.restore(id, &bytes, None)).transpose()
     }
 
-    /// Reads what is open of a certificate's part, and computes nothing again that is known of its batch.
+    /// Reads the open tasks of a certificate's part, reusing its batch's computed hashes.
     ///
     /// # Errors
     /// When the record cannot be read.

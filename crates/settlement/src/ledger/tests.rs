@@ -43,7 +43,7 @@ async fn certify(ledger: &Ledger, certified: &Certified) -> usize {
 }
 
 /// The same for a certificate that replaces another.
-async fn certify_anew(ledger: &Ledger, certified: &Certified) -> usize {
+async fn recertify(ledger: &Ledger, certified: &Certified) -> usize {
     let Recorded::Anew(moved) = ledger.certify(certified).await.unwrap() else { panic!("no other gave way to it") };
     assert!(moved.iter().all(|moved| moved.state == TaskState::Certified));
     moved.len()
@@ -146,7 +146,7 @@ async fn proposed_and_ended(ledger: &Ledger, batch: &Batch) {
 }
 
 #[tokio::test]
-async fn what_ended_long_ago_is_forgotten_without_a_restart_and_what_is_open_is_not() {
+async fn old_ended_batches_are_pruned_at_runtime_and_open_ones_are_kept() {
     let dir = tempfile::tempdir().unwrap();
     let ledger = open_with(dir.path(), LedgerConfig { keep_slots: 10, ..LedgerConfig::default() });
     let (done, pending) = (batch(0, 3), batch(1, 2));
@@ -163,7 +163,7 @@ async fn what_ended_long_ago_is_forgotten_without_a_restart_and_what_is_open_is_
 }
 
 #[tokio::test]
-async fn with_much_to_do_less_is_kept_but_nothing_forgotten_that_could_come_again() {
+async fn pruning_by_count_keeps_batches_that_could_be_proposed_again() {
     let dir = tempfile::tempdir().unwrap();
     let ledger = open_with(dir.path(), LedgerConfig { keep_tasks: 3, ..LedgerConfig::default() });
     for performer in 0..4 {
@@ -177,7 +177,7 @@ async fn with_much_to_do_less_is_kept_but_nothing_forgotten_that_could_come_agai
 }
 
 #[tokio::test]
-async fn a_start_reads_what_is_open_and_nothing_else() {
+async fn a_start_reads_only_open_batches() {
     let dir = tempfile::tempdir().unwrap();
     let ledger = open(dir.path());
     let (done, pending) = (batch(0, 1), batch(1, 2));
@@ -203,7 +203,7 @@ async fn a_start_reads_what_is_open_and_nothing_else() {
 }
 
 #[tokio::test]
-async fn what_another_release_left_open_is_written_off_and_keeps_no_start_from_the_rest() {
+async fn open_batches_of_another_release_are_written_off_without_blocking_the_start() {
     let dir = tempfile::tempdir().unwrap();
     let ledger = open(dir.path());
     let (old, own) = (batch(0, 3), batch(1, 2));
@@ -254,7 +254,7 @@ async fn another_network_is_refused() {
 }
 
 #[tokio::test]
-async fn a_certificate_gives_way_to_one_of_other_signers_when_its_own_have_lost_their_power() {
+async fn a_certificate_is_replaced_when_its_signers_lose_power() {
     let dir = tempfile::tempdir().unwrap();
     let (ledger, batch) = (open(dir.path()), batch(0, 2));
     ledger.propose(&batch, 1).await.unwrap();
@@ -268,7 +268,7 @@ async fn a_certificate_gives_way_to_one_of_other_signers_when_its_own_have_lost_
 
     let ledger = open(dir.path());
     assert_eq!(ledger.certify(&first).await.unwrap(), Recorded::Repeated, "the certificate is the same");
-    assert_eq!(certify_anew(&ledger, &others).await, 0, "the task already has a certificate");
+    assert_eq!(recertify(&ledger, &others).await, 0, "the task already has a certificate");
     let now = |ledger: &Ledger| ledger.batch(batch.id.into()).unwrap().unwrap();
     assert_eq!(now(&ledger).certified.unwrap().signers, [1, 2, 3]);
     ledger.lost_power(&others).await.unwrap();
@@ -284,7 +284,7 @@ async fn a_certificate_gives_way_to_one_of_other_signers_when_its_own_have_lost_
 }
 
 #[tokio::test]
-async fn what_lost_its_power_is_certified_anew_in_parts_and_no_task_has_two_certificates() {
+async fn recertification_in_parts_gives_no_task_two_certificates() {
     let dir = tempfile::tempdir().unwrap();
     let (ledger, batch) = (open(dir.path()), batch(0, 5));
     ledger.propose(&batch, 1).await.unwrap();
@@ -295,11 +295,11 @@ async fn what_lost_its_power_is_certified_anew_in_parts_and_no_task_has_two_cert
     assert_eq!(ledger.certify(&rest).await.unwrap(), Recorded::Repeated, "the first certificate may still succeed");
     ledger.lost_power(&whole).await.unwrap();
     // Two of its tasks, and the one that had no certificate.
-    assert_eq!(certify_anew(&ledger, &some).await, 1);
+    assert_eq!(recertify(&ledger, &some).await, 1);
     drop(ledger);
 
     let ledger = open(dir.path());
-    assert_eq!(certify_anew(&ledger, &rest).await, 0);
+    assert_eq!(recertify(&ledger, &rest).await, 0);
     let held = |ledger: &Ledger, id: PartId| ledger.states(id).unwrap().into_keys().collect::<Vec<_>>();
     assert_eq!([some.id(), rest.id()].map(|id| held(&ledger, id)), [vec![1, 3, 4], vec![0, 2]]);
     assert!(ledger.batch(batch.id.into()).unwrap().is_none(), "nothing is waiting under the batch's id");
@@ -308,14 +308,14 @@ async fn what_lost_its_power_is_certified_anew_in_parts_and_no_task_has_two_cert
     // The same part again, with fewer tasks: the omitted one returns to the batch, and gets a third certificate.
     ledger.lost_power(&rest).await.unwrap();
     let (less, last) = (part(1, &[3, 255, 255, 255, 255]), part(3, &[255, 255, 0, 255, 255]));
-    assert_eq!(certify_anew(&ledger, &less).await, 0);
+    assert_eq!(recertify(&ledger, &less).await, 0);
     assert_eq!([batch.id.into(), less.id()].map(|id| held(&ledger, id)), [vec![2], vec![0]]);
     let waiting = ledger.batch(batch.id.into()).unwrap().unwrap();
     assert!(waiting.certified.is_none() && waiting.batch.proposed == batch.proposed);
     // A pending order for the first certificate finds no entry.
     ledger.submit(batch.id.into(), &Submission::prepared(5, 1_000_000, 1)).await.unwrap();
     assert!(ledger.batch(batch.id.into()).unwrap().unwrap().submission.is_none());
-    assert_eq!(certify_anew(&ledger, &last).await, 0, "each task has one certificate");
+    assert_eq!(recertify(&ledger, &last).await, 0, "each task has one certificate");
     assert_eq!(ledger.open_batches(), 3);
     drop(ledger);
 
@@ -328,7 +328,7 @@ async fn what_lost_its_power_is_certified_anew_in_parts_and_no_task_has_two_cert
 }
 
 #[test]
-fn no_way_leads_on_from_an_end() {
+fn final_states_have_no_transitions() {
     let ends = [
         executed(),
         expired(),

@@ -109,7 +109,7 @@ pub fn handover_reason(data: &[u8]) -> String {
         return failed.reason;
     }
     if data.len() == HOOK_REASON {
-        // The hook cuts off long reasons inside the account's own text, so the EntryPoint's words are complete.
+        // The hook truncates long reasons inside the account's own text, so the EntryPoint's message is complete.
         let whole = [data, &[0; HOOK_REASON]].concat();
         if let Ok(failed) = FailedOpWithRevert::abi_decode(&whole) {
             return failed.reason;
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn no_transaction_is_larger_than_it_was_reckoned_when_its_batch_was_cut() {
+    fn no_transaction_exceeds_the_size_estimated_for_its_batch() {
         for lengths in [vec![0; 1], vec![33; 32], vec![60_001; 2], vec![MAX_CALL_DATA]] {
             let of_length = |(workflow, bytes): (u64, &usize)| {
                 let mut task = task(workflow);
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn reverts_are_told_in_words() {
+    fn reverts_are_explained() {
         let data = Center::QuorumNotReached {
             signedPower: alloy::primitives::U256::from(2),
             totalPower: alloy::primitives::U256::from(3),
@@ -284,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn why_an_operation_is_not_handed_over_is_told_to_the_bottom() {
+    fn a_failed_handover_reports_its_root_cause() {
         let unknown =
             DittoValidatorModule::SessionUnknown { account: Default::default(), sessionKey: Default::default() };
         let failed = |inner: Vec<u8>| {

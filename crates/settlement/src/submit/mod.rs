@@ -1,16 +1,16 @@
 //! The fourth stage: submits each certificate in one transaction.
 //!
-//! It first tries the submission at the latest block ([`trial`]). One that would revert or settle nothing is not
-//! sent, and the reason is recorded. Submissions follow the state machine of [`crate::tx::Stage`], which `docs/submission.md`
-//! describes, and each is on disk before it is sent. Several are prepared at once, while nonces are assigned one at
-//! a time ([`Account`]). An order is tried once and never waits for an endpoint: a hindrance goes to the stage that
-//! watches the chain ([`crate::confirm`]), which sends orders to try again, to pay more, to cancel, and to fill a
-//! gap among the nonces.
+//! It first dry-runs the submission at the latest block ([`trial`]). One that would revert or settle nothing is not
+//! sent, and the reason is recorded. Submissions follow the state machine of [`crate::tx::Stage`], which
+//! `docs/submission.md` describes, and each is on disk before it is sent. Several are prepared at once, while nonces
+//! are assigned one at a time ([`Account`]). An order is tried once and never waits for an endpoint: a [`SubmitError`]
+//! goes to the stage that watches the chain ([`crate::confirm`]), which sends orders to retry, to raise the fee, to
+//! cancel, and to fill a nonce gap.
 
 mod at_head;
 pub mod call;
+mod error;
 mod gas;
-mod hindrance;
 mod order;
 mod right_of_way;
 mod trial;
@@ -29,7 +29,7 @@ use serde_json::json;
 use tracing::{Instrument, Span};
 
 pub use at_head::AtHead;
-pub use hindrance::Hindrance;
+pub use error::SubmitError;
 pub use order::{InFlight, Order, Watch};
 pub use right_of_way::{ContractDeadline, NoTurn, RightOfWay};
 
@@ -38,7 +38,7 @@ use trial::Trial;
 use crate::batch::{Certified, PartId};
 use crate::config::SubmissionConfig;
 use crate::ledger::{Ledger, LedgerError};
-use crate::tx::{Account, Broadcast, Fees, NodeReply, Payload, Seen, Submission, Turn};
+use crate::tx::{Account, Broadcast, Fees, NodeReply, NonceGuard, Payload, Seen, Submission};
 
 /// Most times that one order replaces a nonce that the endpoint reports as used.
 const NONCE_TRIES: usize = 4;
@@ -66,7 +66,7 @@ pub struct Submit {
     pub config: SubmissionConfig,
     /// When this node may submit.
     pub right_of_way: RightOfWay,
-    /// From when on others than the aggregator may submit.
+    /// The time from which nodes other than the aggregator may submit.
     pub deadline: ContractDeadline,
     /// Whether an endpoint has refused a transaction because of its total fee.
     pub capped: AtomicBool,
@@ -117,15 +117,15 @@ impl Submit {
         }
     }
 
-    async fn submit(&self, certified: &Arc<Certified>, attempt: u32) -> Result<Submission, Hindrance> {
+    async fn submit(&self, certified: &Arc<Certified>, attempt: u32) -> Result<Submission, SubmitError> {
         if self.too_late(certified) {
-            return Err(Hindrance::TooLate);
+            return Err(SubmitError::TooLate);
         }
         self.is_behind()?;
-        let turn = self.has_the_right_of_way(certified).await?;
+        let turn = self.ensure_may_submit(certified).await?;
         let data = call::submit(certified);
         if let Some(turn) = turn {
-            self.is_nobody_elses(turn, &data).await?;
+            self.ensure_not_pending_elsewhere(turn, &data).await?;
         }
         for _ in 0..NONCE_TRIES {
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
@@ -134,10 +134,10 @@ impl Submit {
             let fees = self.fees(gas).await?.within(self.earned_price(&trial), self.config.min_priority_fee_wei);
             self.is_worth_it(certified, &trial, fees)?;
             self.can_pay(gas, fees).await?;
-            let turn = self.account.turn(&self.rpc).await?;
-            let mut submission = Submission::prepared(turn.nonce(), gas, attempt);
+            let guard = self.account.turn(&self.rpc).await?;
+            let mut submission = Submission::prepared(guard.nonce(), gas, attempt);
             let payload = Payload { to: self.contracts.attestation_center, data: data.clone(), gas };
-            let handed = self.push(Some(certified.id()), Some(turn), &mut submission, &payload, fees, false).await?;
+            let handed = self.push(Some(certified.id()), Some(guard), &mut submission, &payload, fees, false).await?;
             if handed == NodeReply::NonceTaken && !self.is_ours(&submission).await? {
                 continue;
             }
@@ -152,7 +152,7 @@ impl Submit {
             );
             return Ok(submission);
         }
-        Err(Hindrance::Nonce)
+        Err(SubmitError::Nonce)
     }
 
     /// Whether its validity is over, or will be over in the next block.
@@ -170,17 +170,17 @@ impl Submit {
     }
 
     /// An endpoint that is behind would try the submission on an old state, and return used nonces.
-    fn is_behind(&self) -> Result<(), Hindrance> {
+    fn is_behind(&self) -> Result<(), SubmitError> {
         let Some(head) = self.heads.latest() else {
-            return Err(Hindrance::Node("no endpoint has answered yet".into()));
+            return Err(SubmitError::Node("no endpoint has answered yet".into()));
         };
         let age = (self.clock.now_ms() / 1000).saturating_sub(head.timestamp);
-        if age > self.config.max_head_age_seconds { Err(Hindrance::Behind(age)) } else { Ok(()) }
+        if age > self.config.max_head_age_seconds { Err(SubmitError::Behind(age)) } else { Ok(()) }
     }
 
     /// Operators wait until the contract allows them to submit, and then for those before them. Returns the time of
     /// this operator's turn, in Unix seconds.
-    async fn has_the_right_of_way(&self, certified: &Certified) -> Result<Option<u64>, Hindrance> {
+    async fn ensure_may_submit(&self, certified: &Certified) -> Result<Option<u64>, SubmitError> {
         let batch = &certified.batch;
         let Some(after) = self.right_of_way.after_deadline(batch, self.account.address())? else { return Ok(None) };
         let deadline = self.deadline.seconds(&self.rpc, self.contracts.attestation_center).await?;
@@ -192,7 +192,7 @@ impl Submit {
     /// Whether another submitter's transaction with this batch is in the endpoint's pool. If blocks are full or late,
     /// it may still be there when the next submitter's turn comes, and both would be mined. So the next one waits for
     /// it, for at most one slot.
-    async fn is_nobody_elses(&self, turn: u64, data: &Bytes) -> Result<(), Hindrance> {
+    async fn ensure_not_pending_elsewhere(&self, turn: u64, data: &Bytes) -> Result<(), SubmitError> {
         let head = self.heads.latest().map_or(0, |head| head.timestamp);
         if head >= turn.saturating_add(self.clock.schedule().slot_seconds) {
             return Ok(());
@@ -201,8 +201,8 @@ impl Submit {
         let pending: Result<Bytes, RpcError> =
             self.rpc.ask_for(Request::new("eth_call", &json!([call, "pending"]))).await;
         match pending {
-            Err(RpcError::Reverted(reason)) if call::is_done(&reason) => Err(Hindrance::NotYet(head + 1)),
-            // If the endpoint has no pending state, the trial decides.
+            Err(RpcError::Reverted(reason)) if call::is_done(&reason) => Err(SubmitError::NotYet(head + 1)),
+            // If the endpoint has no pending state, the dry run decides.
             _ => Ok(()),
         }
     }
@@ -227,7 +227,7 @@ impl Submit {
     }
 
     /// A submission that earns too little may wait for lower fees.
-    fn is_worth_it(&self, certified: &Certified, trial: &Trial, fees: Fees) -> Result<(), Hindrance> {
+    fn is_worth_it(&self, certified: &Certified, trial: &Trial, fees: Fees) -> Result<(), SubmitError> {
         let base = self.heads.latest().map_or(0, |head| head.base_fee);
         let cost = u128::from(trial.used).saturating_mul(base.saturating_add(u128::from(fees.priority)));
         // An endpoint that cannot try the submission cannot report its cost either.
@@ -238,13 +238,13 @@ impl Submit {
             u64::try_from(trial.earned.saturating_to::<u128>().saturating_mul(100) / cost).unwrap_or(u64::MAX);
         let slot_seconds = self.clock.schedule().slot_seconds;
         match worth::waits(&self.config, slot_seconds, &certified.batch, percent, self.clock.now_ms()) {
-            Some(wait_ms) => Err(Hindrance::Small { percent, wait_ms }),
+            Some(wait_ms) => Err(SubmitError::Small { percent, wait_ms }),
             None => Ok(()),
         }
     }
 
     /// The present fees for a transaction with this much gas.
-    async fn fees(&self, gas: u64) -> Result<Fees, Hindrance> {
+    async fn fees(&self, gas: u64) -> Result<Fees, SubmitError> {
         let offered = self.rpc.ask_for::<U256>(Request::new("eth_maxPriorityFeePerGas", &json!([])));
         let offered = self.offered.get(self.head(), offered).await;
         // Without the method, the lowest configured fee applies. An endpoint that is down is noticed when sending.
@@ -252,11 +252,11 @@ impl Submit {
         let (base, ceiling) = (self.heads.latest().map_or(0, |head| head.base_fee), self.config.max_fee_wei);
         // A fee below the base fee is not mined, and would only block a nonce.
         if base > u128::from(ceiling) {
-            return Err(Hindrance::Fees { table: self.right_of_way.table(), base, ceiling });
+            return Err(SubmitError::Fees { table: self.right_of_way.table(), base, ceiling });
         }
         let fees = Fees::now(base, offered, self.config.min_priority_fee_wei, ceiling).for_gas(gas, base);
         if self.capped.load(Ordering::Relaxed) && fees.are_too_dear_for(gas) {
-            return Err(Hindrance::TooDear { gas, fee: fees.max });
+            return Err(SubmitError::TooDear { gas, fee: fees.max });
         }
         Ok(fees)
     }
@@ -266,7 +266,7 @@ impl Submit {
     }
 
     /// Checked before a nonce is taken: without funds, all further transactions would wait.
-    async fn can_pay(&self, gas: u64, fees: Fees) -> Result<(), Hindrance> {
+    async fn can_pay(&self, gas: u64, fees: Fees) -> Result<(), SubmitError> {
         let submitter = self.account.address();
         let asked = json!([submitter, "latest"]);
         let asked = || self.rpc.ask_for::<U256>(Request::new("eth_getBalance", &asked));
@@ -276,7 +276,7 @@ impl Submit {
             // It may have got funds since then.
             balance = asked().await?;
         }
-        if balance < needed { Err(Hindrance::Funds { submitter, balance, needed }) } else { Ok(()) }
+        if balance < needed { Err(SubmitError::Funds { submitter, balance, needed }) } else { Ok(()) }
     }
 
     /// Signs, records and sends a transaction, and pays more while the endpoint has another transaction with this
@@ -285,26 +285,26 @@ impl Submit {
     async fn push(
         &self,
         batch: Option<PartId>,
-        mut turn: Option<Turn<'_>>,
+        mut guard: Option<NonceGuard<'_>>,
         submission: &mut Submission,
         payload: &Payload,
         mut fees: Fees,
         cancels: bool,
-    ) -> Result<NodeReply, Hindrance> {
+    ) -> Result<NodeReply, SubmitError> {
         let mut handed = NodeReply::No;
         for _ in 0..BUMPS {
             let signed = self
                 .account
                 .sign(submission.nonce, payload, fees, self.clock.now_ms(), cancels)
-                .ok_or(Hindrance::Key)?;
+                .ok_or(SubmitError::Key)?;
             submission.signed.push(signed.clone());
             // On disk first: after a crash, these bytes are sent again or found mined.
             if let Err(error) = self.record(batch, submission).await {
                 submission.signed.pop();
                 return Err(error.into());
             }
-            if let Some(turn) = turn.take() {
-                turn.used();
+            if let Some(guard) = guard.take() {
+                guard.used();
             }
             handed = self.broadcast.send_one(&signed).await;
             match fees.replacing(&signed, payload.gas, self.config.fee_bump_percent, self.config.max_fee_wei) {
@@ -334,7 +334,7 @@ impl Submit {
 
     /// Checks whether a nonce that the endpoint reports as used was used by one of the submission's own
     /// transactions. If not, the next nonce is beyond the chain's.
-    async fn is_ours(&self, submission: &Submission) -> Result<bool, Hindrance> {
+    async fn is_ours(&self, submission: &Submission) -> Result<bool, SubmitError> {
         // Until this is known, the nonce belongs to nobody. If the endpoint is wrong, it is a gap and will be
         // filled.
         self.account.settled(submission.nonce);
@@ -347,7 +347,7 @@ impl Submit {
     }
 
     /// Whether one of its transactions is in a block. Then it used the nonce, and only the answer was lost.
-    async fn is_mined(&self, submission: &Submission) -> Result<bool, Hindrance> {
+    async fn is_mined(&self, submission: &Submission) -> Result<bool, SubmitError> {
         for signed in &submission.signed {
             let asked = Request::new("eth_getTransactionReceipt", &json!([signed.hash]));
             if self.rpc.ask_for::<Option<serde::de::IgnoredAny>>(asked).await?.is_some() {
@@ -409,7 +409,7 @@ impl Submit {
                 tracing::info!(%hindrance, "a stuck submission is not needed any more");
                 None
             }
-            // If no endpoint can say, it stays unchanged.
+            // If no endpoint responds, the transaction stays unchanged.
             _ => Some(Payload { to: self.contracts.attestation_center, data, gas }),
         }
     }
@@ -423,7 +423,7 @@ impl Submit {
             Err(error) => Err(error),
         };
         match pushed {
-            // Whoever used the nonce: the gap is closed.
+            // The gap is closed, whichever transaction used the nonce.
             Ok(NodeReply::NonceTaken) => "not_replaced",
             Ok(_) => {
                 count("filled");
@@ -454,3 +454,7 @@ impl Submit {
 fn count(outcome: &'static str) {
     counter!("ditto_aggregator_submissions_total", "outcome" => outcome).increment(1);
 }
+
+// Released names.
+#[doc(hidden)]
+pub use SubmitError as Hindrance;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tracing::Span;
 
-use super::Hindrance;
+use super::SubmitError;
 use crate::batch::{Certified, PartId};
 use crate::tx::Submission;
 
@@ -56,6 +56,6 @@ pub enum Watch {
         /// The attempt's number.
         attempt: u32,
         /// The reason.
-        hindrance: Hindrance,
+        hindrance: SubmitError,
     },
 }

@@ -15,7 +15,7 @@ use ditto_protocol::clock::SlotSchedule;
 use serde_json::json;
 use tokio::sync::{OnceCell, watch};
 
-use super::Hindrance;
+use super::SubmitError;
 use crate::batch::Batch;
 use crate::config::StandbyConfig;
 use crate::governance::Governance;
@@ -121,9 +121,9 @@ pub fn not_before(
     deadline: u64,
     after: u64,
     head_seconds: u64,
-) -> Result<u64, Hindrance> {
+) -> Result<u64, SubmitError> {
     let at = schedule.start_seconds(batch.slot()).saturating_add(deadline).saturating_add(after);
-    if head_seconds >= at { Ok(at) } else { Err(Hindrance::NotYet(at)) }
+    if head_seconds >= at { Ok(at) } else { Err(SubmitError::NotYet(at)) }
 }
 
 #[cfg(test)]
@@ -135,7 +135,7 @@ mod tests {
     use ditto_p2p::admission::AcceptedSets;
 
     #[test]
-    fn operators_take_turns_after_the_processes_that_stand_by_and_never_with_anothers_key() {
+    fn operators_submit_after_standby_processes_and_never_with_a_key_in_use() {
         let set = operator_set(&[5, 5, 5, 5]);
         let sets = AcceptedSets::new();
         sets.replace(vec![set.clone()]);

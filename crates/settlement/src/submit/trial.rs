@@ -1,4 +1,4 @@
-//! Tries a submission on the latest state before anything is signed for it.
+//! Dry-runs a submission on the latest state before anything is signed for it.
 //!
 //! It is not enough that `submit` does not revert: the AttestationCenter of the first deployment also succeeds when
 //! every operation failed, and the submitter pays. So a state override of `eth_call` puts a probe's code at the
@@ -17,7 +17,7 @@ use ditto_protocol::verdict::Verdict;
 use serde_json::json;
 
 use self::probe::SubmitProbe;
-use super::{Hindrance, Submit, call};
+use super::{Submit, SubmitError, call};
 use crate::batch::Certified;
 
 #[allow(missing_docs, clippy::pub_underscore_fields)]
@@ -42,14 +42,14 @@ const MORE_GAS: usize = 3;
 /// JSON-RPC error code for parameters that a method does not accept.
 const INVALID_PARAMS: i64 = -32_602;
 
-/// Result of a trial.
+/// Result of a dry run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Trial {
     /// The gas limit of its transaction.
     pub gas: u64,
-    /// Gas that it uses, including the transaction's own; 0 if the endpoint cannot say.
+    /// Gas that it uses, including intrinsic gas; 0 if the endpoint cannot report it.
     pub used: u64,
-    /// What the operations pay the submitter, in wei.
+    /// The amount that the operations pay the submitter, in wei.
     pub earned: U256,
 }
 
@@ -58,9 +58,9 @@ impl Submit {
     ///
     /// # Errors
     /// When the call would revert or settle no operation, or no endpoint answers.
-    pub(super) async fn attempt(&self, certified: &Certified, data: &Bytes) -> Result<Trial, Hindrance> {
+    pub(super) async fn attempt(&self, certified: &Certified, data: &Bytes) -> Result<Trial, SubmitError> {
         let mut gas = self.gas_limit(certified, data).await?;
-        let approved = places(certified);
+        let approved = approved_bits(certified);
         let (mut best, mut longer): (Option<(U256, Trial)>, bool) = (None, false);
         for _ in 0..=MORE_GAS {
             let Some(outcome) = self.probe(certified, data, gas).await? else { return self.plain(data, gas).await };
@@ -79,7 +79,7 @@ impl Submit {
             let open = approved & !outcome.before;
             let settled = open & outcome.afterwards;
             if open.is_zero() {
-                return Err(Hindrance::Done);
+                return Err(SubmitError::Done);
             }
             let used = outcome.gasUsed.saturating_to::<u64>().saturating_add(call::intrinsic_gas(data));
             if !settled.is_zero() && best.is_none_or(|(most, _)| settled.count_ones() > most.count_ones()) {
@@ -99,12 +99,12 @@ impl Submit {
         }
     }
 
-    async fn gas_limit(&self, certified: &Certified, data: &Bytes) -> Result<u64, Hindrance> {
+    async fn gas_limit(&self, certified: &Certified, data: &Bytes) -> Result<u64, SubmitError> {
         // The latest block, as this process knows it: then the process can run the call itself.
-        let head = self.head().ok_or_else(|| Hindrance::Node("no endpoint has answered yet".into()))?;
+        let head = self.head().ok_or_else(|| SubmitError::Node("no endpoint has answered yet".into()))?;
         let asked = Request::call(self.contracts.attestation_center, &call::required_gas(certified), head);
         let required: U256 = match self.rpc.ask_for(asked).await {
-            Err(RpcError::Reverted(data)) => return Err(Hindrance::WouldRevert(call::reason(&data))),
+            Err(RpcError::Reverted(data)) => return Err(SubmitError::WouldRevert(call::reason(&data))),
             required => required?,
         };
         Ok(call::gas_limit(certified, data, required.saturating_to(), self.config.gas_margin_percent))
@@ -116,7 +116,7 @@ impl Submit {
         certified: &Certified,
         data: &Bytes,
         gas: u64,
-    ) -> Result<Option<SubmitProbe::Outcome>, Hindrance> {
+    ) -> Result<Option<SubmitProbe::Outcome>, SubmitError> {
         let given = gas.saturating_sub(call::intrinsic_gas(data));
         let id = certified.batch.id;
         let call = SubmitProbe::probeCall {
@@ -145,14 +145,14 @@ impl Submit {
             Ok(returned) => match SubmitProbe::probeCall::abi_decode_returns(&returned) {
                 Ok(outcome) => Ok(Some(outcome)),
                 Err(error) => {
-                    Err(Hindrance::Node(format!("an endpoint returned an unexpected result for the probe: {error}")))
+                    Err(SubmitError::Node(format!("an endpoint returned an unexpected result for the probe: {error}")))
                 }
             },
             Err(RpcError::Node { code, message, .. }) if code == INVALID_PARAMS || message.contains("too many") => {
                 Ok(None)
             }
             Err(RpcError::Reverted(_)) => {
-                Err(Hindrance::Node("an endpoint gives calls too little gas to try the submission".into()))
+                Err(SubmitError::Node("an endpoint gives calls too little gas to try the submission".into()))
             }
             Err(error) => Err(error.into()),
         }
@@ -160,9 +160,9 @@ impl Submit {
 
     /// Makes the call alone, for endpoints without state overrides. It shows reverts, but not submissions that
     /// settle nothing.
-    async fn plain(&self, data: &Bytes, gas: u64) -> Result<Trial, Hindrance> {
-        static TOLD: Once = Once::new();
-        TOLD.call_once(|| {
+    async fn plain(&self, data: &Bytes, gas: u64) -> Result<Trial, SubmitError> {
+        static WARNED: Once = Once::new();
+        WARNED.call_once(|| {
             tracing::warn!(
                 "the node takes no state overrides in eth_call, so submissions that settle nothing are not noticed before they are paid for; use another node"
             );
@@ -178,21 +178,21 @@ impl Submit {
     }
 
     /// Why the call would revert. A later AttestationCenter also reverts when it settles nothing; then the
-    /// operations say more.
-    async fn reverts(&self, certified: &Certified, outcome: &SubmitProbe::Outcome) -> Hindrance {
+    /// operations' own errors are more informative.
+    async fn reverts(&self, certified: &Certified, outcome: &SubmitProbe::Outcome) -> SubmitError {
         let plain = reverted(&outcome.reason);
         if call::is_of_the_certificate(&outcome.reason) {
             return plain;
         }
-        match self.settles_nothing(certified, places(certified) & !outcome.before).await {
-            Ok(Hindrance::SettlesNothing(reasons)) if reasons.is_empty() => plain,
+        match self.settles_nothing(certified, approved_bits(certified) & !outcome.before).await {
+            Ok(SubmitError::SettlesNothing(reasons)) if reasons.is_empty() => plain,
             Ok(hindrance) => hindrance,
             Err(_) => plain,
         }
     }
 
     /// Why none of these operations would execute. Each is tried as if it were certified alone.
-    async fn settles_nothing(&self, certified: &Certified, open: U256) -> Result<Hindrance, Hindrance> {
+    async fn settles_nothing(&self, certified: &Certified, open: U256) -> Result<SubmitError, SubmitError> {
         let (contracts, mut reasons) = (self.contracts, BTreeMap::new());
         let tasks = (0u16..).zip(&certified.batch.proposed.tasks).filter(|(place, _)| open.bit(usize::from(*place)));
         let mut left: Vec<_> = tasks.collect();
@@ -215,7 +215,7 @@ impl Submit {
             ]);
             let returned: Bytes = self.rpc.ask_for(Request::new("eth_call", &asked)).await?;
             let answers = DryRun::dryRunCall::abi_decode_returns(&returned).map_err(|error| {
-                Hindrance::Node(format!("an endpoint returned an unexpected result for the operations: {error}"))
+                SubmitError::Node(format!("an endpoint returned an unexpected result for the operations: {error}"))
             })?;
             if answers.is_empty() {
                 break;
@@ -229,30 +229,30 @@ impl Submit {
         }
         let all = |code: &str| reasons.len() == tried && reasons.values().all(|reason| reason.starts_with(code));
         Ok(if all(call::NONCE_TAKEN) {
-            Hindrance::Superseded
+            SubmitError::Superseded
         } else if all(call::OUT_OF_TIME) {
-            Hindrance::TooLate
+            SubmitError::TooLate
         } else {
-            Hindrance::SettlesNothing(reasons)
+            SubmitError::SettlesNothing(reasons)
         })
     }
 }
 
-fn reverted(data: &[u8]) -> Hindrance {
+fn reverted(data: &[u8]) -> SubmitError {
     match call::reason(data) {
-        _ if call::is_done(data) => Hindrance::Done,
-        reason if call::lost_power(data) => Hindrance::NoQuorum(reason),
-        reason => Hindrance::WouldRevert(reason),
+        _ if call::is_done(data) => SubmitError::Done,
+        reason if call::lost_power(data) => SubmitError::NoQuorum(reason),
+        reason => SubmitError::WouldRevert(reason),
     }
 }
 
 /// One bit for each task that a certificate approves.
-fn places(certified: &Certified) -> U256 {
-    let mut places = U256::ZERO;
+fn approved_bits(certified: &Certified) -> U256 {
+    let mut approved_bits = U256::ZERO;
     for (place, verdict) in certified.verdicts.0.iter().enumerate().take(256) {
-        places.set_bit(place, *verdict == Verdict::Approve);
+        approved_bits.set_bit(place, *verdict == Verdict::Approve);
     }
-    places
+    approved_bits
 }
 
 /// Gas that the EntryPoint may use for all operations before one of them prevents the whole batch: it validates

@@ -30,14 +30,14 @@ pub struct Payload {
     pub gas: u64,
 }
 
-/// The right to use the next nonce. While it is held, nobody else gets one.
-pub struct Turn<'a> {
+/// Exclusive access to the next nonce: no other nonce is assigned while the guard is held.
+pub struct NonceGuard<'a> {
     account: &'a Account,
     _turn: MutexGuard<'a, ()>,
     nonce: u64,
 }
 
-impl Turn<'_> {
+impl NonceGuard<'_> {
     #[must_use]
     pub fn nonce(&self) -> u64 {
         self.nonce
@@ -71,7 +71,7 @@ impl Account {
     ///
     /// # Errors
     /// When the node must be asked and does not answer.
-    pub async fn turn(&self, rpc: &Rpc) -> Result<Turn<'_>, RpcError> {
+    pub async fn turn(&self, rpc: &Rpc) -> Result<NonceGuard<'_>, RpcError> {
         let turn = self.turns.lock().await;
         let known = self.nonces().next();
         let nonce = match known {
@@ -85,7 +85,7 @@ impl Account {
         };
         #[allow(clippy::cast_precision_loss)] // nobody sends 2^53 transactions
         metrics::gauge!("ditto_aggregator_nonce").set(nonce as f64);
-        Ok(Turn { account: self, _turn: turn, nonce })
+        Ok(NonceGuard { account: self, _turn: turn, nonce })
     }
 
     /// The number of its mined transactions, which is the lowest open nonce.
@@ -119,7 +119,7 @@ impl Account {
         self.nonces().are_mined()
     }
 
-    /// Marks a nonce as used outside of a turn, to fill a gap.
+    /// Marks a nonce as used without a [`NonceGuard`], to fill a gap.
     pub fn used(&self, nonce: u64) {
         self.nonces().used(nonce);
     }

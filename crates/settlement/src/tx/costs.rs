@@ -95,7 +95,7 @@ mod tests {
 
     /// The fields are those of geth, op-geth (Base) and nitro (Arbitrum).
     #[test]
-    fn a_rollups_data_is_counted_as_each_of_them_tells_it() {
+    fn rollup_data_fees_are_read_from_each_receipt_format() {
         let of = |more| Costs::of(&receipt(&more), Address::repeat_byte(2));
         let earned = 60_000;
         assert_eq!(of(json!({})), Costs { execution: 100_000, data: 0, earned });

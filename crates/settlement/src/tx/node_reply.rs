@@ -96,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_nodes_say_is_understood() {
+    fn node_error_messages_are_classified() {
         let said = [
             ("already known", NodeReply::Yes),
             ("transaction already imported", NodeReply::Yes),

@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_earlier_runs_nonces_are_not_given_away() {
+    fn an_earlier_runs_nonces_are_not_reused() {
         let mut nonces = Nonces::with_open([7, 9]);
         nonces.mined(5);
         assert_eq!(nonces.next(), Some(10));

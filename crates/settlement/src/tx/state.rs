@@ -38,7 +38,7 @@ pub enum Stage {
     Lost,
 }
 
-/// What a poll of the chain showed.
+/// The result of polling the chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Seen {
     /// A node accepted a transaction, or already had it.

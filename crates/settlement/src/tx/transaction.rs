@@ -68,7 +68,7 @@ const LEAST_BUMP: u64 = 110;
 
 /// Highest total cost of a transaction that endpoints accept by default, in wei: geth, erigon and besu refuse more
 /// than one coin (`--rpc.txfeecap`).
-const DEAREST: u128 = 1_000_000_000_000_000_000;
+const MAX_TOTAL_FEE: u128 = 1_000_000_000_000_000_000;
 
 impl Fees {
     /// The present fees: enough for six full blocks (twice the base fee), up to the ceiling.
@@ -122,7 +122,7 @@ impl Fees {
 
 /// Highest fee in wei per gas that endpoints accept by default for this much gas.
 fn taken_for(gas: u64) -> u64 {
-    u64::try_from(DEAREST / u128::from(gas.max(1))).unwrap_or(u64::MAX)
+    u64::try_from(MAX_TOTAL_FEE / u128::from(gas.max(1))).unwrap_or(u64::MAX)
 }
 
 #[cfg(test)]
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tip_is_what_operations_pay_for() {
+    fn the_tip_matches_the_operations_payment() {
         let fees = Fees { max: 205, priority: 5 };
         assert_eq!(fees.within(Some(3), 1), Fees { max: 203, priority: 3 });
         assert_eq!(fees.within(Some(0), 2), Fees { max: 202, priority: 2 }, "less is not mined");
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn much_gas_is_not_offered_more_than_nodes_take_in_all() {
+    fn fees_for_a_large_transaction_respect_the_nodes_total_fee_cap() {
         let offered = |gas, base: u64| {
             let base = u128::from(base * GWEI);
             Fees::now(base, GWEI, 0, u64::MAX).for_gas(gas, base).max
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replacement_of_much_gas_is_one_that_nodes_take_too() {
+    fn a_large_replacement_respects_the_nodes_total_fee_cap() {
         let again = |base: u64, before: u64, gas| {
             let now = Fees { max: base * GWEI + GWEI, priority: GWEI };
             now.replacing(&signed(before, GWEI), gas, 15, 200 * GWEI).map(|fees| fees.max)

@@ -126,8 +126,8 @@ impl BatchVotes {
         self.certified.covers(&TaskSet::all(self.tasks()))
     }
 
-    /// Whether no wait has begun that ends with time alone.
-    pub fn rests(&self) -> bool {
+    /// Whether no timeout is pending.
+    pub fn is_idle(&self) -> bool {
         let waits = |group: &VoteGroup| matches!(group.state, GroupState::Quorum(_));
         let splits = self.split.changed || self.split.look_at.is_some();
         !splits && self.gossiped.is_empty() && !self.groups.values().any(waits)

@@ -11,7 +11,7 @@ use crate::simulator::{Behaviour, Simulation, honest};
 use crate::testing::*;
 
 #[test]
-fn a_liar_behind_one_reason_withholds_no_rejection_that_others_have_a_third_for() {
+fn a_liar_behind_one_reason_cannot_block_a_rejection_for_another() {
     for behaviour in [Behaviour::Deserter, Behaviour::Forger] {
         // Two of six reject the last task for one reason, one of them dishonest; two honest ones reject it for
         // another.
@@ -25,7 +25,7 @@ fn a_liar_behind_one_reason_withholds_no_rejection_that_others_have_a_third_for(
 }
 
 #[test]
-fn every_reason_with_a_third_has_its_turn() {
+fn every_reason_with_a_third_is_requested() {
     // All nine reject, three for each reason, with a dishonest member behind each of the first two. The other task
     // splits the votes.
     let mut said = honest(&[&[3, 3], &[4, 4], &[3, 0], &[3, 0], &[4, 0], &[4, 0], &[5, 3], &[5, 4], &[5, 0]]);

@@ -1,4 +1,4 @@
-//! What enters and leaves the state machine.
+//! The inputs and outputs of the state machine.
 
 use std::sync::Arc;
 
@@ -79,7 +79,7 @@ pub struct UnverifiedVotes {
     pub tries: u32,
 }
 
-/// What follows from a new vote.
+/// The effect of a new vote.
 pub enum Effect {
     /// Its group waits for more votes.
     Waits,

@@ -74,8 +74,8 @@ use crate::votes::{Contradiction, RequestedParts, ScreenedVote, SplitRequest};
 use messages::Effect;
 use vote_pool::digest_of;
 
-/// The longest pause between two looks for batches that are over.
-const FORGETS: Duration = Duration::from_secs(1);
+/// Maximum interval between two sweeps for expired batches.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 pub struct Verify {
     /// The collected votes.
@@ -319,7 +319,7 @@ pub async fn timer(
         // Most of the time nothing waits, and an idle node should sleep.
         tokio::select! {
             () = stop.cancelled() => return,
-            _ = tokio::time::timeout(FORGETS, vote_pool.needs_time()) => {}
+            _ = tokio::time::timeout(SWEEP_INTERVAL, vote_pool.needs_time()) => {}
         }
     }
 }

@@ -63,7 +63,7 @@ impl Simulation {
 }
 
 #[test]
-fn what_a_certificate_left_open_is_decided_after_a_restart() {
+fn tasks_left_open_by_a_certificate_are_decided_after_a_restart() {
     // One third rejects the first task; another third rejects the second one, after the first certificate.
     let first: &[u8] = &[3, 255];
     let mut sim = Simulation::new(&[1; 6], honest(&[first, first, &[255, 4], &[255, 4], &[0, 255], &[255, 0]]));
@@ -102,7 +102,7 @@ fn other_votes_make_up_for_signers_that_lost_their_power() {
 }
 
 #[test]
-fn who_is_not_entitled_any_more_is_left_out() {
+fn a_signer_that_lost_eligibility_is_left_out() {
     let mut sim = Simulation::new(&[1, 2, 2, 2, 2], honest(&[[0u8].as_slice(); 5]));
     sim.run(&[0, 1, 2, 3, 4]);
     let made = sim.certificates.remove(0);
@@ -117,7 +117,7 @@ fn who_is_not_entitled_any_more_is_left_out() {
 }
 
 #[test]
-fn without_enough_others_it_stays_open_until_they_come() {
+fn a_reopened_batch_waits_for_enough_other_votes() {
     let mut sim = Simulation::new(&[1; 7], honest(&[[0u8].as_slice(); 7]));
     sim.run(&[0, 1, 2, 3, 4]);
     let made = sim.certificates.remove(0);
@@ -129,7 +129,7 @@ fn without_enough_others_it_stays_open_until_they_come() {
 }
 
 #[tokio::test]
-async fn a_certificate_that_lost_its_power_is_made_anew_in_parts() {
+async fn a_certificate_that_lost_its_power_is_rebuilt_in_parts() {
     let whole: &[u8] = &[0, 0];
     let mut sim = Simulation::new(&[1; 7], honest(&[whole, whole, whole, whole, whole, &[0, 255], &[255, 0]]));
     let identity = ledger::identity("test", &domain(), Address::ZERO);

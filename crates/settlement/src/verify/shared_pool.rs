@@ -29,21 +29,21 @@ struct Shared {
 impl SharedVotePool {
     /// Locks the pool for an event.
     pub(super) fn lock(&self) -> MutexGuard<'_, VotePool> {
-        let pool = self.look();
-        // With the lock, so that the timer looks when the event is over.
+        let pool = self.lock_without_waking();
+        // Notify while holding the lock, so that the timer sees the pool after the event.
         self.0.happened.notify_one();
         pool
     }
 
-    fn look(&self) -> MutexGuard<'_, VotePool> {
+    fn lock_without_waking(&self) -> MutexGuard<'_, VotePool> {
         self.0.pool.lock()
     }
 
     /// Returns when time alone can make work due, or after the next event.
     pub(super) async fn needs_time(&self) {
         // The lock is free again before the wait.
-        let rests = self.look().rests();
-        if rests {
+        let is_idle = self.lock_without_waking().is_idle();
+        if is_idle {
             self.0.happened.notified().await;
         }
     }
@@ -63,12 +63,12 @@ impl SharedVotePool {
     #[must_use]
     pub fn tally(&self, batch: &Batch, place: u16, governance: &Governance) -> Option<Tally> {
         let electorate = governance.electorate(batch.set_id(), batch.slot()).map(|(_, electorate)| electorate);
-        self.look().tally(batch.id, place, electorate.as_deref())
+        self.lock_without_waking().tally(batch.id, place, electorate.as_deref())
     }
 
     /// Returns the work that is due now, and forgets batches that are over.
     pub fn due(&self, config: &VerificationConfig, governance: &Governance, now_ms: u64) -> Vec<Job> {
-        let mut pool = self.look();
+        let mut pool = self.lock_without_waking();
         let electorate = |batch: &Batch| Some(governance.electorate(batch.set_id(), batch.slot())?.1);
         pool.forget(now_ms, electorate);
         pool.due(&Timeouts::from(config), now_ms, electorate)

@@ -54,8 +54,8 @@ impl BatchVotes {
         news && self.groups.values().all(|group| group.state == GroupState::Collecting)
     }
 
-    /// What follows from a new vote: when nothing else does, everybody has voted for the first time and no group can
-    /// decide, the batch is contested at once.
+    /// The effect of a new vote. If it has no other effect, completes the first round of votes and no group can
+    /// decide, the batch is contested immediately.
     pub fn or_contested(&mut self, effect: Effect, electorate: &Electorate) -> Effect {
         if !matches!(effect, Effect::Waits)
             || self.heard.len() < self.everybody
@@ -97,7 +97,7 @@ impl BatchVotes {
         let absent = self.absent();
         let mut present = all.clone();
         present.values_mut().for_each(|members| members.retain(|member| !absent.contains(member)));
-        let said = self.everybody_spoke(electorate).then(|| self.support(&open, false));
+        let said = self.all_voted(electorate).then(|| self.support(&open, false));
         let mut asked: Vec<TaskClass> = Vec::new();
         for support in [&present, &all] {
             asked.iter().for_each(|class| open.remove(&TaskSet::decided_by(&class.verdicts)));
@@ -189,7 +189,7 @@ impl BatchVotes {
     }
 
     /// Whether every member that may vote has voted.
-    fn everybody_spoke(&self, electorate: &Electorate) -> bool {
+    fn all_voted(&self, electorate: &Electorate) -> bool {
         let spoke = |member: usize| electorate.weight(member) == 0 || self.heard.contains(&member);
         !self.groups.values().any(|group| group.state == GroupState::Checking) && (0..electorate.members()).all(spoke)
     }

@@ -98,7 +98,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn a_tally_says_who_was_on_which_side_and_who_was_not_there() {
+    fn a_tally_counts_each_side_and_the_absent_members() {
         let set = operator_set(&[10, 20, 30, 40, 0]);
         let electorate = electorate(&set);
         let vector = |bytes: &[u8]| VerdictVector::from_bytes(bytes).unwrap();
@@ -127,7 +127,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn nobody_is_left_out_of_a_tally(
+        fn a_tally_includes_every_member(
             said in proptest::collection::vec((any::<bool>(), proptest::collection::vec(prop_oneof![Just(0u8), Just(3u8), Just(255u8)], 4)), 1..8),
         ) {
             let set = operator_set(&(1..=said.len() as u128).collect::<Vec<_>>());

@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn tasks_whose_supporters_differ_are_parted() {
+    fn tasks_with_different_supporters_are_separated() {
         // Three of four approve each task, and no two tasks have the same three.
         let said = [vec![0, 0, 3], vec![0, 3, 0], vec![3, 0, 0], vec![0, 0, 0]];
         let parts = split(&said, true);
@@ -158,14 +158,14 @@ mod tests {
     }
 
     #[test]
-    fn a_third_rejects_for_one_reason_and_the_heavier_reason_goes() {
+    fn a_third_rejects_for_one_reason_and_the_heavier_reason_wins() {
         let said = [vec![4], vec![4], vec![4], vec![3], vec![3], vec![255], vec![255], vec![255]];
         assert_eq!(split(&said, true), [(vec![4], 3)], "three of eight reject for the same reason");
         assert!(split(&[vec![4], vec![3], vec![255], vec![0]], true).is_empty(), "no reason has a third of the votes");
     }
 
     #[test]
-    fn tasks_with_the_same_members_behind_them_go_together_and_a_rejection_goes_with_no_approval() {
+    fn tasks_with_the_same_supporters_merge_but_rejections_and_approvals_do_not() {
         let said = [vec![0, 0, 0, 3, 3], vec![0, 0, 0, 3, 3], vec![0, 0, 0, 3, 3], vec![0, 0, 3, 255, 255]];
         let (electorate, support) = (electorate(&operator_set(&[1; 4])), support(&said));
         let alone = classes(&electorate, 5, &TaskSet::all(5), &support, false);
@@ -176,7 +176,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn whoever_signs_a_task_alone_signs_it_with_those_that_it_is_put_together_with(
+        fn merging_tasks_loses_no_signer(
             said in (1usize..8, 1usize..10).prop_flat_map(|(attesters, tasks)| {
                 let byte = prop_oneof![6 => Just(0u8), 1 => Just(3u8), 1 => Just(4u8), 1 => Just(255u8)];
                 proptest::collection::vec(proptest::collection::vec(byte, tasks), attesters)

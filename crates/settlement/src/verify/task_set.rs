@@ -95,7 +95,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn sets_of_places_are_sets(a: BTreeSet<u8>, b: BTreeSet<u8>) {
+        fn task_sets_behave_like_sets(a: BTreeSet<u8>, b: BTreeSet<u8>) {
             let set = |places: &BTreeSet<u8>| places.iter().map(|place| usize::from(*place)).collect::<TaskSet>();
             let (x, y) = (set(&a), set(&b));
             prop_assert_eq!((x.len(), x.is_empty()), (a.len(), a.is_empty()));
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vector_decides_what_it_does_not_abstain_from() {
+    fn a_vector_decides_the_tasks_without_abstention() {
         let verdicts = VerdictVector::from_bytes(&[0, 255, 4]).unwrap();
         assert_eq!(TaskSet::decided_by(&verdicts), [0, 2].into_iter().collect());
         assert_eq!(TaskSet::all(3).len(), 3);

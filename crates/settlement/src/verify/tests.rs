@@ -34,7 +34,7 @@ fn a_committee_decides_alone() {
 }
 
 #[test]
-fn exactly_at_the_thirds_of_the_seats() {
+fn seat_thresholds_are_exact_at_the_thirds() {
     // Six seats, one per member: four approve the first task, two reject the second, five agree on the third.
     let rule = TaskRule { max_attesters: 6, ..RULE };
     let said = [&[0u8, 3, 0] as &[u8], &[0, 3, 0], &[0, 255, 0], &[0, 255, 0], &[255, 0, 0], &[255, 255, 4]];
@@ -68,7 +68,7 @@ fn a_poisonous_task_costs_its_neighbours_one_round() {
 }
 
 #[test]
-fn nobody_is_asked_when_a_vector_decides_or_nothing_can() {
+fn no_split_is_requested_when_a_vector_decides_or_no_task_has_a_quorum() {
     let mut sim = Simulation::new(&[1; 4], honest(&[&[0, 3], &[0, 3], &[0, 3], &[3, 0]]));
     sim.run(&[3, 0, 1, 2]);
     assert_eq!((sim.outcome(), sim.requests.len()), (vec![0, 3], 0));
@@ -122,7 +122,7 @@ pub fn asked(sim: &Simulation) -> Vec<Vec<Vec<u8>>> {
 const AN_HOUR: u64 = 3_600_000;
 
 #[test]
-fn while_answers_are_under_way_nothing_is_asked_again() {
+fn a_request_is_not_repeated_while_answers_are_pending() {
     let mut sim = one_is_needed(Behaviour::Deserter, AN_HOUR);
     assert_eq!(asked(&sim), [[[0, 0, 0, 255], [255, 255, 255, 0]]]);
     assert_eq!(sim.outcome(), [255, 255, 255, 0]);
@@ -133,7 +133,7 @@ fn while_answers_are_under_way_nothing_is_asked_again() {
 }
 
 #[test]
-fn the_second_question_parts_only_what_others_stand_behind() {
+fn the_second_request_separates_only_tasks_with_different_supporters() {
     // The wait for a member that does not answer ends: two tasks have a quorum without it, and the third is
     // requested once more.
     let sim = one_is_needed(Behaviour::Deserter, 0);
@@ -148,7 +148,7 @@ fn the_second_question_parts_only_what_others_stand_behind() {
 }
 
 #[test]
-fn votes_that_are_looked_at_while_no_rule_says_who_counts_are_not_lost() {
+fn votes_checked_while_the_quorum_rule_is_unknown_are_not_lost() {
     for gossiping in [false, true] {
         let mut sim = Simulation::new(&[1; 4], honest(&[&[0, 0], &[0, 3], &[0, 255], &[0, 4]]));
         sim.gossiping = gossiping;
@@ -177,7 +177,7 @@ fn exactly_at_the_thirds_a_split_decides_like_the_rule() {
 }
 
 #[test]
-fn a_word_that_was_turned_becomes_evidence() {
+fn a_reversed_verdict_becomes_evidence() {
     let mut sim = Simulation::new(&[1; 4], honest(&[&[0, 0], &[0, 3], &[0, 0], &[0, 255]]));
     sim.run(&[0, 1, 2, 3]);
     let batch = sim.batch.clone();
@@ -194,7 +194,7 @@ fn a_word_that_was_turned_becomes_evidence() {
 }
 
 #[test]
-fn what_a_liar_said_of_other_batches_costs_no_check_once_it_is_kept_out() {
+fn a_banned_operators_votes_on_other_batches_cost_no_check() {
     const LIAR: usize = 2;
     let mut sim = Simulation::new(&[1; 7], honest(&[[0u8].as_slice(); 7]));
     let (first, second) = (sim.batch.clone(), batch(1, 1));
@@ -230,7 +230,7 @@ fn words(attesters: usize, tasks: usize) -> impl Strategy<Value = Vec<Vec<u8>>> 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(40))]
     #[test]
-    fn whatever_honest_attesters_disagree_on_every_quorum_is_certified_after_one_question(
+    fn every_quorum_of_honest_attesters_is_certified_after_one_request(
         (said, powers) in (3usize..8, 1usize..7).prop_flat_map(|(attesters, tasks)| {
             (words(attesters, tasks), proptest::collection::vec(1u128..4, attesters))
         }),
@@ -243,7 +243,7 @@ proptest! {
     }
 
     #[test]
-    fn whenever_timers_fire_between_votes_every_quorum_is_certified(
+    fn every_quorum_is_certified_with_timers_firing_between_votes(
         (said, powers) in (3usize..8, 1usize..7).prop_flat_map(|(attesters, tasks)| {
             (words(attesters, tasks), proptest::collection::vec(1u128..4, attesters))
         }),

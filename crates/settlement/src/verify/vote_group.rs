@@ -9,7 +9,7 @@ use ditto_protocol::committee::Electorate;
 use super::bisect::Candidates;
 use super::messages::Sender;
 
-/// The state of a group; [`super`] lists what leads from one to the next.
+/// The state of a group; [`super`] lists the transitions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum GroupState {
     /// It has no quorum, or its tasks have a certificate.
@@ -36,7 +36,7 @@ pub struct VoteGroup {
 
 /// The members who were asked to vote for this vector.
 pub struct Expected {
-    /// Those who gave these verdicts before.
+    /// The members that gave these verdicts before.
     pub members: BTreeSet<usize>,
     /// When they were asked.
     pub since: Instant,

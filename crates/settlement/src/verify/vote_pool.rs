@@ -1,5 +1,5 @@
-//! The votes on all open batches. Pure state: every function is an event of [`super`]'s state machine, and returns what
-//! follows from it.
+//! The votes on all open batches. Pure state: every function is an event of [`super`]'s state machine, and returns its
+//! effect.
 //!
 //! Votes are kept until their batch is over, including gossiped ones and those after a certificate: if its signers
 //! lose power before it is on the chain, other votes can replace theirs.
@@ -37,7 +37,7 @@ pub struct VotePool {
 }
 
 impl VotePool {
-    /// Adds a vote; returns what must be checked now.
+    /// Adds a vote; returns the check that is now due, if any.
     pub fn add(&mut self, vote: ScreenedVote, electorate: &Electorate) -> Effect {
         let ScreenedVote { batch, attester, verdicts, signature, sender } = vote;
         let votes = self.batches.entry(batch.id).or_insert_with(|| BatchVotes::new(batch));
@@ -98,8 +98,8 @@ impl VotePool {
 
     /// Whether nothing is due before the next event, however much time passes.
     #[must_use]
-    pub fn rests(&self) -> bool {
-        self.batches.values().all(|votes| votes.is_over() || votes.rests())
+    pub fn is_idle(&self) -> bool {
+        self.batches.values().all(|votes| votes.is_over() || votes.is_idle())
     }
 
     /// The gossiped votes to check: new ones before those that failed, the most votes for one vector first.

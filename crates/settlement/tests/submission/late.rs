@@ -2,60 +2,60 @@
 
 use super::*;
 
-pub async fn a_base_fee_above_the_ceiling_is_waited_for(ground: &mut Ground) {
+pub async fn a_base_fee_above_the_ceiling_is_waited_for(fixture: &mut Fixture) {
     let ceiling = 10_000_000_000;
-    ground.chain.ask("anvil_setNextBlockBaseFeePerGas", json!([U256::from(ceiling + 1)])).await;
-    ground.mine(1).await;
+    fixture.chain.ask("anvil_setNextBlockBaseFeePerGas", json!([U256::from(ceiling + 1)])).await;
+    fixture.mine(1).await;
     let config = SubmissionConfig { max_fee_wei: ceiling, ..quick() };
-    let rig = Rig::start(&ground.chain, &Setting { config, ..Setting::of(&ground.chain) });
-    let (certificate, next) = (ground.certificate(), ground.nonce().await);
+    let rig = Rig::start(&fixture.chain, &Setting { config, ..Setting::of(&fixture.chain) });
+    let (certificate, next) = (fixture.certificate(), fixture.nonce().await);
     rig.submit(&certificate).await;
     rig.until("the reason is noted", || notes(&rig, &certificate).contains("is above `submission.max_fee_wei`")).await;
     assert!(rig.submission(&certificate).is_none(), "no nonce is used");
     // The base fee falls by an eighth with every empty block.
-    ground.executes(&rig, &certificate).await;
-    assert_eq!(ground.nonce().await, next + 1);
+    fixture.executes(&rig, &certificate).await;
+    assert_eq!(fixture.nonce().await, next + 1);
 }
 
 /// Its nonce is used up by an empty transaction, so that others do not wait for a transaction that no endpoint
 /// accepts.
-pub async fn what_is_too_dear_for_a_node_holds_up_no_other(ground: &mut Ground) {
-    let node = Proxy::start(&ground.chain.anvil.url).await;
-    let setting = Setting { endpoints: vec![node.url.clone()], ..Setting::of(&ground.chain) };
-    let rig = Rig::start(&ground.chain, &setting);
+pub async fn a_transaction_above_the_nodes_fee_cap_blocks_no_other(fixture: &mut Fixture) {
+    let node = Proxy::start(&fixture.chain.anvil.url).await;
+    let setting = Setting { endpoints: vec![node.url.clone()], ..Setting::of(&fixture.chain) };
+    let rig = Rig::start(&fixture.chain, &setting);
     // First the rig learns the state of the chain from the endpoint.
-    let first = ground.certificate();
+    let first = fixture.certificate();
     rig.submit(&first).await;
-    ground.executes(&rig, &first).await;
+    fixture.executes(&rig, &first).await;
     node.set(Fault::FindsLargeTransactionsTooDear);
-    let dear = ground.certificate();
+    let dear = fixture.certificate();
     rig.submit(&dear).await;
     let given_up = || rig.submission(&dear).is_some_and(|sent| sent.signed.last().unwrap().cancels);
     rig.until("it is given up", given_up).await;
     let nonce = rig.submission(&dear).unwrap().nonce;
     node.set(Fault::None);
-    let next = ground.certificate();
+    let next = fixture.certificate();
     rig.submit(&next).await;
     until_sent(&rig, &next).await;
     assert_eq!(rig.submission(&next).unwrap().nonce, nonce + 1);
-    ground.mines_until_executed(&rig, &next).await;
-    ground.mines_until_executed(&rig, &dear).await;
-    ground.executed += 2;
-    assert_eq!(ground.chain.executions().await, ground.executed);
+    fixture.mines_until_executed(&rig, &next).await;
+    fixture.mines_until_executed(&rig, &dear).await;
+    fixture.executed += 2;
+    assert_eq!(fixture.chain.executions().await, fixture.executed);
 }
 
 /// Returns a certificate that was executed before, the cancelled one, and a block before both.
-pub async fn what_is_not_mined_in_time_is_cancelled(ground: &mut Ground) -> ([Arc<Certified>; 2], u64) {
-    let before = head(&ground.chain).await.0;
+pub async fn a_transaction_not_mined_in_time_is_cancelled(fixture: &mut Fixture) -> ([Arc<Certified>; 2], u64) {
+    let before = head(&fixture.chain).await.0;
     let config = SubmissionConfig { stuck_ms: 300, ..quick() };
-    let setting = Setting { config, ..Setting::of(&ground.chain) };
-    let rig = Rig::start(&ground.chain, &setting);
+    let setting = Setting { config, ..Setting::of(&fixture.chain) };
+    let rig = Rig::start(&fixture.chain, &setting);
     // A reason that delays a start is recorded and would become the reason of the task's end; after this
     // certificate there is none.
-    let first = ground.certificate();
+    let first = fixture.certificate();
     rig.submit(&first).await;
-    ground.executes(&rig, &first).await;
-    let (certificate, next) = (ground.certificate(), ground.nonce().await);
+    fixture.executes(&rig, &first).await;
+    let (certificate, next) = (fixture.certificate(), fixture.nonce().await);
     rig.submit(&certificate).await;
     until_sent(&rig, &certificate).await;
     let last_cancels = || rig.submission(&certificate).is_some_and(|s| s.signed.last().unwrap().cancels);
@@ -65,29 +65,29 @@ pub async fn what_is_not_mined_in_time_is_cancelled(ground: &mut Ground) -> ([Ar
     rig.until("it is cancelled", last_cancels).await;
     // It is in the ledger before a node has it, and the first transaction could still be mined until then.
     let cancellation = rig.submission(&certificate).unwrap().signed.last().unwrap().hash;
-    ground.until_a_node_has(cancellation).await;
-    ground.mine(1).await;
+    fixture.until_a_node_has(cancellation).await;
+    fixture.mine(1).await;
     let expired = || rig.submission(&certificate).is_some_and(|s| s.stage == Stage::Expired);
     rig.until("the cancellation is in a block", expired).await;
-    assert_eq!(ground.nonce().await, next + 1, "the cancellation uses the nonce");
-    assert_eq!(ground.chain.executions().await, ground.executed, "the cancelled operation does not execute");
+    assert_eq!(fixture.nonce().await, next + 1, "the cancellation uses the nonce");
+    assert_eq!(fixture.chain.executions().await, fixture.executed, "the cancelled operation does not execute");
     // The tasks end only when the chain's clock has also reached the deadline.
     assert_eq!(rig.state(&certificate), "submitted");
-    ground.chain.ask("evm_increaseTime", json!([validity / 1000 + 10])).await;
-    ground.mine(1).await;
+    fixture.chain.ask("evm_increaseTime", json!([validity / 1000 + 10])).await;
+    fixture.mine(1).await;
     rig.until("its task is written off", || rig.state(&certificate) == "expired").await;
     ([first, certificate], before)
 }
 
-pub async fn what_happened_while_it_was_away_is_found(ground: &Ground, done: &Certified, before: u64) {
-    let proxy = Proxy::start(&ground.chain.anvil.url).await;
+pub async fn outcomes_from_a_downtime_are_found(fixture: &Fixture, done: &Certified, before: u64) {
+    let proxy = Proxy::start(&fixture.chain.anvil.url).await;
     let most = 40;
     proxy.set(Fault::RefusesRangesAbove(most));
-    ground.mine(most).await;
+    fixture.mine(most).await;
     // If a request covers more blocks than the endpoint searches at once, the aggregator finds the limit.
     for log_blocks in [most, 2_000] {
         let endpoints = vec![proxy.url.clone()];
-        let rig = Rig::start(&ground.chain, &Setting { endpoints, log_blocks, ..Setting::of(&ground.chain) });
+        let rig = Rig::start(&fixture.chain, &Setting { endpoints, log_blocks, ..Setting::of(&fixture.chain) });
         // The aggregator knows the batch, and nothing that happened since.
         assert!(rig.ledger.propose(&done.batch, before.saturating_sub(most)).await.unwrap());
         rig.until_executed(done).await;

@@ -37,7 +37,7 @@ impl Bench {
 }
 
 #[test]
-fn a_vote_is_taken_once_and_another_word_is_equivocation() {
+fn a_vote_is_accepted_once_and_a_conflicting_one_is_equivocation() {
     let mut bench = bench();
     let batch = bench.batch.clone();
     assert_eq!(bench.direct(1, vote(&batch, 1, &[0, 3])).unwrap().attester, 1);
@@ -47,7 +47,7 @@ fn a_vote_is_taken_once_and_another_word_is_equivocation() {
 }
 
 #[test]
-fn strangers_impostors_and_the_banned_are_not_heard() {
+fn votes_of_non_members_impostors_and_banned_operators_are_refused() {
     let mut bench = bench();
     let batch = bench.batch.clone();
     assert_eq!(bench.direct(2, vote(&batch, 1, &[0, 0])).unwrap_err(), VoteRejection::Impostor);
@@ -69,7 +69,7 @@ fn strangers_impostors_and_the_banned_are_not_heard() {
 }
 
 #[test]
-fn who_may_not_attest_is_told_so_before_anything_is_computed() {
+fn ineligible_attesters_are_refused_before_any_curve_operation() {
     let mut bench = bench();
     let batch = bench.batch.clone();
     bench.governance.set_rule(Some(TaskRule { minimum_attester_power: 2, ..TaskRule::default() }));
@@ -98,7 +98,7 @@ fn who_may_not_attest_is_told_so_before_anything_is_computed() {
 }
 
 #[test]
-fn a_vote_must_fit_its_batch_and_say_something() {
+fn a_vote_must_fit_its_batch_and_decide_a_task() {
     let mut bench = bench();
     let batch = bench.batch.clone();
     let mut short = vote(&batch, 1, &[0, 0]);
@@ -125,7 +125,7 @@ fn a_forger_who_is_faster_does_not_silence_the_attester() {
 }
 
 #[test]
-fn votes_for_a_batch_that_is_not_there_yet_wait_for_it_in_bounds() {
+fn votes_for_an_unknown_batch_are_parked_within_limits() {
     let mut bench = bench();
     let late = batch(1, 3);
     let peer = PeerId::random();
@@ -149,7 +149,7 @@ fn votes_for_a_batch_that_is_not_there_yet_wait_for_it_in_bounds() {
     assert_eq!(bench.direct(0, vote(&never, 0, &[0, 0, 0, 0])).unwrap_err(), VoteRejection::Parked);
     assert_eq!(bench.screening.forget(now_ms() + 1_999), 0);
     assert_eq!(bench.screening.forget(now_ms() + 2_000), 1);
-    assert_eq!(bench.screening.room_for(late.id, Address::ZERO, SLOT), Err(NoRoom::Known));
+    assert_eq!(bench.screening.room_for(late.id, Address::ZERO, SLOT), Err(AdmissionError::Known));
     bench.screening.forget(network().valid_until(SLOT) * 1000);
     assert_eq!(bench.screening.room_for(late.id, Address::ZERO, SLOT), Ok(()));
 }
@@ -167,14 +167,14 @@ fn a_batch_is_known_whatever_engine_its_message_names_and_not_when_it_was_change
 }
 
 #[test]
-fn a_performer_gets_two_proposals_a_slot_heard_and_not_more() {
+fn a_performer_is_limited_to_two_proposals_per_slot() {
     let mut bench = bench();
     let performer = signer(0).address();
     let second = batch(0, 3);
     assert_eq!(bench.screening.room_for(second.id, performer, SLOT), Ok(()));
     bench.screening.open(second);
     let third = batch(0, 4);
-    assert_eq!(bench.screening.room_for(third.id, performer, SLOT), Err(NoRoom::Equivocation));
+    assert_eq!(bench.screening.room_for(third.id, performer, SLOT), Err(AdmissionError::Equivocation));
     let sibling = BatchId { proposal: bench.batch.id.proposal, index: 1 };
     assert_eq!(
         bench.screening.room_for(sibling, performer, SLOT),
@@ -189,7 +189,7 @@ fn ask(bench: &Bench, vectors: &[&[u8]]) {
 }
 
 #[test]
-fn a_part_of_a_vote_is_taken_when_it_was_asked_for_and_agrees() {
+fn a_partial_vote_is_accepted_if_requested_and_consistent() {
     let mut bench = bench();
     let batch = bench.batch.clone();
     assert!(bench.direct(1, vote(&batch, 1, &[0, 3])).is_ok());

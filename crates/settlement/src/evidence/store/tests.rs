@@ -77,20 +77,20 @@ fn evidence_survives_is_listed_once_and_has_bounds() {
     let dir = tempfile::tempdir().unwrap();
     let config = EvidenceConfig { per_operator: 2, max_bytes: 1 << 20 };
     let store = Store::open(dir.path(), config).unwrap();
-    assert_eq!(store.keep(&turned(1)), Kept::New);
+    assert_eq!(store.keep(&turned(1)), StoreOutcome::New);
     let mut again = turned(1);
     again.seen_ms += 5;
-    assert_eq!(store.keep(&again), Kept::Known, "the evidence is known");
+    assert_eq!(store.keep(&again), StoreOutcome::Known, "the evidence is known");
     assert!(counted() > before);
     drop(store);
     std::fs::write(dir.path().join("evidence/.half.json"), b"{").unwrap();
     std::fs::write(dir.path().join("evidence/000000000001-votes-zz-00.json"), b"{").unwrap();
 
     let store = Store::open(dir.path(), config).unwrap();
-    assert_eq!(store.keep(&turned(1)), Kept::Known, "the evidence is known after a restart");
+    assert_eq!(store.keep(&turned(1)), StoreOutcome::Known, "the evidence is known after a restart");
     let (one, other) = (batch(0, 2), batch(0, 3));
     let proposals = Evidence::of_proposals(&domain(), &operator_set(&[1; 4]), &*one, &*other, 1);
-    assert_eq!(store.keep(&proposals), Kept::New);
+    assert_eq!(store.keep(&proposals), StoreOutcome::New);
     let listed = list(dir.path()).unwrap();
     let shown: Vec<_> =
         listed.iter().map(|l| (l.evidence.as_ref().ok().map(Evidence::label), l.proven.is_ok())).collect();
@@ -103,16 +103,20 @@ fn evidence_survives_is_listed_once_and_has_bounds() {
     let batch = batch(0, 3);
     for (n, verdicts) in [[4, 0, 0], [0, 4, 0]].iter().enumerate() {
         let more = of_votes(1, said(&batch, 1, &[0, 0, 0]), said(&batch, 1, verdicts));
-        assert_eq!(store.keep(&more), if n == 0 { Kept::New } else { Kept::Full }, "one operator may have two records");
+        assert_eq!(
+            store.keep(&more),
+            if n == 0 { StoreOutcome::New } else { StoreOutcome::Full },
+            "one operator may have two records"
+        );
     }
-    assert_eq!(store.keep(&turned(2)), Kept::New, "another operator has its own limit");
+    assert_eq!(store.keep(&turned(2)), StoreOutcome::New, "another operator has its own limit");
     let small = Store::open(dir.path(), EvidenceConfig { per_operator: 9, max_bytes: 10 }).unwrap();
-    assert_eq!(small.keep(&turned(3)), Kept::Full);
+    assert_eq!(small.keep(&turned(3)), StoreOutcome::Full);
     assert_eq!(list(&dir.path().join("nowhere")).unwrap().len(), 0);
 }
 
 #[test]
-fn operations_for_some_and_for_all_events_are_of_one_occurrence() {
+fn operations_for_some_and_for_all_events_share_one_occurrence() {
     use ditto_protocol::task::Share;
 
     let batch = batch(0, 1);

@@ -204,7 +204,7 @@ proptest! {
     }
 
     #[test]
-    fn votes_nobody_vouches_for_are_sorted_as_far_as_the_checks_go(
+    fn unverified_votes_are_sorted_within_the_check_budget(
         kinds in proptest::collection::vec(kind(), 1..24),
         checks in 0u64..64,
         failed: bool,
@@ -254,7 +254,7 @@ fn two_hundred_votes_with_three_bad_cost_logarithmically_many_checks() {
 }
 
 #[test]
-fn one_check_when_all_are_honest_and_a_forged_copy_costs_the_true_vote_nothing() {
+fn honest_votes_need_one_check_and_a_forgery_does_not_displace_the_real_vote() {
     let set = operator_set(&[1; 4]);
     let rule = QuorumRule::default();
     let suffices = |signed: u128| rule.approves(signed, 4);

@@ -27,7 +27,7 @@ fn due(pool: &mut VotePool, set: &Arc<Electorate>, timer: Duration) -> Vec<Ready
 }
 
 #[test]
-fn a_group_is_ripe_when_everybody_spoke_or_its_time_is_over() {
+fn a_group_is_ready_when_all_have_voted_or_its_timer_expires() {
     let (set, batch) = (Arc::new(electorate(&operator_set(&[1; 4]))), batch(0, 2));
     let mut pool = VotePool::default();
     for attester in 0..3 {
@@ -51,7 +51,7 @@ fn a_group_is_ripe_when_everybody_spoke_or_its_time_is_over() {
 }
 
 #[test]
-fn after_a_certificate_votes_are_late_and_after_a_failure_they_are_not() {
+fn votes_are_late_after_a_certificate_but_not_after_a_failure() {
     let (set, batch) = (Arc::new(electorate(&operator_set(&[1; 4]))), batch(0, 1));
     let mut pool = VotePool::default();
     for attester in 0..3 {
@@ -77,7 +77,7 @@ fn after_a_certificate_votes_are_late_and_after_a_failure_they_are_not() {
 }
 
 #[test]
-fn a_gossiped_vote_is_not_heard_before_it_was_believed() {
+fn a_gossiped_vote_counts_only_after_verification() {
     let (set, batch) = (Arc::new(electorate(&operator_set(&[1; 4]))), batch(0, 1));
     let mut pool = VotePool::default();
     for attester in 0..4 {
@@ -88,7 +88,7 @@ fn a_gossiped_vote_is_not_heard_before_it_was_believed() {
     assert_eq!(pool.tally(batch.id, 0, Some(&set)).unwrap().approve, 1);
     let none = Timeouts { group: Duration::ZERO, split: Duration::ZERO, answers: Duration::ZERO };
     let mut due_now = pool.due(&none, now_ms(), |_| Some(set.clone()));
-    let Some(Job::Gossiped(unverified)) = due_now.pop() else { panic!("what was gossiped is to be looked at") };
+    let Some(Job::Gossiped(unverified)) = due_now.pop() else { panic!("the gossiped votes are due for a check") };
     let (votes, one) = (unverified.votes.clone(), unverified.votes[2]);
     assert_eq!(votes.iter().map(|(attester, _)| *attester).collect::<Vec<_>>(), [1, 2, 3]);
     let sorted = Sorted { sound: votes[..2].to_vec(), bad: 0, open: vec![one], checks: 1 };
@@ -102,7 +102,7 @@ fn a_gossiped_vote_is_not_heard_before_it_was_believed() {
 }
 
 #[test]
-fn what_an_earlier_run_certified_is_not_decided_again() {
+fn tasks_certified_before_a_restart_are_not_decided_again() {
     let (set, batch) = (Arc::new(electorate(&operator_set(&[1; 4]))), batch(0, 2));
     let mut pool = VotePool::default();
     pool.certified(&batch, 1, &ditto_protocol::verdict::VerdictVector::from_bytes(&[0, 255]).unwrap());

@@ -1,4 +1,4 @@
-//! What keeps an executor from running what is due, and what to do about it.
+//! Reasons why an executor cannot run due workflows, and their remedies.
 
 use alloy::primitives::utils::{format_ether, format_units};
 use alloy::primitives::{Address, U256};
@@ -8,33 +8,33 @@ use crate::packing::LEAST_GAS;
 use crate::prices::asked;
 use crate::situation::Situation;
 
-/// What the guide gives a signer to begin with: 0.01 ether.
-const BEGIN: u64 = 10_000_000_000_000_000;
+/// The initial signer balance that the guide recommends: 0.01 ether.
+const INITIAL_BALANCE: u64 = 10_000_000_000_000_000;
 
-/// A cause. The alert `DittoExecutorHindered` has its name, and the runbook an entry for it.
+/// Why due workflows are not run. The alert `DittoExecutorHindered` names the reason; the runbook explains each.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Hindrance {
+pub enum SkipReason {
     /// The signer cannot pay for a transaction.
     NoFunds { signer: Address, balance: U256, needed: U256 },
-    /// The chain is dearer than the owner allows. In wei per gas.
+    /// The required fee exceeds the configured maximum. Both are in wei per gas.
     TooDear { asked: u64, most: u64 },
-    /// The node does not answer, or hears of no blocks.
+    /// The node does not respond, or receives no blocks.
     Silent(String),
     /// The node cannot simulate the next block.
     NotSimulated(String),
-    /// The node took no transaction.
+    /// The node rejected the transaction.
     NotTaken { signer: Address },
-    /// The contract does not let it take part.
+    /// The contract does not admit this executor.
     Inactive(String),
     /// There is no `DittoEntryPoint`.
     NoEntryPoint(Address),
     /// Another process runs with its key.
     Twin,
-    /// What was due was found too late to send it.
+    /// The due workflows were found too late to be sent.
     Late,
 }
 
-impl Hindrance {
+impl SkipReason {
     /// All names, for metrics.
     pub const NAMES: [&'static str; 9] = [
         "no_funds",
@@ -63,7 +63,7 @@ impl Hindrance {
         }
     }
 
-    /// What this block says about the next turn: whether the signer can pay at the present price, and may.
+    /// Predicts from this block whether the signer's balance or the fee limit will block the next turn.
     #[must_use]
     pub fn foreseen(now: &Situation, config: &ExecutorConfig, signer: Address) -> Option<Self> {
         let asked = asked(now, config).map_or(u64::MAX, |fees| fees.max);
@@ -73,14 +73,14 @@ impl Hindrance {
         Self::unpaid(now, signer, LEAST_GAS, asked)
     }
 
-    /// Whether the signer has too little for a transaction with this much gas, at this price.
+    /// Returns a reason if the signer cannot afford this much gas at this price.
     #[must_use]
     pub fn unpaid(now: &Situation, signer: Address, gas: u64, price: u64) -> Option<Self> {
         let needed = U256::from(gas).saturating_mul(U256::from(price));
         (now.balance < needed).then_some(Self::NoFunds { signer, balance: now.balance, needed })
     }
 
-    /// The cause.
+    /// Describes the cause.
     #[must_use]
     pub fn cause(&self) -> String {
         let gwei = |wei: &u64| trimmed(format_units(*wei, "gwei").unwrap_or_default());
@@ -96,80 +96,84 @@ impl Hindrance {
             ),
             Self::Silent(why) | Self::Inactive(why) => why.clone(),
             Self::NotSimulated(why) => format!("the node cannot simulate the next block: {why}"),
-            Self::NotTaken { signer } => format!("the node takes no transaction of {signer}"),
+            Self::NotTaken { signer } => format!("the node rejects the transactions of {signer}"),
             Self::NoEntryPoint(at) => format!("there is no DittoEntryPoint at {at} on the target chain"),
             Self::Twin => "another process runs with the same key, and two would run the same workflows".into(),
-            Self::Late => "the turn was over before what was due could be sent".into(),
+            Self::Late => "the turn ended before the due workflows could be sent".into(),
         }
     }
 
-    /// What helps.
+    /// Describes the remedy.
     #[must_use]
     pub fn remedy(&self) -> String {
         match self {
             Self::NoFunds { signer, needed, .. } => {
-                // For some transactions at once, and for dearer hours.
-                let enough = needed.saturating_mul(U256::from(10)).max(U256::from(BEGIN));
+                // Enough for several transactions, and for periods of higher fees.
+                let enough = needed.saturating_mul(U256::from(10)).max(U256::from(INITIAL_BALANCE));
                 format!("send {} ether to {signer}", trimmed(format_ether(enough)))
             }
             Self::TooDear { .. } => "raise the limit if vaults pay such prices, or wait".into(),
-            Self::Silent(_) => "look at the node, or add another one to its chain's `rpc`".into(),
+            Self::Silent(_) => "check the node, or add another one to its chain's `rpc`".into(),
             Self::NotSimulated(_) => {
                 "use a node that answers `eth_call` with state and block overrides, and in time".into()
             }
             Self::NotTaken { .. } => {
-                "the log has the node's words; does something else send with this key? Otherwise use another node"
+                "the log has the node's error; does something else send with this key? Otherwise use another node"
                     .into()
             }
-            Self::Inactive(_) => "it goes on by itself when that is done".into(),
+            Self::Inactive(_) => "the executor then resumes automatically".into(),
             Self::NoEntryPoint(_) => "correct `executor.entry_point`, and restart".into(),
-            Self::Twin => "end one of them".into(),
-            Self::Late => "a nearer or faster node helps".into(),
+            Self::Twin => "stop one of the two processes".into(),
+            Self::Late => "use a closer or faster node".into(),
         }
     }
 }
 
-impl std::fmt::Display for Hindrance {
+impl std::fmt::Display for SkipReason {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}: {}", self.cause(), self.remedy())
     }
 }
 
-/// A decimal number without the zeros at its end.
+/// Removes trailing zeros from a decimal number.
 fn trimmed(number: String) -> String {
     if number.contains('.') { number.trim_end_matches('0').trim_end_matches('.').to_owned() } else { number }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use SkipReason as Hindrance;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn a_signer_without_ether_is_told_its_address_and_what_to_send() {
+    fn the_no_funds_message_names_the_signer_and_the_amount() {
         let signer = Address::repeat_byte(7);
         let needed = U256::from(290_000_u64 * 2_000_000_000);
-        let told = Hindrance::NoFunds { signer, balance: U256::ZERO, needed }.to_string();
-        assert!(told.contains("has 0 ether, and must own 0.00058 to send"), "{told}");
-        assert!(told.ends_with(&format!("send 0.01 ether to {signer}")), "{told}");
-        let dear = Hindrance::NoFunds { signer, balance: U256::ONE, needed: needed * U256::from(100) };
+        let message = SkipReason::NoFunds { signer, balance: U256::ZERO, needed }.to_string();
+        assert!(message.contains("has 0 ether, and must own 0.00058 to send"), "{message}");
+        assert!(message.ends_with(&format!("send 0.01 ether to {signer}")), "{message}");
+        let dear = SkipReason::NoFunds { signer, balance: U256::ONE, needed: needed * U256::from(100) };
         assert!(dear.to_string().contains("send 0.58 ether"), "{dear}");
-        let told = Hindrance::TooDear { asked: 612_500_000_000, most: 500_000_000_000 }.to_string();
-        assert!(told.contains("612.5 gwei") && told.contains("allows 500:"), "{told}");
+        let message = SkipReason::TooDear { asked: 612_500_000_000, most: 500_000_000_000 }.to_string();
+        assert!(message.contains("612.5 gwei") && message.contains("allows 500:"), "{message}");
     }
 
     #[test]
     fn every_cause_has_a_name_for_the_metric() {
         let all = [
-            Hindrance::NoFunds { signer: Address::ZERO, balance: U256::ZERO, needed: U256::ZERO },
-            Hindrance::TooDear { asked: 0, most: 0 },
-            Hindrance::Silent(String::new()),
-            Hindrance::NotSimulated(String::new()),
-            Hindrance::NotTaken { signer: Address::ZERO },
-            Hindrance::Inactive(String::new()),
-            Hindrance::NoEntryPoint(Address::ZERO),
-            Hindrance::Twin,
-            Hindrance::Late,
+            SkipReason::NoFunds { signer: Address::ZERO, balance: U256::ZERO, needed: U256::ZERO },
+            SkipReason::TooDear { asked: 0, most: 0 },
+            SkipReason::Silent(String::new()),
+            SkipReason::NotSimulated(String::new()),
+            SkipReason::NotTaken { signer: Address::ZERO },
+            SkipReason::Inactive(String::new()),
+            SkipReason::NoEntryPoint(Address::ZERO),
+            SkipReason::Twin,
+            SkipReason::Late,
         ];
-        assert_eq!(all.map(|one| one.name()), Hindrance::NAMES);
+        assert_eq!(all.map(|one| one.name()), SkipReason::NAMES);
     }
 }

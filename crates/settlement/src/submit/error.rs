@@ -9,7 +9,7 @@ use super::NoTurn;
 use crate::ledger::LedgerError;
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Hindrance {
+pub enum SubmitError {
     /// The simulation reverts.
     #[error("{0}")]
     WouldRevert(String),
@@ -17,7 +17,7 @@ pub enum Hindrance {
     #[error("{0}")]
     NoQuorum(String),
     /// None of its operations would execute; the reasons by index.
-    #[error("none of its operations would execute: {}", told(.0))]
+    #[error("none of its operations would execute: {}", join_reasons(.0))]
     SettlesNothing(BTreeMap<u16, String>),
     /// All of it is already on the chain.
     #[error("this batch is already on the chain")]
@@ -88,7 +88,7 @@ pub enum Hindrance {
     Ledger(String),
 }
 
-impl Hindrance {
+impl SubmitError {
     #[must_use]
     pub fn label(&self) -> &'static str {
         match self {
@@ -158,18 +158,18 @@ impl Hindrance {
 }
 
 /// Lists each reason once.
-fn told(reasons: &BTreeMap<u16, String>) -> String {
+fn join_reasons(reasons: &BTreeMap<u16, String>) -> String {
     let each: BTreeSet<&str> = reasons.values().map(String::as_str).collect();
     if each.is_empty() { "no reason is known".to_owned() } else { Vec::from_iter(each).join("; ") }
 }
 
-impl From<RpcError> for Hindrance {
+impl From<RpcError> for SubmitError {
     fn from(error: RpcError) -> Self {
         Self::Node(error.to_string())
     }
 }
 
-impl From<LedgerError> for Hindrance {
+impl From<LedgerError> for SubmitError {
     fn from(error: LedgerError) -> Self {
         Self::Ledger(error.to_string())
     }

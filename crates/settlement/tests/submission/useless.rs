@@ -9,7 +9,7 @@ fn tries(hindrance: &'static str) -> f64 {
     measured("ditto_aggregator_hindrances_total", &[("hindrance", hindrance)])
 }
 
-impl Ground {
+impl Fixture {
     fn certify(&self, tasks: Vec<Task>) -> Arc<Certified> {
         certified(&self.chain, &self.set, tasks, &ALL, 0)
     }
@@ -22,17 +22,17 @@ impl Ground {
     }
 }
 
-pub async fn a_used_nonce_costs_nobody_anything(ground: &mut Ground) {
-    let rig = Rig::start(&ground.chain, &Setting::of(&ground.chain));
-    let slot = ground.chain.slot();
-    let first = ground.chain.record(0, slot);
-    let second = ground.decided_again(&first, 0);
-    let (first, stale) = (ground.certify(vec![first]), ground.certify(vec![second.clone()]));
+pub async fn a_used_nonce_costs_nobody_anything(fixture: &mut Fixture) {
+    let rig = Rig::start(&fixture.chain, &Setting::of(&fixture.chain));
+    let slot = fixture.chain.slot();
+    let first = fixture.chain.record(0, slot);
+    let second = fixture.decided_again(&first, 0);
+    let (first, stale) = (fixture.certify(vec![first]), fixture.certify(vec![second.clone()]));
     assert_ne!(first.batch.hashes, stale.batch.hashes);
     rig.submit(&first).await;
-    ground.executes(&rig, &first).await;
+    fixture.executes(&rig, &first).await;
 
-    let sent = ground.nonce().await;
+    let sent = fixture.nonce().await;
     rig.submit(&stale).await;
     rig.until("another operation took the nonce", || rig.state(&stale) == "superseded").await;
     let [TaskState::Executed { tx }, TaskState::Superseded { tx: by }] =
@@ -41,64 +41,64 @@ pub async fn a_used_nonce_costs_nobody_anything(ground: &mut Ground) {
         panic!("{:?}", rig.tasks(&stale))
     };
     assert_eq!(tx, by);
-    assert_eq!(ground.nonce().await, sent, "no failing transaction was paid for");
+    assert_eq!(fixture.nonce().await, sent, "no failing transaction was paid for");
 
     // In a batch with others it only costs them gas.
-    let fresh = ground.chain.record(1, slot);
-    let mixed = ground.certify(vec![second, fresh]);
+    let fresh = fixture.chain.record(1, slot);
+    let mixed = fixture.certify(vec![second, fresh]);
     rig.submit(&mixed).await;
-    ground.executed += 1;
-    ground.mines_until_it_happens().await;
+    fixture.executed += 1;
+    fixture.mines_until_it_happens().await;
     let ended = || rig.tasks(&mixed).iter().all(|task| task.state.is_end());
-    ground.mines_until(rig.until("both have ended", ended)).await;
+    fixture.mines_until(rig.until("both have ended", ended)).await;
     let ends: Vec<_> = rig.tasks(&mixed).iter().map(|task| (task.place, task.state.label())).collect();
     assert!(ends.contains(&(0, "superseded")) && ends.contains(&(1, "executed")), "{ends:?}");
 }
 
 /// The chain's state may be different one block later.
-pub async fn an_empty_deposit_is_waited_for(ground: &mut Ground) {
-    let rig = Rig::start(&ground.chain, &Setting::of(&ground.chain));
-    let mut dear = ground.chain.record(2, ground.chain.slot());
+pub async fn an_empty_deposit_is_waited_for(fixture: &mut Fixture) {
+    let rig = Rig::start(&fixture.chain, &Setting::of(&fixture.chain));
+    let mut dear = fixture.chain.record(2, fixture.chain.slot());
     // At this fee, its gas limits cost more than the deposit of one coin.
     dear.op.max_fee = 20_000_000_000_000;
-    let certificate = ground.certify(vec![dear]);
-    let (sent, before) = (ground.nonce().await, tries("settles_nothing"));
+    let certificate = fixture.certify(vec![dear]);
+    let (sent, before) = (fixture.nonce().await, tries("settles_nothing"));
     rig.submit(&certificate).await;
     rig.until("the reason is noted", || notes(&rig, &certificate).contains("AA21")).await;
-    ground.mine(1).await;
+    fixture.mine(1).await;
     rig.until("it is tried with the next block", || tries("settles_nothing") > before + 1.5).await;
     assert!(rig.submission(&certificate).is_none());
-    assert_eq!(ground.nonce().await, sent);
-    ground.mines_until(ground.chain.deposit(ground.chain.accounts[2], 15_000_000_000_000_000_000)).await;
-    ground.executes(&rig, &certificate).await;
+    assert_eq!(fixture.nonce().await, sent);
+    fixture.mines_until(fixture.chain.deposit(fixture.chain.accounts[2], 15_000_000_000_000_000_000)).await;
+    fixture.executes(&rig, &certificate).await;
 }
 
 /// It is given up when its validity ends, and the reason is kept.
-pub async fn a_revoked_session_ends_as_failed(ground: &mut Ground) {
-    let setting = Setting::of(&ground.chain);
-    let rig = Rig::start(&ground.chain, &setting);
-    let mut revoked = ground.chain.record(3, ground.chain.slot());
+pub async fn a_revoked_session_ends_as_failed(fixture: &mut Fixture) {
+    let setting = Setting::of(&fixture.chain);
+    let rig = Rig::start(&fixture.chain, &setting);
+    let mut revoked = fixture.chain.record(3, fixture.chain.slot());
     revoked.terms.session_key = alloy::primitives::Address::repeat_byte(0xbd);
-    let certificate = ground.certify(vec![revoked]);
-    let sent = ground.nonce().await;
+    let certificate = fixture.certify(vec![revoked]);
+    let sent = fixture.nonce().await;
     rig.submit(&certificate).await;
     rig.until("the reason is noted", || notes(&rig, &certificate).contains("SessionUnknown")).await;
     let left = certificate.batch.valid_until().saturating_sub(now_ms() / 1000) + 10;
     setting.clock.go(left);
-    ground.chain.ask("evm_increaseTime", json!([left])).await;
-    ground.mine(1).await;
+    fixture.chain.ask("evm_increaseTime", json!([left])).await;
+    fixture.mine(1).await;
     rig.until("it has ended", || rig.state(&certificate) == "failed").await;
-    assert_eq!(ground.nonce().await, sent, "no failing transaction was paid for");
+    assert_eq!(fixture.nonce().await, sent, "no failing transaction was paid for");
 }
 
 /// A batch that earns too little is submitted after a slot.
-pub async fn a_small_batch_waits_and_goes(ground: &mut Ground) {
+pub async fn a_small_batch_waits_and_goes(fixture: &mut Fixture) {
     let config = SubmissionConfig { worth_percent: 1_000_000, ..quick() };
-    let rig = Rig::start(&ground.chain, &Setting { config, ..Setting::of(&ground.chain) });
-    let certificate = ground.certify(vec![ground.chain.record(4, ground.chain.slot())]);
+    let rig = Rig::start(&fixture.chain, &Setting { config, ..Setting::of(&fixture.chain) });
+    let certificate = fixture.certify(vec![fixture.chain.record(4, fixture.chain.slot())]);
     let before = tries("small");
     rig.submit(&certificate).await;
     rig.until("it waits", || tries("small") > before).await;
     assert!(rig.submission(&certificate).is_none());
-    ground.executes(&rig, &certificate).await;
+    fixture.executes(&rig, &certificate).await;
 }

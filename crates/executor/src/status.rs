@@ -1,4 +1,4 @@
-//! What the chain says about an executor: for `ditto-operator status`, which may run on another machine than the executor.
+//! An executor's status as read from the chain, for `ditto-operator status`, which may run on another machine.
 
 use std::collections::BTreeSet;
 
@@ -19,16 +19,16 @@ use crate::node::{Node, decoded, read};
 use crate::schedule;
 use crate::situation::Situation;
 
-/// Most transactions whose gas is added up, the latest ones.
+/// Maximum number of recent transactions whose gas is summed.
 const TRANSACTIONS: usize = 1_024;
 
-/// An executor as of a block.
+/// An executor's status at a block.
 #[derive(Clone, Debug)]
-pub struct Standing {
+pub struct ExecutorStatus {
     pub now: Situation,
-    /// The chain's present block. While no block comes, the clock tells it.
+    /// The chain's current block; estimated from the clock while no block arrives.
     pub present: u64,
-    /// Whose delegated signer it is. `None`: nobody's, so there is nothing else to tell.
+    /// The operator that delegated to this signer. `None` if there is none; the other fields are then irrelevant.
     pub operator: Option<Address>,
     /// Its delegated stake, as the contract weighs it.
     pub stake: Option<U256>,
@@ -41,25 +41,25 @@ pub struct Standing {
 pub struct Turns {
     /// The first blocks of its own slots.
     pub own: Vec<u64>,
-    /// How many slots were looked at.
+    /// Number of slots examined.
     pub of: u64,
     /// Blocks in a slot.
     pub size: u64,
 }
 
-/// What it did in the present epoch.
+/// Its income and costs in the current epoch.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Money {
     /// Wei that the entry point paid.
     pub earned: U256,
-    /// Wei for the gas of transactions that the entry point has noted: runs, epochs, activations.
+    /// Wei for the gas of transactions that emitted entry point events: runs, epochs, activations.
     pub spent: U256,
     /// The last block in which it was paid.
     pub last_run: Option<u64>,
 }
 
-impl Standing {
-    /// Reads it at this block. `present` is another one if the chain goes on without this node.
+impl ExecutorStatus {
+    /// Reads the status at this block. `present` differs from the head if this node is behind the chain.
     ///
     /// # Errors
     /// When the node does not answer.
@@ -98,7 +98,7 @@ impl Turns {
     async fn read(node: &Node, now: &Situation, present: u64) -> Result<Self, RpcError> {
         let size = u64::from(now.epoch.blockSlotSize).max(1);
         let (start, blocks) = (now.epoch.startBlock.to::<u64>(), u64::from(now.epoch.epochSize.to::<u32>()));
-        // A longer epoch is told in part, around the present slot.
+        // For a longer epoch, report only the slots around the current one.
         let before = ((present + 1).saturating_sub(start) / size).saturating_sub(schedule::MOST / 2);
         let first = start + before * size;
         // An epoch goes on until the next one begins.
@@ -108,7 +108,7 @@ impl Turns {
     }
 }
 
-/// Whose delegated signer this is, and the delegated stake of that operator, as the contract weighs it.
+/// The operator that delegated to this signer, and its delegated stake as weighted by the contract.
 ///
 /// # Errors
 /// When the node does not answer.
@@ -123,7 +123,7 @@ pub async fn operator_of(node: &Node, head: &Head) -> Result<Option<(Address, U2
     Ok(Some((operator, decoded::<stakeOfCall>(rpc.chain(), Some(rpc.ask(asked).await))?)))
 }
 
-/// What a transaction cost, and who paid.
+/// A transaction's cost and payer.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Cost {
@@ -147,7 +147,7 @@ impl Money {
         };
         let own = node.signer.into_word();
         let paid = node.chain.logs(head, &filter(vec![vec![Paid::SIGNATURE_HASH], vec![own]])).await?;
-        // These do not name who sent them, so their transactions tell.
+        // These events do not name their sender, so it is read from their transactions.
         let others = [Failed::SIGNATURE_HASH, Refused::SIGNATURE_HASH, Arranged::SIGNATURE_HASH, Begun::SIGNATURE_HASH];
         let others = node.chain.logs(head, &filter(vec![others.to_vec()])).await?;
         let presence = vec![vec![Activated::SIGNATURE_HASH, Deactivated::SIGNATURE_HASH], vec![own]];
@@ -164,7 +164,7 @@ impl Money {
     }
 }
 
-/// What the signer's transactions among these cost.
+/// The total cost of the signer's transactions among these logs.
 async fn spent(node: &Node, logs: impl Iterator<Item = &LogEntry>) -> Result<U256, RpcError> {
     let transactions: BTreeSet<_> = logs.map(|log| (log.block_number, log.transaction_hash)).collect();
     let latest = transactions.iter().rev().take(TRANSACTIONS);
@@ -179,3 +179,7 @@ async fn spent(node: &Node, logs: impl Iterator<Item = &LogEntry>) -> Result<U25
     }
     Ok(spent)
 }
+
+// Released names.
+#[doc(hidden)]
+pub use ExecutorStatus as Standing;
