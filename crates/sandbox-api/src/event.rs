@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn they_come_back_as_they_went() {
+    fn events_round_trip() {
         let one = Event {
             chain_id: 1,
             address: Address::repeat_byte(2),
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_gets_the_first_and_hears_of_more() {
+    fn a_run_gets_the_first_events_and_a_flag_for_more() {
         let cut = |events: Vec<Event>| {
             let (taken, more) = first_events(events);
             (taken.len(), more)

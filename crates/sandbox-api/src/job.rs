@@ -68,7 +68,7 @@ pub struct Job {
     pub until: Option<Instant>,
 }
 
-/// A chain read that a run requests. A stranger wrote `method` and `params`: check the method against an allow-list
+/// A chain read that a run requests. `method` and `params` are untrusted: check the method against an allow-list
 /// and parse the parameters before using them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadRequest {

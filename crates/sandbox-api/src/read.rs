@@ -291,12 +291,12 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_written_is_understood(read in reads()) {
+        fn reads_round_trip(read in reads()) {
             prop_assert_eq!(request(read.method(), &read.params()).read(), Ok(read));
         }
 
         #[test]
-        fn any_text_is_understood_or_refused(params in "[\\[\\]{}\",:0-9a-fx tod]{0,60}") {
+        fn parsing_arbitrary_text_never_panics(params in "[\\[\\]{}\",:0-9a-fx tod]{0,60}") {
             for method in ["eth_call", "eth_getLogs", "eth_getBlockByNumber", "eth_getStorageAt"] {
                 if let Ok(read) = request(method, &params).read() {
                     prop_assert_eq!(read.params(), params.clone());
@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_else_is_understood() {
+    fn non_canonical_requests_are_rejected() {
         let zero = format!("{:#x}", Address::ZERO);
         for (method, params) in [
             ("eth_sendRawTransaction", "[]".to_string()),
@@ -339,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn state_is_read_a_little_before_the_pin() {
+    fn past_state_is_limited_to_recent_blocks() {
         let beyond =
             |number| Read::Past { number, read: Box::new(Read::Balance { address: Address::ZERO }) }.beyond(1_000);
         assert_eq!([935, 936, 1_000, 1_001].map(beyond), [true, false, false, true]);

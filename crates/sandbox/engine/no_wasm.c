@@ -1,5 +1,5 @@
-/* Workflows have no WebAssembly: the sandbox takes its global object away before any of their code runs. src/quickjs/wasm.rs still
- * names the functions of an engine, so the linker must find them. None can be reached; one that is ends the process. */
+/* Workflows have no WebAssembly: the sandbox removes its global object before any of their code runs. The linker still
+ * needs the engine functions that src/quickjs/wasm.rs refers to. These stubs are unreachable, and end the process. */
 #include <stdlib.h>
 
 #define ABSENT(name) void name(void) { abort(); }

@@ -1,11 +1,11 @@
-/* Tells whether a run changed anything that the next run of the same module would see. All that such a module holds is
- * reachable from its namespace (crates/sandbox/src/engine/holdings.rs). `ditto_remember` describes these objects in words, and
- * `ditto_unchanged` describes them again and compares. In JavaScript, this would take as long as a short run.
+/* Detects whether a run changed anything that the next run of the same module would see. All state of such a module is
+ * reachable from its namespace (crates/sandbox/src/engine/holdings.rs). `ditto_remember` serialises these objects into
+ * 64-bit words, and `ditto_unchanged` does so again and compares. In JavaScript, this would take as long as a short run.
  *
  * QuickJS has no interface for it, so this file is compiled together with QuickJS. */
 #include "quickjs.c"
 
-/* Most objects: looking through more of them would take longer than a fork. */
+/* Maximum number of objects: scanning more would take longer than a fork. */
 #define MOST_OBJECTS 4096
 
 static struct {
@@ -66,7 +66,7 @@ static uint32_t elements(const JSObject *object)
     return object->class_id == JS_CLASS_ARRAY && object->fast_array ? object->u.array.count : 0;
 }
 
-/* All there is to an object, except what lies behind its values. */
+/* Describes an object's own state, without following the objects that it refers to. */
 static bool describe(JSContext *ctx, JSObject *object)
 {
     JSShape *shape = object->shape;
@@ -169,7 +169,7 @@ static bool find_value(JSContext *ctx, JSValueConst value)
     return JS_VALUE_GET_TAG(value) != JS_TAG_OBJECT || find(ctx, JS_VALUE_GET_OBJ(value));
 }
 
-/* Finds what an object's properties and elements lead to. */
+/* Collects the objects that an object's properties and elements refer to. */
 static bool follow(JSContext *ctx, JSObject *object)
 {
     JSShapeProperty *names = get_shape_prop(object->shape);
@@ -196,7 +196,7 @@ static bool follow(JSContext *ctx, JSObject *object)
     return found;
 }
 
-/* Of the built-ins, what sdk/1/lockdown.js leaves to be changed: new global names, and a few methods of the roots. */
+/* Collects the built-ins that sdk/1/lockdown.js leaves mutable: new global names, and a few methods of the roots. */
 static bool find_built_ins(JSContext *ctx)
 {
     JSObject *global = JS_VALUE_GET_OBJ(ctx->global_obj);
@@ -221,7 +221,7 @@ static bool find_built_ins(JSContext *ctx)
     return found;
 }
 
-/* Both take handles of v8x, which are pointers to values. That of a context has a pointer to it. */
+/* These functions take v8x handles, which are pointers to values. A context's value holds a pointer to the context. */
 
 /* Describes everything that a module holds. False if that is too much, or cannot be seen completely. */
 bool ditto_remember(const JSValue *context, const JSValue *module)

@@ -121,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_workflow_may_have_less_and_never_more() {
+    fn workflow_limits_can_only_be_stricter() {
         let one =
             StricterLimits { reads: Some(4), memory_bytes: Some(1 << 40), wall_ms: Some(200), ..Default::default() };
         let config = SandboxConfig { stricter: BTreeMap::from([("7".into(), one)]), ..SandboxConfig::default() };
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn a_job_gets_no_more_than_the_sandbox_gives() {
+    fn job_limits_are_capped_by_the_sandbox() {
         let config = SandboxConfig::default();
         let least = Limits {
             wall_ms: 1,

@@ -1,4 +1,4 @@
-//! Removes privileges from zygote, template and run before they touch strangers' code.
+//! Removes privileges from zygote, template and run before they touch untrusted code.
 //!
 //! System call filters are layered, because attaching one costs time in every process. The zygote attaches the long
 //! allow-list once, and its forks inherit it. A run adds a short deny-list, so that only `CHILD` remains. A
@@ -123,7 +123,6 @@ impl Filters {
     /// `heap_end` is the address at which the heap of a run or template must end. If the kernel refuses memory, the
     /// engine throws an error that a workflow may catch, and the available memory differs between machines. So the
     /// process is killed before the kernel would refuse.
-    /// machines. So the process dies before the kernel would have to refuse.
     pub(crate) fn new(heap_end: u64) -> Result<Filters, ConfineError> {
         let beyond = SeccompCondition::new(0, SeccompCmpArgLen::Qword, SeccompCmpOp::Gt, heap_end)?;
         let outgrows = vec![SeccompRule::new(vec![beyond])?];
@@ -198,7 +197,7 @@ pub(crate) fn die_with(zygote: i32) -> Result<(), ConfineError> {
     set(libc::PR_SET_PDEATHSIG, libc::SIGKILL as libc::c_ulong, "parent-death signal")?;
     // SAFETY: takes nothing and cannot fail.
     if unsafe { libc::getppid() } != zygote {
-        // The zygote died before the line above, so nobody would ever kill this process.
+        // The zygote died before the line above, so the signal would never arrive.
         return Err(ConfineError::Call("parent", std::io::Error::from_raw_os_error(libc::ESRCH)));
     }
     Ok(())
@@ -324,7 +323,7 @@ mod tests {
 
     /// As under systemd, whose filter forbids `capset` to a service without capabilities.
     #[test]
-    fn who_has_no_capabilities_need_not_be_allowed_to_give_them_up() {
+    fn a_process_without_capabilities_does_not_need_capset() {
         // Capabilities and filters belong to a thread.
         let confined = std::thread::spawn(|| {
             drop_capabilities().unwrap();

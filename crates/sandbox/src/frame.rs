@@ -1,7 +1,7 @@
 //! Frames on a child's socket: four bytes of length (little endian, tag included), one byte of tag, the payload.
 //!
-//! The host reads them from processes that a stranger may control: it checks the length before any allocation, and
-//! an incomplete frame blocks nobody.
+//! The host reads them from untrusted processes: it checks the length before any allocation, and never blocks on an
+//! incomplete frame.
 
 use thiserror::Error;
 
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn refuses_before_it_allocates() {
+    fn an_oversized_frame_is_rejected_before_allocation() {
         let mut decoder = Decoder::new(100);
         decoder.push(&u32::MAX.to_le_bytes());
         assert_eq!(decoder.next(), Err(FrameError::TooLong { length: u32::MAX as usize, bound: 100 }));
@@ -98,7 +98,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn frames_survive_any_cutting(frames in prop::collection::vec((any::<u8>(), prop::collection::vec(any::<u8>(), 0..200)), 0..20), cut in 1usize..64) {
+        fn frames_survive_any_chunking(frames in prop::collection::vec((any::<u8>(), prop::collection::vec(any::<u8>(), 0..200)), 0..20), cut in 1usize..64) {
             let mut stream = Vec::new();
             for (tag, payload) in &frames {
                 write(&mut stream, *tag, &[payload]);

@@ -1,7 +1,7 @@
 //! Runs untrusted, published TypeScript and returns its result.
 //!
 //! # Purpose
-//! A user's workflow is a TypeScript module that reads chains and returns calls. Its author is a stranger, so it
+//! A user's workflow is a TypeScript module that reads chains and returns calls. Its author is untrusted, so it
 //! never runs in this process. [`Sandbox::start`] starts a few *zygotes*: this same executable, started again
 //! without threads, with an empty environment and with the JavaScript engine and the SDK already loaded. Every run
 //! is a `fork` of a zygote that first gives up everything except one socket, then compiles and runs the module, and
@@ -16,7 +16,7 @@
 //!                                  └─────── job, answers of reads: frames on that socket ─────────►┘
 //! ```
 //! - `host`: the worker. One thread polls many children, so a run that waits for a read blocks nothing.
-//! - `zygote`: forks and reaps children. It never reads a stranger's data.
+//! - `zygote`: forks and reaps children. It never reads untrusted data.
 //! - `template`: compiles one module and forks its runs, each when the host allows it (`supervision`).
 //! - `child`: confines itself (`confine`), then runs one job on the `engine`.
 //! - `engine`: deno_core on QuickJS, the removal of everything that is not deterministic, the compiler (oxc), the SDK.

@@ -19,7 +19,7 @@ pub(crate) struct Fork {
 
 /// Zygote to worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum News {
+pub(crate) enum Notice {
     /// The engine is loaded, with this edition of the SDK.
     Ready {
         edition: u64,
@@ -48,7 +48,7 @@ pub(crate) enum News {
 }
 
 pub(crate) const ORDER_BYTES: usize = 24;
-pub(crate) const NEWS_BYTES: usize = 32;
+pub(crate) const NOTICE_BYTES: usize = 32;
 /// The kind is in the first word, above this bit.
 const KIND_SHIFT: u32 = 56;
 
@@ -71,28 +71,28 @@ impl Order {
     }
 }
 
-impl News {
-    pub(crate) fn to_bytes(self) -> [u8; NEWS_BYTES] {
+impl Notice {
+    pub(crate) fn to_bytes(self) -> [u8; NOTICE_BYTES] {
         // The first word contains the kind, and above it a pid or errno.
         let kind = |kind: u64, detail: u32| kind | u64::from(detail) << 32;
         words(match self {
-            News::Ready { edition } => [kind(0, 0), edition, 0, 0],
-            News::Forked { token, pid } => [kind(1, pid), token, 0, 0],
-            News::ForkFailed { token, errno } => [kind(2, errno), token, 0, 0],
-            News::Reaped { token, cpu_us, peak_bytes } => [kind(3, 0), token, cpu_us, peak_bytes],
-            News::Gone { pid, cpu_us, peak_bytes } => [kind(4, pid), 0, cpu_us, peak_bytes],
+            Notice::Ready { edition } => [kind(0, 0), edition, 0, 0],
+            Notice::Forked { token, pid } => [kind(1, pid), token, 0, 0],
+            Notice::ForkFailed { token, errno } => [kind(2, errno), token, 0, 0],
+            Notice::Reaped { token, cpu_us, peak_bytes } => [kind(3, 0), token, cpu_us, peak_bytes],
+            Notice::Gone { pid, cpu_us, peak_bytes } => [kind(4, pid), 0, cpu_us, peak_bytes],
         })
     }
 
-    pub(crate) fn from_bytes(bytes: &[u8]) -> Option<News> {
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Option<Notice> {
         let [first, token, cpu_us, peak_bytes] = unwords::<4>(bytes)?;
         let detail = (first >> 32) as u32;
         Some(match first & 0xffff_ffff {
-            0 => News::Ready { edition: token },
-            1 => News::Forked { token, pid: detail },
-            2 => News::ForkFailed { token, errno: detail },
-            3 => News::Reaped { token, cpu_us, peak_bytes },
-            4 => News::Gone { pid: detail, cpu_us, peak_bytes },
+            0 => Notice::Ready { edition: token },
+            1 => Notice::Forked { token, pid: detail },
+            2 => Notice::ForkFailed { token, errno: detail },
+            3 => Notice::Reaped { token, cpu_us, peak_bytes },
+            4 => Notice::Gone { pid: detail, cpu_us, peak_bytes },
             _ => return None,
         })
     }
@@ -115,22 +115,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_come_back_as_they_went() {
+    fn messages_round_trip() {
         let fork = Fork { token: (1 << KIND_SHIFT) - 1, memory_bytes: 5, cpu_seconds: 6 };
         for order in [Order::Run(fork), Order::Template { token: 7 }] {
             assert_eq!(Order::from_bytes(&order.to_bytes()), Some(order));
         }
-        for news in [
-            News::Ready { edition: 2 },
-            News::Forked { token: 1, pid: u32::MAX },
-            News::ForkFailed { token: 1, errno: 11 },
-            News::Reaped { token: 1, cpu_us: 2, peak_bytes: 3 },
-            News::Gone { pid: 9, cpu_us: 2, peak_bytes: 3 },
+        for notice in [
+            Notice::Ready { edition: 2 },
+            Notice::Forked { token: 1, pid: u32::MAX },
+            Notice::ForkFailed { token: 1, errno: 11 },
+            Notice::Reaped { token: 1, cpu_us: 2, peak_bytes: 3 },
+            Notice::Gone { pid: 9, cpu_us: 2, peak_bytes: 3 },
         ] {
-            assert_eq!(News::from_bytes(&news.to_bytes()), Some(news));
+            assert_eq!(Notice::from_bytes(&notice.to_bytes()), Some(notice));
         }
         assert_eq!(Order::from_bytes(&[0; 23]), None);
         assert_eq!(Order::from_bytes(&[9; 24]), None);
-        assert_eq!(News::from_bytes(&[9; 32]), None);
+        assert_eq!(Notice::from_bytes(&[9; 32]), None);
     }
 }

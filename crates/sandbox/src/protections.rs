@@ -33,7 +33,7 @@ impl Protections {
         self.layers.iter().all(|layer| layer.holds || !layer.required)
     }
 
-    /// The protections that this machine lacks.
+    /// The protections that are missing on this machine.
     pub fn missing(&self) -> impl Iterator<Item = &Protection> {
         self.layers.iter().filter(|layer| !layer.holds)
     }
@@ -121,7 +121,7 @@ fn resource_limits() -> Protection {
         true,
         known,
         "Address space, processor time, core dumps, file sizes and descriptors of a run are bounded by the kernel (rlimits).",
-        "The kernel does not tell its resource limits.",
+        "The kernel does not report its resource limits.",
     )
 }
 
@@ -136,7 +136,7 @@ fn landlock(abi: u32) -> Protection {
         "landlock",
         false,
         abi > 0,
-        &format!("A second lock behind seccomp (Landlock ABI {abi}): {gives}."),
+        &format!("A second layer behind seccomp (Landlock ABI {abi}): {gives}."),
         "The kernel has no Landlock, or it is not among the modules of its `lsm=` parameter (Linux 5.13 or later). Runs are confined by seccomp alone.",
     )
 }
@@ -196,7 +196,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn asking_changes_nothing_and_explains_everything() {
+    fn the_check_has_no_side_effects_and_explains_every_protection() {
         let first = protections();
         assert_eq!(first, protections());
         assert!(first.sufficient(), "the tests of this crate need {:?}", first.missing().collect::<Vec<_>>());
@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_second_lock_is_told_and_a_missing_first_one_refused() {
+    fn only_a_missing_required_protection_prevents_the_start() {
         let weak = layer("landlock", false, false, "held.", "gone.");
         let mut report = Protections { layers: vec![weak], landlock_abi: 0 };
         assert!(report.sufficient());

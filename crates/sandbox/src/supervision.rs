@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fork_bomb_gets_the_forks_that_its_host_wants_and_no_more() {
+    fn a_fork_bomb_gets_only_the_forks_that_the_host_allows() {
         // Parent and children all fork for ever.
         let (pid, _socket, supervisor) = template(|| while fork().is_ok() {});
         let mut known = vec![pid];
@@ -188,7 +188,7 @@ mod tests {
     fn drop_number(_: i64) {}
 
     #[test]
-    fn what_a_template_may_not_kills_it() {
+    fn a_forbidden_system_call_kills_a_template() {
         // SAFETY (all of these): these system calls never happen, because the filter kills the process first.
         let acts: [Act; 12] = [
             ("another kind of fork", || unsafe { libc::syscall(libc::SYS_clone, libc::SIGCHLD, 0, 0, 0, 0) }),
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_of_a_template_may_not_what_the_template_may() {
+    fn a_run_loses_the_system_calls_of_its_template() {
         let acts: [Act; 4] = [
             ("fork", || fork().map_or(-1, i64::from)),
             // SAFETY (all): killed before they happen.

@@ -1,7 +1,7 @@
 //! A template: a process that has compiled one workflow, has evaluated its module if no run can notice that, and
 //! forks its runs from this state.
 //!
-//! It parses a stranger's text, so it is treated as if that text had compromised it. It is confined like a run
+//! It parses untrusted text, so it is treated as if that text had compromised it. It is confined like a run
 //! before it reads the text, and it forks only when the host allows it (`supervision`), each time one child, which
 //! drops the few permissions that a template has and a run must not have. A compromised template could still answer
 //! for runs of the same code.

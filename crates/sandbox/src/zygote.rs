@@ -18,7 +18,7 @@ use crate::{
     edition::Edition,
     engine::{Engine, EngineError},
     fd_passing,
-    orders::{News, ORDER_BYTES, Order},
+    orders::{Notice, ORDER_BYTES, Order},
     template,
 };
 
@@ -86,7 +86,7 @@ const NICE: libc::c_int = 5;
 
 /// Lowers the priority of the zygote and all its forks. So an overloaded machine finishes building, judging and
 /// signing the simulated operations before it simulates more, and completes part of the work in time.
-fn give_way() {
+fn lower_priority() {
     // SAFETY: passes only numbers. A service's filter may forbid it, and then runs have an equal share.
     unsafe { libc::nice(NICE) };
 }
@@ -95,7 +95,7 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
     let call = |what| move |error: rustix::io::Errno| ZygoteError::Call(what, error.into());
     // SAFETY: requests a signal for the death of the worker's thread; accesses no memory.
     unsafe { libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL as libc::c_ulong, 0, 0, 0) };
-    give_way();
+    lower_priority();
     let mut engine = Some(Engine::new(edition, memory_ceiling)?);
     // From here on a panic must neither unwind into the engine's frames nor print from a confined child.
     std::panic::set_hook(Box::new(|_| {
@@ -116,7 +116,7 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
     let control = control.as_fd();
     // SAFETY: takes nothing, cannot fail.
     let own_pid = unsafe { libc::getpid() };
-    fd_passing::send(control, &News::Ready { edition: edition.number() }.to_bytes(), None).map_err(call("send"))?;
+    fd_passing::send(control, &Notice::Ready { edition: edition.number() }.to_bytes(), None).map_err(call("send"))?;
 
     let mut children: Vec<Child> = Vec::new();
     loop {
@@ -130,7 +130,7 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
             let mut drop_signals = [0u8; 1024];
             // Signals are merged, so their count is useless: the loop below reaps every dead child.
             rustix::io::read(&deaths, &mut drop_signals).ok();
-            reap(&mut children, |news| fd_passing::send(control, &news.to_bytes(), None)).map_err(call("send"))?;
+            reap(&mut children, |notice| fd_passing::send(control, &notice.to_bytes(), None)).map_err(call("send"))?;
         }
         if !from_worker {
             continue;
@@ -153,7 +153,8 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
         match unsafe { libc::fork() } {
             -1 => {
                 let errno = std::io::Error::last_os_error().raw_os_error().unwrap_or(0) as u32;
-                fd_passing::send(control, &News::ForkFailed { token, errno }.to_bytes(), None).map_err(call("send"))?;
+                fd_passing::send(control, &Notice::ForkFailed { token, errno }.to_bytes(), None)
+                    .map_err(call("send"))?;
             }
             0 => {
                 if let Some(engine) = engine.take() {
@@ -167,8 +168,8 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
                 // The child is only reaped in this loop, so the pid still identifies it.
                 let pidfd =
                     rustix::process::Pid::from_raw(pid).and_then(|pid| pidfd_open(pid, PidfdFlags::empty()).ok());
-                let news = News::Forked { token, pid: pid.unsigned_abs() }.to_bytes();
-                fd_passing::send(control, &news, pidfd.as_ref().map(|fd| fd.as_fd())).map_err(call("send"))?;
+                let notice = Notice::Forked { token, pid: pid.unsigned_abs() }.to_bytes();
+                fd_passing::send(control, &notice, pidfd.as_ref().map(|fd| fd.as_fd())).map_err(call("send"))?;
             }
         }
     }
@@ -215,7 +216,7 @@ fn watch_children() -> Result<OwnedFd, ZygoteError> {
 
 fn reap(
     children: &mut Vec<Child>,
-    mut tell: impl FnMut(News) -> Result<(), rustix::io::Errno>,
+    mut tell: impl FnMut(Notice) -> Result<(), rustix::io::Errno>,
 ) -> Result<(), rustix::io::Errno> {
     loop {
         let mut status = 0;
@@ -230,8 +231,8 @@ fn reap(
         let cpu_us = micros(usage.ru_utime) + micros(usage.ru_stime);
         let peak_bytes = usage.ru_maxrss as u64 * 1024;
         tell(match children.iter().position(|child| child.pid == pid) {
-            Some(index) => News::Reaped { token: children.swap_remove(index).token, cpu_us, peak_bytes },
-            None => News::Gone { pid: pid.unsigned_abs(), cpu_us, peak_bytes },
+            Some(index) => Notice::Reaped { token: children.swap_remove(index).token, cpu_us, peak_bytes },
+            None => Notice::Gone { pid: pid.unsigned_abs(), cpu_us, peak_bytes },
         })?;
     }
 }

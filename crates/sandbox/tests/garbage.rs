@@ -31,7 +31,7 @@ fn end(outcome: u8, consumed: u32) -> Vec<u8> {
     frame(3, &[&[outcome][..], &consumed.to_le_bytes()].concat())
 }
 
-/// What the child does, what it sends at once, and what it sends after its failed read, if it waits for one.
+/// A description, the bytes that the child sends at once, and those that it sends after its failed read, if any.
 type Lie = (&'static str, Vec<u8>, Option<Vec<u8>>);
 
 fn lies() -> Vec<Lie> {
@@ -104,7 +104,7 @@ fn lie() {
 
 /// Sends its messages and then stays alive.
 fn speak(index: usize, socket: OwnedFd) -> ! {
-    // If the zygote dies first, nobody else would end this process.
+    // If the zygote dies first, nothing else would end this process.
     //
     // SAFETY: requests a signal; touches no memory.
     unsafe { libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL as libc::c_ulong, 0, 0, 0) };

@@ -99,7 +99,7 @@ impl Chain {
 
     /// The gas limit of the latest block.
     pub(crate) async fn block_gas(&self) -> anyhow::Result<u64> {
-        let block = self.provider.get_block(BlockId::latest()).await.context("the chain gives no block")?;
+        let block = self.provider.get_block(BlockId::latest()).await.context("cannot fetch the block")?;
         Ok(block.context("the chain has no block")?.header.gas_limit)
     }
 
@@ -113,7 +113,7 @@ impl Chain {
         Ok(())
     }
 
-    /// Stops making blocks until told otherwise.
+    /// Stops mining until [`Self::mine_every`] is called.
     ///
     /// # Errors
     /// When anvil refuses.
@@ -121,7 +121,7 @@ impl Chain {
         self.mine_every(0).await
     }
 
-    /// Makes a block every so many seconds; 0 stops.
+    /// Sets the block interval in seconds; 0 stops mining.
     ///
     /// # Errors
     /// When anvil refuses.

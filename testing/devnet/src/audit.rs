@@ -20,7 +20,7 @@ pub struct Audit {
     /// Operations that both ledgers show as executed: both processes were running.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub known_to_both: Option<u64>,
-    /// Submissions mined by others: by the standby, if one ran, and by operators.
+    /// Submissions that the aggregator did not send: by the standby, if one ran, and by operators.
     pub taken_over: u64,
     /// The same by submitter.
     pub taken_over_by: BTreeMap<String, u64>,
@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_one_ledger_has_twice_or_two_have_differently_was_decided_twice() {
+    fn duplicate_or_conflicting_executions_count_as_decided_twice() {
         let line = |operation: &str, state: &str, tx: &str| Line {
             user_op_hash: operation.into(),
             state: state.into(),

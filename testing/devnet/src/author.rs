@@ -11,7 +11,7 @@ use crate::anvil::CHAIN_ID;
 use crate::bindings::token::DemoToken;
 use crate::keys;
 use crate::setup::Network;
-use crate::transactions::{Row, Sender, fund};
+use crate::transactions::{Sender, TxGroup, fund};
 
 /// The amount of the token that the account gets.
 const TOKENS: u128 = 1_000 * 10_u128.pow(18);
@@ -42,7 +42,7 @@ pub async fn introduce(network: &Network, dir: &Path, page: Option<&str>) -> any
     let token = network.demo.token;
     let mut owner = Sender::funded(&network.chain, account.owner.clone()).await?;
     let mint = DemoToken::mintCall { to: account.address, amount: U256::from(TOKENS) }.abi_encode();
-    let mut row = Row::new(&network.chain);
+    let mut row = TxGroup::new(&network.chain);
     row.add(owner.call("mint tokens for the author's account", token, U256::ZERO, mint, 120_000).await?).await?;
     row.finish().await?;
     let (key, file, address) = (key.display(), file.display(), account.address);

@@ -8,19 +8,19 @@ use ditto_protocol::clock::{Slot, SlotClock};
 use tokio_util::sync::CancellationToken;
 
 use crate::anvil::Chain;
-use crate::chance::Chance;
+use crate::random::Random;
 
 /// The usual pause between two blocks, in milliseconds.
 const USUAL_MS: std::ops::Range<u64> = 1_000..2_000;
-/// One in so many pauses is longer.
-const SELDOM: u64 = 8;
+/// On average, one in this many pauses is long.
+const LONG_ONE_IN: u64 = 8;
 const LONG_MS: u64 = 4_000;
 
 /// Stops the chain for a while from the start of `slot` on.
 ///
 /// # Errors
 /// When anvil refuses.
-pub async fn rest(
+pub async fn pause_chain(
     chain: Chain,
     clock: SlotClock,
     slot: Slot,
@@ -41,11 +41,11 @@ pub async fn rest(
 /// # Errors
 /// When anvil refuses.
 pub async fn come_late(chain: Chain, seed: String, stop: CancellationToken) -> anyhow::Result<()> {
-    let mut chance = Chance::new(&seed);
+    let mut random = Random::new(&seed);
     chain.stop_mining().await?;
     loop {
-        let usual = USUAL_MS.start + chance.below(USUAL_MS.end - USUAL_MS.start);
-        let pause = if chance.below(SELDOM) == 0 { LONG_MS } else { usual };
+        let usual = USUAL_MS.start + random.below(USUAL_MS.end - USUAL_MS.start);
+        let pause = if random.below(LONG_ONE_IN) == 0 { LONG_MS } else { usual };
         tokio::select! {
             () = stop.cancelled() => return chain.mine_on_the_second().await,
             () = tokio::time::sleep(Duration::from_millis(pause)) => {}
@@ -54,3 +54,7 @@ pub async fn come_late(chain: Chain, seed: String, stop: CancellationToken) -> a
         mined.context("anvil makes no block")?;
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::pause_chain as rest;

@@ -1,4 +1,4 @@
-//! Consequences in a run: who proves an operator's fault has it convicted on the target chain, and L1 slashes its stake.
+//! Slashing in a run: a proven fault convicts an operator on the target chain, and L1 slashes its stake.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,23 +22,23 @@ use ditto_stake::convictions::{self, convictions, message_id};
 
 use crate::bindings::allocation_manager::DevnetAllocationManager::OperatorSlashed;
 use crate::bindings::delegation_manager::DevnetDelegationManager::getOperatorsSharesCall;
-use crate::l1::{ETHER, GOVERNANCE, PATIENCE, deploy, send, time};
+use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, deploy, send, time};
 use crate::setup::Network;
-use crate::transactions::{Row, Sender};
+use crate::transactions::{Sender, TxGroup};
 
-/// Whole runs are shorter.
+/// Longer than a whole run.
 const CHALLENGEABLE_SECONDS: u64 = 600;
-/// Short, so that a run sees what follows. Governance refuses nothing here.
+/// Short, so that a run includes the slashing. Governance refuses nothing here.
 const REFUSABLE_SECONDS: u64 = 2;
 /// A convicted operator loses a tenth of its stake, and its challenger gets a hundredth of that.
 const LOSS: u64 = ETHER / 10;
 const BOUNTY: u64 = ETHER / 1_000;
-/// Where stake is worth something, L1's sets wait until it could have left.
+/// On a real network, L1's sets settle for as long as stake takes to unbond.
 const SETTLES_SECONDS: u64 = 1;
-/// Pause between two looks at L1.
-const LOOK: Duration = Duration::from_millis(200);
+/// Interval between polls of L1.
+const POLL: Duration = Duration::from_millis(200);
 
-/// Gives L1's OBLS powers that follow stake, and its members the right to slash. Returns the source of these powers.
+/// Makes stake the power source of L1's OBLS, and lets its members slash. Returns the power source.
 ///
 /// # Errors
 /// When L1 refuses a transaction.
@@ -51,17 +51,17 @@ pub async fn allow_slashing(provider: &DynProvider, obls: Address, governance: A
     Ok(powers)
 }
 
-/// Where operators are convicted, and where they are slashed.
+/// The contracts that convict and slash operators.
 #[derive(Clone, Debug)]
-pub struct Court {
+pub struct SlashingContracts {
     manager: Address,
     l1: Arc<Rpc>,
     governance: Address,
     allocations: Address,
 }
 
-impl Court {
-    /// Deploys and funds the `ChallengeManager`, and names it at the `InternalTaskHandler`.
+impl SlashingContracts {
+    /// Deploys and funds the `ChallengeManager`, and registers it with the `InternalTaskHandler`.
     ///
     /// # Errors
     /// Names the step that failed.
@@ -71,7 +71,7 @@ impl Court {
         handler: Address,
         (l1, governance, allocations): (Arc<Rpc>, Address, Address),
     ) -> anyhow::Result<Self> {
-        let mut row = Row::new(&network.chain);
+        let mut row = TxGroup::new(&network.chain);
         let center = network.contracts.attestation_center;
         let times = (CHALLENGEABLE_SECONDS, REFUSABLE_SECONDS);
         let arguments = (owner.address(), center, handler, times.0, times.1, LOSS, U96::from(BOUNTY));
@@ -86,23 +86,23 @@ impl Court {
         Ok(Self { manager, l1, governance, allocations })
     }
 
-    /// Waits until L1 has slashed everybody who is convicted, and returns what it took, in wei, by operator.
+    /// Waits until L1 has slashed every convicted operator, and returns the amounts in wei, by operator.
     ///
     /// # Errors
-    /// When the operators do not have L1 do it, or a chain does not answer.
+    /// When the operators do not trigger the slashing, or a chain does not respond.
     pub async fn slashed(
         &self,
         (target, target_provider): (&Rpc, &DynProvider),
         l1: &DynProvider,
         (delegation, strategy): (Address, Address),
     ) -> anyhow::Result<BTreeMap<Address, u64>> {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         let convicted = convictions(target, self.manager, 1, time(target_provider).await?.0).await?;
         for (number, conviction) in &convicted {
             while !self.is_delivered(target.chain(), *number).await? {
                 let late = tokio::time::Instant::now() >= deadline;
                 ensure!(!late, "L1 has not slashed {}, although it is convicted", conviction.operator);
-                tokio::time::sleep(LOOK).await;
+                tokio::time::sleep(POLL).await;
             }
         }
         let filter = Filter::new().address(self.allocations).event_signature(OperatorSlashed::SIGNATURE_HASH);
@@ -124,8 +124,12 @@ impl Court {
 
     async fn is_delivered(&self, target: u64, conviction: u64) -> anyhow::Result<bool> {
         let block = L1Block::finalized(&self.l1).await?;
-        let court = convictions::Court::find(&self.l1, self.governance, block).await?;
+        let court = convictions::L1Contracts::find(&self.l1, self.governance, block).await?;
         let court = court.context("no MessageHandler may slash on L1")?;
         Ok(court.is_delivered(&self.l1, message_id(target, self.manager, conviction)).await?)
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::SlashingContracts as Court;

@@ -1,5 +1,5 @@
-//! Prepares a running network for somebody who delegates stake: tokens, an operator to choose, and the names that
-//! `docs/delegators-guide.md` gives to everything.
+//! Prepares a running network for a delegator: tokens, an operator to choose, and the shell variables that
+//! `docs/delegators-guide.md` uses.
 
 use alloy::primitives::U256;
 use alloy::signers::local::PrivateKeySigner;
@@ -17,7 +17,7 @@ const TOKENS: u64 = 10;
 /// A shell's variables.
 pub type Variables = Vec<(&'static str, String)>;
 
-/// Gives the staker ether and tokens on L1, and returns what the guide's commands need.
+/// Gives the staker ether and tokens on L1, and returns the variables for the guide's commands.
 ///
 /// # Errors
 /// When L1 refuses a transaction, or there is no honest operator.
@@ -27,9 +27,9 @@ pub async fn prepare(restaking: &Restaking, network: &Network, staker: &PrivateK
     let mint = DemoToken::mintCall { to: staker.address(), amount: U256::from(TOKENS) * U256::from(ETHER) };
     let (_, token) = contracts.into_iter().find(|(name, _)| *name == "TOKEN").context("no token")?;
     send(&l1.provider, GOVERNANCE, token, &mint).await?;
-    // The first one loses its stake, where the run moves some.
+    // Skips the first operator, which loses its stake if the run moves stake.
     let operator = restaking.operators.iter().rev().find(|operator| operator.conduct == Conduct::Honest);
-    let operator = operator.context("nobody is honest")?.controller.address();
+    let operator = operator.context("no operator is honest")?.controller.address();
     let mut variables = vec![
         ("L1", l1.url.clone()),
         ("TARGET", network.chain.url.clone()),
@@ -42,7 +42,7 @@ pub async fn prepare(restaking: &Restaking, network: &Network, staker: &PrivateK
     Ok(variables)
 }
 
-/// Says how to use them.
+/// Instructions for using the variables.
 #[must_use]
 pub fn introduce(variables: &[(&str, String)]) -> String {
     let exports: Vec<String> = variables.iter().map(|(name, value)| format!("\x20 export {name}='{value}'")).collect();

@@ -20,7 +20,7 @@ pub fn prepare(options: &Options) -> anyhow::Result<(PathBuf, bool)> {
     Ok((dir, options.keep || options.dir.is_some()))
 }
 
-/// Checks the directory of a search, in which each network gets one of its own.
+/// Checks the directory of a `--find-limit` search, in which each network gets a subdirectory.
 ///
 /// # Errors
 /// When an earlier search left a network there.

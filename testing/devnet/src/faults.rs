@@ -33,7 +33,7 @@ pub async fn performers(network: &Network, slot: Slot) -> anyhow::Result<Vec<Str
     let name = |index: usize| {
         let signer = set.members[index].signer;
         let operator = network.operators.iter().find(|operator| operator.signer_address() == signer);
-        Ok(operator.with_context(|| format!("the set's signer {signer} is none of ours"))?.name())
+        Ok(operator.with_context(|| format!("the set's signer {signer} is not a devnet operator"))?.name())
     };
     election::performers(&set, slot, network.config.ranks).into_iter().map(name).collect()
 }

@@ -1,4 +1,4 @@
-//! Transactions on L1, for which anvil signs whoever sends them.
+//! Transactions on L1. Anvil signs them for any sender.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,11 +14,11 @@ use serde_json::json;
 
 use crate::anvil::Chain;
 
-/// Everybody on L1 who is no operator.
+/// The sender of all L1 transactions that are not an operator's.
 pub const GOVERNANCE: Address = Address::repeat_byte(0x90);
 pub const ETHER: u64 = 1_000_000_000_000_000_000;
-/// Longest wait for a transaction's block, and for what operators do after it.
-pub const PATIENCE: Duration = Duration::from_secs(60);
+/// Timeout for a transaction's block, and for the operators' reaction to it.
+pub const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A client of this chain.
 pub fn connect(chain_id: u64, chain: &Chain) -> anyhow::Result<Arc<Rpc>> {
@@ -41,7 +41,7 @@ pub async fn fund(provider: &DynProvider, address: Address) -> anyhow::Result<()
 /// Deploys a contract.
 pub async fn deploy(provider: &DynProvider, code: &Bytes, arguments: Vec<u8>) -> anyhow::Result<Address> {
     let data = Bytes::from([code.as_ref(), &arguments].concat());
-    let hash = hand_in(provider, json!({ "from": GOVERNANCE, "data": data })).await?;
+    let hash = submit(provider, json!({ "from": GOVERNANCE, "data": data })).await?;
     let receipt = mined(provider, hash).await?;
     receipt.contract_address.context("a deployment on L1 gave no address")
 }
@@ -49,20 +49,20 @@ pub async fn deploy(provider: &DynProvider, code: &Bytes, arguments: Vec<u8>) ->
 /// Sends a call, and waits for its block.
 pub async fn send<C: SolCall>(provider: &DynProvider, from: Address, to: Address, call: &C) -> anyhow::Result<()> {
     let data = Bytes::from(call.abi_encode());
-    let hash = hand_in(provider, json!({ "from": from, "to": to, "data": data })).await?;
+    let hash = submit(provider, json!({ "from": from, "to": to, "data": data })).await?;
     mined(provider, hash).await.with_context(|| format!("on L1: {}", C::SIGNATURE))?;
     Ok(())
 }
 
 /// Sends a transaction for which anvil signs.
-pub async fn hand_in(provider: &DynProvider, mut transaction: serde_json::Value) -> anyhow::Result<B256> {
+pub async fn submit(provider: &DynProvider, mut transaction: serde_json::Value) -> anyhow::Result<B256> {
     transaction["gas"] = "0xe4e1c0".into();
     Ok(provider.raw_request("eth_sendTransaction".into(), [transaction]).await?)
 }
 
 /// Waits for a transaction's block.
 pub async fn mined(provider: &DynProvider, hash: B256) -> anyhow::Result<TransactionReceipt> {
-    let deadline = tokio::time::Instant::now() + PATIENCE;
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
     while tokio::time::Instant::now() < deadline {
         if let Some(receipt) = provider.get_transaction_receipt(hash).await? {
             ensure!(receipt.status(), "the transaction {hash} failed");
@@ -70,5 +70,9 @@ pub async fn mined(provider: &DynProvider, hash: B256) -> anyhow::Result<Transac
         }
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    bail!("no block took the transaction {hash}")
+    bail!("the transaction {hash} was not mined")
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::{TIMEOUT as PATIENCE, submit as hand_in};

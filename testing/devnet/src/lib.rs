@@ -7,16 +7,16 @@
 //! - [`nodes`] writes a configuration file per process and starts the aggregator and the operators as they would run on
 //!   servers of their own: they share nothing but the chain and the loopback interface;
 //! - [`setup::workflows`] publishes one workflow per account, by operations that the accounts' owners sign;
-//! - [`watch`] collects, slot by slot, what [`observe`] sees on the chain and the processes report. If asked to, it
-//!   causes [`faults`] and [`deaths`], moves [`stake`] on a second chain ([`restaking`]) and withholds [`blocks`]. Whoever misbehaves
-//!   loses stake there ([`convictions`]);
+//! - [`watch`] collects, slot by slot, the chain events and process metrics from [`observe`]. On request, it injects
+//!   [`faults`] and [`kills`], moves [`stake`] on a second chain ([`restaking`]) and withholds [`blocks`]. Misbehaving
+//!   operators lose stake there ([`convictions`]);
 //! - [`vaults`] is the second flow, beside all this: workflows that the operators run at a `DittoEntryPoint`;
-//! - [`limit`] finds how many workflows are too many: it runs a network in which they become more ([`ramp`]), and confirms
-//!   the number in another one; [`overload`] shows what happens beyond it;
-//! - [`report`] compares what happened with what had to happen, which [`triggers`] computed from the published triggers
-//!   and the clock alone; [`money`] adds up what each party paid and received.
+//! - [`limit`] finds the most workflows that the machine sustains: it increases their number in one network ([`ramp`]),
+//!   and confirms the result in another; [`overload`] measures the behaviour beyond that limit;
+//! - [`report`] compares the executions with the due occurrences, which [`triggers`] computes from the published
+//!   triggers and the clock alone; [`money`] adds up each party's payments and income.
 //!
-//! The devnet does not rely on what a process says: an occurrence counts as executed when the chain shows it
+//! The devnet does not trust a process's own reports: an occurrence counts as executed when the chain shows it
 //! twice, in the EntryPoint's event and in the target's own counter.
 
 pub mod anvil;
@@ -24,24 +24,24 @@ pub mod audit;
 pub mod author;
 pub mod bindings;
 pub mod blocks;
-pub mod chance;
 pub mod convictions;
-pub mod deaths;
 pub mod delegator;
 pub mod directory;
 pub mod faults;
 pub mod gas;
 pub mod keys;
+pub mod kills;
 pub mod l1;
 pub mod limit;
 pub mod money;
-pub mod newcomer;
+pub mod new_operator;
 pub mod nodes;
 pub mod observe;
 pub mod options;
 pub mod overload;
 pub mod process;
 pub mod ramp;
+pub mod random;
 pub mod report;
 pub mod restaking;
 pub mod rewards;
@@ -57,3 +57,7 @@ pub mod triggers;
 pub mod vaults;
 pub mod watch;
 pub mod wrong_node;
+
+// Released names.
+#[doc(hidden)]
+pub use self::{kills as deaths, new_operator as newcomer, random as chance};

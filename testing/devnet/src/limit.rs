@@ -1,4 +1,4 @@
-//! Finds how many workflows this machine carries.
+//! Finds how many workflows this machine sustains.
 //!
 //! In one network, the number of workflows grows step by step until they are too many. A second network confirms the
 //! number before that, or a smaller one: it starts fresh, as a network in production does, and runs longer.
@@ -21,11 +21,11 @@ pub struct Limit {
     pub workflows: u64,
     /// How many of them were due in a slot.
     pub due_per_slot: f64,
-    /// Whether the machine may carry more than it was given.
+    /// Whether the machine may sustain more than the largest number tried.
     pub may_be_more: bool,
     /// From the slot's start to the block, in milliseconds, in the second network.
     pub p99_ms: Option<u64>,
-    /// What limited it.
+    /// The bottleneck.
     pub bottleneck: Bottleneck,
     /// Operators.
     pub operators: u64,
@@ -60,7 +60,7 @@ pub async fn find(options: &Options) -> anyhow::Result<bool> {
     Ok(limit.workflows > 0)
 }
 
-/// What a second network did with a number of workflows.
+/// The result of a second network with a number of workflows.
 #[derive(Clone, Copy, Debug)]
 struct Confirmation {
     ok: bool,
@@ -69,7 +69,7 @@ struct Confirmation {
 }
 
 impl Limit {
-    /// The most workflows of a step in time that a second network carries, too. `again` runs one.
+    /// The most workflows of an on-time step that a second network also sustains. `again` runs such a network.
     async fn confirmed(
         options: &Options,
         steps: Vec<Step>,
@@ -133,7 +133,7 @@ mod tests {
 
     use super::*;
 
-    /// The limit of a machine whose first network had these steps in time, and whose second one carries this many workflows.
+    /// The limit of a machine whose first network had these steps, and whose second one sustains this many workflows.
     async fn limit(steps: [(u64, bool); 3], carries: u64) -> (Limit, Vec<u64>) {
         let steps = steps.map(|(workflows, in_time)| Step { workflows, in_time, ..Step::default() });
         let mut tried = Vec::new();

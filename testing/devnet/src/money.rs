@@ -1,4 +1,4 @@
-//! Tracks everybody's money during a run. The sum of all changes must be zero, so a forgotten party is noticed.
+//! Tracks all balances during a run. The changes must sum to zero, so a missing party is detected.
 
 use std::collections::BTreeMap;
 
@@ -58,7 +58,7 @@ impl Amounts {
 
 /// The balances at the start.
 #[derive(Clone, Debug)]
-pub struct Books {
+pub struct BalanceTracker {
     provider: DynProvider,
     entry_point: Address,
     token: Address,
@@ -91,8 +91,8 @@ impl Balance {
     }
 }
 
-impl Books {
-    /// Reads all balances at the latest block. `parties` must include everybody who may send or receive money until
+impl BalanceTracker {
+    /// Reads all balances at the latest block. `parties` must include every address that may send or receive money until
     /// the end; the block producer and the EntryPoint are added automatically.
     ///
     /// # Errors
@@ -103,8 +103,7 @@ impl Books {
         token: Address,
         mut parties: Vec<Party>,
     ) -> anyhow::Result<Self> {
-        let latest =
-            provider.get_block_by_number(BlockNumberOrTag::Latest).await.context("the chain gives no block")?;
+        let latest = provider.get_block_by_number(BlockNumberOrTag::Latest).await.context("cannot fetch the block")?;
         let header = latest.context("the chain has no block")?.header;
         parties.push(Party::new(PRODUCER, header.beneficiary));
         parties.push(Party::new(DEPOSITS, entry_point));
@@ -119,7 +118,7 @@ impl Books {
     /// # Errors
     /// When the chain does not respond.
     pub async fn close(&self) -> anyhow::Result<Balance> {
-        let now = self.provider.get_block_number().await.context("the chain gives no block number")?;
+        let now = self.provider.get_block_number().await.context("cannot fetch the block number")?;
         let mut balance = Balance { burnt: self.burnt(now).await?, ..Balance::default() };
         for ((party, before), after) in self.parties.iter().zip(&self.before).zip(self.read(now).await?) {
             let change = balance.changes.entry(party.name.clone()).or_default();
@@ -138,13 +137,12 @@ impl Books {
     }
 
     async fn has(&self, who: Address, block: BlockId) -> anyhow::Result<Amounts> {
-        let ether =
-            async { self.provider.get_balance(who).block_id(block).await.context("the chain gives no balance") };
+        let ether = async { self.provider.get_balance(who).block_id(block).await.context("cannot fetch the balance") };
         let entry_point = EntryPoint::new(self.entry_point, &self.provider);
         let token = DemoToken::new(self.token, &self.provider);
         let (deposit, tokens) = (entry_point.balanceOf(who).block(block), token.balanceOf(who).block(block));
-        let deposit = async { deposit.call().await.context("the EntryPoint does not tell a deposit") };
-        let tokens = async { tokens.call().await.context("the token tells no balance") };
+        let deposit = async { deposit.call().await.context("cannot read a deposit at the EntryPoint") };
+        let tokens = async { tokens.call().await.context("cannot read a token balance") };
         let (ether, deposit, tokens) = try_join3(ether, deposit, tokens).await?;
         Ok(Amounts { ether: signed(ether)?, deposit: signed(deposit)?, tokens: signed(tokens)? })
     }
@@ -165,15 +163,19 @@ impl Books {
 }
 
 fn signed(amount: U256) -> anyhow::Result<i128> {
-    i128::try_from(amount).ok().with_context(|| format!("{amount} is more than there is"))
+    i128::try_from(amount).ok().with_context(|| format!("{amount} does not fit i128"))
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::BalanceTracker as Books;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn who_was_forgotten_shows() {
+    fn a_missing_party_leaves_an_unexplained_amount() {
         let ether = |ether| Amounts { ether, ..Amounts::default() };
         let mut balance = Balance { burnt: 3, ..Balance::default() };
         balance.changes.insert("payer".into(), Amounts { tokens: -5, ..ether(-10) });

@@ -30,9 +30,9 @@ pub const STANDBY: &str = "standby";
 /// The name of the first operator.
 pub const FIRST_OPERATOR: &str = "operator-0";
 /// The operator whose RPC node may return wrong values.
-const WRONGLY_TOLD: &str = FIRST_OPERATOR;
+const WITH_WRONG_NODE: &str = FIRST_OPERATOR;
 /// The operator that reports to authors, on a network that stays up.
-const TELLS_AUTHORS: &str = FIRST_OPERATOR;
+const SERVES_AUTHORS: &str = FIRST_OPERATOR;
 
 /// A started node.
 #[derive(Clone, Debug)]
@@ -267,10 +267,10 @@ impl Writer<'_> {
             network.edition_2_from = None;
         }
         let mut chain = self.network.chain_config()?;
-        if let Some(node) = self.network.wrong_node.as_ref().filter(|_| name == WRONGLY_TOLD) {
+        if let Some(node) = self.network.wrong_node.as_ref().filter(|_| name == WITH_WRONG_NODE) {
             chain.rpc = vec![node.url.clone().into()];
         }
-        let tells = self.tells_authors && name == TELLS_AUTHORS && release == Release::This;
+        let tells = self.tells_authors && name == SERVES_AUTHORS && release == Release::This;
         let authors = tells.then(free_port).transpose()?;
         let is_operator = matches!(standby, Some(StandbyTable::Operator { .. }));
         let runs_vaults = is_operator && release == Release::This;
@@ -305,7 +305,7 @@ impl Writer<'_> {
             chains: BTreeMap::from([(CHAIN_ID.to_string(), chain)]),
         };
         let path = self.dir.join(format!("{name}.toml"));
-        let mut config = toml::Table::try_from(&config).context("the configuration does not write as TOML")?;
+        let mut config = toml::Table::try_from(&config).context("cannot serialise the configuration as TOML")?;
         if release == Release::First
             && let Some(chains) = config.get_mut("chains").and_then(toml::Value::as_table_mut)
         {
@@ -314,14 +314,14 @@ impl Writer<'_> {
         if let Some(sandbox) = config.get_mut("sandbox").and_then(toml::Value::as_table_mut) {
             sandbox.extend(self.sandbox.clone());
         }
-        let text = toml::to_string(&config).context("the configuration does not write as TOML")?;
+        let text = toml::to_string(&config).context("cannot serialise the configuration as TOML")?;
         std::fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
         let url = |port| format!("http://127.0.0.1:{port}");
         Ok(Node { name: name.to_owned(), http: url(http), authors: authors.map(url), byzantine: false })
     }
 }
 
-/// Keys follow from the seed, and an operator notices its twin on the machine.
+/// Keys derive from the seed, and an operator detects another process with its keys on the machine.
 const OTHER_SEED: &str = "\nIf another devnet runs on this machine, give this one another --seed.";
 
 /// Waits until every node is ready.

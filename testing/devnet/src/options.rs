@@ -27,13 +27,13 @@ pub struct Options {
     #[arg(long, default_value_t = 24, default_value_if("find_limit", ArgPredicate::IsPresent, "1024"))]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=MOST_WORKFLOWS))]
     pub workflows: u64,
-    /// Find the number of workflows that this machine carries: let it grow until not all are executed in time, and
-    /// confirm the number before that in a new network.
+    /// Find the number of workflows that this machine sustains: increase it until not all are executed in time, and
+    /// confirm the last good number in a new network.
     #[arg(long, conflicts_with_all = ["vaults", "keep", "setup_only", "kill_elected_at", "kill_aggregator", "standby"])]
     #[arg(conflicts_with_all = ["lose_aggregator_at", "move_stake_at", "mute_aggregator", "rest_at"])]
     pub find_limit: bool,
-    /// Show what happens beyond that number, which --workflows gives: run it, then two, five and ten times as many, each for --slots
-    /// slots, and then that number again.
+    /// Measure overload beyond that limit, given as --workflows: run the limit, then two, five and ten times as many
+    /// workflows, each for --slots slots, and then the limit again.
     #[arg(long, conflicts_with_all = ["find_limit", "vaults", "keep", "setup_only", "kill_elected_at", "kill_aggregator"])]
     #[arg(conflicts_with_all = ["standby", "lose_aggregator_at", "move_stake_at", "mute_aggregator", "rest_at"])]
     pub overload: bool,
@@ -41,13 +41,13 @@ pub struct Options {
     /// Otherwise overloaded operators slow the chain down. Other programs on this machine come first, too.
     #[arg(long)]
     pub chain_first: bool,
-    /// Number of vaults beside them, whose workflows the operators run at a DittoEntryPoint.
+    /// Number of vaults, whose workflows the operators run at a DittoEntryPoint.
     #[arg(long, default_value_t = 0, value_name = "N", value_parser = clap::value_parser!(u64).range(..=1_000))]
     pub vaults: u64,
     /// Length of a slot, in seconds.
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u64).range(1..=3_600))]
     pub slot_seconds: u64,
-    /// The gas limit of the chain's blocks, of which there is one in a second. The default has room for some 370 operations.
+    /// The gas limit of the chain's one-second blocks. The default fits about 370 operations.
     #[arg(long, default_value_t = BLOCK_GAS, value_name = "GAS")]
     #[arg(value_parser = clap::value_parser!(u64).range(30_000_000..=1_000_000_000))]
     pub block_gas: u64,
@@ -101,7 +101,7 @@ pub struct Options {
     /// Kill (SIGKILL) an executor of vaults' workflows early in its turn, in this counted slot, from 0, or soon after.
     #[arg(long, value_name = "SLOT", requires = "vaults")]
     pub kill_executor_at: Option<u64>,
-    /// Kill the aggregator (SIGKILL) this often during the counted slots, at work and while it recovers, and
+    /// Kill the aggregator (SIGKILL) this often during the counted slots, while it works and while it recovers, and
     /// restart it each time.
     #[arg(long, default_value_t = 0, value_name = "N")]
     pub kill_aggregator: u64,
@@ -114,14 +114,14 @@ pub struct Options {
     #[arg(long, value_name = "SLOT")]
     pub lose_aggregator_at: Option<u64>,
     /// Start a second chain with the operators' stake, and move it at the start of this counted slot, from 0: the first
-    /// operator loses all of it, the last honest one gets twice as much. The operators certify the powers that follow.
+    /// operator loses all of it, the last honest one gets twice as much. The operators certify the resulting powers.
     #[arg(long, value_name = "SLOT", conflicts_with_all = ["standby", "dissenting"])]
     pub move_stake_at: Option<u64>,
-    /// Blocks of that chain for which stake that leaves can be slashed. On Ethereum 100800, which are 14 days.
+    /// Number of that chain's blocks for which withdrawn stake can still be slashed. On Ethereum 100800 (14 days).
     #[arg(long, default_value_t = 10, value_name = "BLOCKS", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub unbonding_blocks: u32,
     /// Start this many of the operators from `ditto-byzantine`, which lies, withholds and equivocates. Unless there is a
-    /// standby, a second chain has the operators' stake, and those who are convicted lose some.
+    /// standby, a second chain has the operators' stake, and convicted operators are slashed.
     #[arg(long, default_value_t = 0, value_name = "N")]
     pub byzantine: u64,
     /// Start this many more from `ditto-byzantine` that each reject another third of the workflows, and are
@@ -168,8 +168,8 @@ pub struct Options {
 }
 
 impl Options {
-    /// Whether power follows stake, so that operators certify: to move it, to slash those that lie, or to judge a killed
-    /// executor. A standby sends from an operator's account.
+    /// Whether power follows stake, so that operators certify internal messages: to move stake, to slash liars, or to
+    /// judge a killed executor. A standby sends from an operator's account.
     #[must_use]
     pub fn has_stake(&self) -> bool {
         let judges = self.kill_executor_at.is_some() && self.dissenting == 0;
@@ -200,14 +200,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pins_lie_behind_more_than_a_slot_unless_told_otherwise() {
+    fn the_default_pin_lag_exceeds_a_slot() {
         let lag = |arguments: &[&str]| Options::parse_from([&["ditto-devnet"], arguments].concat()).pin_lag();
         assert_eq!((lag(&[]), lag(&["--slot-seconds", "12"])), (3, 13));
         assert_eq!(lag(&["--pin-lag-seconds", "1"]), 1);
     }
 
     #[test]
-    fn a_search_tries_many_workflows_unless_told_otherwise() {
+    fn a_search_tries_many_workflows_by_default() {
         let most = |arguments: &[&str]| Options::parse_from([&["ditto-devnet"], arguments].concat()).workflows;
         assert_eq!((most(&[]), most(&["--find-limit"])), (24, 1_024));
         assert_eq!(most(&["--find-limit", "--workflows", "64"]), 64);

@@ -1,4 +1,4 @@
-//! Shows what a network does with two, five and ten times the workflows that it carries, and how soon it recovers.
+//! Measures a network under two, five and ten times the workflows that it sustains, and how soon it recovers.
 //!
 //! All steps are made in one network, so they have the same chain state and, as far as possible, the same machine.
 
@@ -18,7 +18,7 @@ const LEAST_SHARE: f64 = 0.9;
 /// The result, as it is written to the report.
 #[derive(Clone, Debug, Serialize)]
 pub struct Overload {
-    /// Whether the network carried the first step, was overloaded later, did not collapse, and recovered.
+    /// Whether the network sustained the first step, was overloaded later, did not collapse, and recovered.
     pub ok: bool,
     /// The most executions per slot of any step.
     pub best_per_slot: f64,
@@ -26,7 +26,7 @@ pub struct Overload {
     pub least_share: Option<f64>,
     /// The slots of the burst.
     pub burst_slots: u64,
-    /// So many slots after the burst, a step began in which everything was in time again.
+    /// Slots from the end of the burst to the first step in which everything was on time again.
     pub recovered_after_slots: Option<u64>,
     /// The first step, those of the burst, and those after it.
     pub steps: Vec<Step>,
@@ -50,7 +50,7 @@ pub async fn show(options: &Options) -> anyhow::Result<bool> {
 }
 
 impl Overload {
-    /// Judges steps of so many slots each.
+    /// Evaluates steps of `slots` slots each.
     fn of(steps: Vec<Step>, slots: u64) -> Self {
         let best_per_slot = best(&steps).map_or(0.0, |best| best.executed_per_slot);
         let least_share = worst(&steps).map(|worst| worst.executed_per_slot / best_per_slot.max(f64::MIN_POSITIVE));
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_says_if_the_machine_was_slower() {
+    fn a_failure_reports_a_slower_machine() {
         let mut judged = judged(&[100, -95, -70, -99, 100]);
         judged.steps.iter_mut().for_each(|step| step.signatures_per_second = 1_000.0);
         assert!(!judged.to_string().contains("steadier"), "{judged}");
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_that_shows_nothing_says_what_to_change() {
+    fn an_inconclusive_run_suggests_a_change() {
         for (steps, says) in [
             (&[-50, -50, -50, -50, 50][..], "Use fewer"),
             (&[10, 20, 50, 100, 10], "Use more"),

@@ -65,7 +65,7 @@ pub struct Children {
 }
 
 impl Children {
-    /// Later children whose names begin like this get the processors' time that the others leave.
+    /// Lowers the priority of later children whose names have this prefix.
     pub fn give_way(&mut self, beginning: &'static str) {
         self.low = Some(beginning);
     }
@@ -97,7 +97,7 @@ impl Children {
         anyhow::ensure!(!process.runs(), "{name} still runs");
         let log = &process.log;
         let output = File::options().append(true).open(log);
-        let output = output.with_context(|| format!("cannot go on with the log {}", log.display()))?;
+        let output = output.with_context(|| format!("cannot append to the log {}", log.display()))?;
         let args: Vec<&str> = process.args.iter().map(String::as_str).collect();
         process.child = spawn(name, &process.program, &args, output, is_low)?;
         process.ended = false;

@@ -1,4 +1,4 @@
-//! Lets the number of workflows grow, and measures what the network does with each number.
+//! Increases the number of workflows step by step, and measures the network at each step.
 
 use std::fmt::{Display, Formatter};
 
@@ -12,15 +12,15 @@ use crate::observe::ledger::{Ledger, percentile};
 use crate::observe::scrape::Scraper;
 use crate::observe::slots::honest;
 use crate::observe::speed::Speed;
-use crate::observe::time::{Clocked, StageTime, Time};
+use crate::observe::time::{CpuSnapshot, StageTime, Time};
 use crate::process::Children;
 use crate::setup::growth::{BURST, Growth};
 use crate::setup::workflows::Window;
 
-/// Shares of the time beyond which something has no more to give. Measurements are never complete.
+/// Utilisation above which a resource counts as saturated. Below 1, because measurements are incomplete.
 const BUSY: f64 = 0.85;
 
-/// What the network did with a number of workflows.
+/// The network's results with one number of workflows.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Step {
     /// Number of workflows.
@@ -41,7 +41,7 @@ pub struct Step {
     pub bottleneck: Bottleneck,
 }
 
-/// What a network waits for.
+/// The resource that limits a network.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Bottleneck {
     /// The stage of the nodes that took the most time for an item, including the wait in its queue.
@@ -50,8 +50,8 @@ pub struct Bottleneck {
     pub waited_ms: f64,
     /// Milliseconds that an item then took.
     pub took_ms: f64,
-    /// What has no more to give: `processors`, `sandbox` (runs wait for a worker), `node` (the chain's), `blocks` (they are
-    /// full), or `none`.
+    /// The saturated resource: `processors`, `sandbox` (runs wait for a worker), `node` (the chain's), `blocks` (they
+    /// are full), or `none`.
     pub resource: &'static str,
     /// The part of the processors' time that was used.
     pub processors: f64,
@@ -68,7 +68,7 @@ impl Display for Step {
     }
 }
 
-/// The steps of a network whose workflows become more.
+/// The steps of a network with a growing number of workflows.
 #[derive(Debug)]
 pub struct Ramp {
     growth: Growth,
@@ -77,7 +77,7 @@ pub struct Ramp {
     /// The gas that a second's block has for operations.
     room: u64,
     /// The processes' and stages' times when the current step began.
-    began: Option<(Clocked, Time)>,
+    began: Option<(CpuSnapshot, Time)>,
     speed: Speed,
     steps: Vec<Step>,
 }
@@ -98,7 +98,7 @@ impl Ramp {
         }
     }
 
-    /// Judges a step when its last occurrences had their slot and a half.
+    /// Evaluates a step once its last occurrences have had a slot and a half to execute.
     pub fn look(
         &mut self,
         now_ms: u64,
@@ -112,7 +112,7 @@ impl Ramp {
         let patience_ms = slot_ms + slot_ms / 2;
         let stages = || Time::default().with_stages(scraper, nodes);
         if self.began.is_none() && now_ms >= self.schedule.start_seconds(first) * 1_000 {
-            self.began = Some((Clocked::now(children), stages()));
+            self.began = Some((CpuSnapshot::now(children), stages()));
         }
         if self.began.is_some() {
             self.speed.sample();
@@ -122,7 +122,7 @@ impl Ramp {
             return None;
         }
         let workflows = *self.growth.numbers().get(self.steps.len())?;
-        let (clocked, before) = self.began.replace((Clocked::now(children), stages()))?;
+        let (clocked, before) = self.began.replace((CpuSnapshot::now(children), stages()))?;
         let time = Time { by_stage: stages().by_stage, ..Time::since(&clocked, children) };
         let slots = || first..=last;
         let (due, executed) =
@@ -159,7 +159,7 @@ impl Ramp {
         self.steps.last().is_some_and(shows_it) || self.steps.len() as u64 == self.growth.steps()
     }
 
-    /// What the network did in each step.
+    /// The results of all steps.
     #[must_use]
     pub fn into_steps(self) -> Vec<Step> {
         self.steps
@@ -213,7 +213,7 @@ mod tests {
     use crate::triggers::{Pins, Trigger};
 
     #[test]
-    fn the_bottleneck_is_what_took_longest_and_what_is_used_up() {
+    fn the_bottleneck_is_the_slowest_stage_and_the_saturated_resource() {
         let stage = |items, waited_seconds, served_seconds| StageTime { items, waited_seconds, served_seconds };
         let time = |node, operators, simulate| Time {
             processor_seconds: 20.0,

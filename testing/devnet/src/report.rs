@@ -8,7 +8,7 @@ use crate::audit::Audit;
 use crate::gas::Gas;
 use crate::money::{Balance, DEPOSITS, OPERATORS, PRODUCER, VAULTS};
 use crate::nodes::{AGGREGATOR, Nodes};
-use crate::observe::ledger::{Fate, Ledger, percentile};
+use crate::observe::ledger::{Ledger, OccurrenceRecord, percentile};
 use crate::observe::load::Load;
 use crate::observe::scrape::{Scraper, SlotCounts};
 use crate::observe::slots::honest;
@@ -35,7 +35,7 @@ pub struct Report {
     pub byzantine: u64,
     /// How many of the operators disagree about some operations.
     pub dissenting: u64,
-    /// How often attesters were asked to vote on a batch in parts, by whoever collected votes.
+    /// How often a vote collector asked attesters to vote on a batch in parts.
     pub splits: u64,
     /// Certified batches, by the operator set whose certificate brought them to the chain.
     pub batches_by_set: BTreeMap<u32, u64>,
@@ -76,11 +76,11 @@ pub struct Report {
     pub latency_ms: Latencies,
     /// Gas.
     pub gas: Gas,
-    /// What each party paid and received, in gwei.
+    /// Each party's payments and income, in gwei.
     pub money: Money,
     /// How much time the processors and stages took.
     pub time: Time,
-    /// What the network took while workflows were due; missing in runs of a few seconds.
+    /// Resource usage while workflows were due; missing in runs of a few seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub load: Option<Load>,
     /// The hostile workflow. Of the numbers above, only `due` and `simulated` include it.
@@ -100,7 +100,7 @@ pub struct Report {
     pub vaults: Option<VaultsReport>,
 }
 
-/// What each party paid (negative) or received (positive) in the counted slots, in gwei.
+/// Each party's payments (negative) or income (positive) in the counted slots, in gwei.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct Money {
     /// The accounts, from their deposits.
@@ -158,7 +158,7 @@ pub struct Killed {
 /// Latencies in milliseconds.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct Latencies {
-    /// From a slot's start until the devnet sees the block with the operation (it looks every 50 ms).
+    /// From a slot's start until the devnet sees the block with the operation (it polls every 50 ms).
     pub due_to_executed: Percentiles,
     /// From a proposal's arrival at the aggregator to its certificate.
     pub proposed_to_quorum: Percentiles,
@@ -183,7 +183,7 @@ pub struct Hostile {
 }
 
 impl Report {
-    /// Puts the report together. The ledger must hold what the target counted.
+    /// Builds the report. The ledger must already hold the target contract's counts.
     #[must_use]
     pub fn new(options: &Options, window: Window, ledger: &Ledger, scraper: &Scraper, nodes: &Nodes, gas: Gas) -> Self {
         let of_slots = |field: fn(&SlotCounts) -> u64| -> u64 {
@@ -205,7 +205,8 @@ impl Report {
         let mut quorum: Vec<u64> = decided.iter().flat_map(|counts| counts.quorum_ms.iter().copied()).collect();
         quorum.sort_unstable();
         let latencies = ledger.latencies(None);
-        let count = |wanted: fn(&Fate) -> bool| ledger.fates().filter(|(_, fate)| wanted(fate)).count() as u64;
+        let count =
+            |wanted: fn(&OccurrenceRecord) -> bool| ledger.fates().filter(|(_, fate)| wanted(fate)).count() as u64;
         let due_expected = ledger.due(None);
         let executed = count(|fate| !fate.executed.is_empty() && fate.counted > 0);
         let executed_twice = count(|fate| fate.executed.len() > 1 || fate.counted > 1);

@@ -1,4 +1,4 @@
-//! L1, where the operators have their stake, and the way from there to their power on the target chain.
+//! L1, where the operators have their stake, and its conversion into voting power on the target chain.
 //!
 //! EigenLayer's contracts are stand-ins. The devnet moves the stake, and the operators certify the powers that follow.
 
@@ -30,20 +30,20 @@ use crate::bindings::avs_directory::DevnetAVSDirectory;
 use crate::bindings::delegation_manager::DevnetDelegationManager;
 use crate::bindings::strategy::DevnetStrategy;
 use crate::bindings::token::DemoToken;
-use crate::convictions::{self, Court};
-use crate::l1::{ETHER, GOVERNANCE, PATIENCE, connect, deploy, fund, hand_in, mined, send, time};
+use crate::convictions::{self, SlashingContracts};
+use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, connect, deploy, fund, mined, send, submit, time};
 use crate::process::Children;
 use crate::rewards::Treasury;
 use crate::setup::Network;
 use crate::setup::operators::{Conduct, Operator, POWER, words};
 use crate::stakers::StakerFund;
-use crate::transactions::{Row, Sender};
+use crate::transactions::{Sender, TxGroup};
 
 /// L1's EIP-155 id, and its name among the child processes.
 const CHAIN_ID: u64 = 31_336;
 const NAME: &str = "anvil-l1";
-/// Pause between two looks at a chain.
-const LOOK: Duration = Duration::from_millis(100);
+/// Interval between polls of a chain.
+const POLL: Duration = Duration::from_millis(100);
 
 /// L1 with the operators' stake.
 #[derive(Clone, Debug)]
@@ -54,11 +54,11 @@ pub struct Restaking {
     delegation: Address,
     allocations: Address,
     strategy: Address,
-    /// What the strategy holds.
+    /// The strategy's underlying token.
     token: Address,
     target: Chain,
     obls: Address,
-    court: Court,
+    court: SlashingContracts,
     /// `None` if operators are not paid for their work.
     treasury: Option<Treasury>,
     /// `None` if stakers are not paid for it.
@@ -68,11 +68,11 @@ pub struct Restaking {
     synced_seconds: Arc<AtomicU64>,
 }
 
-/// Who is paid for the operators' work.
+/// The parties that are paid for the operators' work.
 #[derive(Clone, Copy, Debug)]
 pub struct Pays {
     pub operators: bool,
-    /// On L1, for what operators are paid.
+    /// Stakers are paid on L1, in proportion to the operators' earnings.
     pub stakers: bool,
 }
 
@@ -95,13 +95,13 @@ pub struct OperatorStake {
     pub earned_wei: u64,
     /// Tokens that L1 gave EigenLayer for its stakers: a unit for each wei.
     pub stakers_earned: u64,
-    /// Taken by L1, because others proved a fault.
+    /// Slashed by L1 for a proven fault.
     pub slashed_wei: u64,
 }
 
 impl Restaking {
     /// Starts L1, registers the operators there with equal stake, and makes stake the target chain's only source of
-    /// power. Who is paid, is paid for what operators certify that they earned. Stake that leaves can be slashed for
+    /// power. Payments follow the earnings that operators certify. Withdrawn stake can still be slashed for
     /// `unbonding` blocks.
     ///
     /// # Errors
@@ -119,13 +119,13 @@ impl Restaking {
         let chain = anvil::start_as(children, program, dir, NAME, CHAIN_ID).await?;
         let provider = chain.provider.clone();
         let () = provider.raw_request("anvil_autoImpersonateAccount".into(), [true]).await?;
-        // A block for each transaction, until everything is there.
+        // One block per transaction until the setup is complete.
         let () = provider.raw_request("evm_setAutomine".into(), [true]).await?;
         fund(&provider, GOVERNANCE).await?;
 
         let code = &DevnetDelegationManager::BYTECODE;
         let delegation = deploy(&provider, code, (unbonding,).abi_encode_params()).await?;
-        // As on Ethereum, another slasher waits a quarter longer than stake.
+        // As on Ethereum, a change of slasher takes a quarter longer than unbonding.
         let arguments = (delegation, unbonding, unbonding + unbonding / 4).abi_encode_params();
         let allocations = deploy(&provider, &DevnetAllocationManager::BYTECODE, arguments).await?;
         let call = DevnetDelegationManager::setAllocationManagerCall { allocationManager_: allocations };
@@ -142,8 +142,8 @@ impl Restaking {
         send(&provider, GOVERNANCE, governance, &call).await?;
         let powers = convictions::allow_slashing(&provider, keys, governance).await?;
 
-        // From here on, nobody has a key that gives power on the target chain.
-        let mut row = Row::new(&target);
+        // From here on, no key can grant power on the target chain.
+        let mut row = TxGroup::new(&target);
         let arguments = (obls, Address::ZERO).abi_encode_params();
         let (handler, pending) = owner.deploy("InternalTaskHandler", &InternalTaskHandler::BYTECODE, arguments).await?;
         row.add(pending).await?;
@@ -160,7 +160,7 @@ impl Restaking {
         };
 
         let l1 = connect(CHAIN_ID, &chain)?;
-        let court = Court::open(owner, network, handler, (l1.clone(), governance, allocations)).await?;
+        let court = SlashingContracts::open(owner, network, handler, (l1.clone(), governance, allocations)).await?;
         let operators = network.operators.clone();
         let synced_seconds = Arc::default();
         let restaking = Self {
@@ -192,7 +192,7 @@ impl Restaking {
         let account = operator.controller.address();
         let provider = &self.chain.provider;
         fund(provider, account).await?;
-        // Sends what the operators certify for L1.
+        // This account sends the operators' certified messages to L1.
         fund(provider, operator.signer_address()).await?;
         let key = operator.consensus.public();
         let possession =
@@ -247,7 +247,7 @@ impl Restaking {
         let mut hashes = Vec::new();
         for (operator, ether) in stakes {
             let data = Bytes::from(self.shares(*operator, *ether).abi_encode());
-            hashes.push(hand_in(provider, json!({ "from": operator, "to": self.delegation, "data": data })).await?);
+            hashes.push(submit(provider, json!({ "from": operator, "to": self.delegation, "data": data })).await?);
         }
         let _: serde_json::Value = provider.raw_request("evm_mine".into(), ()).await?;
         self.chain.mine_every(1).await?;
@@ -267,15 +267,15 @@ impl Restaking {
         let rpc = connect(anvil::CHAIN_ID, &self.target)?;
         let set = async || anyhow::Ok(rpc.call(self.obls, &OBLS::currentSetIdCall {}, time(target).await?.0).await?);
         let before = set().await?;
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         let mut finalized = None;
         while set().await? == before {
             if finalized.is_none() {
                 let last = l1.get_block(BlockId::finalized()).await?.context("L1 has no finalized block")?;
                 finalized = if last.header.number >= changed { Some(time(l1).await?.1) } else { None };
             }
-            ensure!(tokio::time::Instant::now() < deadline, "the operators have certified no set within {PATIENCE:?}");
-            tokio::time::sleep(LOOK).await;
+            ensure!(tokio::time::Instant::now() < deadline, "the operators have certified no set within {TIMEOUT:?}");
+            tokio::time::sleep(POLL).await;
         }
         let committed = time(target).await?.1;
         self.synced_seconds.fetch_max(committed.saturating_sub(finalized.unwrap_or(committed)), Ordering::Relaxed);
@@ -317,13 +317,13 @@ impl Restaking {
 }
 
 impl Restaking {
-    /// Waits until those who lie have lost their power, but not for ever: they may not have been elected.
+    /// Waits until lying operators have lost their power, with a timeout: they may never have been elected.
     ///
     /// # Errors
     /// When the target chain does not answer.
     pub async fn judged(&self) -> anyhow::Result<()> {
         let target = connect(anvil::CHAIN_ID, &self.target)?;
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         for liar in self.operators.iter().filter(|operator| operator.conduct == Conduct::Lying) {
             let call = OBLS::operatorOfCall { controller: liar.controller.address() };
             while tokio::time::Instant::now() < deadline {
@@ -331,13 +331,13 @@ impl Restaking {
                 if registered.member.power.is_zero() {
                     break;
                 }
-                tokio::time::sleep(LOOK).await;
+                tokio::time::sleep(POLL).await;
             }
         }
         Ok(())
     }
 
-    /// Reads what the report says about stake, after the operators were paid.
+    /// Reads the report's stake section, after the operators were paid.
     ///
     /// # Errors
     /// When a chain does not answer, or the operators do not certify their earnings.

@@ -1,4 +1,4 @@
-//! Pays the operators of a run: they certify what they earned, and the devnet claims it for them.
+//! Pays the operators of a run: they certify their earnings, and the devnet claims these for them.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,38 +11,38 @@ use ditto_chain::{Batcher, Rpc, SetReader};
 use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::handler::InternalTaskHandler::setRewardsCall;
 use ditto_stake::bindings::treasury::Rewards;
-use ditto_stake::rewards::{Books, Standing, Tree};
+use ditto_stake::rewards::{RewardsReader, Standing, Tree};
 
 use crate::anvil::{self, Chain};
 use crate::setup::Network;
-use crate::transactions::{Row, Sender};
+use crate::transactions::{Sender, TxGroup};
 
-/// Short, so that a run has some. Rates count from the third one on, in which the first slots begin.
+/// Short, so that a run has several epochs. Rates apply from the third one, in which the first slots begin.
 const EPOCH_SECONDS: u32 = 4;
 /// Wei for each executed operation.
 const GWEI: u64 = 1_000_000_000;
 const RATES: (u64, u64, u64) = (1_000 * GWEI, 3_000 * GWEI, 500 * GWEI);
-/// Attesters must be silent in one of so many batches: seldom, because in a small network each vote counts.
+/// Attesters must be silent in one of this many batches: rarely, because in a small network each vote counts.
 const ATTENTION: u16 = 1_024;
 /// Longest wait until the last slots' earnings are certified.
-const PATIENCE: Duration = Duration::from_secs(60);
-const LOOK: Duration = Duration::from_millis(200);
+const TIMEOUT: Duration = Duration::from_secs(60);
+const POLL: Duration = Duration::from_millis(200);
 
-/// The contract that pays, and a reader of what the chain says about it.
+/// The rewards contract, and a reader of its state.
 #[derive(Clone, Debug)]
 pub struct Treasury {
     chain: Chain,
-    books: Books,
+    books: RewardsReader,
 }
 
 impl Treasury {
-    /// Deploys and funds the contract, and names it at the `InternalTaskHandler`.
+    /// Deploys and funds the contract, and registers it with the `InternalTaskHandler`.
     ///
     /// # Errors
     /// Names the step that failed.
     pub async fn start(owner: &mut Sender, network: &Network, handler: Address, rpc: Arc<Rpc>) -> anyhow::Result<Self> {
         let (chain, contracts) = (network.chain.clone(), &network.contracts);
-        let mut row = Row::new(&chain);
+        let mut row = TxGroup::new(&chain);
         let arguments = (owner.address(), handler, contracts.attestation_center, EPOCH_SECONDS, RATES);
         let (rewards, pending) = owner.deploy("Rewards", &Rewards::BYTECODE, arguments.abi_encode_params()).await?;
         row.add(pending).await?;
@@ -71,7 +71,7 @@ impl Treasury {
         };
         let sets = Arc::new(SetReader::new(rpc.clone(), contracts.obls, 0));
         let schedule = network.config.schedule();
-        let books = Books { chain: Batcher::start(rpc, 10), sets, domain, schedule, rewards };
+        let books = RewardsReader { chain: Batcher::start(rpc, 10), sets, domain, schedule, rewards };
         Ok(Self { chain, books })
     }
 
@@ -81,14 +81,14 @@ impl Treasury {
         (anvil::CHAIN_ID, self.books.rewards)
     }
 
-    /// Waits until the operators have certified everything up to `now`, has everybody paid, and returns what these accounts
-    /// earned, in wei.
+    /// Waits until the operators have certified everything up to `now`, claims all rewards, and returns the earnings of
+    /// these accounts, in wei.
     ///
     /// # Errors
     /// When the operators do not certify it, or the contract refuses a claim.
     pub async fn pay_out(&self, now: u64, accounts: &[Address]) -> anyhow::Result<Vec<u64>> {
         let running = self.books.epochs().await?.at(now);
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         let sums = loop {
             let Standing { epoch, sums, .. } = self.books.standing().await?;
             if epoch >= running {
@@ -98,13 +98,13 @@ impl Treasury {
                 tokio::time::Instant::now() < deadline,
                 "the operators have certified their earnings up to epoch {epoch} only, and epoch {running} is long over"
             );
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL).await;
         };
         let list = sums.list();
         let tree = Tree::new(&list);
-        // Anybody may do this.
+        // Claiming is permissionless.
         let mut sender = Sender::funded(&self.chain, PrivateKeySigner::random()).await?;
-        let mut row = Row::new(&self.chain);
+        let mut row = TxGroup::new(&self.chain);
         for (index, earned) in list.iter().enumerate() {
             let claim = Rewards::claimCall { earned: (*earned).into(), proof: tree.proof(index) }.abi_encode();
             let what = format!("claim what {} earned", earned.account);

@@ -24,27 +24,27 @@ use crate::targets::Targets;
 use crate::transactions::Sender;
 use crate::vaults::watch::VaultsWatch;
 use crate::watch::Watch;
-use crate::{anvil, author, delegator, directory, faults, newcomer, nodes, setup, summary, vaults};
+use crate::{anvil, author, delegator, directory, faults, new_operator, nodes, setup, summary, vaults};
 
-/// Seconds between the first counted slot's pin and the decision when that is: time to publish the workflows, and for the
-/// operators to see them.
+/// Seconds from choosing the first counted slot to its pin: time to publish the workflows, and for the operators to
+/// see them.
 const LEAD_SECONDS: u64 = 4;
-/// A block, and so a second, takes one publication for so much of its gas: some are waited for before others.
+/// Block gas to allow for each publication. Includes a margin, because some are awaited before others are sent.
 const GAS_PER_PUBLISHED: u64 = 2_400_000;
 /// Anvil and the operators handle no more publications in a second, however large blocks are.
 const MOST_PUBLISHED_PER_SECOND: u64 = 80;
 
-/// Most slots to wait for the turn of an operator that lies: one of four is elected in so many, but for one run in a thousand.
-const SLOTS_TO_A_TURN: u64 = 24;
+/// Most slots to wait for a lying operator's election. With four operators, this fails in one run of a thousand.
+const MAX_SLOTS_TO_ELECTION: u64 = 24;
 
-/// What a network came to.
+/// The result of running a network.
 #[derive(Clone, Debug)]
 pub enum Outcome {
     /// It was only set up.
     SetUp,
     /// It made its counted slots.
     Report(Box<Report>),
-    /// Its workflows became more, step by step.
+    /// Its number of workflows grew step by step.
     Grown(Vec<Step>),
 }
 
@@ -57,7 +57,7 @@ impl Outcome {
 /// Runs the devnet; `true` when every due occurrence was executed exactly once.
 ///
 /// # Errors
-/// When the network could not be brought up or watched, with what to look at.
+/// When the network could not be started or observed. The error names the logs to check.
 pub async fn run(options: Options) -> anyhow::Result<bool> {
     Ok(network(&options).await?.ok())
 }
@@ -65,14 +65,14 @@ pub async fn run(options: Options) -> anyhow::Result<bool> {
 /// Runs one network from beginning to end.
 ///
 /// # Errors
-/// When it could not be brought up or watched, with what to look at.
+/// When it could not be started or observed. The error names the logs to check.
 pub async fn network(options: &Options) -> anyhow::Result<Outcome> {
     let (dir, keep_dir) = directory::prepare(options)?;
     let mut children = Children::default();
     if options.chain_first {
         children.give_way("operator");
     }
-    // What the run came to, for when it is interrupted afterwards.
+    // The run's result, kept in case the run is interrupted afterwards.
     let reported = RefCell::new(None);
     let outcome = tokio::select! {
         outcome = drive(options, &dir, &mut children, &reported) => outcome,
@@ -96,7 +96,7 @@ async fn drive(
     children: &mut Children,
     reported: &RefCell<Option<Outcome>>,
 ) -> anyhow::Result<Outcome> {
-    let say = Narrator { quiet: options.quiet, began: Instant::now() };
+    let say = Progress { quiet: options.quiet, began: Instant::now() };
     let chain = anvil::start(children, options.anvil.as_deref(), dir).await?;
     chain.set_block_gas(options.block_gas).await?;
     say.step(&format!("chain {} answers at {}", anvil::CHAIN_ID, chain.url));
@@ -110,7 +110,7 @@ async fn drive(
         let governance = Seed::new(&options.seed).ecdsa(Role::Governance, 0)?;
         let mut governance = Sender::funded(&network.chain, governance).await?;
         let reports = options.move_stake_at.is_some() || options.byzantine > 0;
-        // Only a run that shows operators' whole life has L1 pay stakers, too: it keeps their nodes busy.
+        // L1 pays stakers only in a run that covers the operators' whole life cycle, because it loads their nodes.
         let pays = Pays { operators: reports, stakers: options.move_stake_at.is_some() && options.byzantine > 0 };
         let (program, unbonding) = (options.anvil.as_deref(), options.unbonding_blocks);
         let started = Restaking::start(children, program, dir, &mut governance, &network, pays, unbonding).await?;
@@ -147,7 +147,7 @@ async fn drive(
     say.step(&format!("1 aggregator and {operators} operators are ready, each a process of its own"));
 
     // Only now: from their publication on workflows are due, and every slot counts.
-    let window = with_a_liars_turn(&network, window(options, &network)).await?;
+    let window = starting_with_a_liar(&network, window(options, &network)).await?;
     let published = workflows::publish(&mut network, window).await?;
     say.step(&format!("{} workflows published, in operations that the accounts' owners signed", published.len()));
 
@@ -192,7 +192,7 @@ async fn drive(
 /// When it cannot be written.
 pub fn write(options: &Options, report: &impl Serialize) -> anyhow::Result<()> {
     let Some(path) = &options.report else { return Ok(()) };
-    let text = serde_json::to_string_pretty(report).context("the report does not write as JSON")?;
+    let text = serde_json::to_string_pretty(report).context("cannot serialise the report as JSON")?;
     std::fs::write(path, text + "\n").with_context(|| format!("cannot write the report {}", path.display()))
 }
 
@@ -212,9 +212,9 @@ async fn stay(
     }
     println!("  {:<14} {}  (they stay)", "files and logs", dir.display());
     let governance = Seed::new(&options.seed).ecdsa(Role::Governance, 0)?;
-    // Governance gives power only where stake does not.
+    // Governance grants power only if power does not follow stake.
     let governance = (!options.has_stake()).then_some(&governance);
-    println!("\n{}", newcomer::introduce(network, governance, dir)?);
+    println!("\n{}", new_operator::introduce(network, governance, dir)?);
     if let Some(delegating) = delegating {
         println!("\n{delegating}");
     }
@@ -239,13 +239,13 @@ fn window(options: &Options, network: &Network) -> Window {
     Window { first, slots, open_ended: options.keep, growth }
 }
 
-/// Lets the counted slots begin with one for which somebody who lies is elected, so that its punishment is seen in a short run.
-async fn with_a_liars_turn(network: &Network, window: Window) -> anyhow::Result<Window> {
+/// Starts the counted slots at one for which a liar is elected, so that a short run includes its punishment.
+async fn starting_with_a_liar(network: &Network, window: Window) -> anyhow::Result<Window> {
     let lies = |name: &String| network.operators.iter().any(|one| one.conduct == Conduct::Lying && one.name() == *name);
     if network.stake.is_none() || !network.operators.iter().any(|one| one.conduct == Conduct::Lying) {
         return Ok(window);
     }
-    for first in window.first..window.first + SLOTS_TO_A_TURN {
+    for first in window.first..window.first + MAX_SLOTS_TO_ELECTION {
         if faults::performers(network, first).await?.first().is_some_and(lies) {
             return Ok(Window { first, ..window });
         }
@@ -266,13 +266,13 @@ async fn interrupted() {
     }
 }
 
-/// Says what happens, with the seconds since the start.
-struct Narrator {
+/// Prints progress, with the seconds since the start.
+struct Progress {
     quiet: bool,
     began: Instant,
 }
 
-impl Narrator {
+impl Progress {
     fn step(&self, text: &str) {
         if !self.quiet {
             println!("{:6.1} s  {text}", self.began.elapsed().as_secs_f64());

@@ -1,4 +1,4 @@
-//! Governance on L1 pays stakers for what their operators earn on the target chain, through a stand-in for EigenLayer.
+//! Governance on L1 pays stakers for their operators' earnings on the target chain, through a mock of EigenLayer.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,14 +17,14 @@ use ditto_stake::stakers::StakerPay;
 
 use crate::bindings::rewards_coordinator::DevnetRewardsCoordinator;
 use crate::bindings::token::DemoToken;
-use crate::l1::{ETHER, GOVERNANCE, PATIENCE, deploy, send, time};
+use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, deploy, send, time};
 
 /// Short, so that a run has some payments. EigenLayer's last a week.
 const INTERVAL_SECONDS: u32 = 20;
-/// Pause between two looks at L1.
-const LOOK: Duration = Duration::from_millis(200);
+/// Interval between polls of L1.
+const POLL: Duration = Duration::from_millis(200);
 
-/// Where the tokens for stakers go.
+/// The payment of stakers on L1.
 #[derive(Clone, Copy, Debug)]
 pub struct StakerFund {
     governance: Address,
@@ -32,7 +32,7 @@ pub struct StakerFund {
 }
 
 impl StakerFund {
-    /// Has governance pay a unit of a token for each wei that operators earn.
+    /// Makes governance pay one token unit for each wei that operators earn.
     ///
     /// # Errors
     /// When L1 refuses a transaction.
@@ -61,14 +61,14 @@ impl StakerFund {
     /// operator's stakers.
     ///
     /// # Errors
-    /// When the operators do not have L1 do it, or a chain does not answer.
+    /// When the operators do not trigger the payment, or a chain does not respond.
     pub async fn paid(
         &self,
         (provider, l1): (&DynProvider, &Arc<Rpc>),
         rewards: (u64, Address),
         now: u64,
     ) -> anyhow::Result<BTreeMap<Address, u64>> {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         loop {
             let block = time(provider).await?.0;
             let pay = StakerPay::find(l1, self.governance, block, rewards).await?.context("L1 pays no stakers")?;
@@ -77,7 +77,7 @@ impl StakerFund {
                 break;
             }
             ensure!(tokio::time::Instant::now() < deadline, "L1 has paid no stakers since {due}, and it is {now}");
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL).await;
         }
         let event = DevnetRewardsCoordinator::OperatorDirectedOperatorSetRewardsSubmissionCreated::SIGNATURE_HASH;
         let filter = Filter::new().address(self.coordinator).event_signature(event).from_block(0);

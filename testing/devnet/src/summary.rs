@@ -1,4 +1,4 @@
-//! The summary for people: every number with its meaning.
+//! The human-readable summary: every number with its meaning.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -14,7 +14,7 @@ const STAGES: usize = 8;
 #[must_use]
 pub fn table(report: &Report) -> String {
     let mut table = Table::default();
-    table.section("What had to happen, and did");
+    table.section("Due and executed");
     table.row("due", report.due_expected, "occurrences (a workflow in a slot) that had to execute");
     table.row("executed", report.executed, "seen in the EntryPoint's events and counted by the target contract");
     table.row("executed twice", report.executed_twice, "must be 0: an occurrence executes at most once, ever");
@@ -38,12 +38,12 @@ pub fn table(report: &Report) -> String {
         }
     }
 
-    table.section("How it went");
+    table.section("Pipeline");
     table.row("simulated", report.simulated, "sandboxed runs of the published TypeScript, on one operator");
     table.row("proposed", report.proposed, "operations that elected performers put forward");
     table.row("approved", report.approved, "operations that more than 2/3 of the voting power signed for");
     table.row("rejected", report.rejected, "operations that at least 1/3 of the voting power refused");
-    table.row("expired", report.expired, "operations that nobody decided about in time; they are tried again");
+    table.row("expired", report.expired, "operations without a quorum in time; they are tried again");
     if report.superseded > 0 {
         table.row("superseded", report.superseded, "operations whose occurrence another operation executed first");
     }
@@ -52,7 +52,7 @@ pub fn table(report: &Report) -> String {
         table.row("unexpected", report.unexpected, "operations of our accounts that were not due");
     }
 
-    table.section("How fast");
+    table.section("Latency");
     table.row("due to executed", percentiles(report.latency_ms.due_to_executed), "from the slot's start to its block");
     table.row(
         "proposed to quorum",
@@ -62,7 +62,7 @@ pub fn table(report: &Report) -> String {
 
     time(&mut table, &report.time);
     if let Some(load) = &report.load {
-        table.section("What it takes while workflows are due");
+        table.section("Resource usage while workflows are due");
         table.row(
             "executed in a slot",
             format!("{:.0}", load.executed_per_slot),
@@ -80,7 +80,7 @@ pub fn table(report: &Report) -> String {
     }
 
     let gas = &report.gas;
-    table.section("What it costs, in gas per operation");
+    table.section("Cost, in gas per operation");
     table.row("in all", thousands(gas.per_operation), "the whole transaction, the workflow's own calls included");
     table.row("verification", thousands(gas.verification_per_operation), "checking the operators' certificate");
     let batch = format!("verification in the largest batch, of {} operations", gas.largest_batch.operations);
@@ -98,7 +98,7 @@ pub fn table(report: &Report) -> String {
             table.row(part, thousands(*gas), "");
         }
     }
-    table.section("Who paid, and who got it, in gwei");
+    table.section("Payments and income, in gwei");
     let money = &report.money;
     let wei = |amount: i64| signed(amount as f64);
     table.row("accounts", wei(money.accounts), "for their operations, from their deposits");
@@ -128,11 +128,7 @@ pub fn table(report: &Report) -> String {
         let gwei =
             |wei: fn(&OperatorStake) -> u64| stake.operators.iter().map(|one| wei(one) / 1_000_000_000).sum::<u64>();
         table.row("earned", gwei(|one| one.earned_wei), "gwei that operators certified for their work, and were paid");
-        table.row(
-            "stakers",
-            gwei(|one| one.stakers_earned),
-            "that L1 paid for the same work to those whose stake it is",
-        );
+        table.row("stakers", gwei(|one| one.stakers_earned), "that L1 paid to stakers for the same work");
         table.row("slashed", gwei(|one| one.slashed_wei), "gwei that L1 took from operators whose fault others proved");
         table.row("honest slashed", stake.honest_slashed, "must be 0: honest operators among them");
     }
@@ -174,7 +170,7 @@ pub fn table(report: &Report) -> String {
 fn time(table: &mut Table, time: &Time) {
     let seconds = |seconds: f64| format!("{seconds:.1} s");
     table.section("Where the time goes");
-    table.row("processors", seconds(time.processor_seconds), "what this machine's had, all together");
+    table.row("processors", seconds(time.processor_seconds), "available on this machine, in total");
     let mut used: BTreeMap<&str, f64> = BTreeMap::new();
     for (name, seconds) in &time.by_process {
         let name = if name.starts_with("operator-") { "operators" } else { name.as_str() };
@@ -232,7 +228,7 @@ fn thousands(gas: f64) -> String {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn thousands_are_parted() {
+    fn thousands_are_separated() {
         let parted = [0.0, 999.4, 1_000.0, 1_234_567.0].map(super::thousands);
         assert_eq!(parted, ["0", "999", "1,000", "1,234,567"]);
     }

@@ -47,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_file_names_every_node_under_its_job_and_goes_with_the_network() {
+    fn the_file_lists_every_node_by_job_and_is_removed_on_drop() {
         let node =
             |port| Node { name: "n".into(), http: format!("http://127.0.0.1:{port}"), authors: None, byzantine: false };
         let nodes = Nodes { aggregator: node(1), standby: Some(node(2)), operators: vec![node(3), node(4)] };

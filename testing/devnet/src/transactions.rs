@@ -1,4 +1,4 @@
-//! Sends the setup's transactions in groups ([`Row`]), with locally counted nonces, so that many share a block.
+//! Sends the setup's transactions in groups ([`TxGroup`]), with locally counted nonces, so that many share a block.
 //! Each has a name for error messages.
 
 use std::time::Duration;
@@ -22,8 +22,8 @@ const PRIORITY_FEE: u128 = 1_000_000_000;
 pub(crate) const LARGEST_GAS: u64 = 15_000_000;
 /// Initial funds of a setup account: enough for everything, including deposits.
 const FUNDS: u128 = 1_000_000 * 10_u128.pow(18);
-/// Longest wait for the next transaction of a row.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// Timeout for the next transaction of a group.
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug)]
 pub struct Sender {
@@ -44,15 +44,15 @@ pub struct Pending {
 /// A group of transactions in flight, which certainly fits one block. Anvil drops transactions that do not fit,
 /// together with all later ones of the same account.
 #[derive(Debug)]
-pub struct Row {
+pub struct TxGroup {
     chain: Chain,
     open: Vec<Pending>,
-    /// The gas that the open ones leave of a block.
+    /// The block gas that the pending transactions leave.
     room: u64,
     receipts: Vec<TransactionReceipt>,
 }
 
-impl Row {
+impl TxGroup {
     #[must_use]
     pub fn new(chain: &Chain) -> Self {
         Self { chain: chain.clone(), open: Vec::new(), room: 0, receipts: Vec::new() }
@@ -95,7 +95,7 @@ impl Sender {
     pub async fn funded(chain: &Chain, key: PrivateKeySigner) -> anyhow::Result<Self> {
         let address = key.address();
         fund(chain, address).await?;
-        let nonce = chain.provider.get_transaction_count(address).await.context("the chain gives no nonce")?;
+        let nonce = chain.provider.get_transaction_count(address).await.context("cannot fetch the nonce")?;
         Ok(Self { provider: chain.provider.clone(), wallet: key.into(), address, nonce })
     }
 
@@ -160,7 +160,7 @@ impl Sender {
             .provider
             .send_raw_transaction(&transaction.encoded_2718())
             .await
-            .with_context(|| format!("the chain does not take: {what}"))?;
+            .with_context(|| format!("the chain rejected: {what}"))?;
         self.nonce += 1;
         Ok(Pending { what, hash: *sent.tx_hash(), gas })
     }
@@ -183,12 +183,12 @@ async fn confirm(chain: &Chain, pending: &[Pending]) -> anyhow::Result<Vec<Trans
     let mut receipts = Vec::with_capacity(pending.len());
     for transaction in pending {
         let what = &transaction.what;
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         let receipt = loop {
             match chain.provider.get_transaction_receipt(transaction.hash).await {
                 Ok(Some(receipt)) => break receipt,
                 Ok(None) if tokio::time::Instant::now() < deadline => {}
-                Ok(None) => bail!("no block took within {PATIENCE:?}: {what}"),
+                Ok(None) => bail!("not mined within {TIMEOUT:?}: {what}"),
                 Err(error) => return Err(error).with_context(|| format!("no receipt: {what}")),
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
@@ -223,3 +223,7 @@ async fn reason(chain: &Chain, hash: B256) -> String {
 pub fn u64_of(number: U256) -> u64 {
     number.saturating_to()
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::TxGroup as Row;

@@ -78,7 +78,7 @@ impl Trigger {
         Self::Interval { every, phase: turn % every }
     }
 
-    /// Whether it is an interval with a turn in this slot.
+    /// Whether it is an interval that is due in this slot.
     #[must_use]
     pub fn has_turn_in(&self, slot: Slot) -> bool {
         matches!(self, Self::Interval { every, phase } if slot % every == *phase)
@@ -119,7 +119,7 @@ impl Trigger {
                 let cron = Cron::from_str(text).with_context(|| format!("{text:?} is no schedule"))?;
                 let start = instant(pins.schedule.start_seconds(slot))?;
                 let end = instant(pins.schedule.start_seconds(slot + 1))?;
-                let next = cron.find_next_occurrence(&start, true).context("the schedule names no time to come")?;
+                let next = cron.find_next_occurrence(&start, true).context("the schedule has no future due time")?;
                 Ok(next < end)
             }
         }
@@ -168,7 +168,7 @@ fn condition(signal: Address, least: u64) -> WorkflowRegistry::Trigger {
 }
 
 fn instant(seconds: u64) -> anyhow::Result<DateTime<Utc>> {
-    DateTime::from_timestamp(seconds.cast_signed(), 0).context("the slot is not of this calendar")
+    DateTime::from_timestamp(seconds.cast_signed(), 0).context("the slot's time is out of range")
 }
 
 #[cfg(test)]
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn a_signal_is_due_in_the_slot_before_whose_pin_it_was_given() {
+    fn a_signal_is_due_in_the_first_slot_whose_pin_includes_it() {
         let pins = Pins { schedule: SlotSchedule { genesis_seconds: 100, slot_seconds: 2 }, lag_seconds: 1 };
         // Slot 5 starts at 110 and is pinned at 109; the previous slot is pinned at 107.
         let signals = [107, 108, 109, 110].into_iter().zip(1..).map(|(seconds, count)| Signal { seconds, count });

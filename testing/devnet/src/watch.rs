@@ -10,16 +10,16 @@ use tokio::task::{JoinHandle, JoinSet};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use crate::audit::Audit;
-use crate::deaths::Deaths;
 use crate::keys::{Role, Seed};
-use crate::money::{Balance, Books, OPERATORS, Party};
+use crate::kills::KillSchedule;
+use crate::money::{Balance, BalanceTracker, OPERATORS, Party};
 use crate::nodes::{AGGREGATOR, Nodes, STANDBY};
 use crate::observe::chain::{self, ChainWatch};
 use crate::observe::ledger::Ledger;
 use crate::observe::load::LoadWatch;
 use crate::observe::scrape::Scraper;
 use crate::observe::slots::SlotLine;
-use crate::observe::time::{Clocked, Time};
+use crate::observe::time::{CpuSnapshot, Time};
 use crate::observe::{Shared, lock};
 use crate::options::Options;
 use crate::process::Children;
@@ -33,7 +33,7 @@ use crate::vaults::watch::{VaultsReport, VaultsWatch};
 use crate::{audit, blocks, faults, gas, signals, stake};
 
 /// Pause between two checks of the processes.
-const LOOK: Duration = Duration::from_millis(250);
+const POLL: Duration = Duration::from_millis(250);
 /// How long before its slot the elected operator is killed: late enough that it has started to prepare.
 const KILL_BEFORE_MS: u64 = 100;
 /// Number of slots after which an incomplete slot is printed.
@@ -68,10 +68,10 @@ pub struct Watch<'a> {
     /// The last slot whose performers were compared with a killed executor.
     asked: Slot,
     kill: Option<Kill>,
-    deaths: Deaths,
+    kill_schedule: KillSchedule,
     time: Time,
     load: LoadWatch,
-    books: Option<Books>,
+    books: Option<BalanceTracker>,
     /// The operators' stake on L1, if it is to move.
     restaking: Option<Restaking>,
     /// The vaults' payments, if there are vaults.
@@ -122,7 +122,7 @@ impl<'a> Watch<'a> {
             shown,
             asked: 0,
             kill: None,
-            deaths: Deaths::planned(seed, *kill_aggregator, from, to, lost_at),
+            kill_schedule: KillSchedule::planned(seed, *kill_aggregator, from, to, lost_at),
             time: Time::default(),
             load: LoadWatch::default(),
             books: None,
@@ -133,7 +133,7 @@ impl<'a> Watch<'a> {
         })
     }
 
-    /// Lets stake move on L1, if the options say so.
+    /// Moves stake on L1, if the options request it.
     #[must_use]
     pub fn with_stake(self, restaking: Option<Restaking>) -> Self {
         Self { restaking, ..self }
@@ -159,11 +159,11 @@ impl<'a> Watch<'a> {
         let last_attempt = self.window.last() + rules.attempt_every() * rules.attempts.saturating_sub(1);
         let rest_ms = self.options.rest_at.map_or(0, |_| self.options.rest_seconds * 1_000);
         let deadline = start_ms(last_attempt + rules.validity_slots + 1) + rest_ms;
-        let (mut settled_at, began) = (None, Clocked::now(children));
+        let (mut settled_at, began) = (None, CpuSnapshot::now(children));
         self.say(&format!("\n{}", SlotLine::head()));
         loop {
             self.strike(children).await;
-            if let Some(said) = self.deaths.strike(children, SystemClock.now_ms())? {
+            if let Some(said) = self.kill_schedule.strike(children, SystemClock.now_ms())? {
                 self.say(&format!("{:>10} {said}", ""));
             }
             let vaults_wait = match &mut self.vaults {
@@ -178,7 +178,7 @@ impl<'a> Watch<'a> {
             self.check(children).await?;
             self.scraper.scrape(self.nodes).await;
             let now = SystemClock.now_ms();
-            self.note_turn_of_dead(schedule.slot_at_ms(now).unwrap_or_default()).await?;
+            self.note_election_of_killed(schedule.slot_at_ms(now).unwrap_or_default()).await?;
             self.show(now);
             // Operators may do the last slot's work before it begins.
             if (start_ms(self.window.first)..start_ms(self.window.last())).contains(&now) {
@@ -201,7 +201,7 @@ impl<'a> Watch<'a> {
             // Growing workflows end with their last step, which is judged later.
             let over = self.ramp.is_none()
                 && now >= start_ms(self.window.last() + 1)
-                && self.deaths.next_ms().is_none()
+                && self.kill_schedule.next_ms().is_none()
                 && !vaults_wait;
             if over && (now >= deadline || settle.is_some_and(|settle| now >= settle)) {
                 self.show(u64::MAX);
@@ -210,12 +210,12 @@ impl<'a> Watch<'a> {
                 return Ok(());
             }
             let strikes =
-                self.deaths.next_ms().map(|at| Duration::from_millis(at.saturating_sub(SystemClock.now_ms())));
-            tokio::time::sleep(strikes.map_or(LOOK, |strikes| LOOK.min(strikes))).await;
+                self.kill_schedule.next_ms().map(|at| Duration::from_millis(at.saturating_sub(SystemClock.now_ms())));
+            tokio::time::sleep(strikes.map_or(POLL, |strikes| POLL.min(strikes))).await;
         }
     }
 
-    /// What the network did with growing numbers of workflows, if they grew.
+    /// The results of each step, if the number of workflows grew.
     #[must_use]
     pub fn steps(&mut self) -> Option<Vec<Step>> {
         self.ramp.take().map(Ramp::into_steps)
@@ -233,17 +233,23 @@ impl<'a> Watch<'a> {
         }
         if let Some(index) = self.options.rest_at {
             let length = Duration::from_secs(self.options.rest_seconds);
-            self.acting.spawn(blocks::rest(chain.clone(), clock, self.window.first + index, length, stop.clone()));
+            self.acting.spawn(blocks::pause_chain(
+                chain.clone(),
+                clock,
+                self.window.first + index,
+                length,
+                stop.clone(),
+            ));
         }
         if self.options.late_blocks {
             self.acting.spawn(blocks::come_late(chain.clone(), self.options.seed.clone(), stop.clone()));
         }
-        self.books = Some(self.open_books().await?);
+        self.books = Some(self.track_balances().await?);
         Ok(())
     }
 
-    /// Reads the initial balances of everybody who sends transactions during the slots.
-    async fn open_books(&self) -> anyhow::Result<Books> {
+    /// Reads the initial balances of all accounts that send transactions during the slots.
+    async fn track_balances(&self) -> anyhow::Result<BalanceTracker> {
         let (network, seed) = (self.network, Seed::new(&self.options.seed));
         let mut parties = vec![Party::new(AGGREGATOR, network.submitter.address())];
         parties.extend(network.operators.iter().map(|operator| Party::new(OPERATORS, operator.signer_address())));
@@ -254,7 +260,7 @@ impl<'a> Watch<'a> {
             parties.extend(vaults.parties());
         }
         let (provider, entry_point) = (network.chain.provider.clone(), network.contracts.entry_point);
-        Books::open(provider, entry_point, network.demo.token, parties).await
+        BalanceTracker::open(provider, entry_point, network.demo.token, parties).await
     }
 
     /// Reads the final data, and builds the report.
@@ -297,13 +303,14 @@ impl<'a> Watch<'a> {
     async fn planned_kill(&self) -> anyhow::Result<Option<Kill>> {
         let Some(index) = self.options.kill_elected_at else { return Ok(None) };
         let slot = self.window.first + index;
-        let performers = faults::performers(self.network, slot).await.context("cannot tell who is elected")?;
+        let performers =
+            faults::performers(self.network, slot).await.context("cannot determine the elected performer")?;
         let at_ms = self.network.config.schedule().start_seconds(slot) * 1_000 - KILL_BEFORE_MS;
         Ok(Some(Kill { slot, performers, at_ms, done: false }))
     }
 
-    /// Notes the first slot for which an operator is elected that was killed as an executor.
-    async fn note_turn_of_dead(&mut self, slot: Slot) -> anyhow::Result<()> {
+    /// Records the first slot that elects an operator which was killed as an executor.
+    async fn note_election_of_killed(&mut self, slot: Slot) -> anyhow::Result<()> {
         let Some(vaults) = self.vaults.as_ref().filter(|vaults| self.kill.is_none() && vaults.has_killed_any()) else {
             return Ok(());
         };
@@ -325,7 +332,7 @@ impl<'a> Watch<'a> {
 
     /// Kills at the planned time, and waits for it if it is before the next check.
     async fn strike(&mut self, children: &mut Children) {
-        let before_ms = u64::try_from(2 * LOOK.as_millis()).unwrap_or_default() + 500;
+        let before_ms = u64::try_from(2 * POLL.as_millis()).unwrap_or_default() + 500;
         let now = SystemClock.now_ms();
         let Some(kill) = self.kill.as_mut().filter(|kill| !kill.done && now + before_ms >= kill.at_ms) else { return };
         let Some(elected) = kill.performers.first() else { return };
@@ -351,7 +358,8 @@ impl<'a> Watch<'a> {
         }
         let [aggregator, standby] = [AGGREGATOR, STANDBY].map(|name| dir.join(format!("{name}.toml")));
         let standby = self.nodes.standby.as_ref().map(|_| standby.as_path());
-        let mut audit = audit::read(&bin_dir.join("ditto-aggregator"), &aggregator, standby, self.deaths.kills())?;
+        let mut audit =
+            audit::read(&bin_dir.join("ditto-aggregator"), &aggregator, standby, self.kill_schedule.kills())?;
         for node in self.nodes.standby.iter().chain(&self.nodes.operators) {
             let heard = self.scraper.of(&node.name);
             let outcomes = heard.map(|h| h.metrics.by_label("ditto_aggregator_submissions_total", "outcome"));
@@ -378,7 +386,7 @@ impl<'a> Watch<'a> {
     async fn check(&mut self, children: &mut Children) -> anyhow::Result<()> {
         let nodes = self.nodes.all().map(|node| node.name.as_str());
         let killed = self.kill.as_ref().filter(|kill| kill.done).and_then(|kill| kill.performers.first());
-        let aggregator_is_down = self.deaths.is_down();
+        let aggregator_is_down = self.kill_schedule.is_down();
         let alive = nodes
             .filter(|name| killed.is_none_or(|killed| killed != name))
             .filter(|name| !(aggregator_is_down && *name == AGGREGATOR))
@@ -388,7 +396,7 @@ impl<'a> Watch<'a> {
             (&mut self.following).await.context("the watch of the chain ended")??;
         }
         while let Some(acted) = self.acting.try_join_next() {
-            acted.context("what the devnet does to the chain ended")??;
+            acted.context("a task that acts on the chain ended")??;
         }
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! The parts of the sandbox's child that process strangers' text.
+//! The parts of the sandbox's child that process untrusted text.
 #[path = "../../../crates/sandbox/src/engine/abi/mod.rs"]
 pub mod abi;
 #[path = "../../../crates/sandbox/src/engine/nesting.rs"]

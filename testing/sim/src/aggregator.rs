@@ -20,10 +20,10 @@ use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
 use crate::endpoint::Endpoint;
-use crate::net::Line;
+use crate::net::Connection;
 
 /// The arguments of an aggregator.
-pub struct Begins {
+pub struct StartArgs {
     /// The node's number.
     pub node: usize,
     /// Its directory.
@@ -67,11 +67,11 @@ impl Aggregator {
 ///
 /// # Errors
 /// As the product reports them.
-pub async fn start(begins: Begins) -> anyhow::Result<Aggregator> {
-    let Begins { node, directory, network, chain, contracts, domain, tuning, signer, events, peer, peers } = begins;
+pub async fn start(args: StartArgs) -> anyhow::Result<Aggregator> {
+    let StartArgs { node, directory, network, chain, contracts, domain, tuning, signer, events, peer, peers } = args;
     std::fs::create_dir_all(&directory)?;
     let clock = SlotClock::new(network.schedule(), Arc::new(SystemClock));
-    let (around, line) = (CancellationToken::new(), Arc::new(Line { node }));
+    let (around, line) = (CancellationToken::new(), Arc::new(Connection { node }));
     let endpoint = Endpoint { node, chain: network.target_chain };
     let rpc = Arc::new(Rpc::playing(network.target_chain, &chain, Arc::new(endpoint))?);
     let heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), around.clone());

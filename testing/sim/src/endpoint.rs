@@ -40,7 +40,7 @@ impl Played for Endpoint {
 impl World {
     /// Passes a request to a node's endpoint, and returns the answer.
     fn ask(&mut self, Endpoint { node: from, chain }: Endpoint, body: String, answer: oneshot::Sender<Answer>) {
-        if self.random.happens(self.weather.silence) {
+        if self.random.happens(self.link_quality.silence) {
             self.after(60_000 * MS, move |_| drop(answer));
             return;
         }
@@ -54,7 +54,7 @@ impl World {
             let view = world.nodes[from].view;
             let Some(asked) = world.chain_of(chain) else { return };
             let said = asked.answer(view, &body);
-            world.witness.answered(from, &body, &said);
+            world.checker.answered(from, &body, &said);
             let back = MS * world.random.within(1, 4);
             world.after(back, move |world| {
                 // The node may have stopped waiting.

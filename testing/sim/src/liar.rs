@@ -22,7 +22,7 @@ pub enum Lie {
     Forged,
     /// It proposes operations that no run has produced.
     Invented,
-    /// The same, and not the others: all that it proposes is wrong.
+    /// The same, without the correct operations: all its proposals are wrong.
     Wrong,
     /// It sends nothing.
     Silent,
@@ -48,7 +48,7 @@ type Batches = BTreeMap<BatchId, ProposedBatch>;
 impl Liar {
     /// The messages that it sends instead of an honest one. `batches` are the proposed ones.
     #[must_use]
-    pub fn says(&self, topic: Topic, bytes: Vec<u8>, batches: &Batches) -> Vec<Vec<u8>> {
+    pub fn outgoing(&self, topic: Topic, bytes: Vec<u8>, batches: &Batches) -> Vec<Vec<u8>> {
         match (self.lie, topic) {
             (Lie::Silent, _) => Vec::new(),
             (Lie::Contrary | Lie::Forged | Lie::Dissenting(_), Topic::Votes) => {

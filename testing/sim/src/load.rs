@@ -1,6 +1,6 @@
-//! Overload: the same network with ever more workflows than its machines can carry.
+//! Overload: the same network with increasingly more workflows than its machines can sustain.
 //!
-//! What executes in a slot may not fall when more is due, and every workflow must get its turn.
+//! Executions per slot must not fall when more is due, and no workflow may starve.
 
 use std::collections::BTreeSet;
 use std::process::{Command, ExitCode, Output};
@@ -11,11 +11,12 @@ use crate::chain::Executed;
 use crate::plan::Setting;
 use crate::workflows;
 
-/// The workflows of each run, how many times slower the fourth machine is than the others, and the pin lag in seconds. The first number
-/// is about twice what the machines carry. With the longer lag operators work ahead, and a workflow can execute only in every third slot.
+/// The workflows of each run, how many times slower the fourth machine is, and the pin lag in seconds. The first number
+/// is about twice the machines' capacity. With the longer lag operators work ahead, and a workflow can execute only in
+/// every third slot.
 const RUNS: [(u64, u64, u64); 7] =
     [(240, 1, 1), (600, 1, 1), (1_200, 1, 1), (600, 8, 1), (400, 1, 3), (1_200, 1, 3), (2_400, 1, 3)];
-/// The slots before the count begins, in which the network gets going.
+/// Warm-up slots before the count begins.
 const FIRST: u64 = 4;
 /// The least share of the best rate that every network must reach, in percent; and with a slow machine, because the
 /// next performer proposes later when the slow one is elected.
@@ -24,15 +25,15 @@ const LEAST_PERCENT_SLOW: f64 = 80.0;
 
 /// The result of a run under load.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Carried {
+pub struct Throughput {
     /// Successful operations, by slot.
     pub slots: Vec<usize>,
     /// The workflows that succeeded at least once.
     pub served: usize,
 }
 
-impl Carried {
-    /// Counts what succeeded in the slots from `first` on.
+impl Throughput {
+    /// Counts the successful operations in the slots from `first` on.
     #[must_use]
     pub fn of(executed: &[Executed], first: u64, slots: u64) -> Self {
         let counted = first + FIRST..first + slots;
@@ -63,16 +64,16 @@ pub fn compare(seed: u64) -> anyhow::Result<ExitCode> {
     };
     let runs: Vec<Output> = RUNS.par_iter().map(run).collect::<Result<_, _>>()?;
     let said: Vec<String> = runs.iter().map(|run| String::from_utf8_lossy(&run.stdout).into_owned()).collect();
-    let carried: Vec<(f64, u64)> = said.iter().map(|said| numbers(said).unwrap_or_default()).collect();
+    let throughput: Vec<(f64, u64)> = said.iter().map(|said| numbers(said).unwrap_or_default()).collect();
     // Operators that cannot work ahead are not measured against those that can.
     let best = |lag: u64| {
-        let rates = RUNS.iter().zip(&carried).filter(|((_, _, other), _)| *other <= lag);
+        let rates = RUNS.iter().zip(&throughput).filter(|((_, _, other), _)| *other <= lag);
         rates.map(|(_, (rate, _))| *rate).fold(0.0, f64::max)
     };
     let mut well = best(1) > 0.0;
     println!("workflows  machines  pin lag  due in a slot  done in a slot  served");
     for (((workflows, slower, lag), (rate, served)), (run, said)) in
-        RUNS.iter().zip(&carried).zip(runs.iter().zip(said))
+        RUNS.iter().zip(&throughput).zip(runs.iter().zip(said))
     {
         let machines = if *slower == 1 { "equal".to_owned() } else { format!("one 1/{slower}") };
         println!("{workflows:>9} {machines:>9} {lag:>6} s {:>14.0} {rate:>15.1} {served:>7}", due(*workflows));

@@ -13,9 +13,9 @@ use crate::os::MS;
 
 /// The time that a script's run takes on a processor.
 const SCRIPT: u64 = 20 * MS;
-/// The time that a chain node takes for one tried operation. Each operation is tried three times: with the gas that
-/// its policy allows, with its own limit, and as a whole.
-const TRIAL: u64 = 8 * MS;
+/// The time that a chain node takes for one dry run. Each operation has three: with the gas that its policy allows,
+/// with its own limit, and as a whole.
+const DRY_RUN: u64 = 8 * MS;
 /// The time that it takes for any other request.
 const REQUEST: u64 = MS / 2;
 
@@ -24,7 +24,7 @@ const REQUEST: u64 = MS / 2;
 pub struct Machine {
     /// When each processor has finished its work, in nanoseconds since the beginning.
     processors: Vec<u64>,
-    /// When the chain node has.
+    /// When the chain node has finished its work.
     node: u64,
     /// How many times slower it is than the others.
     slower: u64,
@@ -37,7 +37,7 @@ impl Machine {
         Self { processors: vec![0; 2], node: 0, slower }
     }
 
-    /// Takes on a script's run, and returns when it ends.
+    /// Schedules a script's run, and returns when it ends.
     pub fn run(&mut self, now: u64) -> u64 {
         let takes = SCRIPT * self.slower;
         let free = self.processors.iter_mut().min();
@@ -47,33 +47,33 @@ impl Machine {
         })
     }
 
-    /// Takes on a request to the chain node, and returns when it is answered.
+    /// Schedules a request to the chain node, and returns when it is answered.
     pub fn ask(&mut self, now: u64, body: &str) -> u64 {
         self.node = now.max(self.node) + work(body) * self.slower;
         self.node
     }
 }
 
-/// A request of a body.
+/// One JSON-RPC request in a body.
 #[derive(Deserialize)]
-struct Asked<'a> {
+struct RpcRequest<'a> {
     #[serde(borrow)]
     params: &'a RawValue,
 }
 
 /// The time that a chain node takes for a request body.
 fn work(body: &str) -> u64 {
-    let requests: Vec<Asked<'_>> = serde_json::from_str(body).unwrap_or_default();
-    let of = |request: &Asked<'_>| REQUEST + TRIAL * trials(request.params.get()).unwrap_or(0);
+    let requests: Vec<RpcRequest<'_>> = serde_json::from_str(body).unwrap_or_default();
+    let of = |request: &RpcRequest<'_>| REQUEST + DRY_RUN * dry_runs(request.params.get()).unwrap_or(0);
     requests.iter().map(of).sum()
 }
 
-/// The number of operations that a request tries. It is read from the text, because decoding thousands of operations
+/// The number of operations that a request dry-runs. It is read from the text, because decoding thousands of operations
 /// would take a twentieth of a run.
-fn trials(params: &str) -> Option<u64> {
+fn dry_runs(params: &str) -> Option<u64> {
     const NAME: &str = "\"data\":\"0x";
     let data = params.get(params.find(NAME)? + NAME.len()..)?;
-    // The place of the operations among the call's arguments.
+    // The position of the operations among the call's arguments.
     let place = match u32::from_str_radix(data.get(..8)?, 16).ok()?.to_be_bytes() {
         DryRun::dryRunCall::SELECTOR => 2,
         CallMeter::meterCall::SELECTOR => 0,
@@ -92,11 +92,11 @@ mod tests {
     use super::*;
 
     fn of(data: &[u8]) -> Option<u64> {
-        trials(&Request::call(Address::ZERO, data, B256::ZERO).params)
+        dry_runs(&Request::call(Address::ZERO, data, B256::ZERO).params)
     }
 
     #[test]
-    fn the_tried_operations_are_counted() {
+    fn dry_run_operations_are_counted() {
         let (account, number, bytes, hash) = (Address::ZERO, U256::ZERO, Bytes::new, B256::ZERO);
         let execution = CallMeter::Execution { account, callData: bytes(), gasCap: number };
         assert_eq!(of(&CallMeter::meterCall { executions: vec![execution; 3] }.abi_encode()), Some(3));

@@ -2,7 +2,7 @@
 //!
 //! Operators and aggregator run the product's own pipelines and stores. Everything around them is simulated: the
 //! network ([`net`]), the chains ([`chain`]), the sandbox ([`scripts`]) and the operating system ([`os`]).
-//! The seed determines all faults ([`plan`]) and everything else, so equal seeds give equal runs. [`witness`]
+//! The seed determines all faults ([`plan`]) and everything else, so equal seeds give equal runs. [`invariants`]
 //! checks the invariants.
 //!
 //! ```text
@@ -13,7 +13,8 @@
 mod aggregator;
 mod chain;
 mod endpoint;
-mod ground;
+mod fixture;
+mod invariants;
 mod liar;
 mod load;
 mod machine;
@@ -23,10 +24,9 @@ mod operator;
 mod os;
 mod plan;
 mod random;
-mod rests;
 mod run;
 mod scripts;
-mod witness;
+mod suspensions;
 mod workflows;
 mod world;
 
@@ -60,7 +60,7 @@ struct Options {
     /// Run the seed's network without faults, with this many workflows, on machines of a limited capacity.
     #[arg(long, requires = "seed")]
     workflows: Option<u64>,
-    /// With `--workflows`, one of the machines is so many times slower than the others.
+    /// With `--workflows`, one of the machines is this many times slower than the others.
     #[arg(long, requires = "workflows", default_value_t = 1)]
     slower: u64,
     /// With `--workflows`, all operators ask the same chain node, as in the devnet.
@@ -69,7 +69,7 @@ struct Options {
     /// With `--workflows`, the seconds between a slot's pin and its start. With 1, operators cannot work ahead.
     #[arg(long, requires = "workflows", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=4))]
     pin_lag: u64,
-    /// Compare such networks with ever more workflows.
+    /// Compare such networks with increasing numbers of workflows.
     #[arg(long, conflicts_with_all = ["seed", "seeds"])]
     overload: bool,
     /// Print the events of the seed.
@@ -78,9 +78,9 @@ struct Options {
 }
 
 /// Writes the simulated time and the node before each line of a node's log.
-struct Where;
+struct SimTimer;
 
-impl FormatTime for Where {
+impl FormatTime for SimTimer {
     fn format_time(&self, writer: &mut Writer<'_>) -> fmt::Result {
         write!(writer, "{:>12.6} [{}]", os::now() as f64 / 1e9, os::node())
     }
@@ -117,7 +117,7 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     if log {
         tracing_subscriber::fmt()
             .with_ansi(false)
-            .with_timer(Where)
+            .with_timer(SimTimer)
             .with_env_filter(EnvFilter::from_default_env())
             .init();
         println!("{setting:?}");
@@ -134,7 +134,7 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
         println!("  {what}");
     }
     if workflows.is_some() {
-        println!("carried {:.1} {} {:?}", report.carried.rate(), report.carried.served, report.carried.slots);
+        println!("carried {:.1} {} {:?}", report.throughput.rate(), report.throughput.served, report.throughput.slots);
     }
     println!("seed {seed}: {} executed, {:016x}", report.executed, report.digest);
     Ok(if report.broken.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })

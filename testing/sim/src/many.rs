@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 /// The longest time for a seed, even on a slow machine.
 const LONGEST: Duration = Duration::from_secs(120);
 /// Pause between two checks for ended processes.
-const LOOK: Duration = Duration::from_millis(5);
+const POLL: Duration = Duration::from_millis(5);
 
 struct Running {
     seed: u64,
@@ -50,7 +50,7 @@ pub fn run(seeds: Range<u64>, jobs: usize, twice: u64) -> anyhow::Result<ExitCod
         });
         let ended: Vec<Running> = ended.collect();
         if ended.is_empty() {
-            std::thread::sleep(LOOK);
+            std::thread::sleep(POLL);
         }
         for Running { seed, mut child, .. } in ended {
             let mut said = String::new();

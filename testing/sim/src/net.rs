@@ -15,21 +15,21 @@ use crate::os::{self, MS};
 use crate::world::{World, with};
 
 /// The time that a direct vote waits for its answer.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A node's connection to the others while it runs.
 #[derive(Clone, Copy, Debug)]
-pub struct Line {
+pub struct Connection {
     /// The node.
     pub node: usize,
 }
 
 type Answer = Result<VoteReceipt, SendError>;
 
-impl Transport for Line {
+impl Transport for Connection {
     fn publish(&self, topic: Topic, bytes: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
         let published = with(|world| {
-            let said = world.says(self.node, topic, bytes).into_iter();
+            let said = world.outgoing(self.node, topic, bytes).into_iter();
             said.map(|bytes| world.publish(self.node, topic, bytes)).reduce(|first, _| first).unwrap_or(Ok(()))
         });
         Box::pin(std::future::ready(published))
@@ -50,7 +50,7 @@ impl Transport for Line {
         with(|world| {
             let Some(other) = world.nodes.iter().position(|node| node.peer == peer) else { return };
             let until = os::now().saturating_add(u64::try_from(length.as_nanos()).unwrap_or(u64::MAX));
-            world.witness.note(format_args!("{} bans {}: {reason}", self.node, other));
+            world.checker.note(format_args!("{} bans {}: {reason}", self.node, other));
             world.nodes[self.node].bans.insert(other, until);
         });
     }
@@ -59,7 +59,7 @@ impl Transport for Line {
 async fn send(from: usize, to: Option<[u8; 20]>, bytes: Vec<u8>) -> Answer {
     let (answer, answered) = oneshot::channel();
     with(|world| {
-        let mut said = world.says(from, Topic::Votes, bytes).into_iter();
+        let mut said = world.outgoing(from, Topic::Votes, bytes).into_iter();
         match said.next() {
             Some(bytes) => world.vote(from, to, bytes, answer),
             None => drop(answer.send(Ok(VoteReceipt::Accepted))),
@@ -67,7 +67,7 @@ async fn send(from: usize, to: Option<[u8; 20]>, bytes: Vec<u8>) -> Answer {
         // The other messages of a liar.
         said.for_each(|bytes| drop(world.publish(from, Topic::Votes, bytes)));
     });
-    match tokio::time::timeout(PATIENCE, answered).await {
+    match tokio::time::timeout(TIMEOUT, answered).await {
         Ok(Ok(answer)) => answer,
         Ok(Err(_)) => Err(SendError::Connection("it was reset".to_owned())),
         Err(_) => Err(SendError::Silent),
@@ -76,13 +76,13 @@ async fn send(from: usize, to: Option<[u8; 20]>, bytes: Vec<u8>) -> Answer {
 
 impl World {
     /// The messages that a node sends instead of this one. An honest node sends it unchanged.
-    fn says(&mut self, from: usize, topic: Topic, bytes: Vec<u8>) -> Vec<Vec<u8>> {
+    fn outgoing(&mut self, from: usize, topic: Topic, bytes: Vec<u8>) -> Vec<Vec<u8>> {
         let Some(liar) = &self.nodes[from].liar else { return vec![bytes] };
         if topic == Topic::Votes {
-            // It may still submit a batch that it sends to nobody.
-            self.witness.published(from, topic, &bytes);
+            // It may still submit a batch that it does not publish.
+            self.checker.published(from, topic, &bytes);
         }
-        liar.says(topic, bytes, &self.witness.batches)
+        liar.outgoing(topic, bytes, &self.checker.batches)
     }
 
     /// Whether two nodes are connected.
@@ -95,7 +95,7 @@ impl World {
 
     fn publish(&mut self, from: usize, topic: Topic, bytes: Vec<u8>) -> Result<(), PublishError> {
         let id = keccak256([topic.label().as_bytes(), &bytes].concat());
-        self.witness.published(from, topic, &bytes);
+        self.checker.published(from, topic, &bytes);
         if topic == Topic::Proposals {
             self.performs(from, &bytes);
         }
@@ -112,7 +112,9 @@ impl World {
     /// Forwards a message to all connected nodes that do not have it.
     fn spread(&mut self, from: usize, topic: Topic, id: B256, bytes: &Arc<[u8]>) {
         for to in 0..self.nodes.len() {
-            if !self.connected(from, to) || self.nodes[to].seen.contains(&id) || self.random.happens(self.weather.loss)
+            if !self.connected(from, to)
+                || self.nodes[to].seen.contains(&id)
+                || self.random.happens(self.link_quality.loss)
             {
                 continue;
             }
@@ -123,7 +125,7 @@ impl World {
                 }
                 let (peer, role) = (world.nodes[from].peer, world.nodes[from].role);
                 let token = MessageToken::detached();
-                world.tell(to, Event::Gossip { topic, bytes: bytes.to_vec(), from: peer, role, token });
+                world.deliver(to, Event::Gossip { topic, bytes: bytes.to_vec(), from: peer, role, token });
                 // An offer counts only from its author.
                 if topic != Topic::Offers {
                     world.spread(to, topic, id, &bytes);
@@ -133,17 +135,17 @@ impl World {
     }
 
     /// Passes an event to a node, unless its queue is full.
-    fn tell(&mut self, to: usize, event: Event) {
+    fn deliver(&mut self, to: usize, event: Event) {
         if let Some(events) = &self.nodes[to].events
             && events.try_send(event).is_err()
         {
-            self.witness.note(format_args!("{to} had no room for an event"));
+            self.checker.note(format_args!("{to} had no room for an event"));
         }
         self.touch(to);
     }
 
     fn vote(&mut self, from: usize, to: Option<[u8; 20]>, bytes: Vec<u8>, answer: oneshot::Sender<Answer>) {
-        self.witness.published(from, Topic::Votes, &bytes);
+        self.checker.published(from, Topic::Votes, &bytes);
         let to = self.nodes.iter().position(|node| match to {
             Some(address) => node.role.address() == address,
             None => node.role.is_aggregator(),
@@ -153,7 +155,7 @@ impl World {
             drop(answer.send(Err(SendError::NotConnected)));
             return;
         };
-        if self.random.happens(self.weather.loss) {
+        if self.random.happens(self.link_quality.loss) {
             // Never answered.
             self.after(60_000 * MS, move |_| drop(answer));
             return;
@@ -173,12 +175,12 @@ impl World {
                     });
                 });
             });
-            world.tell(to, Event::Vote { bytes, from: peer, role, reply });
+            world.deliver(to, Event::Vote { bytes, from: peer, role, reply });
         });
     }
 
     /// Reports new and lost peers to each node.
-    pub fn meet(&mut self) {
+    pub fn update_peers(&mut self) {
         for at in 0..self.nodes.len() {
             let now = (0..self.nodes.len()).filter(|other| self.connected(at, *other));
             let now = now.fold(0u64, |all, other| all | 1 << other);
@@ -197,7 +199,10 @@ impl World {
             for other in has(before ^ now).collect::<Vec<_>>() {
                 let (peer, role) = (self.nodes[other].peer, self.nodes[other].role);
                 let came = now >> other & 1 == 1;
-                self.tell(at, if came { Event::PeerAdmitted { peer, role } } else { Event::PeerLost { peer, role } });
+                self.deliver(
+                    at,
+                    if came { Event::PeerAdmitted { peer, role } } else { Event::PeerLost { peer, role } },
+                );
             }
         }
     }

@@ -28,14 +28,14 @@ use tokio::sync::{Notify, mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
 use crate::endpoint::Endpoint;
-use crate::net::Line;
+use crate::net::Connection;
 use crate::scripts::Scripts;
 
 /// Pause between two attempts to read something that does not exist yet.
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// The arguments of an operator.
-pub struct Begins {
+pub struct StartArgs {
     /// The node's number.
     pub node: usize,
     /// Its configuration.
@@ -60,7 +60,7 @@ pub struct Operator {
     pub standby: Option<Standby>,
     /// Cancelled when the journal cannot be written any more.
     pub journal_failed: CancellationToken,
-    /// What it thinks of the others' proposals.
+    /// Its assessment of other operators' proposals.
     pub performances: Arc<Performances>,
     stop: CancellationToken,
 }
@@ -91,12 +91,12 @@ pub fn prepare(directory: &Path, config: &OperatorConfig, key: &SecretKey, slot:
 ///
 /// # Errors
 /// As the product reports them.
-pub async fn start(begins: Begins) -> anyhow::Result<Operator> {
-    let Begins { node, config, consensus, signer, events, peer, peers } = begins;
+pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
+    let StartArgs { node, config, consensus, signer, events, peer, peers } = args;
     let config = Arc::new(config);
     let contracts = config.contracts().ok_or_else(|| anyhow::anyhow!("the target chain names no contracts"))?;
     let target = config.network.target_chain;
-    let (stop, line) = (CancellationToken::new(), Arc::new(Line { node }));
+    let (stop, line) = (CancellationToken::new(), Arc::new(Connection { node }));
     let clock = SlotClock::new(config.network.schedule(), Arc::new(SystemClock));
     let (mut chains, mut heads) = (BTreeMap::new(), BTreeMap::new());
     for (id, chain) in &config.chains {

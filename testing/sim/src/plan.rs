@@ -6,14 +6,14 @@ use crate::liar::Lie;
 use crate::os::Disk;
 use crate::random::Random;
 use crate::workflows::Triggers;
-use crate::world::Weather;
+use crate::world::LinkQuality;
 
 /// A fault, or its end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Happening {
+pub enum FaultEvent {
     /// Kills a node's process.
     Kill(usize),
-    /// Tells a process to end, so that it drains.
+    /// Signals a process to end, so that it drains.
     Stop(usize),
     /// Starts it again.
     Start(usize),
@@ -62,7 +62,7 @@ pub struct Setting {
     pub seats: u16,
     /// The number of workflows.
     pub workflows: u64,
-    /// What makes some of them due, besides the slots.
+    /// The triggers of some workflows, besides intervals.
     pub triggers: Triggers,
     /// The number of slots with faults.
     pub slots: u64,
@@ -72,24 +72,24 @@ pub struct Setting {
     pub block_seconds: u64,
     /// Seconds between a slot's start and the latest time of the block at which operators read a chain.
     pub pin_lag: u64,
-    /// How many times slower each operator's machine is than the fastest. Empty: all have any capacity.
+    /// How many times slower each operator's machine is than the fastest. Empty: unlimited capacity.
     pub slower: Vec<u64>,
     /// Whether all operators ask the first one's chain node, as in the devnet.
     pub one_node: bool,
     /// The quality of the connections in these slots.
-    pub weather: Weather,
+    pub link_quality: LinkQuality,
     /// The faults, with their times in milliseconds.
-    pub happenings: Vec<(u64, Happening)>,
+    pub happenings: Vec<(u64, FaultEvent)>,
 }
 
 /// The most blocks that a reorganisation replaces. The aggregator waits for as many confirmations.
 pub const DEEPEST: u64 = 2;
 /// A pin lag in seconds with which pins are only known at a slot's start. With a longer one, operators work ahead.
 const PIN_LAG: u64 = 1;
-/// Ethereum's slots, its blocks, and its pin lag, in seconds: operators do not see what the last slot did.
+/// Ethereum's slot length, block time and pin lag, in seconds: operators do not see the last slot's effects.
 const ETHEREUM: (u64, u64, u64) = (12, 12, 16);
-/// The slots in which a performer whose proposals are all wrong has enough turns to be noticed.
-const TO_BE_NOTICED: u64 = 40;
+/// Enough slots for a performer whose proposals are all wrong to be elected often enough to be detected.
+const DETECTION_SLOTS: u64 = 40;
 
 impl Setting {
     /// The settings for a seed.
@@ -117,7 +117,7 @@ impl Setting {
             pin_lag,
             slower: Vec::new(),
             one_node: false,
-            weather: Weather {
+            link_quality: LinkQuality {
                 loss: random.within(0, 60),
                 delay_ms: random.within(5, 250),
                 silence: random.within(0, 20),
@@ -143,10 +143,10 @@ impl Setting {
         for _ in 0..random.within(0, 6) {
             let begins = random.within(1_000, end - 1_000);
             let ends = begins + random.within(200, 8_000).min(end - begins);
-            setting.goes_wrong(&mut random, begins, ends);
+            setting.add_fault(&mut random, begins, ends);
         }
-        setting.has_more(&mut Random::new(seed, 3), end);
-        setting.kills_the_aggregator(&mut rare, end);
+        setting.add_features(&mut Random::new(seed, 3), end);
+        setting.add_aggregator_kills(&mut rare, end);
         setting.performs_badly(&mut Random::new(seed, 5));
         setting.mute = setting.standby && Random::new(seed, 6).happens(400);
         setting.happenings.sort_by_key(|(time, _)| *time);
@@ -172,7 +172,7 @@ impl Setting {
             pin_lag: PIN_LAG,
             slower: vec![1; 4],
             one_node: false,
-            weather: Weather { loss: 0, delay_ms: 20, silence: 0 },
+            link_quality: LinkQuality { loss: 0, delay_ms: 20, silence: 0 },
             happenings: Vec::new(),
         }
     }
@@ -181,12 +181,12 @@ impl Setting {
     fn performs_badly(&mut self, random: &mut Random) {
         if self.liars.is_empty() && random.happens(120) {
             self.liars.push((self.any(random), Lie::Wrong));
-            (self.slots, self.workflows) = (TO_BE_NOTICED, self.workflows.max(4));
+            (self.slots, self.workflows) = (DETECTION_SLOTS, self.workflows.max(4));
         }
     }
 
-    /// Draws what only some networks have: committees, other triggers, a second chain and jailed operators.
-    fn has_more(&mut self, random: &mut Random, end: u64) {
+    /// Draws the optional features: committees, other triggers, a second chain and jailed operators.
+    fn add_features(&mut self, random: &mut Random, end: u64) {
         // With three seats, one liar among them could prevent every approval.
         let (least, most) = (3 + self.liars.len() as u64, self.members as u64 - 1);
         if random.happens(400) && least <= most {
@@ -198,29 +198,29 @@ impl Setting {
             // If an honest one were jailed while a new set is committed, liars could be a third of that set.
             let at = self.liars.first().map_or_else(|| self.any(random), |(liar, _)| *liar);
             let begins = random.within(1_000, end - 1_000);
-            self.happenings.push((begins, Happening::Jail(at, true)));
-            self.happenings.push((random.within(begins, end), Happening::Jail(at, false)));
+            self.happenings.push((begins, FaultEvent::Jail(at, true)));
+            self.happenings.push((random.within(begins, end), FaultEvent::Jail(at, false)));
         }
         if self.triggers.source && random.happens(500) {
             let depth = usize::try_from(random.within(1, DEEPEST)).unwrap_or(1);
-            self.happenings.push((random.within(1_000, end), Happening::SourceReorganised(depth)));
+            self.happenings.push((random.within(1_000, end), FaultEvent::SourceReorganised(depth)));
         }
         if self.triggers.source && random.happens(300) {
-            self.happenings.push((random.within(1_000, end), Happening::SourceHalts(random.within(1, 6))));
+            self.happenings.push((random.within(1_000, end), FaultEvent::SourceHalts(random.within(1, 6))));
         }
     }
 
-    /// Kills the aggregator many times, at work and while it recovers, or once and for good: then operators submit.
-    fn kills_the_aggregator(&mut self, random: &mut Random, end: u64) {
+    /// Kills the aggregator many times, also while it recovers, or once permanently: then operators submit.
+    fn add_aggregator_kills(&mut self, random: &mut Random, end: u64) {
         if random.happens(150) {
             for _ in 0..random.within(10, 50) {
                 let dies = random.within(1_000, end - 1_000);
-                self.happenings.push((dies, Happening::Kill(0)));
-                self.happenings.push((dies + random.within(0, 100), Happening::Start(0)));
+                self.happenings.push((dies, FaultEvent::Kill(0)));
+                self.happenings.push((dies + random.within(0, 100), FaultEvent::Start(0)));
             }
         }
         if self.standby && random.happens(500) {
-            self.happenings.push((end, Happening::Kill(0)));
+            self.happenings.push((end, FaultEvent::Kill(0)));
         }
     }
 
@@ -229,52 +229,53 @@ impl Setting {
     }
 
     /// Adds a fault, and its end.
-    fn goes_wrong(&mut self, random: &mut Random, begins: u64, ends: u64) {
+    fn add_fault(&mut self, random: &mut Random, begins: u64, ends: u64) {
         let at = self.any(random);
         let (fault, end) = match random.within(0, 12) {
-            0 => (Happening::Kill(at), Some(Happening::Start(at))),
-            1 => (Happening::Stop(at * usize::from(random.happens(700))), None),
-            2 => (Happening::Kill(0), Some(Happening::Start(0))),
-            3 => (Happening::Parts(random.draw()), Some(Happening::Parts(0))),
+            0 => (FaultEvent::Kill(at), Some(FaultEvent::Start(at))),
+            1 => (FaultEvent::Stop(at * usize::from(random.happens(700))), None),
+            2 => (FaultEvent::Kill(0), Some(FaultEvent::Start(0))),
+            3 => (FaultEvent::Parts(random.draw()), Some(FaultEvent::Parts(0))),
             4 => {
                 let (at, disk) = (at * usize::from(random.happens(700)), [Disk::Full, Disk::Broken]);
-                (Happening::Disk(at, disk[usize::from(random.happens(500))]), Some(Happening::Disk(at, Disk::Works)))
+                (FaultEvent::Disk(at, disk[usize::from(random.happens(500))]), Some(FaultEvent::Disk(at, Disk::Works)))
             }
             5 => {
                 let far = if random.happens(300) { 3_600_000 } else { 6_000 };
                 let ahead = i64::try_from(random.within(0, 2 * far)).unwrap_or_default() - far.cast_signed();
-                (Happening::Clock(at, ahead), Some(Happening::Clock(at, 0)))
+                (FaultEvent::Clock(at, ahead), Some(FaultEvent::Clock(at, 0)))
             }
             6 => {
                 let view =
                     View { behind: usize::try_from(random.within(1, 5)).unwrap_or(1), lies: random.happens(500) };
-                (Happening::Sees(at, view), Some(Happening::Sees(at, View::default())))
+                (FaultEvent::Sees(at, view), Some(FaultEvent::Sees(at, View::default())))
             }
             7 | 8 => {
                 let depth = usize::try_from(random.within(1, DEEPEST)).unwrap_or(1);
-                (Happening::Reorganised(depth, random.happens(300)), None)
+                (FaultEvent::Reorganised(depth, random.happens(300)), None)
             }
-            9 => {
-                (Happening::Fee(u128::from(random.within(2, 400)) * 1_000_000_000), Some(Happening::Fee(1_000_000_000)))
-            }
-            10 => (Happening::Power(at * usize::from(random.happens(700)), random.within(1, 60)), None),
-            11 => (Happening::Halts(random.within(1, 6)), None),
+            9 => (
+                FaultEvent::Fee(u128::from(random.within(2, 400)) * 1_000_000_000),
+                Some(FaultEvent::Fee(1_000_000_000)),
+            ),
+            10 => (FaultEvent::Power(at * usize::from(random.happens(700)), random.within(1, 60)), None),
+            11 => (FaultEvent::Halts(random.within(1, 6)), None),
             _ => {
                 // Adds an operator that is ready, or removes one.
                 let all = (1u64 << (self.members + 1)) - 2;
                 if random.happens(500) && self.operators == self.members {
                     self.operators += 1;
-                    (Happening::Set(all | 1 << self.operators), None)
+                    (FaultEvent::Set(all | 1 << self.operators), None)
                 } else if 3 * self.liars.len() < self.members - 1 {
-                    (Happening::Set(all & !(1 << at)), None)
+                    (FaultEvent::Set(all & !(1 << at)), None)
                 } else {
                     // Without one of the others the liars would be a third.
-                    (Happening::Set(all), None)
+                    (FaultEvent::Set(all), None)
                 }
             }
         };
         self.happenings.push((begins, fault));
-        let end = if let Happening::Stop(at) = fault { Some(Happening::Start(at)) } else { end };
+        let end = if let FaultEvent::Stop(at) = fault { Some(FaultEvent::Start(at)) } else { end };
         self.happenings.extend(end.map(|end| (ends, end)));
     }
 }
@@ -287,12 +288,13 @@ mod tests {
     fn the_seeds_of_a_test_have_each_of_the_choices() {
         let all: Vec<Setting> = (1..=200).map(Setting::of).collect();
         let some = |has: fn(&Setting) -> bool| all.iter().filter(|setting| has(setting)).count();
-        let jails = |setting: &Setting| setting.happenings.iter().any(|(_, what)| matches!(what, Happening::Jail(..)));
+        let jails = |setting: &Setting| setting.happenings.iter().any(|(_, what)| matches!(what, FaultEvent::Jail(..)));
         let dissents = |setting: &Setting| matches!(setting.liars.first(), Some((_, Lie::Dissenting(_))));
         let performs_badly = |setting: &Setting| matches!(setting.liars.first(), Some((_, Lie::Wrong)));
-        let is_killed =
-            |setting: &Setting| setting.happenings.iter().filter(|(_, what)| *what == Happening::Kill(0)).count() >= 10;
-        let is_lost = |setting: &Setting| matches!(setting.happenings.last(), Some((_, Happening::Kill(0))));
+        let is_killed = |setting: &Setting| {
+            setting.happenings.iter().filter(|(_, what)| *what == FaultEvent::Kill(0)).count() >= 10
+        };
+        let is_lost = |setting: &Setting| matches!(setting.happenings.last(), Some((_, FaultEvent::Kill(0))));
         for (what, count) in [
             ("committees", some(|setting| setting.seats > 0)),
             ("committees with liars", some(|setting| setting.seats > 0 && !setting.liars.is_empty())),

@@ -8,30 +8,30 @@ use alloy::primitives::Address;
 use ditto_core::telemetry::Metrics;
 use ditto_settlement::ledger::TaskRecord;
 
-use crate::chain::Deed;
-use crate::ground::{FIRST_SLOT, Ground, Process, Program};
+use crate::chain::AdminAction;
+use crate::fixture::{FIRST_SLOT, Fixture, Process, Program};
 use crate::liar::Lie;
-use crate::load::Carried;
+use crate::load::Throughput;
 use crate::os::{self, BEGINNING, Disk, MS, NEVER, SECOND};
-use crate::plan::{Happening, Setting};
-use crate::rests::Opinion;
+use crate::plan::{FaultEvent, Setting};
+use crate::suspensions::Opinion;
 use crate::world::{self, Order, World, with};
 
 /// Seconds in which the aggregator learns how the last tasks ended, after no operation can execute any more.
-const PATIENCE: u64 = 10;
+const SETTLE_SECONDS: u64 = 10;
 /// Seconds between two rings of the bells.
 const RINGS: u64 = 3;
 /// The slots after the last fault, within which the network must act again: two periods in which operators may wait
 /// for operations that they approved, and the time for an operation.
-const CALM: u64 = 16;
+const RECOVERY_SLOTS: u64 = 16;
 /// The operations that must execute in that time.
 const ENOUGH: usize = 2;
 
-/// The slots with wrong proposals after which a performer must have had to rest: three would do if all operators had an
-/// opinion of each.
+/// The slots with wrong proposals after which a performer must have been suspended: three would do if all operators had
+/// an opinion of each.
 const NOTICED: usize = 10;
-/// The slots in which the others go on after that. All other faults have ended by then.
-const RESTING: u64 = 7;
+/// The slots for which the other operators continue after that. All other faults have ended by then.
+const AFTER_SUSPENSION: u64 = 7;
 
 /// The result of a run.
 #[derive(Clone, Debug)]
@@ -40,8 +40,8 @@ pub struct Report {
     pub digest: u64,
     /// The number of executed operations.
     pub executed: usize,
-    /// What the network carried in the slots without faults.
-    pub carried: Carried,
+    /// The network's throughput in the slots without faults.
+    pub throughput: Throughput,
     /// The broken invariants.
     pub broken: Vec<String>,
 }
@@ -50,15 +50,15 @@ pub struct Report {
 ///
 /// # Errors
 /// When the network cannot be created. Errors of the network itself are in the report.
-pub fn run(setting: &Setting, directory: &Path, aloud: bool) -> anyhow::Result<Report> {
+pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result<Report> {
     let metrics = os::in_no_time(|| Metrics::install("ditto-sim", "0"))?;
-    let ground = Ground::new(setting, directory)?;
+    let fixture = Fixture::new(setting, directory)?;
     os::begin();
-    world::put(ground.world(setting, aloud)?);
+    world::put(fixture.world(setting, verbose)?);
     let trouble = SECOND * setting.slot_seconds * setting.slots;
     with(|world| plan(world, setting, trouble));
 
-    let mut patience = PATIENCE;
+    let mut patience = SETTLE_SECONDS;
     // The writes until the ledger was last read, and whether all tasks in it had ended.
     let mut ledger: Option<(u64, bool)> = None;
     let mut processes: Vec<Option<Process>> = (0..=setting.operators).map(|_| None).collect();
@@ -74,10 +74,10 @@ pub fn run(setting: &Setting, directory: &Path, aloud: bool) -> anyhow::Result<R
                 Order::Look => {
                     for (at, process) in processes.iter_mut().enumerate() {
                         if process.as_ref().is_some_and(Process::has_ended) {
-                            with(|world| world.witness.note(format_args!("{at} ends by itself")));
+                            with(|world| world.checker.note(format_args!("{at} ends by itself")));
                             kill(at, process);
                         } else if process.is_none() && with(|world| world.nodes[at].wanted) {
-                            *process = Some(in_its_place(at, || ground.start(at))?);
+                            *process = Some(as_node(at, || fixture.start(at))?);
                         }
                     }
                     // It is the same until the aggregator writes.
@@ -95,8 +95,8 @@ pub fn run(setting: &Setting, directory: &Path, aloud: bool) -> anyhow::Result<R
                 }
                 Order::Commit(members) => {
                     let members = (1..=setting.operators).filter(|at| members >> at & 1 == 1);
-                    let deed = Deed::Commit(members.map(|at| ground.member(at)).collect());
-                    with(|world| world.chain.deeds.push(deed));
+                    let action = AdminAction::Commit(members.map(|at| fixture.member(at)).collect());
+                    with(|world| world.chain.actions.push(action));
                 }
             }
         }
@@ -116,12 +116,12 @@ pub fn run(setting: &Setting, directory: &Path, aloud: bool) -> anyhow::Result<R
             continue;
         };
         if let Some(process) = &processes[at] {
-            let next = in_its_place(at, || os::run_until_idle(&process.runtime));
+            let next = as_node(at, || os::run_until_idle(&process.runtime));
             with(|world| world.nodes[at].next = next);
             if with(|world| world.nodes[at].power) == 0 {
                 kill(at, &mut processes[at]);
                 with(|world| {
-                    world.witness.note(format_args!("the power of {at} fails"));
+                    world.checker.note(format_args!("the power of {at} fails"));
                     os::lose(&mut world.random);
                     world.nodes[at].power = NEVER;
                 });
@@ -135,28 +135,28 @@ pub fn run(setting: &Setting, directory: &Path, aloud: bool) -> anyhow::Result<R
         std::fs::write(path, metrics.render()).ok();
     }
     for what in miscounted(&metrics.render()) {
-        world.witness.breaks(what);
+        world.checker.violation(what);
     }
-    for (at, _) in setting.liars.iter().filter(|(at, lie)| *lie == Lie::Wrong && !world.nodes[*at].rested) {
-        let turns = world.witness.turns(*at);
+    for (at, _) in setting.liars.iter().filter(|(at, lie)| *lie == Lie::Wrong && !world.nodes[*at].was_suspended) {
+        let turns = world.checker.turns(*at);
         if turns >= NOTICED {
             let what =
-                format!("(5) all that operator {at} proposed in {turns} slots was wrong, and it never had to rest");
-            world.witness.breaks(what);
+                format!("(5) all that operator {at} proposed in {turns} slots was wrong, and it was never suspended");
+            world.checker.violation(what);
         }
     }
     let executed = &world.chain.latest().state.executed;
-    let carried = Carried::of(executed, FIRST_SLOT, setting.slots);
+    let throughput = Throughput::of(executed, FIRST_SLOT, setting.slots);
     Ok(Report {
-        digest: world.witness.digest.finish(),
+        digest: world.checker.digest.finish(),
         executed: executed.len(),
-        carried,
-        broken: world.witness.broken,
+        throughput,
+        broken: world.checker.broken,
     })
 }
 
 /// Runs a function with a node's clock and disk.
-fn in_its_place<R>(at: usize, act: impl FnOnce() -> R) -> R {
+fn as_node<R>(at: usize, act: impl FnOnce() -> R) -> R {
     let (ahead, disk, power) = with(|world| {
         let node = &world.nodes[at];
         (node.ahead_ms, node.disk, node.power)
@@ -181,7 +181,7 @@ fn kill(at: usize, process: &mut Option<Process>) {
 }
 
 fn plan(world: &mut World, setting: &Setting, trouble: u64) {
-    world.weather = setting.weather;
+    world.link_quality = setting.link_quality;
     world.one_node = setting.one_node;
     for node in &mut world.nodes {
         node.wanted = true;
@@ -195,7 +195,7 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
         let before = world.chain.latest().state.executed.len();
         world.chain.mine(BEGINNING + os::now() / SECOND);
         let block = world.chain.latest().clone();
-        world.witness.mined(&block, before);
+        world.checker.mined(&block, before);
     });
     // The chains' blocks do not come together.
     world.every(3_u64.saturating_sub(block).max(1) * SECOND, |world| {
@@ -206,53 +206,53 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
     });
     if setting.triggers.events {
         world.every(RINGS * SECOND, |world| {
-            let ring = Deed::Ring(os::now() / SECOND);
-            world.chain.deeds.push(ring.clone());
+            let ring = AdminAction::Ring(os::now() / SECOND);
+            world.chain.actions.push(ring.clone());
             if let Some(source) = &mut world.source {
-                source.deeds.push(ring);
+                source.actions.push(ring);
             }
         });
     }
-    world.every(100 * MS, World::meet);
+    world.every(100 * MS, World::update_peers);
     world.every(SECOND, |world| world.orders.push(Order::Look));
     for (at, happening) in setting.happenings.clone() {
         world.after(at * MS, move |world| world.happens(happening));
     }
     let wrong = setting.liars.iter().find(|(_, lie)| *lie == Lie::Wrong).map(|(at, _)| *at);
-    world.calms(trouble, wrong, setting.workflows);
+    world.end_faults(trouble, wrong, setting.workflows);
 }
 
 impl World {
-    /// Ends the trouble at this time, or some slots after the performer that is always wrong has had to rest.
-    fn calms(&mut self, end: u64, wrong: Option<usize>, workflows: u64) {
+    /// Ends the faults at this time, or some slots after the always-wrong performer was suspended.
+    fn end_faults(&mut self, end: u64, wrong: Option<usize>, workflows: u64) {
         let (now, slot) = (os::now(), self.chain.terms.network.slot_seconds * SECOND);
-        let rests = wrong.is_some_and(|wrong| self.nodes[wrong].rested);
-        let (end, wrong) = if rests { (end.min(now + RESTING * slot), None) } else { (end, wrong) };
+        let is_suspended = wrong.is_some_and(|wrong| self.nodes[wrong].was_suspended);
+        let (end, wrong) = if is_suspended { (end.min(now + AFTER_SUSPENSION * slot), None) } else { (end, wrong) };
         if now < end {
             let pause = if wrong.is_some() { slot.min(end - now) } else { end - now };
-            self.after(pause, move |world| world.calms(end, wrong, workflows));
+            self.after(pause, move |world| world.end_faults(end, wrong, workflows));
             return;
         }
-        self.witness.note(format_args!("all is well from now on"));
-        self.weather = Default::default();
+        self.checker.note(format_args!("all is well from now on"));
+        self.link_quality = Default::default();
         let now = self.chain.terms.network.schedule().slot_at_ms((BEGINNING * SECOND + now) / MS);
-        self.comes_to_itself(now.unwrap_or_default(), workflows, CALM);
+        self.await_recovery(now.unwrap_or_default(), workflows, RECOVERY_SLOTS);
     }
 
     /// Waits until operations that were decided after a slot execute. Then cancels the workflows, and waits until
     /// operations in flight end.
-    fn comes_to_itself(&mut self, since: u64, workflows: u64, left: u64) {
+    fn await_recovery(&mut self, since: u64, workflows: u64, left: u64) {
         let (slot, lag) = (self.chain.terms.network.slot_seconds, self.chain.terms.pin_lag);
         let executed = &self.chain.latest().state.executed;
         let well = executed.iter().filter(|executed| executed.slot > since).count() >= ENOUGH;
         if !well && left > 0 {
-            self.after(slot * SECOND, move |world| world.comes_to_itself(since, workflows, left - 1));
+            self.after(slot * SECOND, move |world| world.await_recovery(since, workflows, left - 1));
             return;
         }
         if !well {
-            self.witness.breaks("(3) nothing executes any more, although all is well".to_owned());
+            self.checker.violation("(3) nothing executes any more, although all is well".to_owned());
         }
-        self.chain.deeds.extend((1..=workflows).map(Deed::Cancel));
+        self.chain.actions.extend((1..=workflows).map(AdminAction::Cancel));
         // The pin of the slot after the next one contains the cancellation, or a later one if pins lag by slots.
         // Until a slot later, results may come and be proposed.
         self.decided = os::now() + (3 + 2 * (lag / slot)) * slot * SECOND;
@@ -262,52 +262,52 @@ impl World {
 }
 
 impl World {
-    fn happens(&mut self, what: Happening) {
-        self.witness.note(format_args!("{what:?}"));
+    fn happens(&mut self, what: FaultEvent) {
+        self.checker.note(format_args!("{what:?}"));
         match what {
-            Happening::Kill(at) => {
+            FaultEvent::Kill(at) => {
                 self.nodes[at].wanted = false;
                 self.orders.push(Order::Kill(at));
             }
-            Happening::Stop(at) => {
+            FaultEvent::Stop(at) => {
                 self.nodes[at].wanted = false;
                 self.orders.push(Order::Stop(at));
             }
-            Happening::Start(at) => self.nodes[at].wanted = true,
-            Happening::Parts(sides) => {
+            FaultEvent::Start(at) => self.nodes[at].wanted = true,
+            FaultEvent::Parts(sides) => {
                 for (at, node) in self.nodes.iter_mut().enumerate() {
                     node.side = u8::from(sides >> at & 1 == 1);
                 }
             }
-            Happening::Power(at, writes) => self.nodes[at].power = writes,
-            Happening::Disk(at, disk) => self.nodes[at].disk = disk,
-            Happening::Clock(at, ahead) => {
+            FaultEvent::Power(at, writes) => self.nodes[at].power = writes,
+            FaultEvent::Disk(at, disk) => self.nodes[at].disk = disk,
+            FaultEvent::Clock(at, ahead) => {
                 self.nodes[at].ahead_ms = ahead;
                 self.touch(at);
             }
-            Happening::Sees(at, view) => {
+            FaultEvent::Sees(at, view) => {
                 self.nodes[at].view = view;
                 self.nodes[at].misled |= view.lies;
             }
-            Happening::Reorganised(depth, lost) => {
+            FaultEvent::Reorganised(depth, lost) => {
                 self.chain.reorganise(depth, lost);
                 let block = self.chain.latest().clone();
-                self.witness.mined(&block, 0);
+                self.checker.mined(&block, 0);
             }
-            Happening::Fee(fee) => self.chain.base_fee = fee,
-            Happening::Halts(seconds) => self.halted[0] = os::now() + seconds * SECOND,
-            Happening::SourceReorganised(depth) => {
+            FaultEvent::Fee(fee) => self.chain.base_fee = fee,
+            FaultEvent::Halts(seconds) => self.halted[0] = os::now() + seconds * SECOND,
+            FaultEvent::SourceReorganised(depth) => {
                 if let Some(source) = &mut self.source {
                     source.reorganise(depth, false);
                 }
             }
-            Happening::SourceHalts(seconds) => self.halted[1] = os::now() + seconds * SECOND,
-            Happening::Jail(at, jailed) => {
+            FaultEvent::SourceHalts(seconds) => self.halted[1] = os::now() + seconds * SECOND,
+            FaultEvent::Jail(at, jailed) => {
                 let controller = Address::from(self.nodes[at].role.address());
-                self.chain.deeds.push(Deed::Jail(controller, jailed));
+                self.chain.actions.push(AdminAction::Jail(controller, jailed));
             }
             // A set can only be committed when the last one has settled.
-            Happening::Set(members) => {
+            FaultEvent::Set(members) => {
                 let latest = self.chain.latest();
                 let last = latest.state.sets.last().map_or(0, |set| set.created.0);
                 if last + self.chain.terms.network.set_settles_blocks < latest.number {
@@ -324,22 +324,22 @@ fn tasks(processes: &[Option<Process>]) -> Option<Vec<TaskRecord>> {
     let program = process.program.lock();
     let Program::Aggregator(aggregator) = &*program else { return None };
     let tasks = aggregator.service.ledger.tasks();
-    tasks.inspect_err(|error| with(|world| world.witness.note(format_args!("the ledger is not read: {error}")))).ok()
+    tasks.inspect_err(|error| with(|world| world.checker.note(format_args!("the ledger is not read: {error}")))).ok()
 }
 
-/// What an operator thinks of the others as performers, if it runs.
+/// An operator's opinion of the other performers, if it runs.
 fn opinion((at, process): (usize, &Option<Process>)) -> Option<Opinion> {
     let program = process.as_ref()?.program.lock();
     let Program::Operator(operator) = &*program else { return None };
     Some((at, operator.performances.bad()))
 }
 
-/// Shows the aggregator's ledger to the witness. Returns whether all tasks in it have ended, if it can be read.
+/// Checks the invariants of the aggregator's ledger. Returns whether all tasks in it have ended, if it can be read.
 fn read_ledger(processes: &[Option<Process>], end: bool) -> Option<bool> {
     let tasks = tasks(processes)?;
     with(|world| {
         let latest = end.then(|| world.chain.latest().clone());
-        world.witness.ledger(&tasks, latest.as_ref());
+        world.checker.ledger(&tasks, latest.as_ref());
     });
     Some(tasks.iter().all(|task| task.state.is_end()))
 }

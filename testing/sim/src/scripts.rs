@@ -11,7 +11,7 @@ use tokio::sync::oneshot;
 
 use crate::chain::Chain;
 use crate::os;
-use crate::workflows::{PAYEE, comes_to};
+use crate::workflows::{PAYEE, outcome_of};
 use crate::world::with;
 
 /// Runs a node's scripts.
@@ -45,16 +45,16 @@ impl Runs for Scripts {
             let (outcome, hash) = match answered.await {
                 Ok(ReadAnswer::Ok(balance)) => {
                     let occurrence = occurrence.unwrap_or_default();
-                    let outcome = comes_to(workflow, occurrence, input.timestamp_ms, &balance, &events);
+                    let outcome = outcome_of(workflow, occurrence, input.timestamp_ms, &balance, &events);
                     if let Outcome::Calls(calls) = &outcome
-                        && Chain::tells(&balance)
+                        && Chain::is_true_balance(&balance)
                     {
                         with(|world| {
                             if !world.may_run(workflow, input.slot) {
                                 let what = format!("(2) {node} ran workflow {workflow}, whose condition does not hold");
-                                world.witness.breaks(what);
+                                world.checker.violation(what);
                             }
-                            world.witness.ran(node, &execute(calls), events);
+                            world.checker.ran(node, &execute(calls), events);
                         });
                     }
                     (outcome, keccak256(balance))

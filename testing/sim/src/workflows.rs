@@ -1,4 +1,4 @@
-//! The published workflows: when they are due, and what their scripts come to.
+//! The published workflows: when they are due, and the outcomes of their scripts.
 //!
 //! Every script reads one balance, which differs in every block, and calls one target with it. So an operator that
 //! reads at another block, or gets a false balance, computes another operation. Some scripts have nothing to do,
@@ -22,7 +22,7 @@ const SELECTOR: [u8; 4] = [1, 2, 3, 4];
 /// The gauge's least value at which a condition holds: it does in three quarters of the time.
 const LEAST: u64 = 1;
 
-/// What makes some workflows of a network due, besides the slots.
+/// The triggers of some workflows in a network, besides intervals.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Triggers {
     /// Some wait for events.
@@ -124,14 +124,14 @@ pub fn every(id: u64) -> u64 {
 
 /// The last slot up to `slot` in which a workflow was due.
 #[must_use]
-pub fn moment(id: u64, slot: u64) -> u64 {
+pub fn due_slot(id: u64, slot: u64) -> u64 {
     let (every, phase) = rhythm(id);
     slot - (slot + every - phase) % every
 }
 
 /// The outcome of a workflow's script in a slot, given the balance and the events' numbers.
 #[must_use]
-pub fn comes_to(workflow: u64, occurrence: U256, slot: u64, balance: &str, events: &[U256]) -> Outcome {
+pub fn outcome_of(workflow: u64, occurrence: U256, slot: u64, balance: &str, events: &[U256]) -> Outcome {
     let chance = mix(mix(workflow) ^ slot) % 16;
     let reverts = match (workflow % 5, chance) {
         (3, 0..4) => return Outcome::NothingToDo,

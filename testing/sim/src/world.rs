@@ -1,4 +1,4 @@
-//! The nodes' surroundings, and the agenda of coming events.
+//! The nodes' environment, and the agenda: a queue of scheduled events.
 //!
 //! One thread runs everything. Each node has its own runtime, and the simulation acts between two steps of the
 //! nodes. A message to another node or to the chain becomes an event on the agenda, with its time. So the order of
@@ -14,11 +14,11 @@ use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
 use crate::chain::{Chain, SOURCE, TARGET, View, gauge};
+use crate::invariants::InvariantChecker;
 use crate::liar::Liar;
 use crate::machine::Machine;
 use crate::os::{self, Disk, MS, NEVER};
 use crate::random::Random;
-use crate::witness::Witness;
 use crate::workflows::{self, Triggers};
 
 /// An event on the agenda.
@@ -29,7 +29,7 @@ pub type Action = Box<dyn FnOnce(&mut World)>;
 pub enum Order {
     /// Kills a node's process.
     Kill(usize),
-    /// Tells a node to end, so that it drains.
+    /// Signals a node to end, so that it drains.
     Stop(usize),
     /// Starts the nodes that should run and do not.
     Look,
@@ -39,7 +39,7 @@ pub enum Order {
 
 /// The quality of the connections between nodes and to the endpoints.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Weather {
+pub struct LinkQuality {
     /// How many of a thousand messages are lost.
     pub loss: u64,
     /// The longest delay of a message, in milliseconds.
@@ -90,8 +90,8 @@ pub struct Node {
     pub liar: Option<Liar>,
     /// Whether its endpoint has ever returned false balances.
     pub misled: bool,
-    /// Whether it has ever had to rest from performing.
-    pub rested: bool,
+    /// Whether it has ever been suspended as a performer.
+    pub was_suspended: bool,
 }
 
 /// Everything around the nodes.
@@ -100,18 +100,18 @@ pub struct World {
     pub chain: Chain,
     /// The second chain, if there is one.
     pub source: Option<Chain>,
-    /// What makes workflows due.
+    /// The workflows' triggers.
     pub triggers: Triggers,
     /// The nodes: the aggregator first, then the operators.
     pub nodes: Vec<Node>,
     /// The quality of the connections.
-    pub weather: Weather,
+    pub link_quality: LinkQuality,
     /// Whether all operators ask the first one's chain node.
     pub one_node: bool,
     /// The source of random numbers.
     pub random: Random,
-    /// The witness.
-    pub witness: Witness,
+    /// The invariant checker.
+    pub checker: InvariantChecker,
     /// The requests to the owner of the runtimes.
     pub orders: Vec<Order>,
     /// The times until which the target chain and the second chain make no blocks, in nanoseconds since the beginning.
@@ -156,18 +156,18 @@ impl World {
         triggers: Triggers,
         nodes: Vec<Node>,
         random: Random,
-        witness: Witness,
+        checker: InvariantChecker,
     ) -> Self {
-        let (weather, orders, agenda) = (Weather::default(), Vec::new(), BTreeMap::new());
+        let (link_quality, orders, agenda) = (LinkQuality::default(), Vec::new(), BTreeMap::new());
         Self {
             chain,
             source,
             triggers,
             nodes,
-            weather,
+            link_quality,
             one_node: false,
             random,
-            witness,
+            checker,
             orders,
             halted: [0; 2],
             decided: NEVER,
@@ -235,6 +235,6 @@ impl World {
 
     /// Draws a message's delay.
     pub fn delay(&mut self) -> u64 {
-        MS * self.random.within(1, self.weather.delay_ms.max(1)) + self.random.within(1, MS / 2)
+        MS * self.random.within(1, self.link_quality.delay_ms.max(1)) + self.random.within(1, MS / 2)
     }
 }

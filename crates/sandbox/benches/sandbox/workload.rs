@@ -62,7 +62,7 @@ pub fn job(code: Arc<[u8]>) -> Job {
     Job { code, input, limits: Limits::default(), until: None }
 }
 
-/// The workload as a module that nobody has seen before.
+/// The workload as a module that the sandbox has not seen before.
 pub fn unseen(number: u64) -> Arc<[u8]> {
     format!("{DENSE}// {number}\n").into_bytes().into()
 }

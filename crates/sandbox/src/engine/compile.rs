@@ -1,5 +1,5 @@
 //! Compiles TypeScript into JavaScript, with oxc. Operators do this only in the confined child, because a parser is
-//! a large target for strangers' text.
+//! a large attack surface.
 
 use std::path::Path;
 
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn names_the_export_that_is_missing_and_what_to_use() {
+    fn a_missing_export_is_named_with_a_hint() {
         let missing = |source: &str| match compile(Edition::One, source, 64) {
             Err(Outcome::Threw { message, line }) => (message, line),
             other => panic!("{source}: {:?}", other.err()),
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn opens_what_leads_to_all_that_it_holds() {
+    fn a_module_with_inspectable_state_exports_its_top_level_names() {
         let opened = |source: &str| compile(Edition::One, source, 64).unwrap().opened();
         let (javascript, open) = opened("const held = 1, b: number = 2;\nexport default { run() {} };");
         assert!(open && javascript.ends_with("export { held as held_0, b as held_1 };\n"), "{javascript}");

@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn names_of_c_are_ours() {
+    fn c_math_symbols_resolve_to_our_functions() {
         let points = (0..20_000).map(|i| f64::from(i) * 0.137 + 0.001);
         for x in points {
             assert_eq!(c::pow(x, 1.7).to_bits(), libm::pow(x, 1.7).to_bits(), "{x}");

@@ -37,7 +37,7 @@ pub(super) fn names(program: &Program<'_>) -> Option<Vec<String>> {
 #[derive(Default)]
 struct Top<'a> {
     names: Vec<&'a str>,
-    /// Those that contain only data.
+    /// The names that contain only data.
     data: HashSet<&'a str>,
     /// The SDK's functions, by their local names,
     imported: HashSet<&'a str>,
@@ -251,7 +251,7 @@ fn is_symbol(key: &PropertyKey<'_>) -> bool {
     matches!(&member.object, Expression::Identifier(name) if name.name.as_str() == SYMBOLS)
 }
 
-/// The members of the enum `name`, if `value` is what the compiler makes of one: a function that is called once, and
+/// The members of the enum `name`, if `value` is the compiler's output for one: a function that is called once, and
 /// only puts literals into a new object.
 ///
 /// ```js
@@ -326,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn what_workflows_begin_with_is_known_through_and_through() {
+    fn typical_top_level_code_is_inspectable() {
         let usual = "import { defineWorkflow } from '@ditto/workflow'; import { parseAbi, parseUnits as units } from 'viem'; import * as v from 'viem';
             const erc20 = parseAbi(['function f()']); const both = [...erc20, ...v.parseAbi(['function g()'])];
             const config = { floor: units('1', 18), names: ['a', `b${1}`], pattern: /x/g, more: { deep: -1n } };
@@ -351,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_hide_something_is_not() {
+    fn code_that_may_hide_state_is_not_inspectable() {
         for hiding in [
             // State that only a function can access.
             "const next = (() => { let n = 0; return () => n++; })(); export default { run() { next(); } };",

@@ -58,8 +58,8 @@ pub(super) fn fill(scope: &mut v8::PinScope<'_, '_>) {
     fill_library();
 }
 
-/// Keeps one block of every size for ever, in a process that makes further runs. Otherwise each of them sets up some 80
-/// arenas: the engine gives an arena back with its last block, and there are no holes to use instead.
+/// Keeps one block of every size permanently, in a process that makes further runs. Otherwise each run sets up some 80
+/// arenas: the engine frees an arena with its last block, and there are no holes to use instead.
 pub(super) fn keep_arenas(scope: &mut v8::PinScope<'_, '_>) {
     let text = [b'x'; LONGEST];
     for length in (0..=LONGEST).step_by(STEP) {

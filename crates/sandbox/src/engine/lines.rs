@@ -11,12 +11,12 @@ use super::WORKFLOW_FILE;
 const REMEMBERED: usize = 64;
 
 thread_local! {
-    static PLACES: RefCell<Vec<(v8::Global<v8::Value>, u32, u32)>> = const { RefCell::new(Vec::new()) };
+    static POSITIONS: RefCell<Vec<(v8::Global<v8::Value>, u32, u32)>> = const { RefCell::new(Vec::new()) };
 }
 
 /// Initialises this thread's storage, so that no run has to.
 pub(super) fn rehearse() {
-    PLACES.with_borrow(|_| {});
+    POSITIONS.with_borrow(|_| {});
 }
 
 /// The engine calls this on the first access to `stack`. The result becomes the text; the engine prefixes an empty
@@ -28,11 +28,11 @@ pub(super) fn prepare_stack_trace<'s, 'i>(
 ) -> v8::Local<'s, v8::Value> {
     if let Some((line, column)) = topmost(scope, sites) {
         let error = v8::Global::new(scope, error);
-        PLACES.with_borrow_mut(|places| {
-            if places.len() == REMEMBERED {
-                places.remove(0);
+        POSITIONS.with_borrow_mut(|positions| {
+            if positions.len() == REMEMBERED {
+                positions.remove(0);
             }
-            places.push((error, line, column));
+            positions.push((error, line, column));
         });
     }
     v8::String::empty(scope).into()
@@ -65,9 +65,9 @@ fn ask<'s>(
 }
 
 /// Line and column, in the compiled module, of an error whose `stack` was accessed.
-pub(super) fn place_of(scope: &mut v8::PinScope<'_, '_>, error: v8::Local<'_, v8::Value>) -> Option<(u32, u32)> {
-    PLACES.with_borrow(|places| {
-        let known = places.iter().rev().find(|(known, _, _)| v8::Local::new(scope, known).strict_equals(error));
+pub(super) fn position_of(scope: &mut v8::PinScope<'_, '_>, error: v8::Local<'_, v8::Value>) -> Option<(u32, u32)> {
+    POSITIONS.with_borrow(|positions| {
+        let known = positions.iter().rev().find(|(known, _, _)| v8::Local::new(scope, known).strict_equals(error));
         known.map(|(_, line, column)| (*line, *column))
     })
 }

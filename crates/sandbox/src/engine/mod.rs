@@ -29,7 +29,7 @@ pub(crate) use runtime::{Answer, Compiled, Engine, EngineError, Port};
 
 /// Compiles TypeScript with the newest edition, or returns how every run of it would end: a syntax error, a
 /// forbidden import, a missing export. `nesting` is [`crate::Limits::code_nesting`]. For authors' tools only: it
-/// parses in the caller's own process, which must never read strangers' code.
+/// parses in the caller's own process, which must never read untrusted code.
 ///
 /// # Errors
 /// The outcome of every run of this code.

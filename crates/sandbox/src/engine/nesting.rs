@@ -303,7 +303,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_way_to_nest_is_seen() {
+    fn every_kind_of_nesting_is_detected() {
         // The repeated text before, the middle, and the repeated text after.
         let ways = [
             ("(", "1", ")"),
@@ -368,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn long_is_not_deep() {
+    fn long_flat_sources_are_accepted() {
         let lines = [
             "const total: bigint = values.reduce((sum, value) => sum + value, 0n);\n",
             "const total = await ctx.chain(31337).getBalance(ctx.account)\n",

@@ -143,15 +143,15 @@ pub(super) fn end(outcome: Outcome) {
     with(|running| running.port.end(outcome));
 }
 
-pub(super) fn end_threw(message: String, place: Option<(u32, u32)>) {
-    if let Some(outcome) = with(|running| threw(running.edition, &running.source, message, place)) {
+pub(super) fn end_threw(message: String, position: Option<(u32, u32)>) {
+    if let Some(outcome) = with(|running| threw(running.edition, &running.source, message, position)) {
         end(outcome);
     }
 }
 
 /// An exception at this position of the code that `source` compiles to.
-pub(super) fn threw(edition: Edition, source: &str, message: String, place: Option<(u32, u32)>) -> Outcome {
-    let line = place.and_then(|(line, column)| compile::original_line(edition, source, line, column));
+pub(super) fn threw(edition: Edition, source: &str, message: String, position: Option<(u32, u32)>) -> Outcome {
+    let line = position.and_then(|(line, column)| compile::original_line(edition, source, line, column));
     Outcome::Threw { message: cut(message, 2_000), line }
 }
 
@@ -336,8 +336,8 @@ fn op_end(scope: &mut v8::PinScope<'_, '_>, #[string] kind: String, #[string] de
 
 #[op2(fast)]
 fn op_threw(scope: &mut v8::PinScope<'_, '_>, error: v8::Local<'_, v8::Value>, #[string] message: String) {
-    let place = lines::place_of(scope, error);
-    end_threw(message, place);
+    let position = lines::position_of(scope, error);
+    end_threw(message, position);
 }
 
 fn calls(detail: &str) -> Result<Outcome, String> {
@@ -391,7 +391,7 @@ pub(super) fn end_if_rejected(scope: &mut v8::PinScope<'_, '_>) {
     let Some((_, value)) = REJECTED.with_borrow(|rejected| rejected.first().cloned()) else { return };
     let value = v8::Local::new(scope, value);
     let mut text = None;
-    let mut place = None;
+    let mut position = None;
     if value.is_native_error()
         && let Ok(error) = v8::Local::<v8::Object>::try_from(value)
     {
@@ -402,12 +402,12 @@ pub(super) fn end_if_rejected(scope: &mut v8::PinScope<'_, '_>) {
         };
         let _ = property(scope, "stack");
         text = property(scope, "message");
-        place = lines::place_of(scope, value);
+        position = lines::position_of(scope, value);
     } else if value.is_string() {
         text = Some(value.to_rust_string_lossy(scope));
     }
     let what = text.unwrap_or_else(|| "a value that is not an Error".to_string());
-    end_threw(format!("a promise was rejected and nobody handled it: {what}"), place);
+    end_threw(format!("a promise was rejected and nobody handled it: {what}"), position);
 }
 
 deno_core::extension!(

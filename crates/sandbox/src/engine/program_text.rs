@@ -1,7 +1,7 @@
 //! Lets forks inherit the mapped pages of the program and its libraries.
 //!
 //! A fork copies the page table of a mapping only if the mapping has a private page. Otherwise every child maps the
-//! program's text anew, which costs about 4 µs for each range that it uses: a run that compiles its code uses a
+//! program's text again, which costs about 4 µs for each range that it uses: a run that compiles its code uses a
 //! hundred. So this writes the first byte of each mapping with its own value. The content and the protection of all
 //! pages stay as they are.
 
@@ -58,7 +58,7 @@ mod tests {
     }
 
     #[test]
-    fn only_text_is_meant() {
+    fn only_read_only_file_mappings_are_selected() {
         let start =
             |rights: &str, inode: u32| start_of_text(&format!("1000-3000 {rights} 00000000 fe:00 {inode}   /x"));
         assert_eq!([start("r-xp", 7), start("r--p", 7)], [Some(0x1000); 2]);

@@ -152,7 +152,7 @@ impl Engine {
             .and_then(|(javascript, open)| Ok((self.link(&source, &javascript)?, open)));
         let (module, open) = match linked {
             Ok((module, open)) => (Ok(module), open),
-            Err(outcome) => (Err(self.placed(outcome, &source)), false),
+            Err(outcome) => (Err(self.with_regex_line(outcome, &source)), false),
         };
         Compiled { source, module, open, evaluated: None, repeats: false }
     }
@@ -223,17 +223,17 @@ impl Engine {
         }
         let message = caught(scope).unwrap_or_else(|| "the module does not load".into());
         // An error that the engine reports but the compiler accepts; its first frame has the position.
-        let place = scope.exception().and_then(|exception| {
+        let position = scope.exception().and_then(|exception| {
             let stack = v8::String::new(scope, "stack")?;
             v8::Local::<v8::Object>::try_from(exception).ok()?.get(scope, stack.into())?;
-            lines::place_of(scope, exception)
+            lines::position_of(scope, exception)
         });
-        Err(ops::threw(self.edition, source, message, place))
+        Err(ops::threw(self.edition, source, message, position))
     }
 
     /// The engine does not report the position of a regular expression that only it refuses: it is the first one
     /// that it refuses again.
-    fn placed(&mut self, outcome: Outcome, source: &str) -> Outcome {
+    fn with_regex_line(&mut self, outcome: Outcome, source: &str) -> Outcome {
         let Outcome::Threw { message, line: None } = outcome else { return outcome };
         deno_core::scope!(scope, self.runtime);
         let mut expressions = compile::regular_expressions(source).into_iter();
@@ -252,7 +252,7 @@ impl Engine {
         ops::begin(Box::new(Watched { port, mark: self.stack }), self.edition, source, repeats);
         // Once is enough: a run that reached the end of the stack is never followed by another.
         self.stack.clear();
-        // Taken once, because the engine looks through all its handles when one is given back.
+        // Created once, because the engine scans all its handles when one is released.
         let context = self.runtime.main_context();
         let mut again = false;
         loop {

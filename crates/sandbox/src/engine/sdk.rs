@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_edition_is_what_its_engine_id_says() {
+    fn the_first_edition_sources_match_its_engine_id() {
         let frozen = crate::engine_id::FIRST_SOURCES;
         let sources = ONE.modules.iter().copied().chain([ONE.driver, ONE.lockdown]);
         for (name, source) in sources {

@@ -29,7 +29,7 @@ fn the_first_edition_is_the_first_release() {
 }
 
 #[test]
-fn every_limit_that_shows_makes_another_engine() {
+fn every_observable_limit_changes_the_engine_id() {
     let default = Limits::default();
     let all = serde_json::to_value(&default).unwrap();
     for edition in EDITIONS {
@@ -47,7 +47,7 @@ fn every_limit_that_shows_makes_another_engine() {
 }
 
 #[test]
-fn the_second_edition_names_what_decides_and_no_release() {
+fn the_second_edition_id_covers_dependencies_but_not_the_release() {
     let text = description(Edition::Two, &Limits::default());
     for part in [DENO_CORE, BACKEND, V8X, OXC, DYN_ABI, LIBM, "reads 64"] {
         assert!(text.contains(part), "{part}: {text}");

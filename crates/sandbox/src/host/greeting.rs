@@ -23,7 +23,7 @@ pub(crate) struct Greeting {
 }
 
 /// Makes the kernel name every sender on this socket.
-pub(crate) fn ask_for_names(socket: impl AsFd) -> Result<(), Errno> {
+pub(crate) fn enable_credentials(socket: impl AsFd) -> Result<(), Errno> {
     set(&socket, libc::SO_PASSCRED)?;
     // Since Linux 6.5; on older kernels the descriptor is opened by pid.
     set(&socket, libc::SO_PASSPIDFD).ok();
@@ -115,9 +115,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_kernel_names_who_speaks() {
+    fn the_kernel_identifies_the_sender() {
         let (ours, theirs) = socketpair(AddressFamily::UNIX, SocketType::STREAM, SocketFlags::CLOEXEC, None).unwrap();
-        ask_for_names(&ours).unwrap();
+        enable_credentials(&ours).unwrap();
         assert_eq!(receive(&ours, 0).err(), Some(Errno::AGAIN));
         // SAFETY: the child only makes system calls and exits.
         let child = unsafe { libc::fork() };
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn who_spoke_and_is_gone_is_named_all_the_same() {
+    fn a_sender_that_has_exited_is_still_identified() {
         let (ours, theirs) = socketpair(AddressFamily::UNIX, SocketType::STREAM, SocketFlags::CLOEXEC, None).unwrap();
         // As before Linux 6.5.
         set(&ours, libc::SO_PASSCRED).unwrap();

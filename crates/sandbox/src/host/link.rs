@@ -18,7 +18,7 @@ use crate::{
     config::SandboxConfig,
     edition::Edition,
     fd_passing,
-    orders::{NEWS_BYTES, News, Order},
+    orders::{NOTICE_BYTES, Notice, Order},
     zygote::{CEILING, EDITION, MARKER},
 };
 
@@ -28,7 +28,7 @@ pub(crate) struct Link {
 }
 
 impl Link {
-    /// Starts a zygote with this edition's SDK; it sends `News::Ready` when it can fork.
+    /// Starts a zygote with this edition's SDK; it sends `Notice::Ready` when it can fork.
     pub(crate) fn start(config: &SandboxConfig, edition: Edition) -> io::Result<Link> {
         let (control, theirs) = socketpair(AddressFamily::UNIX, SocketType::SEQPACKET, SocketFlags::CLOEXEC, None)?;
         rustix::io::ioctl_fionbio(&control, true)?;
@@ -63,12 +63,12 @@ impl Link {
     }
 
     /// The next message, if any. An error means that the zygote is gone.
-    pub(crate) fn news(&self) -> Result<Option<(News, Option<OwnedFd>)>, Errno> {
-        let mut buffer = [0; NEWS_BYTES];
+    pub(crate) fn notice(&self) -> Result<Option<(Notice, Option<OwnedFd>)>, Errno> {
+        let mut buffer = [0; NOTICE_BYTES];
         match fd_passing::receive(&self.control, &mut buffer) {
             Ok((0, _)) => Err(Errno::PIPE),
-            Ok((length, fd)) => match News::from_bytes(buffer.get(..length).unwrap_or_default()) {
-                Some(news) => Ok(Some((news, fd))),
+            Ok((length, fd)) => match Notice::from_bytes(buffer.get(..length).unwrap_or_default()) {
+                Some(notice) => Ok(Some((notice, fd))),
                 None => Err(Errno::BADMSG),
             },
             Err(Errno::AGAIN) => Ok(None),

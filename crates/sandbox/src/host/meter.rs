@@ -148,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_there_may_be_is_shown_beside_what_there_is() {
+    fn limits_are_exported_beside_usage() {
         let recorder = metrics_exporter_prometheus::PrometheusBuilder::new().build_recorder();
         let config = SandboxConfig {
             workers: 3,

@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_may_go_when_it_had_no_job_for_long() {
+    fn a_pool_is_idle_after_a_long_time_without_jobs() {
         let config = SandboxConfig { workers: 1, program: Some("/bin/false".into()), ..SandboxConfig::default() };
         let (pool, _) = Pool::start(Edition::Two, &config).unwrap();
         let now = Instant::now();

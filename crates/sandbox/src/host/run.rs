@@ -46,7 +46,7 @@ pub(crate) struct Queued {
 impl Queued {
     pub(crate) fn report(self, report: Report) {
         let done = self.done;
-        // A caller's panic must not end the worker and everybody else's runs.
+        // A caller's panic must not end the worker and its other runs.
         if catch_unwind(AssertUnwindSafe(|| done(report))).is_err() {
             tracing::error!("a caller of the sandbox panicked on its report");
         }
@@ -77,12 +77,12 @@ pub(crate) struct Run {
     /// Its pid, once a template's run has identified itself.
     pub(crate) pid: Option<u32>,
     /// A template's run that never started: its socket was closed without a message.
-    pub(crate) forsaken: bool,
+    pub(crate) unforked: bool,
     token: u64,
     limits: Limits,
     socket: OwnedFd,
     pidfd: Option<OwnedFd>,
-    /// Of its process, once that has made a run and stays.
+    /// The counters of its process, once that has made a run and is kept for another.
     counters: Option<Counters>,
     decoder: Decoder,
     /// Bytes for the child, and how many of them are sent.
@@ -125,7 +125,7 @@ impl Run {
             queued,
             origin,
             pid: None,
-            forsaken: false,
+            unforked: false,
             token,
             limits,
             socket,
@@ -288,7 +288,7 @@ impl Run {
                 return true;
             }
             Err(Errno::AGAIN | Errno::INTR) => {}
-            Ok(None) | Err(_) => self.forsaken = true,
+            Ok(None) | Err(_) => self.unforked = true,
         }
         false
     }
@@ -342,7 +342,7 @@ impl Run {
         let reply = ReadReply::new(move |answer| bell.deliver(Delivery { token, index, answer }));
         // If it panics, the reply is dropped, which answers `Failed`.
         if catch_unwind(AssertUnwindSafe(|| self.queued.reads.read(request, reply))).is_err() {
-            tracing::error!("whoever answers the sandbox's reads panicked");
+            tracing::error!("the sandbox's read handler panicked");
         }
     }
 
@@ -373,12 +373,12 @@ impl Run {
 
     /// Whether it ended before its zygote died. A crash is no such end: a run dies with its zygote, and that may be
     /// noticed first.
-    pub(crate) fn told_its_end(&self) -> bool {
+    pub(crate) fn reported_outcome(&self) -> bool {
         self.ended.as_ref().is_some_and(|(outcome, _)| *outcome != Outcome::Crashed)
     }
 
     /// Whether earlier runs of the same process may have caused this outcome, usually by using memory.
-    pub(crate) fn in_doubt(&self) -> bool {
+    pub(crate) fn may_be_caused_by_reuse(&self) -> bool {
         let plain = |(outcome, _): &(Outcome, _)| !matches!(outcome, Outcome::OutOfMemory | Outcome::Crashed);
         self.before.0 > 0 && !self.ended.as_ref().is_some_and(plain)
     }
@@ -408,7 +408,7 @@ impl Run {
             let process = Process { pid, pidfd, counters, socket, runs: runs + 1, time };
             spares.keep(template, process, memory, decoder, limits);
         }
-        tell(queued, ended, reads, consumed, logs, time.saturating_sub(earlier), memory);
+        report_run(queued, ended, reads, consumed, logs, time.saturating_sub(earlier), memory);
     }
 
     /// The run has ended, and its process is gone; `cpu` is the process's total.
@@ -420,11 +420,11 @@ impl Run {
         {
             *outcome = Outcome::OutOfMemory;
         }
-        tell(self.queued, self.ended, self.reads, self.consumed, self.logs, cpu, peak_memory_bytes);
+        report_run(self.queued, self.ended, self.reads, self.consumed, self.logs, cpu, peak_memory_bytes);
     }
 }
 
-fn tell(
+fn report_run(
     queued: Queued,
     ended: Option<(Outcome, Duration)>,
     mut reads: Vec<Read>,

@@ -26,17 +26,17 @@ use crate::{
 };
 
 /// Timeout for the check for leftover state, including the run's last microtasks.
-const LOOKING: Duration = Duration::from_millis(50);
+const CHECK_TIMEOUT: Duration = Duration::from_millis(50);
 /// How long the process is kept for another run: until the next slot, if slots are short.
-const WAITING: Duration = Duration::from_secs(3);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Most runs of one process, because it keeps their garbage, some 30 KiB each.
 const MOST_RUNS: u32 = 64;
 /// Most CPU time of one process, so that every run has the time that its limits allow.
 pub(crate) const MOST_TIME: Duration = Duration::from_secs(1);
 /// Most resident memory of one process, most of it shared with the zygote.
 const MOST_MEMORY: u64 = 32 << 20;
-/// Most codes of which a worker keeps processes. One code may have many: runs that wait for reads together also end together, and as
-/// many follow them.
+/// Most distinct sources for which a worker keeps processes. One source may have many: runs that wait for reads
+/// together also end together, and as many runs follow them.
 const MOST_CODES: usize = 16;
 
 /// The process of a run, and the resources of its earlier runs.
@@ -107,7 +107,8 @@ impl Spares {
         if worn || !self.has_room_for(template) {
             return process.end();
         }
-        let mut spare = Spare { template, process, decoder, limits, ready: false, deadline: Instant::now() + LOOKING };
+        let mut spare =
+            Spare { template, process, decoder, limits, ready: false, deadline: Instant::now() + CHECK_TIMEOUT };
         if spare.listen(&[]) { self.0.push(spare) } else { spare.process.end() }
     }
 
@@ -116,7 +117,7 @@ impl Spares {
         templates().any(|kept| kept == template) || templates().collect::<HashSet<_>>().len() < MOST_CODES
     }
 
-    /// Ends the oldest processes, until there is one for each code and each of so many more runs at most.
+    /// Ends the oldest processes, until at most `MOST_CODES + more_runs` remain.
     pub(crate) fn end_surplus(&mut self, more_runs: usize) {
         let surplus = self.0.len().saturating_sub(MOST_CODES.saturating_add(more_runs));
         self.0.drain(..surplus).for_each(|spare| spare.process.end());
@@ -130,7 +131,7 @@ impl Spares {
     }
 
     /// Number of processes that still check for leftover state, and so use CPU time.
-    pub(crate) fn looking(&self) -> usize {
+    pub(crate) fn checking(&self) -> usize {
         self.0.iter().filter(|spare| !spare.ready).count()
     }
 
@@ -143,7 +144,7 @@ impl Spares {
     }
 
     /// Reads a process's messages; ends it if it sends anything but that it is ready.
-    pub(crate) fn hear(&mut self, pid: u32, chunk: &mut [u8]) {
+    pub(crate) fn receive(&mut self, pid: u32, chunk: &mut [u8]) {
         let Some(index) = self.0.iter().position(|spare| spare.process.pid == pid) else { return };
         let Some(spare) = self.0.get_mut(index) else { return };
         let heard = match recv(&spare.process.socket, &mut *chunk, RecvFlags::DONTWAIT) {
@@ -187,7 +188,7 @@ impl Spare {
             Ok(None) => true,
             Ok(Some((tag, payload))) if !self.ready => {
                 self.ready = message::from_child(tag, payload, &self.limits) == Ok(FromChild::Again);
-                self.deadline = Instant::now() + WAITING;
+                self.deadline = Instant::now() + IDLE_TIMEOUT;
                 self.ready && matches!(self.decoder.next(), Ok(None)) && self.decoder.missing() == 0
             }
             Ok(Some(_)) | Err(_) => false,

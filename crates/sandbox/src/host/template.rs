@@ -165,7 +165,7 @@ impl Template {
     }
 
     /// Measures its private memory. Once is enough, because from here on it only forks.
-    pub(crate) fn weigh(&mut self) {
+    pub(crate) fn measure_memory(&mut self) {
         let field = |text: &str, name: &str| -> Option<u64> {
             text.lines().find_map(|line| line.strip_prefix(name))?.split_whitespace().next()?.parse().ok()
         };
@@ -201,7 +201,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_that_compiles_before_it_is_told_of_is_as_good_as_any() {
+    fn a_template_may_compile_before_the_zygote_reports_it() {
         let (ours, theirs) = socketpair(AddressFamily::UNIX, SocketType::STREAM, SocketFlags::CLOEXEC, None).unwrap();
         // SAFETY: the child only makes system calls and exits.
         let child = unsafe { libc::fork() };

@@ -14,7 +14,7 @@ const REMEMBERED: usize = 4_096;
 /// Identifies a template: the code, and its nesting limit.
 type Key = (Arc<[u8]>, u32);
 
-pub(crate) enum Place {
+pub(crate) enum Lookup {
     /// There is a template with this token, and it can fork.
     Ready(u64),
     /// The code ran a second time: create a template, which evaluates the module unless that failed before.
@@ -23,7 +23,7 @@ pub(crate) enum Place {
     None,
 }
 
-/// What a lost template means for its code.
+/// The consequence of a lost template for its code.
 pub(crate) enum Lost {
     /// There was no such template.
     Nothing,
@@ -86,24 +86,24 @@ impl Templates {
     }
 
     /// Finds or plans the template for this code, which is about to run.
-    pub(crate) fn place(&mut self, code: &Arc<[u8]>, nesting: u32) -> Place {
+    pub(crate) fn lookup(&mut self, code: &Arc<[u8]>, nesting: u32) -> Lookup {
         if self.budget < ASSUMED_BYTES {
-            return Place::None;
+            return Lookup::None;
         }
         let address = (code.as_ptr() as usize, code.len(), nesting);
         // A template keeps its code allocated, so no other code can have the same address.
         let known = self.by_address.get(&address).or_else(|| self.by_code.get(&(code.clone(), nesting))).copied();
         if let Some(token) = known {
             self.clock += 1;
-            let Some(template) = self.by_token.get_mut(&token) else { return Place::None };
+            let Some(template) = self.by_token.get_mut(&token) else { return Lookup::None };
             template.last_use = self.clock;
-            return if template.compiled() { Place::Ready(token) } else { Place::None };
+            return if template.compiled() { Lookup::Ready(token) } else { Lookup::None };
         }
         let hash = self.hasher.hash_one((code, nesting));
         if !self.seen.insert(hash) || self.refused.known.contains(&hash) {
-            return Place::None;
+            return Lookup::None;
         }
-        Place::Wanted { evaluates: !self.unevaluated.known.contains(&hash) }
+        Lookup::Wanted { evaluates: !self.unevaluated.known.contains(&hash) }
     }
 
     pub(crate) fn insert(&mut self, token: u64, mut template: Template) {
@@ -113,11 +113,11 @@ impl Templates {
         self.by_code.insert((template.code.clone(), template.nesting), token);
         self.by_address.insert((template.code.as_ptr() as usize, template.code.len(), template.nesting), token);
         self.by_token.insert(token, template);
-        self.make_room(token);
+        self.evict(token);
     }
 
     /// Drops the least recently used templates until the rest fits; never `keep`, nor one with pending runs.
-    pub(crate) fn make_room(&mut self, keep: u64) {
+    pub(crate) fn evict(&mut self, keep: u64) {
         let mut bytes: u64 = self.by_token.values().map(|template| template.bytes).sum();
         while bytes > self.budget {
             let candidates = self.by_token.iter().filter(|(token, template)| **token != keep && template.idle());
@@ -184,39 +184,39 @@ mod tests {
     #[test]
     fn the_second_run_makes_a_template_and_a_failed_one_is_not_made_again() {
         let mut templates = Templates::new(64 << 20);
-        assert!(matches!(templates.place(&code("a"), 256), Place::None));
-        assert!(matches!(templates.place(&code("a"), 256), Place::Wanted { evaluates: true }));
+        assert!(matches!(templates.lookup(&code("a"), 256), Lookup::None));
+        assert!(matches!(templates.lookup(&code("a"), 256), Lookup::Wanted { evaluates: true }));
         // Another nesting limit needs another template, because the limit applies during compilation.
-        assert!(matches!(templates.place(&code("a"), 16), Place::None));
+        assert!(matches!(templates.lookup(&code("a"), 16), Lookup::None));
         insert(&mut templates, 1, "a");
         // While it compiles, runs compile for themselves.
-        assert!(matches!(templates.place(&code("a"), 256), Place::None));
+        assert!(matches!(templates.lookup(&code("a"), 256), Lookup::None));
         assert!(matches!(templates.lose(1), Lost::Template));
         assert!(matches!(templates.lose(1), Lost::Nothing));
-        assert!(matches!(templates.place(&code("a"), 256), Place::None));
+        assert!(matches!(templates.lookup(&code("a"), 256), Lookup::None));
         assert_eq!(templates.by_token.len(), 0);
     }
 
     #[test]
-    fn the_least_recently_used_goes_when_memory_is_short() {
+    fn the_least_recently_used_template_is_evicted_when_memory_is_short() {
         let mut templates = Templates::new(3 * ASSUMED_BYTES);
         for (token, text) in [(1, "a"), (2, "b"), (3, "c")] {
             insert(&mut templates, token, text);
         }
         assert_eq!(templates.by_token.len(), 3);
-        templates.place(&code("a"), 256);
+        templates.lookup(&code("a"), 256);
         insert(&mut templates, 4, "d");
         assert_eq!(templates.by_token.len(), 3);
         assert!(templates.get_mut(1).is_some() && templates.get_mut(2).is_none());
         // If one exceeds the whole budget, the others are dropped.
         templates.get_mut(4).unwrap().bytes = 100 * ASSUMED_BYTES;
-        templates.make_room(4);
+        templates.evict(4);
         assert_eq!(templates.iter().map(|(token, _)| token).collect::<Vec<_>>(), [4]);
-        assert!(matches!(Templates::new(0).place(&code("a"), 256), Place::None));
+        assert!(matches!(Templates::new(0).lookup(&code("a"), 256), Lookup::None));
     }
 
     #[test]
-    fn what_is_remembered_is_bounded() {
+    fn the_history_of_sources_is_bounded() {
         let mut recent = Recent::default();
         for hash in 0..3 * REMEMBERED as u64 {
             assert!(!recent.insert(hash));

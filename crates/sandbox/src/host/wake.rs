@@ -22,7 +22,7 @@ pub(crate) struct Delivery {
 pub(crate) struct Bell {
     event: OwnedFd,
     /// The worker has room for a job, and is about to sleep.
-    hungry: AtomicBool,
+    accepting: AtomicBool,
     /// The worker sleeps, or is about to.
     asleep: AtomicBool,
     stop: AtomicBool,
@@ -35,7 +35,7 @@ impl Bell {
         let event = eventfd(0, EventfdFlags::CLOEXEC | EventfdFlags::NONBLOCK)?;
         Ok(Bell {
             event,
-            hungry: AtomicBool::new(false),
+            accepting: AtomicBool::new(false),
             asleep: AtomicBool::new(false),
             stop: AtomicBool::new(false),
             deliveries: Mutex::new(VecDeque::new()),
@@ -49,7 +49,7 @@ impl Bell {
 
     /// Wakes the worker if it waits for jobs; returns whether it did.
     pub(crate) fn offer(&self) -> bool {
-        let waited = self.hungry.swap(false, Ordering::SeqCst);
+        let waited = self.accepting.swap(false, Ordering::SeqCst);
         if waited {
             self.ring();
         }
@@ -58,8 +58,8 @@ impl Bell {
 
     /// The worker sets whether it would accept a job. After `true` it checks the queue once more before it sleeps,
     /// so that no job is missed.
-    pub(crate) fn set_hungry(&self, hungry: bool) {
-        self.hungry.store(hungry, Ordering::SeqCst);
+    pub(crate) fn set_accepting(&self, accepting: bool) {
+        self.accepting.store(accepting, Ordering::SeqCst);
     }
 
     pub(crate) fn deliver(&self, delivery: Delivery) {

@@ -19,7 +19,7 @@ use super::{
     run::{self, Origin, Queued, Run},
     spare::{MOST_TIME, Spares},
     template::{Fault, Template},
-    templates::{Lost, Place, Templates},
+    templates::{Lookup, Lost, Templates},
     wake::Bell,
 };
 use crate::{
@@ -34,7 +34,7 @@ const LONGEST_BACKOFF: Duration = Duration::from_secs(5);
 const LOST_LIMIT: u32 = 2;
 /// After this many consecutive zygote failures, waiting jobs are reported as crashed instead of waiting for the
 /// next zygote.
-const PATIENCE_WITH_ZYGOTES: u32 = 5;
+const MAX_ZYGOTE_FAILURES: u32 = 5;
 
 /// The result that `Sandbox::start` waits for: the first zygote is ready, or the reason of its failure.
 pub(crate) type Booted = Result<(), String>;
@@ -107,8 +107,8 @@ impl Worker {
     pub(crate) fn work(mut self) {
         loop {
             self.deliver();
-            self.tend_zygote();
-            self.take_back_forsaken();
+            self.maintain_zygote();
+            self.requeue_unforked();
             self.enforce_deadlines();
             self.start_jobs();
             self.spares.end_surplus(self.config.children_per_worker.saturating_sub(self.runs.len()));
@@ -147,19 +147,19 @@ impl Worker {
         let computing = self.runs.values().filter(|run| run.computing()).count();
         matches!(self.zygote, Zygote::Ready(_))
             && self.runs.len() < self.config.children_per_worker
-            && computing + self.spares.looking() < self.config.running_per_worker
+            && computing + self.spares.checking() < self.config.running_per_worker
     }
 
     fn start_jobs(&mut self) {
-        self.bell.set_hungry(false);
+        self.bell.set_accepting(false);
         while self.room() {
             let next = self.again.pop_front().or_else(|| self.jobs.try_recv().ok());
             let Some(queued) = next else {
                 // First announce, then check again: so a job that arrives in between either wakes this thread or is
                 // found.
-                self.bell.set_hungry(true);
+                self.bell.set_accepting(true);
                 let Ok(queued) = self.jobs.try_recv() else { return };
-                self.bell.set_hungry(false);
+                self.bell.set_accepting(false);
                 self.start_job(queued);
                 continue;
             };
@@ -177,9 +177,9 @@ impl Worker {
         }
         let Zygote::Ready(link) = &self.zygote else { return self.again.push_back(queued) };
         let zygote = link.pid();
-        let place = self.templates.place(&queued.job.code, limits.code_nesting);
+        let lookup = self.templates.lookup(&queued.job.code, limits.code_nesting);
         // A repeated job starts in a new process, whatever caused the loss.
-        if let Place::Ready(template) = place
+        if let Lookup::Ready(template) = lookup
             && queued.lost == 0
             && let Some(process) = self.spares.take(template)
         {
@@ -195,10 +195,12 @@ impl Worker {
             tracing::error!("no descriptors left for a sandbox run");
             return queued.report(Report::without_run(Outcome::Crashed));
         };
-        let origin = match place {
-            Place::Ready(template) if greeting::ask_for_names(&ours).is_ok() => Origin::Template { template, zygote },
-            Place::Ready(_) | Place::None => Origin::Zygote,
-            Place::Wanted { evaluates } => {
+        let origin = match lookup {
+            Lookup::Ready(template) if greeting::enable_credentials(&ours).is_ok() => {
+                Origin::Template { template, zygote }
+            }
+            Lookup::Ready(_) | Lookup::None => Origin::Zygote,
+            Lookup::Wanted { evaluates } => {
                 self.make_template(queued.job.code.clone(), limits.code_nesting, evaluates);
                 Origin::Zygote
             }
@@ -274,9 +276,9 @@ impl Worker {
     }
 
     /// Repeats runs that a template should have forked, but did not.
-    fn take_back_forsaken(&mut self) {
-        let forsaken = self.runs.iter().filter(|(_, run)| run.forsaken).map(|(token, _)| *token);
-        for token in forsaken.collect::<Vec<_>>() {
+    fn requeue_unforked(&mut self) {
+        let unforked = self.runs.iter().filter(|(_, run)| run.unforked).map(|(token, _)| *token);
+        for token in unforked.collect::<Vec<_>>() {
             let Some(mut run) = self.runs.remove(&token) else { continue };
             if let Origin::Template { template, .. } = run.origin {
                 self.lose_template(template, &Fault("forked no run"));
@@ -312,7 +314,7 @@ impl Worker {
         }
     }
 
-    fn tend_zygote(&mut self) {
+    fn maintain_zygote(&mut self) {
         let now = Instant::now();
         match &self.zygote {
             Zygote::Ready(_) => {}
@@ -340,11 +342,11 @@ impl Worker {
         self.templates.clear();
         self.spares.clear();
         if let Some(booted) = self.booted.take() {
-            // Nobody waits any more if `Sandbox::start` timed out first.
+            // The receiver is gone if `Sandbox::start` timed out first.
             booted.send(Err(why.to_string())).ok();
         }
         for (_, mut run) in std::mem::take(&mut self.runs) {
-            if run.told_its_end() {
+            if run.reported_outcome() {
                 run.finish(Duration::ZERO, 0);
                 continue;
             }
@@ -358,7 +360,7 @@ impl Worker {
                 self.again.push_back(run.queued);
             }
         }
-        if self.failures >= PATIENCE_WITH_ZYGOTES {
+        if self.failures >= MAX_ZYGOTE_FAILURES {
             while let Some(queued) = self.again.pop_front().or_else(|| self.jobs.try_recv().ok()) {
                 queued.report(Report::without_run(Outcome::Crashed));
             }

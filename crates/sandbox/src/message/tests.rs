@@ -22,7 +22,7 @@ fn outcomes() -> impl Strategy<Value = Outcome> {
 
 proptest! {
     #[test]
-    fn jobs_come_back_as_they_went(
+    fn jobs_round_trip(
         texts in any::<[String; 4]>(),
         numbers in any::<[u64; 4]>(),
         small in any::<[u32; 8]>(),
@@ -54,7 +54,7 @@ proptest! {
     }
 
     #[test]
-    fn outcomes_come_back_as_they_went(outcome in outcomes(), consumed in any::<u32>(), stays in any::<bool>()) {
+    fn outcomes_round_trip(outcome in outcomes(), consumed in any::<u32>(), stays in any::<bool>()) {
         let limits = Limits::default();
         let mut out = Vec::new();
         write_end(&mut out, &outcome, consumed, stays);

@@ -30,7 +30,7 @@ const RUNS: usize = 40;
 /// Runs in flight at once.
 const FLIGHT: usize = 24;
 /// Longer than any run takes on any machine.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The answer depends only on the request, but the order of answers changes from run to run: a thread collects
 /// requests that arrive at about the same time, and answers them in random order.
@@ -46,7 +46,7 @@ impl Shuffled {
 
 impl Reads for Shuffled {
     fn read(&self, request: ReadRequest, reply: ReadReply) {
-        // After the test nobody answers, and nobody waits.
+        // After the test the receiver is gone, and no run waits.
         self.0.lock().unwrap().send((request, reply)).ok();
     }
 }
@@ -158,7 +158,7 @@ impl Bench {
             let done = Box::new(move |report: Report| sender.send(report).unwrap_or_default());
             self.sandboxes[usize::from(index % 3 == 2)].submit(job, self.reads.clone(), done).unwrap();
         };
-        let next = || reports.recv_timeout(PATIENCE).unwrap_or_else(|_| panic!("{name}: no report"));
+        let next = || reports.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("{name}: no report"));
         (0..FLIGHT.min(runs)).for_each(submit);
         let first = next();
         let expected = bytes(&first);

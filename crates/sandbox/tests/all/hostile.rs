@@ -14,7 +14,7 @@ fn run(sandbox: &Sandbox, code: &str) -> Outcome {
 }
 
 #[test]
-fn nothing_leads_out() {
+fn scripts_cannot_escape_the_sandbox() {
     let sandbox = sandbox(1);
     let code = "
         const found = [];

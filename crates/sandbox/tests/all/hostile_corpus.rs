@@ -33,7 +33,7 @@ const ZYGOTES: usize = 2;
 /// Outcomes that the engine and the host decide, whatever the SDK is.
 const WITHOUT_SDK: [&str; 2] = ["out_of_memory", "timed_out"];
 /// Longer than any script takes on any machine: a host that has not answered by then hangs.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 struct Script {
     name: String,
@@ -105,7 +105,7 @@ impl Script {
         Arc::new(Answers(move |_: &ReadRequest| answer.clone()))
     }
 
-    /// What is wrong with this outcome, if anything.
+    /// Why this outcome is wrong, if it is.
     fn complaint(&self, outcome: &Outcome) -> Option<String> {
         let (text, line) = match outcome {
             Outcome::Threw { message, line } => (message.as_str(), *line),
@@ -141,7 +141,7 @@ fn run(sandbox: &Sandbox, edition: Edition, mut job: Job, reads: Arc<dyn Reads>,
     let (sender, receiver) = mpsc::channel();
     job.input.edition = edition;
     sandbox.submit(job, reads, Box::new(move |report| sender.send(report).unwrap_or_default())).unwrap();
-    receiver.recv_timeout(PATIENCE).unwrap_or_else(|_| panic!("{what}: no report"))
+    receiver.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("{what}: no report"))
 }
 
 /// Uses everything that hostile scripts tamper with: primordials, the SDK, time, randomness, reads, logs.
@@ -153,23 +153,23 @@ const HONEST: &str = "
     ctx.log([Object, Array, Function, Promise, Map, RegExp].map((f) => Reflect.ownKeys(f.prototype).length).join());
     return [{ to: ctx.account, value: n, data: '0x' + 7n.toString(16).padStart(64, '0') }];";
 
-/// What operators compare of a run, and its logs.
-type Told = (Outcome, Vec<String>, Vec<(ReadRequest, [u8; 32])>);
+/// The parts of a report that operators compare, and the run's logs.
+type Compared = (Outcome, Vec<String>, Vec<(ReadRequest, [u8; 32])>);
 
-fn honest(sandbox: &Sandbox, edition: Edition, after: &str) -> Told {
+fn honest(sandbox: &Sandbox, edition: Edition, after: &str) -> Compared {
     let job = Job { limits: Limits { wall_ms: 20_000, ..Limits::default() }, ..body(HONEST) };
     let report = run(sandbox, edition, job, always("\"0x7\""), after);
     (report.outcome, report.logs, report.reads)
 }
 
 #[test]
-fn every_script_ends_as_it_says_and_harms_nobody() {
+fn every_script_ends_as_declared_and_affects_no_other_run() {
     every_script(Edition::One);
 }
 
 /// The engine is the same, so scripts that need nothing else end alike.
 #[test]
-fn so_it_does_in_the_second_edition() {
+fn every_script_ends_as_declared_in_the_second_edition() {
     every_script(Edition::Two);
 }
 

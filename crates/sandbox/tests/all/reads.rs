@@ -1,4 +1,4 @@
-//! What a report says about reads depends on the answers and never on their timing, because operators compare it.
+//! The reads in a report depend on the answers and never on their timing, because operators compare them.
 
 use std::{sync::Arc, time::Duration};
 
@@ -45,7 +45,7 @@ fn run(sandbox: &Sandbox, code: &str, steps: &[Step], late: &[Step]) -> Report {
 }
 
 /// The outcome, and every read's digest.
-fn told(report: Report) -> (Outcome, Vec<[u8; 32]>) {
+fn compared(report: Report) -> (Outcome, Vec<[u8; 32]>) {
     (report.outcome, report.reads.into_iter().map(|(_, digest)| digest).collect())
 }
 
@@ -78,37 +78,37 @@ fn an_answer_that_the_run_did_not_need_leaves_no_trace() {
         format!("{BOTH} await a; for (let i = 0; i < 50; i++) await null; return [{{ to: ctx.account }}];"),
     ] {
         for (steps, late) in around(ok("\"0x1\"")) {
-            let (outcome, reads) = told(run(&sandbox, &code, &steps, &late));
+            let (outcome, reads) = compared(run(&sandbox, &code, &steps, &late));
             assert_eq!(outcome.kind(), "calls", "{code} {steps:?} {late:?}");
             assert_eq!(reads, [digest(0, "\"0x1\""), digest(3, "")], "{code} {steps:?} {late:?}");
         }
         // The oldest read fails: it counts first, wherever it is awaited.
         for failure in [ReadAnswer::Failed, too_long()] {
             for (steps, late) in around(failure) {
-                let told = told(run(&sandbox, &code, &steps, &late));
+                let compared = compared(run(&sandbox, &code, &steps, &late));
                 let expected = (Outcome::ReadFailed, vec![digest(2, ""), digest(3, "")]);
-                assert_eq!(told, expected, "{code} {steps:?} {late:?}");
+                assert_eq!(compared, expected, "{code} {steps:?} {late:?}");
             }
         }
     }
 }
 
 #[test]
-fn what_the_run_needed_is_there_whatever_the_order() {
+fn consumed_answers_are_reported_in_any_arrival_order() {
     let sandbox = sandbox(1);
     // The first read reverts, so the second decides. The first is consumed before the second, awaited or not.
     for code in ["const n = await Promise.any([a, b]);", "a.catch(() => {}); const n = await b;"] {
         let code = format!("{BOTH} {code} return [{{ to: ctx.account, value: n }}];");
         let [first, second] = [(0, ReadAnswer::Reverted(b"no".to_vec())), (1, ok("\"0x2\""))];
         for steps in [[first.clone(), second.clone()], [second, first]] {
-            let (outcome, reads) = told(run(&sandbox, &code, &steps, NEVER));
+            let (outcome, reads) = compared(run(&sandbox, &code, &steps, NEVER));
             assert_eq!(outcome.kind(), "calls", "{code} {steps:?}");
             assert_eq!(reads, [digest(1, "no"), digest(0, "\"0x2\"")], "{code} {steps:?}");
         }
         let [first, second] = [(0, ReadAnswer::Reverted(b"no".to_vec())), (1, ReadAnswer::Failed)];
         for steps in [[first.clone(), second.clone()], [second, first]] {
-            let told = told(run(&sandbox, &code, &steps, NEVER));
-            assert_eq!(told, (Outcome::ReadFailed, vec![digest(1, "no"), digest(2, "")]), "{code} {steps:?}");
+            let compared = compared(run(&sandbox, &code, &steps, NEVER));
+            assert_eq!(compared, (Outcome::ReadFailed, vec![digest(1, "no"), digest(2, "")]), "{code} {steps:?}");
         }
     }
 }
@@ -123,11 +123,11 @@ fn a_run_that_waits_for_nothing_consumes_nothing() {
         format!("{BOTH} throw new Error('x');"),
         format!("{BOTH} ctx.chain(5);"),
     ] {
-        let expected = told(sandbox.run_blocking(body(&code), Arc::new(Held::default())));
+        let expected = compared(sandbox.run_blocking(body(&code), Arc::new(Held::default())));
         assert_eq!(expected.1, [digest(3, ""), digest(3, "")], "{code}");
         for _ in 0..5 {
-            assert_eq!(told(sandbox.run_blocking(body(&code), always("\"0x1\""))), expected, "{code}");
-            assert_eq!(told(sandbox.run_blocking(body(&code), none())), expected, "{code}");
+            assert_eq!(compared(sandbox.run_blocking(body(&code), always("\"0x1\""))), expected, "{code}");
+            assert_eq!(compared(sandbox.run_blocking(body(&code), none())), expected, "{code}");
         }
     }
 }

@@ -25,7 +25,7 @@ const REBALANCE: &str = include_str!("../../../../workflows/examples/threshold-r
 const COUNTER: &str = "0xcccccccccccccccccccccccccccccccccccccccc";
 
 #[test]
-fn the_examples_do_what_they_say() {
+fn the_examples_return_the_expected_calls() {
     let sandbox = sandbox(1);
     let args = format!(
         r#"{{"chainId":31337,"token":"0x2222222222222222222222222222222222222222","to":"0x3333333333333333333333333333333333333333","amount":"1000000000000000000","counter":"{COUNTER}"}}"#
@@ -187,7 +187,7 @@ fn every_limit_has_its_outcome() {
 }
 
 #[test]
-fn what_nobody_waits_for_any_more_is_not_run() {
+fn a_job_past_its_deadline_is_not_run() {
     let sandbox = sandbox(1);
     let run = |until| sandbox.run_blocking(Job { until, ..body("ctx.log('ran');") }, none());
     let late = run(Some(Instant::now()));
@@ -203,7 +203,7 @@ fn what_nobody_waits_for_any_more_is_not_run() {
 }
 
 #[test]
-fn the_log_tells_all_of_a_value_that_its_line_has_room_for() {
+fn a_logged_value_is_complete_if_it_fits_the_line() {
     let sandbox = sandbox(1);
     let logged = |text: &str, log_line_bytes| {
         let limits = Limits { wall_ms: 20_000, log_line_bytes, ..Limits::default() };
@@ -284,7 +284,7 @@ fn reads_answer_revert_and_keep_their_order() {
 }
 
 #[test]
-fn a_waiting_read_holds_nobody() {
+fn a_pending_read_blocks_no_other_run() {
     let sandbox = sandbox(1);
     let held = Arc::new(Held::default());
     let (sender, receiver) = std::sync::mpsc::channel();
@@ -312,7 +312,7 @@ fn a_waiting_read_holds_nobody() {
 }
 
 #[test]
-fn one_hundred_runs_are_one() {
+fn one_hundred_runs_give_the_same_result() {
     let sandbox = sandbox(2);
     let code = "const words = [];
         for (let i = 0; i < 5; i++) words.push(Math.random());

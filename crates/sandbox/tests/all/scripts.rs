@@ -1,4 +1,4 @@
-//! What people automate, written the way they use viem: `workflows/tests/*.ts` run in the second edition, and must
+//! Typical automations, written in idiomatic viem: `workflows/tests/*.ts` run in the second edition, and must
 //! return the calls that their first lines state.
 
 use std::{path::Path, sync::Arc};
@@ -23,7 +23,7 @@ fn selector(signature: &str) -> [u8; 4] {
     keccak256(signature)[..4].try_into().unwrap()
 }
 
-/// What the contracts of all scripts return.
+/// The mock return data of every contract that the scripts call.
 fn returned(data: &[u8]) -> Vec<u8> {
     let asked: [u8; 4] = data[..4].try_into().unwrap();
     let is = |signature: &str| asked == selector(signature);
@@ -92,7 +92,7 @@ fn check(sandbox: &Sandbox, path: &Path) {
 }
 
 #[test]
-fn scripts_from_habit_run() {
+fn idiomatic_viem_scripts_run() {
     let sandbox = Sandbox::start_with(Edition::Two, config(2)).unwrap();
     let mut count = 0;
     for entry in std::fs::read_dir(SCRIPTS).unwrap() {

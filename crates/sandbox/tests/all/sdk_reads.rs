@@ -1,4 +1,4 @@
-//! What `ctx.chain(id)` requests, and how it converts the answers.
+//! The requests of `ctx.chain(id)`, and how it converts the answers.
 
 use std::sync::Arc;
 
@@ -164,7 +164,7 @@ fn logs_are_asked_for_canonically_and_come_decoded() {
 }
 
 #[test]
-fn everything_the_sdk_asks_for_is_understood() {
+fn every_request_of_the_sdk_parses() {
     let code = "const abi = parseAbi(['function f(bytes a) view returns (uint256)']);
         await Promise.all([chain.getBalance(token), chain.getCode({ address: token.toUpperCase().replace('X', 'x') }), chain.getStorageAt({ address: token, slot: 0n }), chain.getStorageAt({ address: token, slot: '0x00ff' }),
           chain.call({ to: token, data: '0xABCD' }), chain.call({ to: token }), chain.getBlockNumber(), chain.getBlock(), chain.getLogs({ address: token }),
@@ -179,7 +179,7 @@ fn everything_the_sdk_asks_for_is_understood() {
 }
 
 #[test]
-fn reads_that_are_started_together_travel_together() {
+fn concurrent_reads_are_sent_together() {
     let held = Arc::new(Held::default());
     let (sender, receiver) = std::sync::mpsc::channel();
     let code = "const abi = parseAbi(['function f(uint256 a) view returns (uint256)']);

@@ -1,4 +1,4 @@
-//! What the second edition adds for workflows: the events that triggered the run, reads with exact options, prices.
+//! The second edition's additions: the events that triggered the run, reads with exact options, prices.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -36,7 +36,7 @@ const FEED: u8 = 0xfe;
 const POOL: u8 = 0x99;
 const PIN: u64 = 1_000;
 
-/// What a contract returns, or its revert data.
+/// A contract's return data, or its revert data.
 fn contract(to: Address, data: &[u8]) -> Result<Vec<u8>, Vec<u8>> {
     let selector: [u8; 4] = data.get(..4).and_then(|selector| selector.try_into().ok()).unwrap_or_default();
     Ok(match selector {
@@ -198,7 +198,7 @@ fn an_option_is_honoured_or_refused_by_name() {
 }
 
 #[test]
-fn an_account_may_ask() {
+fn a_call_may_have_a_sender() {
     let own = input("{}").account;
     let from = |reads: &[ReadRequest]| match reads[0].read().unwrap() {
         Read::CallFrom { from, .. } => format!("{from:#x}"),
@@ -222,7 +222,7 @@ fn an_account_may_ask() {
 }
 
 #[test]
-fn gas_price_and_errors_are_as_viem_has_them() {
+fn gas_price_and_errors_match_viem() {
     assert_eq!(shown("await chain.getGasPrice()").0, "107n");
     let caught = "await chain.readContract({ address: weth, abi: bad, functionName: 'bad' }).catch((e) => [e instanceof viem.ContractFunctionExecutionError, e instanceof viem.BaseError, e.name, e.message, e.data.slice(0, 10), e.walk((x) => x instanceof viem.ContractFunctionRevertedError).data.errorName])";
     let selector = hex::encode_prefixed(Nope::SELECTOR);
@@ -304,7 +304,7 @@ fn one_sandbox_serves_both_editions() {
 }
 
 #[test]
-fn an_executable_without_the_edition_is_not_taken() {
+fn an_executable_without_the_edition_is_rejected() {
     let config = SandboxConfig { programs: BTreeMap::from([(Edition::Two, "/bin/false".into())]), ..config(1) };
     assert!(Sandbox::start_with(Edition::Two, config.clone()).is_err());
     assert!(Sandbox::start(config).is_ok());

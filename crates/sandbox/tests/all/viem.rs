@@ -26,7 +26,7 @@ struct Row {
     /// The first edition's result, if it differs.
     #[serde(default)]
     first: Option<Given>,
-    /// Whether the first edition lacks a name in it.
+    /// Whether it uses a name that is missing from the first edition.
     #[serde(default)]
     second: bool,
 }
@@ -65,7 +65,7 @@ fn every_row_of_the_table_is_answered_as_viem_does() {
 }
 
 #[test]
-fn the_first_edition_goes_on_answering_as_it_did() {
+fn the_first_edition_keeps_its_results() {
     every_row(Edition::One);
 }
 
@@ -154,7 +154,7 @@ fn wrong_arguments_are_named() {
 }
 
 #[test]
-fn what_is_outside_the_subset_fails_before_it_runs() {
+fn an_import_outside_the_subset_fails_before_the_run() {
     let nesting = Limits::default().code_nesting;
     for edition in [Edition::One, Edition::Two] {
         let all: String = names(edition).iter().map(|name| format!("v.{name};")).collect();

@@ -57,7 +57,7 @@ fn a_dead_zygote_is_replaced_and_loses_no_job() {
 }
 
 #[test]
-fn what_a_dead_zygote_leaves_is_reaped_by_who_inherits_it() {
+fn a_subreaper_host_reaps_the_children_of_a_dead_zygote() {
     let _alone = alone();
     wait_until(|| children_of(std::process::id()).is_empty());
     // As the first process of a container does.

@@ -3,7 +3,7 @@
 
 mod housekeeping;
 mod queue;
-mod rows;
+mod reuse;
 #[path = "../support/mod.rs"]
 mod support;
 mod templates;

@@ -10,7 +10,7 @@ use ditto_sandbox::{Job, Limits, ReadAnswer, Sandbox, SandboxConfig, SandboxErro
 use crate::{alone, support::*};
 
 #[test]
-fn a_full_queue_says_so_and_a_bad_config_names_its_field() {
+fn a_full_queue_returns_busy_and_a_bad_config_names_its_field() {
     let _alone = alone();
     let waiting = || measured("ditto_sandbox_queue_depth");
     assert!(waiting() < 0.5);

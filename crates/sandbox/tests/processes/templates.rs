@@ -50,7 +50,7 @@ fn warm(sandbox: &Sandbox, job: &Job) -> u32 {
 }
 
 #[test]
-fn a_run_from_a_template_is_the_run_from_the_zygote() {
+fn a_run_from_a_template_equals_a_run_from_the_zygote() {
     let _alone = alone();
     let probes = [
         // The module's evaluation sees the time, random numbers and log of its run.
@@ -113,7 +113,7 @@ const EVALUATED: [&str; 16] = [
 ];
 
 #[test]
-fn evaluating_ahead_is_nothing_that_a_run_can_tell() {
+fn a_run_cannot_detect_evaluation_in_the_template() {
     let _alone = alone();
     let plain = started(SandboxConfig { templates_bytes: 0, ..config(1) });
     let sandbox = started(config(1));
@@ -131,7 +131,7 @@ fn evaluating_ahead_is_nothing_that_a_run_can_tell() {
 }
 
 #[test]
-fn what_is_evaluated_ahead_costs_its_runs_nothing() {
+fn evaluation_in_the_template_costs_its_runs_nothing() {
     let _alone = alone();
     let sandbox = started(config(1));
     let heavy = job(
@@ -213,7 +213,7 @@ fn a_template_is_confined_like_a_run() {
 }
 
 #[test]
-fn a_dead_template_loses_no_run_and_is_not_missed() {
+fn a_dead_template_loses_no_run() {
     let _alone = alone();
     let before = measured("ditto_sandbox_templates_given_up_total");
     let sandbox = started(config(1));
@@ -277,7 +277,7 @@ fn runs_that_die_with_their_zygote_are_repeated() {
 }
 
 #[test]
-fn templates_go_with_their_zygote_and_come_again() {
+fn templates_die_with_their_zygote_and_are_recreated() {
     let _alone = alone();
     let sandbox = started(config(1));
     let job = body("return [{ to: ctx.account }];");
@@ -294,7 +294,7 @@ fn templates_go_with_their_zygote_and_come_again() {
 }
 
 #[test]
-fn the_least_recently_used_ones_go_when_memory_is_short() {
+fn least_recently_used_templates_are_evicted_when_memory_is_short() {
     let _alone = alone();
     let bytes = 12 << 20;
     let sandbox = started(SandboxConfig { templates_bytes: bytes, ..config(1) });

@@ -104,11 +104,11 @@ struct Liar {
     domain: SigningDomain,
     /// Set for an operator that only dissents.
     dissent: Option<u64>,
-    heard: Mutex<Heard>,
+    heard: Mutex<Seen>,
 }
 
 #[derive(Default)]
-struct Heard {
+struct Seen {
     batches: HashMap<BatchId, ProposedBatch>,
     order: VecDeque<BatchId>,
     /// Slots in which this operator performed.

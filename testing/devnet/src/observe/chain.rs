@@ -64,21 +64,20 @@ impl ChainWatch {
     /// # Errors
     /// When the chain does not respond.
     pub async fn follow(self, stop: CancellationToken) -> anyhow::Result<()> {
-        let mut next = self.provider.get_block_number().await.context("the chain gives no block number")? + 1;
+        let mut next = self.provider.get_block_number().await.context("cannot fetch the block number")? + 1;
         while !stop.is_cancelled() {
-            let latest = self.provider.get_block_number().await.context("the chain gives no block number")?;
+            let latest = self.provider.get_block_number().await.context("cannot fetch the block number")?;
             if latest >= next {
                 let seen_ms = SystemClock.now_ms();
                 let filter = Filter::new()
                     .address(vec![self.contracts.entry_point, self.contracts.attestation_center, self.signal])
                     .from_block(next)
                     .to_block(latest);
-                let logs = self.provider.get_logs(&filter).await.context("the chain gives no logs")?;
+                let logs = self.provider.get_logs(&filter).await.context("cannot fetch the logs")?;
                 for log in &logs {
                     self.note(log, seen_ms).await?;
                 }
-                let block =
-                    self.provider.get_block_by_number(latest.into()).await.context("the chain gives no block")?;
+                let block = self.provider.get_block_by_number(latest.into()).await.context("cannot fetch the block")?;
                 let time = block.context("the chain's last block is gone")?.header.timestamp;
                 lock(&self.ledger).reached(time)?;
                 next = latest + 1;
@@ -127,8 +126,7 @@ impl ChainWatch {
     }
 
     async fn submission(&self, transaction: B256) -> anyhow::Result<Option<AttestationCenter::submitCall>> {
-        let found =
-            self.provider.get_transaction_by_hash(transaction).await.context("the chain gives no transaction")?;
+        let found = self.provider.get_transaction_by_hash(transaction).await.context("cannot fetch the transaction")?;
         let input = found.as_ref().map(alloy::consensus::Transaction::input);
         Ok(input.and_then(|input| AttestationCenter::submitCall::abi_decode(input).ok()))
     }

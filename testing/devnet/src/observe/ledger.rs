@@ -23,7 +23,7 @@ pub struct Execution {
 
 /// The outcome of an occurrence.
 #[derive(Clone, Debug, Default)]
-pub struct Fate {
+pub struct OccurrenceRecord {
     /// Successful operations: exactly one in a correct run.
     pub executed: Vec<Execution>,
     /// Operations whose calls reverted.
@@ -38,7 +38,7 @@ pub struct Fate {
 #[derive(Clone, Debug)]
 pub struct Ledger {
     pins: Pins,
-    fates: BTreeMap<Occurrence, Fate>,
+    fates: BTreeMap<Occurrence, OccurrenceRecord>,
     accounts: HashMap<u64, Address>,
     /// The occurrences of each EntryPoint nonce key; two workflows of one account may share a lane.
     keys: HashMap<(Address, U256), Vec<Occurrence>>,
@@ -95,7 +95,7 @@ impl Ledger {
 
     fn expect(&mut self, workflow: &Published, slot: Slot) {
         let occurrence = Occurrence { workflow: workflow.id, slot };
-        self.fates.insert(occurrence, Fate::default());
+        self.fates.insert(occurrence, OccurrenceRecord::default());
         let key = (workflow.account, nonce_key(self.module, occurrence));
         self.keys.entry(key).or_default().push(occurrence);
     }
@@ -171,7 +171,7 @@ impl Ledger {
     }
 
     /// Occurrences and their outcomes, in order.
-    pub fn fates(&self) -> impl Iterator<Item = (Occurrence, &Fate)> {
+    pub fn fates(&self) -> impl Iterator<Item = (Occurrence, &OccurrenceRecord)> {
         self.fates.iter().map(|(occurrence, fate)| (*occurrence, fate))
     }
 
@@ -204,7 +204,7 @@ impl Ledger {
     /// Milliseconds from the slot's start until the execution was observed, sorted.
     #[must_use]
     pub fn latencies(&self, slot: Option<Slot>) -> Vec<u64> {
-        let latency = |(occurrence, fate): (Occurrence, &Fate)| {
+        let latency = |(occurrence, fate): (Occurrence, &OccurrenceRecord)| {
             let start = self.pins.schedule.start_seconds(occurrence.slot) * 1_000;
             fate.executed.first().map(|execution| execution.seen_ms.saturating_sub(start))
         };
@@ -238,7 +238,7 @@ impl Ledger {
         self.unexpected
     }
 
-    fn of(&self, slot: Option<Slot>) -> impl Iterator<Item = (Occurrence, &Fate)> {
+    fn of(&self, slot: Option<Slot>) -> impl Iterator<Item = (Occurrence, &OccurrenceRecord)> {
         self.fates().filter(move |(occurrence, _)| slot.is_none_or(|slot| slot == occurrence.slot))
     }
 }
@@ -249,6 +249,10 @@ pub fn percentile(sorted: &[u64], percent: usize) -> Option<u64> {
     let rank = (sorted.len() * percent).div_ceil(100);
     sorted.get(rank.saturating_sub(1)).copied()
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::OccurrenceRecord as Fate;
 
 #[cfg(test)]
 mod tests {
@@ -294,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rejection_is_the_slots_or_an_earlier_ones() {
+    fn a_rejection_belongs_to_its_slot_or_an_earlier_one() {
         let mut ledger = ledger();
         ledger.note_rejected(ACCOUNT, 9);
         let rejected: Vec<u64> = ledger.fates().map(|(_, fate)| fate.rejected).collect();
@@ -310,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_chain_decides_is_due_once_it_has() {
+    fn chain_triggers_are_due_once_the_pin_is_final() {
         let published =
             Published { id: 1, account: ACCOUNT, trigger: Trigger::Signal, example: Example::RecurringTransfer };
         let window = Window { first: 5, slots: 3, open_ended: false, growth: None };

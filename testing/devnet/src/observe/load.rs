@@ -1,19 +1,19 @@
-//! Measures what a network takes while its workflows are due: processors, memory, and requests to the chain's node.
+//! Measures a network's resource usage while its workflows are due: CPU, memory, and requests to the chain's node.
 
 use std::time::Instant;
 
 use serde::Serialize;
 
-use super::scrape::{Heard, Scraper};
+use super::scrape::{Scraped, Scraper};
 use super::slots::honest;
-use super::time::{Clocked, Time};
+use super::time::{CpuSnapshot, Time};
 use crate::nodes::Nodes;
 use crate::process::Children;
 
-/// What the network took in the counted slots. Requests and bytes are those of one operator, on average.
+/// Resource usage in the counted slots. Requests and bytes are those of one operator, on average.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Load {
-    /// Executions in a slot, in the second half of the counted slots. With too many workflows, this is what the machine carries.
+    /// Executions per slot in the second half of the counted slots. Under overload, this is the machine's capacity.
     pub executed_per_slot: f64,
     /// The part of the processors' time that was used.
     pub processors: f64,
@@ -38,23 +38,23 @@ struct Reading {
 /// Follows the operators' metrics.
 #[derive(Debug, Default)]
 pub struct LoadWatch {
-    first: Option<(Reading, Clocked)>,
+    first: Option<(Reading, CpuSnapshot)>,
     last: Option<(Reading, f64)>,
     memory_bytes: u64,
 }
 
 impl LoadWatch {
-    /// Takes the last metrics, unless it has them. Call it only while workflows are due.
+    /// Records the latest metrics, if they are new. Call it only while workflows are due.
     pub fn look(&mut self, scraper: &Scraper, nodes: &Nodes, children: &Children) {
         let known = self.last.as_ref().map(|(last, _)| last).or(self.first.as_ref().map(|(first, _)| first));
         let Some(at) = scraper.measured().filter(|at| known.is_none_or(|known| known.at < *at)) else { return };
-        let of_all = |name: &str| honest(scraper, nodes, |heard: &Heard| heard.metrics.total(name));
+        let of_all = |name: &str| honest(scraper, nodes, |heard: &Scraped| heard.metrics.total(name));
         let mean = |all: Vec<u64>| all.iter().sum::<u64>() as f64 / all.len().max(1) as f64;
         let (requests, bytes) = (mean(of_all("ditto_rpc_requests_total")), mean(of_all("ditto_rpc_bytes_total")));
         self.memory_bytes = of_all("process_resident_memory_bytes").into_iter().fold(self.memory_bytes, u64::max);
         let reading = Reading { at, requests, bytes };
         match &self.first {
-            None => self.first = Some((reading, Clocked::now(children))),
+            None => self.first = Some((reading, CpuSnapshot::now(children))),
             Some((_, began)) => self.last = Some((reading, Time::since(began, children).busy())),
         }
     }
@@ -83,10 +83,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_came_between_the_readings_counts() {
+    fn only_the_difference_between_readings_counts() {
         let first = Reading { at: Instant::now(), requests: 900.0, bytes: 5e6 };
         let last = Reading { at: first.at + Duration::from_secs(8), requests: 1_060.0, bytes: 7e6 };
-        let mut watch = LoadWatch { first: Some((first, Clocked::now(&Children::default()))), ..LoadWatch::default() };
+        let mut watch =
+            LoadWatch { first: Some((first, CpuSnapshot::now(&Children::default()))), ..LoadWatch::default() };
         assert_eq!(watch.load(2, 200.0, 200.0), None);
         watch.last = Some((last, 0.9));
         let told = watch

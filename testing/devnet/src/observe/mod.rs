@@ -1,5 +1,5 @@
 //! Observes the run: executions on the chain ([`chain`]), the processes' own metrics ([`scrape`]), both combined
-//! per slot ([`slots`]), where the time goes ([`time`]), what the network takes ([`load`]), and how fast the machine is ([`speed`]).
+//! per slot ([`slots`]), time per process and stage ([`time`]), resource usage ([`load`]), and machine speed ([`speed`]).
 
 pub mod chain;
 pub mod ledger;

@@ -36,7 +36,7 @@ pub struct SlotCounts {
 
 /// The last data of one process.
 #[derive(Clone, Debug, Default)]
-pub struct Heard {
+pub struct Scraped {
     /// Its slots, collected over the run, because a process remembers only the last ones.
     pub slots: BTreeMap<u64, SlotCounts>,
     pub metrics: Metrics,
@@ -46,7 +46,7 @@ pub struct Heard {
 #[derive(Debug, Default)]
 pub struct Scraper {
     http: reqwest::Client,
-    heard: HashMap<String, Heard>,
+    heard: HashMap<String, Scraped>,
     /// When it last read `/metrics`.
     measured: Option<Instant>,
 }
@@ -97,7 +97,7 @@ impl Scraper {
 
     /// The last data of a process.
     #[must_use]
-    pub fn of(&self, name: &str) -> Option<&Heard> {
+    pub fn of(&self, name: &str) -> Option<&Scraped> {
         self.heard.get(name)
     }
 }
@@ -175,6 +175,10 @@ fn sample(line: &str) -> Option<Sample> {
         .collect();
     Some(Sample { name: name.to_owned(), labels, value })
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::Scraped as Heard;
 
 #[cfg(test)]
 mod tests {

@@ -3,7 +3,7 @@
 use ditto_protocol::clock::Slot;
 
 use super::ledger::{Ledger, percentile};
-use super::scrape::{Heard, Scraper, SlotCounts};
+use super::scrape::{Scraped, Scraper, SlotCounts};
 use crate::nodes::{AGGREGATOR, Nodes};
 
 /// A slot's line, combined from the chain and the processes' metrics.
@@ -64,6 +64,6 @@ impl std::fmt::Display for SlotLine {
 }
 
 /// Applies `ask` to the data of every honest operator.
-pub fn honest<T>(scraper: &Scraper, nodes: &Nodes, ask: impl Fn(&Heard) -> T) -> Vec<T> {
+pub fn honest<T>(scraper: &Scraper, nodes: &Nodes, ask: impl Fn(&Scraped) -> T) -> Vec<T> {
     nodes.operators.iter().filter(|node| !node.byzantine).filter_map(|node| scraper.of(&node.name)).map(ask).collect()
 }

@@ -1,6 +1,6 @@
 //! Measures how fast the machine is. A virtual one shares its cores, and its speed may halve from one minute to the next.
 //!
-//! The yardstick is work that is always the same, and that no load changes: BLS signatures, by the processor time that they take.
+//! The benchmark is fixed work that does not depend on the load: BLS signatures per second of CPU time.
 
 use std::hint::black_box;
 use std::time::Duration;

@@ -36,8 +36,9 @@ pub struct StageTime {
 impl Time {
     /// The time since `began`.
     #[must_use]
-    pub fn since(began: &Clocked, children: &Children) -> Self {
-        let (now, processors) = (Clocked::now(children), std::thread::available_parallelism().map_or(1, usize::from));
+    pub fn since(began: &CpuSnapshot, children: &Children) -> Self {
+        let (now, processors) =
+            (CpuSnapshot::now(children), std::thread::available_parallelism().map_or(1, usize::from));
         let spent = |(name, used): (String, f64)| {
             // A process that was killed in between started again at zero.
             let before = began.used.get(&name).copied().filter(|before| *before <= used).unwrap_or_default();
@@ -75,12 +76,12 @@ impl Time {
 
 /// CPU time used by the devnet's processes up to a moment.
 #[derive(Clone, Debug)]
-pub struct Clocked {
+pub struct CpuSnapshot {
     at: Instant,
     used: BTreeMap<String, f64>,
 }
 
-impl Clocked {
+impl CpuSnapshot {
     /// Measures it now.
     #[must_use]
     pub fn now(children: &Children) -> Self {
@@ -89,7 +90,7 @@ impl Clocked {
             let Some(pid) = entry.file_name().to_str().and_then(|name| name.parse().ok()) else { continue };
             // The parent's counters include processes that have ended.
             let text = std::fs::read_to_string(entry.path().join("stat")).unwrap_or_default();
-            all.extend(Used::read(&text).map(|used| (pid, used)));
+            all.extend(ProcessStat::read(&text).map(|used| (pid, used)));
         }
         Self { at: Instant::now(), used: by_root(&all, &children.pids().collect()) }
     }
@@ -97,13 +98,13 @@ impl Clocked {
 
 /// The kernel's data of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Used {
+struct ProcessStat {
     parent: u32,
     /// Hundredths of a second: its own, plus those of its ended children.
     ticks: u64,
 }
 
-impl Used {
+impl ProcessStat {
     fn read(stat: &str) -> Option<Self> {
         // The second field is the program's name, which may contain spaces. The fourth is the parent, and 14 to 17
         // are times.
@@ -118,7 +119,7 @@ impl Used {
 const ANCESTORS: usize = 32;
 
 /// CPU seconds of these processes, each including its descendants.
-fn by_root(all: &HashMap<u32, Used>, roots: &HashMap<u32, &str>) -> BTreeMap<String, f64> {
+fn by_root(all: &HashMap<u32, ProcessStat>, roots: &HashMap<u32, &str>) -> BTreeMap<String, f64> {
     let mut sums: BTreeMap<&str, u64> = roots.values().map(|name| (*name, 0)).collect();
     for (pid, used) in all {
         let mut line = successors(Some(*pid), |pid| all.get(pid).map(|used| used.parent)).take(ANCESTORS);
@@ -129,16 +130,20 @@ fn by_root(all: &HashMap<u32, Used>, roots: &HashMap<u32, &str>) -> BTreeMap<Str
     sums.into_iter().map(|(name, ticks)| (name.to_owned(), ticks as f64 / 100.0)).collect()
 }
 
+// Released names.
+#[doc(hidden)]
+pub use self::CpuSnapshot as Clocked;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn a_process_has_used_what_its_descendants_have() {
+    fn cpu_time_includes_descendants() {
         let stat = "42 (a) b (c) S 7 2 3 4 5 6 7 8 9 10 100 20 3 1 0 0";
-        assert_eq!(Used::read(stat), Some(Used { parent: 7, ticks: 124 }));
-        assert_eq!(Used::read("42 (cut"), None);
-        let of = |parent, ticks| Used { parent, ticks };
+        assert_eq!(ProcessStat::read(stat), Some(ProcessStat { parent: 7, ticks: 124 }));
+        assert_eq!(ProcessStat::read("42 (cut"), None);
+        let of = |parent, ticks| ProcessStat { parent, ticks };
         let all = HashMap::from([
             (1, of(0, 900)),
             (7, of(1, 50)),

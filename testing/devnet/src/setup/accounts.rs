@@ -20,7 +20,7 @@ use crate::bindings::entry_point::EntryPoint;
 use crate::bindings::token::DemoToken;
 use crate::bindings::vault::DemoVault;
 use crate::keys::{Role, Seed};
-use crate::transactions::{Row, Sender};
+use crate::transactions::{Sender, TxGroup};
 
 /// The deposit of an account for its operations' gas: 10 ether.
 const DEPOSIT: u128 = 10 * 10_u128.pow(18);
@@ -59,7 +59,7 @@ pub async fn create(
     demo: &Demo,
     factory: Address,
     examples: &[Example],
-    row: &mut Row,
+    row: &mut TxGroup,
 ) -> anyhow::Result<Vec<Account>> {
     for example in examples.iter().collect::<BTreeSet<_>>() {
         let code = WorkflowRegistry::publishCodeCall { code: example.code().as_bytes().to_vec().into() };
@@ -84,7 +84,7 @@ pub async fn create(
             factory.accountOf(start.owner.address(), module, vec![start.session.clone()], start.salt()).call().await
         }))
         .await
-        .context("the account factory does not say where accounts will be")?;
+        .context("cannot read account addresses from the factory")?;
         accounts.extend(portion.iter().zip(addresses).map(|(start, address)| start.account(address)));
     }
 

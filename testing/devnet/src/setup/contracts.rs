@@ -1,4 +1,4 @@
-//! The contracts: Ditto's, the EntryPoint at its canonical address, and what the example workflows act on.
+//! The contracts: Ditto's, the EntryPoint at its canonical address, and the example workflows' targets.
 
 use alloy::primitives::{Address, B256, Bytes, I256, U256, address, b256};
 use alloy::providers::Provider;
@@ -21,7 +21,7 @@ use crate::bindings::pool::DemoPool;
 use crate::bindings::token::DemoToken;
 use crate::bindings::vault::DemoVault;
 use crate::options::Options;
-use crate::transactions::{Row, Sender};
+use crate::transactions::{Sender, TxGroup};
 
 /// The deterministic deployer that every chain has, and the salt that leads to EntryPoint v0.7's address.
 const CREATE2_DEPLOYER: Address = address!("4e59b44847b379578588920cA78FbF26c0B4956C");
@@ -48,7 +48,7 @@ pub struct Demo {
     pub vault: Address,
     /// The oracle for events and conditions, which counts.
     pub signal: Address,
-    /// The pool at which somebody may trade ahead of others.
+    /// A pool in which a trade can be front-run.
     pub pool: Address,
 }
 
@@ -75,7 +75,7 @@ pub async fn deploy(
     bootstrap: u16,
 ) -> anyhow::Result<Contracts> {
     let owner = governance.address();
-    let mut all = Deployment { sender: governance, row: Row::new(chain) };
+    let mut all = Deployment { sender: governance, row: TxGroup::new(chain) };
 
     let entry_point = [ENTRY_POINT_SALT.as_slice(), &entry_point::bytecode()?].concat();
     let deployed = all.sender.call("deploy EntryPoint", CREATE2_DEPLOYER, U256::ZERO, entry_point, 6_000_000).await?;
@@ -128,7 +128,7 @@ pub async fn deploy(
     let settles = OBLS::setSettleSecondsCall { settleSeconds_: network.slot_seconds };
     all.call("set the time for which sets settle", obls, settles.abi_encode()).await?;
     all.row.finish().await?;
-    let code = chain.provider.get_code_at(ENTRY_POINT).await.context("cannot look at the EntryPoint")?;
+    let code = chain.provider.get_code_at(ENTRY_POINT).await.context("cannot read the EntryPoint's code")?;
     ensure!(
         !code.is_empty(),
         "the EntryPoint did not land at {ENTRY_POINT}: @account-abstraction/contracts is not version 0.7.0"
@@ -156,7 +156,7 @@ fn announcement(network: &NetworkConfig, registry: Address, pin_lag: u64, bootst
 /// Deploys the contracts.
 struct Deployment<'a> {
     sender: &'a mut Sender,
-    row: Row,
+    row: TxGroup,
 }
 
 impl Deployment<'_> {

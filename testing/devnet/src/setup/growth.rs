@@ -6,10 +6,10 @@ use std::ops::RangeInclusive;
 const FIRST_STEP: u64 = 16;
 /// Each step of a search has a quarter more workflows than the one before: the result is that precise.
 const STEP: (u64, u64) = (5, 4);
-/// Slots in a step of a search: enough for queues to fill that fill slowly.
+/// Slots in a step of a search: enough for slowly growing queues to fill.
 const STEP_SLOTS: u64 = 5;
 
-/// The steps of a burst have so many times the usual workflows.
+/// The multiples of the usual number of workflows in the steps of a burst.
 pub const BURST: [u64; 3] = [2, 5, PEAK];
 pub const PEAK: u64 = 10;
 

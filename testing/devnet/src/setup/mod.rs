@@ -23,7 +23,7 @@ pub use operators::Operator;
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::keys::{Role, Seed};
 use crate::options::Options;
-use crate::transactions::{Row, Sender, fund};
+use crate::transactions::{Sender, TxGroup, fund};
 use crate::triggers::Pins;
 use crate::wrong_node::{self, WrongNode};
 use contracts::Contracts;
@@ -73,7 +73,7 @@ pub async fn prepare(chain: Chain, options: &Options) -> anyhow::Result<Network>
         contracts::deploy(&chain, &mut governance, &config, options, bootstrap).await?;
 
     let operators = operators::derive(&seed, options)?;
-    let mut row = Row::new(&chain);
+    let mut row = TxGroup::new(&chain);
     operators::register(&chain, &mut governance, &ditto, &operators, &mut row).await?;
     let mut bundler = Sender::funded(&chain, seed.ecdsa(Role::Bundler, 0)?).await?;
     let mut examples: Vec<Example> = (0..options.workflows).map(Example::of).collect();

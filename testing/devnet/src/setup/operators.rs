@@ -10,7 +10,7 @@ use ditto_protocol::bls::{Purpose, SecretKey, possession_digest};
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::keys::{Role, Seed};
 use crate::options::Options;
-use crate::transactions::{Row, Sender, fund};
+use crate::transactions::{Sender, TxGroup, fund};
 
 /// Every operator's initial voting power.
 pub const POWER: u64 = 1_000;
@@ -87,7 +87,7 @@ pub async fn register(
     governance: &mut Sender,
     contracts: &ContractsConfig,
     operators: &[Operator],
-    row: &mut Row,
+    row: &mut TxGroup,
 ) -> anyhow::Result<()> {
     for operator in operators {
         let key = operator.consensus.public();
@@ -112,7 +112,7 @@ async fn commit(
     governance: &mut Sender,
     contracts: &ContractsConfig,
     operators: &[Operator],
-    row: &mut Row,
+    row: &mut TxGroup,
 ) -> anyhow::Result<()> {
     let each = operators.len() as u64;
     let call = OBLS::setVotingPowerCall {

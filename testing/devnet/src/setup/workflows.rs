@@ -21,7 +21,7 @@ use super::growth::Growth;
 use super::{Account, Network};
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::bindings::account::DittoAccount;
-use crate::transactions::{LARGEST_GAS, Row};
+use crate::transactions::{LARGEST_GAS, TxGroup};
 use crate::triggers::Trigger;
 
 /// Operations per bundle.
@@ -139,7 +139,7 @@ pub async fn publish(network: &mut Network, window: Window) -> anyhow::Result<Ve
         accounts.iter().map(|account| operation(network, account, window)).collect::<Result<Vec<_>, _>>()?;
     let (registry, entry_point) = (network.contracts.registry, network.contracts.entry_point);
     let beneficiary = network.bundler.address();
-    let mut row = Row::new(&network.chain);
+    let mut row = TxGroup::new(&network.chain);
     for (number, bundle) in operations.chunks(BUNDLE).enumerate() {
         let gas = BUNDLE_GAS + bundle.len() as u64 * OPERATION_GAS;
         let call = handleOpsCall { ops: bundle.to_vec(), beneficiary };

@@ -11,11 +11,11 @@ use crate::bindings::counter::OccurrenceCounter::recordCall;
 use crate::bindings::curated_calls::CuratedCalls;
 use crate::bindings::curated_vault::CuratedVault;
 use crate::setup::Network;
-use crate::transactions::{Row, Sender};
+use crate::transactions::{Sender, TxGroup};
 
 /// The curator's name for the payment.
 const NAME: &[u8] = b"payment";
-/// What published calls begin with.
+/// The prefix of published calls.
 const DECLARED: &[u8; 16] = b"\0ditto/calls/1\0\0";
 
 /// A vault that follows a curator.
@@ -33,7 +33,7 @@ pub struct Curated {
 pub async fn create(
     network: &Network,
     sender: &mut Sender,
-    row: &mut Row,
+    row: &mut TxGroup,
     entry_point: Address,
 ) -> anyhow::Result<Curated> {
     let (registry, counter, by) = (network.contracts.registry, network.demo.counter, sender.address());

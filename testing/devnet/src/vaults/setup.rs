@@ -1,5 +1,5 @@
 //! Puts the second flow on the chain: the `DittoEntryPoint` with its fees, one vault after the other, and the operators as
-//! executors. Their stake is their voting power in OBLS, as on every chain where EigenLayer is not.
+//! executors. Their stake is their voting power in OBLS, as on every chain without EigenLayer.
 
 use alloy::network::TransactionBuilder;
 use alloy::primitives::{Address, B256, Bytes, U256, Uint};
@@ -12,7 +12,7 @@ use ditto_executor::contracts::DittoEntryPoint as Dep;
 use ditto_testing::entry_point::{self as creation, RecurringCall};
 
 use super::curated::{self, Curated};
-use super::moments::{EVERY, Plan};
+use super::payments::{EVERY, Plan};
 use super::{PAYMENT, SLOT_BLOCKS};
 use crate::anvil::Chain;
 use crate::bindings::counter::OccurrenceCounter;
@@ -20,7 +20,7 @@ use crate::keys::{Role, Seed};
 use crate::options::Options;
 use crate::setup::Network;
 use crate::setup::workflows::Window;
-use crate::transactions::{Row, Sender, fund};
+use crate::transactions::{Sender, TxGroup, fund};
 
 /// Slots of an epoch: a run of a few minutes sees more than one epoch.
 const EPOCH_SLOTS: u64 = 10;
@@ -47,8 +47,8 @@ pub async fn prepare(network: &Network, options: &Options) -> anyhow::Result<Vau
     let (chain, seed) = (&network.chain, Seed::new(&options.seed));
     let mut owner = Sender::funded(chain, seed.ecdsa(Role::VaultOwner, 0)?).await?;
     let by = owner.address();
-    let mut row = Row::new(chain);
-    let deploy = async |owner: &mut Sender, row: &mut Row, what: &str, code: Bytes| {
+    let mut row = TxGroup::new(chain);
+    let deploy = async |owner: &mut Sender, row: &mut TxGroup, what: &str, code: Bytes| {
         let (at, pending) = owner.deploy(what, &code, Vec::new()).await?;
         row.add(pending).await?;
         anyhow::Ok(at)
@@ -77,11 +77,11 @@ pub async fn prepare(network: &Network, options: &Options) -> anyhow::Result<Vau
     Ok(Vaults { entry_point, vaults, curated, owner })
 }
 
-/// Registers the operators with their signatures, and with the delegated signers that they have at OBLS. They are active from here on, because an epoch has only those that were
-/// active when it was arranged, and the first process that starts arranges it.
+/// Registers the operators with their signatures and their OBLS delegated signers. They are activated now, because an
+/// epoch includes only executors that were active when it was arranged, and the first process to start arranges it.
 async fn register(network: &Network, entry_point: Address) -> anyhow::Result<()> {
     let chain = &network.chain;
-    let mut row = Row::new(chain);
+    let mut row = TxGroup::new(chain);
     for operator in &network.operators {
         let controller = operator.controller.clone();
         let (address, salt, expiry) = (controller.address(), B256::ZERO, U256::MAX);
@@ -111,14 +111,14 @@ impl Vaults {
         self.owner.address()
     }
 
-    /// Lets every vault register its workflow: a payment that is due again and again until the window's end.
+    /// Registers every vault's workflow: a payment that recurs until the window's end.
     ///
     /// # Errors
     /// Names the vault that failed.
     pub async fn schedule(&mut self, network: &Network, window: Window) -> anyhow::Result<Vec<(Address, Plan)>> {
         let slots = network.config.schedule();
         let counted = (slots.start_seconds(window.first), slots.start_seconds(window.last() + 1));
-        let (mut row, mut plans) = (Row::new(&network.chain), Vec::new());
+        let (mut row, mut plans) = (TxGroup::new(&network.chain), Vec::new());
         for (index, vault) in (0..).zip(&self.vaults) {
             let plan = Plan::of(index, self.vaults.len() as u64, counted);
             let (target, data) = if *vault == self.curated.vault {
@@ -143,7 +143,7 @@ impl Vaults {
     }
 }
 
-/// Calls a function that changes nothing, at the latest block.
+/// Makes an `eth_call` at the latest block.
 ///
 /// # Errors
 /// When the chain does not answer, or the contract refuses.

@@ -14,7 +14,7 @@ use ditto_stake::bindings::handler::InternalTaskHandler;
 use futures::future::try_join_all;
 use serde::Serialize;
 
-use super::moments::{Counts, EVERY, Moments, Plan, Run};
+use super::payments::{Counts, EVERY, Payments, Plan, Run};
 use super::setup::ask;
 use super::{PAYMENT, SLOT_BLOCKS};
 use crate::anvil::Chain;
@@ -27,12 +27,11 @@ use crate::transactions::u64_of;
 
 /// Most concurrent requests.
 const AT_ONCE: usize = 64;
-/// Blocks of its turn that a killed executor leaves to nobody: enough for something to become due in them.
+/// Blocks of its turn that a killed executor leaves unserved: enough for a payment to become due in them.
 const LEFT: u64 = SLOT_BLOCKS - 2;
 
-/// Longest wait until the operators have certified what they think of a killed executor. They do it some seconds after its
-/// turn.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// Timeout for the operators to certify their verdict on a killed executor. They do so some seconds after its turn.
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The second flow in the report.
 #[derive(Clone, Debug, Serialize)]
@@ -45,8 +44,8 @@ pub struct VaultsReport {
     pub executed_twice: u64,
     /// Payments that were not made.
     pub lost: u64,
-    /// What the entry point paid the operators, less the gas of their transactions there, in wei. What they pay for other
-    /// duties, such as certifying or proving faults, is not in it.
+    /// The entry point's payments to the operators, minus the gas of their transactions there, in wei. Excludes the cost
+    /// of other duties, such as certifying or proving faults.
     pub executors_net_wei: i128,
     /// The executor that was killed on purpose.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -97,12 +96,12 @@ struct Executor {
 pub struct VaultsWatch {
     chain: Chain,
     entry_point: Address,
-    /// Whose payments the target counts.
+    /// The vaults whose payments the target counts.
     counter: Address,
     executors: Vec<Executor>,
-    /// Where operators certify what they think of executors, if they do.
+    /// The contract at which operators certify verdicts on executors, if they do.
     verdicts: Option<Address>,
-    moments: Moments,
+    payments: Payments,
     /// The last block before the payments.
     before: u64,
     /// The last block that was read.
@@ -136,7 +135,7 @@ impl VaultsWatch {
             Some(_) => Some(ask(chain, network.contracts.obls, &OBLS::powerSourceCall {}).await?),
             None => None,
         };
-        let before = chain.provider.get_block_number().await.context("the chain gives no block number")?;
+        let before = chain.provider.get_block_number().await.context("cannot fetch the block number")?;
         Ok(Self {
             chain: chain.clone(),
             entry_point,
@@ -144,7 +143,7 @@ impl VaultsWatch {
             executors: operators.iter().map(executor).collect(),
             verdicts,
             deadline: plans.iter().map(end).max().unwrap_or_default(),
-            moments: Moments::new(plans),
+            payments: Payments::new(plans),
             before,
             seen: before,
             kill_at,
@@ -152,18 +151,17 @@ impl VaultsWatch {
         })
     }
 
-    /// Reads what has happened, and kills an executor if it is time. Returns what to say about that.
+    /// Reads new blocks, and kills an executor if it is time. Returns a message about the kill.
     ///
     /// # Errors
     /// When the chain does not respond.
     pub async fn look(&mut self, children: &mut Children) -> anyhow::Result<Option<String>> {
         let provider = &self.chain.provider;
-        let latest =
-            provider.get_block_by_number(BlockNumberOrTag::Latest).await.context("the chain gives no block")?;
+        let latest = provider.get_block_by_number(BlockNumberOrTag::Latest).await.context("cannot fetch the block")?;
         let header = latest.context("the chain has no block")?.header;
         let latest = Run { block: header.number, seconds: header.timestamp };
         for block in self.seen + 1..=latest.block {
-            let seconds = match provider.get_block_by_number(block.into()).await.context("the chain gives no block")? {
+            let seconds = match provider.get_block_by_number(block.into()).await.context("cannot fetch the block")? {
                 Some(found) => found.header.timestamp,
                 None => latest.seconds,
             };
@@ -172,9 +170,9 @@ impl VaultsWatch {
                 .event_signature(Dep::DittoEntryPointWorkflowSuccess::SIGNATURE_HASH)
                 .from_block(block)
                 .to_block(block);
-            for log in provider.get_logs(&filter).await.context("the chain gives no logs")? {
+            for log in provider.get_logs(&filter).await.context("cannot fetch the logs")? {
                 if let Ok(success) = Dep::DittoEntryPointWorkflowSuccess::decode_log(&log.inner) {
-                    self.moments.note(success.vault, Run { block, seconds });
+                    self.payments.note(success.vault, Run { block, seconds });
                 }
             }
         }
@@ -203,9 +201,9 @@ impl VaultsWatch {
         Ok(Some(format!("{name} is killed: it is on duty for vaults until block {until}")))
     }
 
-    /// Everybody whose money the payments move, besides the operators.
+    /// The parties whose balances the payments change, besides the operators.
     pub fn parties(&self) -> impl Iterator<Item = Party> {
-        self.moments.vaults().chain([self.entry_point]).map(|vault| Party::new(VAULTS, vault))
+        self.payments.vaults().chain([self.entry_point]).map(|vault| Party::new(VAULTS, vault))
     }
 
     /// Whether an executor was killed on purpose.
@@ -223,16 +221,16 @@ impl VaultsWatch {
     /// Whether nothing is left to wait for: all payments are made, or cannot be made any more.
     #[must_use]
     pub fn is_over(&self, now_seconds: u64) -> bool {
-        let Counts { due, executed, .. } = self.moments.counts();
+        let Counts { due, executed, .. } = self.payments.counts();
         due == executed || now_seconds >= self.deadline
     }
 
-    /// Asks the target what it has counted, and adds everything up.
+    /// Reads the target's counts, and builds the report.
     ///
     /// # Errors
     /// When the chain does not respond.
     pub async fn report(&mut self) -> anyhow::Result<VaultsReport> {
-        let vaults: Vec<Address> = self.moments.vaults().collect();
+        let vaults: Vec<Address> = self.payments.vaults().collect();
         for portion in vaults.chunks(AT_ONCE) {
             let counter = OccurrenceCounter::new(self.counter, &self.chain.provider);
             let answers = portion.iter().map(|vault| {
@@ -241,7 +239,7 @@ impl VaultsWatch {
             });
             let answers = try_join_all(answers).await.context("the counter does not answer")?;
             for (vault, counted) in portion.iter().zip(answers) {
-                self.moments.note_counted(*vault, u64_of(counted));
+                self.payments.note_counted(*vault, u64_of(counted));
             }
         }
         let killed = match &self.killed {
@@ -249,18 +247,18 @@ impl VaultsWatch {
             None => None,
         };
         let executors_net_wei = self.earned().await?;
-        let Counts { due, executed, executed_twice, lost } = self.moments.counts();
+        let Counts { due, executed, executed_twice, lost } = self.payments.counts();
         Ok(VaultsReport { due, executed, executed_twice, lost, executors_net_wei, killed })
     }
 
-    /// What the operators earned at the entry point, from the receipts of all transactions there: also of those that reverted.
+    /// The operators' net earnings at the entry point, from the receipts of all transactions there, even reverted ones.
     async fn earned(&self) -> anyhow::Result<i128> {
         let (mut earned, mut spent) = (U256::ZERO, U256::ZERO);
         let blocks: Vec<u64> = (self.before + 1..=self.seen).collect();
         for portion in blocks.chunks(AT_ONCE) {
             let asked = portion.iter().map(|block| async move {
                 let receipts = self.chain.provider.get_block_receipts((*block).into()).await;
-                receipts.context("the chain gives no receipts")
+                receipts.context("cannot fetch the receipts")
             });
             let receipts = try_join_all(asked).await?.into_iter().flatten().flatten();
             let is_executor = |sender| self.executors.iter().any(|executor| executor.signer == sender);
@@ -271,14 +269,14 @@ impl VaultsWatch {
                 earned += paid.map(|paid| paid.amount).sum::<U256>();
             }
         }
-        let signed = |wei: U256| i128::try_from(wei).ok().context("more ether than there is");
+        let signed = |wei: U256| i128::try_from(wei).ok().context("the amount does not fit i128");
         Ok(signed(earned)? - signed(spent)?)
     }
 
     async fn report_killed(&self, killed: &Killed) -> anyhow::Result<KilledExecutor> {
         // The devnet's chain makes a block every second.
         let until = killed.after.seconds + killed.until - killed.after.block;
-        let taken_over = self.moments.made_later((killed.after.seconds, until), killed.until);
+        let taken_over = self.payments.made_later((killed.after.seconds, until), killed.until);
         let judged_idle = match self.verdicts {
             Some(verdicts) => Some(self.is_judged(verdicts, killed.operator).await?),
             None => None,
@@ -293,8 +291,8 @@ impl VaultsWatch {
             .event_signature(InternalTaskHandler::ExecutorIdle::SIGNATURE_HASH)
             .topic3(operator.into_word())
             .from_block(0);
-        let deadline = Instant::now() + PATIENCE;
-        while self.chain.provider.get_logs(&filter).await.context("the chain gives no logs")?.is_empty() {
+        let deadline = Instant::now() + TIMEOUT;
+        while self.chain.provider.get_logs(&filter).await.context("cannot fetch the logs")?.is_empty() {
             if Instant::now() > deadline {
                 return Ok(false);
             }

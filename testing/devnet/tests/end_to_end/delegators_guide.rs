@@ -4,7 +4,7 @@
 use std::process::{Command, Output};
 
 const GUIDE: &str = include_str!("../../../../docs/delegators-guide.md");
-/// Blocks of a devnet for which stake that leaves can be slashed.
+/// Blocks of a devnet for which withdrawn stake can still be slashed.
 const UNBONDING: u64 = 10;
 
 /// The guide's commands, block by block.
@@ -31,8 +31,8 @@ impl Shell {
         Command::new("bash").args(["-c", &script]).env("PATH", &self.path).output().unwrap()
     }
 
-    /// What a script prints that succeeds.
-    fn says(&self, script: &str) -> String {
+    /// The output of a script that must succeed.
+    fn output_of(&self, script: &str) -> String {
         let Output { status, stdout, stderr } = self.run(script);
         let (said, errors) = (String::from_utf8_lossy(&stdout).into_owned(), String::from_utf8_lossy(&stderr));
         assert!(status.success(), "{script}\n{said}{errors}");
@@ -41,16 +41,16 @@ impl Shell {
 
     /// A number that a contract on L1 returns.
     fn number(&self, call: &str) -> u64 {
-        let said = self.says(&format!("cast call --rpc-url $L1 {call}"));
+        let said = self.output_of(&format!("cast call --rpc-url $L1 {call}"));
         said.split_whitespace().next().unwrap().trim_matches(['[', ']']).parse().unwrap()
     }
 }
 
 pub fn works_word_for_word(printed: &str) {
     let shell = Shell::new(printed);
-    // A block for each transaction, however long the commands take. Some blocks after the beginning, somebody can slash.
+    // One block per transaction, however long the commands take. Slashing is possible only after some blocks.
     for request in ["evm_setIntervalMining 0", "evm_setAutomine true", &format!("anvil_mine {}", 2 * UNBONDING)] {
-        shell.says(&format!("cast rpc --rpc-url $L1 {request}"));
+        shell.output_of(&format!("cast rpc --rpc-url $L1 {request}"));
     }
 
     let [on_target, on_l1, delegating, leaving, back] = blocks()[..] else { panic!("other blocks than these") };
@@ -61,21 +61,21 @@ pub fn works_word_for_word(printed: &str) {
             "$DELEGATION 'getOperatorsShares(address[],address[])(uint256[][])' \"[$OPERATOR]\" \"[$STRATEGY]\"",
         )
     };
-    let told = shell.says(on_target);
+    let told = shell.output_of(on_target);
     let told: Vec<&str> = told.lines().collect();
     assert_eq!(told, ["100000000000000000 [1e17]", "600", "2", "0"], "a tenth, for ten minutes, and never yet");
-    let told = shell.says(on_l1);
+    let told = shell.output_of(on_l1);
     assert!(told.contains("(1000000000000000000 [1e18], 0, 0)"), "all is allocated: {told}");
     assert!(!told.lines().next().unwrap().contains("0x0000000000000000000000000000000000000000"), "{told}");
 
     let own = delegated();
-    shell.says(delegating);
+    shell.output_of(delegating);
     assert_eq!((tokens(), delegated()), (9 * ether, own + ether), "the staker's, and the operator's own");
-    shell.says(leaving);
+    shell.output_of(leaving);
     assert_eq!((tokens(), delegated()), (9 * ether, own), "on the way");
     let early = shell.run(back);
     assert!(!early.status.success(), "the delay is not over");
-    shell.says(&format!("cast rpc --rpc-url $L1 anvil_mine {UNBONDING}"));
-    shell.says(back);
+    shell.output_of(&format!("cast rpc --rpc-url $L1 anvil_mine {UNBONDING}"));
+    shell.output_of(back);
     assert_eq!(tokens(), 10 * ether);
 }

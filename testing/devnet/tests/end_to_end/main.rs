@@ -1,7 +1,7 @@
 //! Whole networks of the built binaries, whose nodes die, lie and lose stake. `make e2e` builds them and runs these tests,
 //! one after the other.
 //!
-//! A network costs about a minute, so each answers many questions. What needs no real process is asked in simulated
+//! A network costs about a minute, so each test checks many things. Checks that need no real process use simulated
 //! networks: `testing/sim/`.
 
 #![allow(clippy::unwrap_used, clippy::print_stdout)]
@@ -36,7 +36,7 @@ impl Devnet {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ditto-devnet"));
         command.args(["--seed", name, "--report"]).arg(dir.path().join("report.json"));
         command.arg("--dir").arg(dir.path().join("network"));
-        // Under Prometheus, scripts/monitoring.sh says in which file to list the nodes. (The nodes read variables that
+        // Under Prometheus, scripts/monitoring.sh names the file in which to list the nodes. (The nodes read variables that
         // begin with `DITTO_` as configuration.)
         if let Some(targets) = std::env::var_os("SCRAPE_TARGETS") {
             command.arg("--targets").arg(PathBuf::from(targets).join(name).with_extension("json"));
@@ -46,7 +46,7 @@ impl Devnet {
         Self { process, lines, printed: String::new(), dir }
     }
 
-    /// Reads what it prints, up to a line with this mark or to the end.
+    /// Reads its output, up to a line with this mark or to the end.
     fn read_until(&mut self, mark: &str) {
         for line in self.lines.by_ref().map_while(Result::ok) {
             println!("{line}");
@@ -126,7 +126,7 @@ fn assert_the_liar_is_proven(directory: &Path) {
     assert_eq!(accused.len(), 1, "only the liar is accused: {accused:?}");
 }
 
-/// Checks what a network reports when all operators that act are honest.
+/// Checks the report of a network whose active operators are all honest.
 fn assert_all_agree(report: &Value) {
     assert_eq!(number(report, "due"), number(report, "due_expected"), "operators and devnet agree on what is due");
     assert_eq!(number(report, "simulated"), number(report, "due_expected"));
@@ -146,11 +146,11 @@ fn assert_all_agree(report: &Value) {
 }
 
 /// Operators are registered with stake, active and paid; one lies, is convicted and slashed, one gets more stake, one loses
-/// all of it. Beside them a workflow is hostile, another one's deposit runs out, and the aggregator is killed at work,
-/// in the end for good. Then somebody delegates stake by the delegators' guide.
+/// all of it. Beside them a workflow is hostile, another one's deposit runs out, and the aggregator is killed
+/// repeatedly, then permanently. Finally a staker delegates by the delegators' guide.
 #[test]
 #[ignore = "a whole network: run it by `make e2e`, which builds the binaries first"]
-fn who_lies_or_dies_costs_no_workflow_anything_and_operators_live_by_their_stake() {
+fn workflows_survive_liars_and_crashes_and_power_follows_stake() {
     let slots = ["--slots", "18", "--move-stake-at", "4", "--kill-aggregator", "3", "--lose-aggregator-at", "14"];
     let workflows = ["--workflows", "4", "--hostile-workflow", "--runs-dry-after", "3"];
     let operators = ["--byzantine", "1", "--keep"];
@@ -197,7 +197,7 @@ fn who_lies_or_dies_costs_no_workflow_anything_and_operators_live_by_their_stake
 
 #[test]
 #[ignore = "a whole network: run it by `make e2e`, which builds the binaries first"]
-fn a_killed_operator_s_turns_are_made_up_for_by_the_others_and_vaults_lose_nothing() {
+fn other_operators_replace_a_killed_one_and_vaults_lose_nothing() {
     let arguments = ["--slots", "16", "--workflows", "4", "--vaults", "24", "--kill-executor-at", "3"];
     let mut devnet = Devnet::start("vaults", &arguments);
     devnet.read_until("Every due occurrence was executed on the chain exactly once.");

@@ -1,4 +1,4 @@
-//! Decodes public keys that strangers register, with blst, which is written in C and assembly.
+//! Decodes untrusted public keys with blst, which is written in C and assembly.
 use ditto_protocol::bls::{PublicKey, SecretKey};
 
 pub fn examples() -> Vec<Vec<u8>> {

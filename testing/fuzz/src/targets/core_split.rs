@@ -21,6 +21,6 @@ pub fn run(data: &[u8]) {
         assert!(deciding.count() <= 1, "a task is in two parts");
     }
     let domain = SigningDomain { chain_id: 31337, attestation_center: Address::ZERO, entry_point: Address::ZERO };
-    // The recovered signer may be anybody or nobody, but is the same each time.
+    // Recovery may yield any signer or none, but is deterministic.
     assert_eq!(split.signer(&domain), split.signer(&domain));
 }

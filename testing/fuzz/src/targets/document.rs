@@ -1,4 +1,4 @@
-//! Imports Ditto workflow documents, which users bring, and decodes declared calls, which strangers publish.
+//! Imports users' Ditto workflow documents, and decodes untrusted declared calls.
 use alloy::primitives::U256;
 use alloy::sol_types::SolValue;
 use serde_json::json;

@@ -1,4 +1,4 @@
-//! Reads the file of a proven fault, as somebody who judges it receives it.
+//! Reads the evidence file of a fault, as a verifier receives it.
 use ditto_settlement::evidence::{Evidence, Unproven};
 
 /// Both kinds of fault, well-formed but unproven: they hold no valid signature.

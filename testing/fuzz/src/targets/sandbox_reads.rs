@@ -1,4 +1,4 @@
-//! Parses the two strings of a read, which a stranger wrote: exactly one spelling is accepted.
+//! Parses the two untrusted strings of a read: exactly one spelling is accepted.
 use crate::job::ReadRequest;
 
 const METHODS: [&str; 8] = [

@@ -13,6 +13,6 @@ pub fn examples() -> Vec<Vec<u8>> {
 pub fn run(data: &[u8]) {
     let Some(vote) = Vote::from_bytes(data) else { return };
     assert_eq!(&vote.to_bytes(data[Vote::SIZE - 1])[..], data, "every vote has one encoding");
-    // Nobody is a member of an empty set, whomever the bytes name.
+    // An empty set has no member, whichever operator the bytes name.
     assert!(vote.check(&OperatorSet::new(vote.set, vec![], B256::ZERO)).is_err());
 }

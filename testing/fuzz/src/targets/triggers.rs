@@ -44,7 +44,7 @@ pub fn run(data: &[u8]) {
         assert!(!once || trigger.may_fire(Span { first, last: first + 3 }, &SCHEDULE));
     }
     match &trigger {
-        // A stranger's contract may return any bytes.
+        // An untrusted contract may return any bytes.
         Trigger::Condition(condition) => {
             for returned in [data, &condition.data] {
                 assert!(!condition.holds(returned) || !returned.is_empty(), "the condition holds for an empty answer");

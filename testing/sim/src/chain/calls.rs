@@ -162,7 +162,7 @@ impl Chain {
                 Module::spentWordsCall::abi_encode_returns(&words)
             }
             restingCall::SELECTOR if to == HANDLER => {
-                let resting = state.resting.iter().filter(|(_, until)| **until > block.time);
+                let resting = state.suspended.iter().filter(|(_, until)| **until > block.time);
                 let rest = |(operator, until): (&Address, &u64)| Resting { operator: *operator, until: *until };
                 restingCall::abi_encode_returns(&resting.map(rest).collect())
             }

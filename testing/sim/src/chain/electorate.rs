@@ -1,4 +1,4 @@
-//! Who decides a slot's tasks: what `OperatorSets.verifyAmong` counts.
+//! The voters on a slot's tasks and their weights, as `OperatorSets.verifyAmong` counts them.
 
 use alloy::primitives::{Address, B256};
 use ditto_protocol::committee::seats;
@@ -13,7 +13,7 @@ use super::{State, Terms};
 pub struct Quorum {
     /// Each signer with its seats, or its power where all members vote. A jailed one counts zero.
     pub signers: Vec<(Address, u64)>,
-    /// What thresholds are fractions of: all weight, without that of jailed members up to a third.
+    /// The denominator of thresholds: all weight, without that of jailed members up to a third.
     pub whole: u64,
     /// The number of signers that have a seat or power, jailed or not.
     pub entitled: usize,

@@ -73,7 +73,7 @@ pub struct Member {
 
 /// The actions of governance and of authors.
 #[derive(Clone, Debug)]
-pub enum Deed {
+pub enum AdminAction {
     /// Publishes a workflow under this id.
     Publish(u64, Box<Workflow>),
     /// Cancels a workflow.
@@ -82,9 +82,9 @@ pub enum Deed {
     Commit(Vec<Member>),
     /// Jails the operator with this controller, or releases it.
     Jail(Address, bool),
-    /// Lets the operator with this controller rest from performing until a Unix second.
-    Rest(Address, u64),
-    /// Rings the bell for this time.
+    /// Suspends the performer with this controller until a Unix second.
+    Suspend(Address, u64),
+    /// Emits the bell's event with this number.
     Ring(u64),
 }
 
@@ -141,7 +141,7 @@ pub struct Block {
     /// The base fee, in wei per gas.
     pub base_fee: u128,
     /// The actions in this block that are not transactions.
-    pub deeds: Vec<Deed>,
+    pub actions: Vec<AdminAction>,
     /// Its transactions.
     pub receipts: Vec<Receipt>,
     /// All logs.
@@ -161,7 +161,7 @@ pub struct Chain {
     /// The transactions that wait for a block.
     pub pool: Vec<Transaction>,
     /// The actions of the next block.
-    pub deeds: Vec<Deed>,
+    pub actions: Vec<AdminAction>,
     /// The base fee of the next blocks, in wei per gas.
     pub base_fee: u128,
     /// The number of reorganisations, so that blocks of two forks differ.
@@ -182,7 +182,7 @@ fn genesis(chain: u64, time: u64, state: State) -> Block {
         parent: B256::ZERO,
         time,
         base_fee: 1,
-        deeds: Vec::new(),
+        actions: Vec::new(),
         receipts: Vec::new(),
         logs: Vec::new(),
         state: Arc::new(state),
@@ -196,8 +196,8 @@ impl Chain {
     #[must_use]
     pub fn new(terms: Terms, time: u64, state: State) -> Self {
         let blocks = vec![genesis(terms.network.target_chain, time, state)];
-        let (pool, deeds, certificates, performers, answers) = Default::default();
-        Self { terms, blocks, pool, deeds, base_fee: 1_000_000_000, fork: 0, certificates, performers, answers }
+        let (pool, actions, certificates, performers, answers) = Default::default();
+        Self { terms, blocks, pool, actions, base_fee: 1_000_000_000, fork: 0, certificates, performers, answers }
     }
 
     /// The latest block.
@@ -223,9 +223,9 @@ impl Chain {
             [parent.as_slice(), &number.to_be_bytes(), &time.to_be_bytes(), &self.fork.to_be_bytes()].concat(),
         );
         let (mut logs, mut receipts) = (Vec::new(), Vec::new());
-        let deeds = std::mem::take(&mut self.deeds);
-        for deed in &deeds {
-            logs.extend(state.carry_out(&self.terms, deed, number, time, randomness));
+        let actions = std::mem::take(&mut self.actions);
+        for action in &actions {
+            logs.extend(state.carry_out(&self.terms, action, number, time, randomness));
         }
         let mut waiting = std::mem::take(&mut self.pool);
         waiting.sort_by_key(|transaction| (transaction.from, transaction.nonce, u128::MAX - transaction.max_fee));
@@ -256,7 +256,7 @@ impl Chain {
         }
         let state = Arc::new(state);
         let (base_fee, hash, header) = (self.base_fee, B256::ZERO, Rc::default());
-        let block = Block { number, hash, parent, time, base_fee, deeds, receipts, logs, state, header };
+        let block = Block { number, hash, parent, time, base_fee, actions, receipts, logs, state, header };
         self.blocks.push(node::sealed(block, randomness));
     }
 
@@ -267,15 +267,15 @@ impl Chain {
         let keep = self.blocks.len().saturating_sub(depth).max(1);
         let gone = self.blocks.split_off(keep);
         let times: Vec<u64> = gone.iter().map(|block| block.time).collect();
-        let mut deeds = Vec::new();
+        let mut actions = Vec::new();
         for block in gone {
-            deeds.extend(block.deeds);
+            actions.extend(block.actions);
             if !lost {
                 self.pool.extend(block.receipts.into_iter().map(|receipt| receipt.transaction));
             }
         }
-        deeds.append(&mut self.deeds);
-        self.deeds = deeds;
+        actions.append(&mut self.actions);
+        self.actions = actions;
         // The first new block is empty, so that the transactions move to other blocks.
         let waiting = std::mem::take(&mut self.pool);
         for (place, time) in times.into_iter().enumerate() {
@@ -298,7 +298,7 @@ impl Chain {
 
     /// Whether a balance, as JSON, comes from the chain and not from a lying node.
     #[must_use]
-    pub fn tells(balance: &str) -> bool {
+    pub fn is_true_balance(balance: &str) -> bool {
         serde_json::from_str::<U256>(balance).is_ok_and(|balance| balance < HELD + LIE)
     }
 }

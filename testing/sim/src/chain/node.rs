@@ -38,9 +38,9 @@ fn read<T: serde::de::DeserializeOwned>(value: &Value) -> Result<T, Refusal> {
     serde_json::from_value(value.clone()).map_err(|error| refusal(-32_602, &error.to_string()))
 }
 
-/// A request of a body.
+/// One JSON-RPC request in a body.
 #[derive(Deserialize)]
-struct Asked<'a> {
+struct RpcRequest<'a> {
     id: u64,
     method: &'a str,
     #[serde(borrow)]
@@ -57,19 +57,19 @@ fn pinned(params: &str) -> Option<B256> {
 impl Chain {
     /// Answers a request body.
     pub fn answer(&mut self, view: View, body: &str) -> Vec<u8> {
-        let Ok(asked) = serde_json::from_str::<Vec<Asked<'_>>>(body) else { return b"no JSON-RPC".to_vec() };
+        let Ok(asked) = serde_json::from_str::<Vec<RpcRequest<'_>>>(body) else { return b"no JSON-RPC".to_vec() };
         let answers: Vec<String> = asked
             .iter()
-            .map(|Asked { id, method, params }| {
-                format!("{{\"jsonrpc\":\"2.0\",\"id\":{id},{}}}", self.one_known(view, method, params.get()))
+            .map(|RpcRequest { id, method, params }| {
+                format!("{{\"jsonrpc\":\"2.0\",\"id\":{id},{}}}", self.one_cached(view, method, params.get()))
             })
             .collect();
         format!("[{}]", answers.join(",")).into_bytes()
     }
 
-    /// The result or error of a request. All nodes ask the same about a slot's block, so answers about a block by its
-    /// hash are kept.
-    fn one_known(&mut self, view: View, method: &str, params: &str) -> Rc<str> {
+    /// The result or error of a request. All nodes send the same requests about a slot's block, so answers about a block
+    /// by its hash are cached.
+    fn one_cached(&mut self, view: View, method: &str, params: &str) -> Rc<str> {
         if method.starts_with("eth_getBlockBy") {
             let (named, _): (Value, bool) = serde_json::from_str(params).unwrap_or_default();
             return self.block(view, &named).map_or_else(|| "\"result\":null".into(), |block| block.header.clone());

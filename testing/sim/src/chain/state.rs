@@ -8,7 +8,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 
 use super::electorate::Quorum;
 use super::watched::{BELL, ring};
-use super::{Deed, Log, Member, Terms};
+use super::{AdminAction, Log, Member, Terms};
 
 /// An operator set.
 #[derive(Clone, Debug)]
@@ -59,8 +59,8 @@ pub struct State {
     pub sets: Vec<Set>,
     /// The controllers of jailed operators.
     pub jailed: BTreeSet<Address>,
-    /// The controllers of operators that rest from performing, with the Unix second at which that ends.
-    pub resting: BTreeMap<Address, u64>,
+    /// The controllers of suspended performers, with the Unix second at which the suspension ends.
+    pub suspended: BTreeMap<Address, u64>,
     /// The executed operations, in order.
     pub executed: Vec<Executed>,
 }
@@ -72,10 +72,10 @@ impl State {
         self.sets.get(usize::try_from(id).ok()?.checked_sub(1)?)
     }
 
-    /// Whether an operator rests from performing at this time.
+    /// Whether a performer is suspended at this time.
     #[must_use]
-    pub fn rests(&self, controller: Address, time: u64) -> bool {
-        self.resting.get(&controller).is_some_and(|until| *until > time)
+    pub fn is_suspended(&self, controller: Address, time: u64) -> bool {
+        self.suspended.get(&controller).is_some_and(|until| *until > time)
     }
 
     /// Whether the contract accepts certificates of a set at this time.
@@ -88,23 +88,23 @@ impl State {
     pub(super) fn carry_out(
         &mut self,
         terms: &Terms,
-        deed: &Deed,
+        action: &AdminAction,
         number: u64,
         time: u64,
         randomness: B256,
     ) -> Option<Log> {
-        let (address, data): (Address, LogData) = match deed {
-            Deed::Publish(id, workflow) => {
+        let (address, data): (Address, LogData) = match action {
+            AdminAction::Publish(id, workflow) => {
                 let (account, code) = (workflow.account, workflow.codeHash);
                 let workflow = WorkflowRegistry::Workflow::clone(workflow);
                 let event = WorkflowRegistry::WorkflowPublished { id: *id, account, codeHash: code, workflow };
                 (terms.contracts.registry, event.encode_log_data())
             }
-            Deed::Cancel(id) => {
+            AdminAction::Cancel(id) => {
                 (terms.contracts.registry, WorkflowRegistry::WorkflowCancelled { id: *id }.encode_log_data())
             }
-            Deed::Ring(number) => (BELL, ring(*number)),
-            Deed::Jail(controller, jailed) => {
+            AdminAction::Ring(number) => (BELL, ring(*number)),
+            AdminAction::Jail(controller, jailed) => {
                 if *jailed {
                     self.jailed.insert(*controller);
                 } else {
@@ -112,11 +112,11 @@ impl State {
                 }
                 return None;
             }
-            Deed::Rest(controller, until) => {
-                self.resting.insert(*controller, *until);
+            AdminAction::Suspend(controller, until) => {
+                self.suspended.insert(*controller, *until);
                 return None;
             }
-            Deed::Commit(members) => {
+            AdminAction::Commit(members) => {
                 if let Some(last) = self.sets.last_mut() {
                     last.superseded = Some(time);
                 }

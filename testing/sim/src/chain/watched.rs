@@ -1,4 +1,4 @@
-//! Contracts of others that workflows watch: a bell that rings now and then, and a gauge.
+//! Third-party contracts that workflows watch: a bell that emits events, and a gauge for conditions.
 
 use alloy::primitives::{Address, B256, LogData, U256};
 use alloy::sol_types::SolEvent;

@@ -53,7 +53,7 @@ struct FunctionItem {
     inputs: Vec<Parameter>,
 }
 
-/// A parameter with its type, or the reason why that is none.
+/// A parameter with its type, or the reason why the type is invalid.
 struct Typed {
     parameter: Parameter,
     kind: Result<DynSolType, String>,
@@ -65,7 +65,7 @@ struct Function {
     inputs: Vec<Typed>,
 }
 
-/// What was parsed last, by its text.
+/// A cache of recently parsed items, keyed by their text.
 type Kept<T> = RefCell<Vec<(String, Rc<T>)>>;
 
 thread_local! {
@@ -79,7 +79,7 @@ pub(super) fn rehearse() {
     LISTS.with_borrow(|_| {});
 }
 
-/// What `parse` makes of a text, which is the same every time.
+/// The cached result of `parse` for a text. `parse` must be deterministic.
 fn kept<T: 'static>(
     all: &'static LocalKey<Kept<T>>,
     text: &str,

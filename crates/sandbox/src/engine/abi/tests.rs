@@ -11,7 +11,7 @@ fn item(signature: &str) -> Result<Value, String> {
 }
 
 #[test]
-fn structs_are_written_out_where_they_are_used() {
+fn structs_are_expanded_where_they_are_used() {
     let answer = parse(
         &json!(["struct B { A[2] list; bool on; }", "function f(B b, A a) returns (A[])", "struct A { uint x; }"])
             .to_string(),
@@ -83,7 +83,7 @@ fn types_of_any_length_cost_nothing() {
 }
 
 #[test]
-fn what_stays_parsed_is_bounded_and_means_the_same() {
+fn the_parse_cache_is_bounded_and_does_not_change_results() {
     let function = |name: &str| json!({ "name": name, "inputs": [{ "type": "uint8" }] }).to_string();
     let encode = |number: usize| encode_function(&function(&format!("f{number}")), "[1]").unwrap();
     let first: Vec<String> = (0..2 * MOST_KEPT).map(encode).collect();
@@ -106,7 +106,7 @@ fn a_second_prefix_is_not_hex() {
 }
 
 #[test]
-fn a_tagged_string_is_what_it_was() {
+fn tagged_strings_round_trip() {
     let encode =
         |ty: &str, value: &str| encode_params(&json!([{ "type": ty }]).to_string(), &json!([value]).to_string());
     assert_eq!(encode("string", "\0s\0n5"), encode("string", "\0s\0n5"));
@@ -141,7 +141,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_encoded_comes_back(
+    fn encoded_values_round_trip(
         number in any::<[u8; 32]>(), text in "\\PC{0,40}", data in prop::collection::vec(any::<u8>(), 0..70), list in prop::collection::vec(any::<i32>(), 0..5), on in any::<bool>(),
     ) {
         let number = U256::from_be_bytes(number).to_string();

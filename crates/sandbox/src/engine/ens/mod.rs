@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use tables::{Char, Group, TABLES};
 
-/// Asks for the coloured form of a character, and is left out of names.
+/// The variation selector for a character's emoji form. Normalized names omit it.
 const EMOJI_STYLE: Char = 0xfe0f;
 /// May only stand between other characters: apostrophe, fraction slash, middle dot.
 const FENCED: [Char; 3] = [0x2019, 0x2044, 0x30fb];
@@ -96,7 +96,7 @@ fn tokens(label: &str) -> Result<Vec<Token>, String> {
     Ok(tokens)
 }
 
-/// The longest emoji at the beginning of a text, and its length there. The text may leave out what asks for colour.
+/// The longest emoji at the beginning of a text, and its length there. The text may omit [`EMOJI_STYLE`].
 fn emoji(text: &[Char]) -> Option<(Vec<Char>, usize)> {
     let length = |emoji: &[Char]| {
         let mut length = 0;
@@ -156,7 +156,7 @@ fn belongs(group: &Group, text: &[Char]) -> Result<(), String> {
     Ok(())
 }
 
-/// Refuses text of which each character also exists, or has a double, in the same other group.
+/// Rejects text in which every character also exists, or has a look-alike, in one and the same other group.
 fn is_no_lookalike(unique: &[Char]) -> Result<(), String> {
     let (mut makers, mut shared): (Option<Vec<Char>>, Vec<Char>) = (None, Vec::new());
     for char in unique {

@@ -14,24 +14,24 @@ use crate::{
         run::{Origin, Run},
         template::{Fault, Template},
     },
-    orders::News,
+    orders::Notice,
     outcome::Outcome,
 };
 
 impl Worker {
-    fn hear_zygote(&mut self) {
+    fn receive_from_zygote(&mut self) {
         loop {
-            let news = match self.zygote.link().map(Link::news) {
+            let notice = match self.zygote.link().map(Link::notice) {
                 None | Some(Ok(None)) => return,
-                Some(Ok(Some(news))) => news,
+                Some(Ok(Some(notice))) => notice,
                 Some(Err(_)) => return self.lose_zygote("died"),
             };
-            match news {
+            match notice {
                 // The executable is configured for another edition, or is too old for this one.
-                (News::Ready { edition }, _) if edition != self.edition.number() => {
+                (Notice::Ready { edition }, _) if edition != self.edition.number() => {
                     return self.lose_zygote("has another edition of the SDK");
                 }
-                (News::Ready { .. }, _) => {
+                (Notice::Ready { .. }, _) => {
                     let pause = Zygote::Down(Instant::now());
                     if let Zygote::Booting(link, _) | Zygote::Ready(link) = std::mem::replace(&mut self.zygote, pause) {
                         self.zygote = Zygote::Ready(link);
@@ -40,7 +40,7 @@ impl Worker {
                         booted.send(Ok(())).ok();
                     }
                 }
-                (News::Forked { token, pid }, pidfd) => {
+                (Notice::Forked { token, pid }, pidfd) => {
                     if let Some(run) = self.runs.get_mut(&token) {
                         run.start(pidfd);
                     } else {
@@ -50,7 +50,7 @@ impl Worker {
                         });
                     }
                 }
-                (News::ForkFailed { token, errno }, _) => {
+                (Notice::ForkFailed { token, errno }, _) => {
                     tracing::error!(errno, "a sandbox zygote cannot fork");
                     self.lose_template(token, &Fault("cannot be forked"));
                     if let Some(mut run) = self.runs.remove(&token) {
@@ -58,12 +58,12 @@ impl Worker {
                         run.finish(Duration::ZERO, 0);
                     }
                 }
-                (News::Reaped { token, cpu_us, peak_bytes }, _) => {
+                (Notice::Reaped { token, cpu_us, peak_bytes }, _) => {
                     self.failures = 0;
                     self.lose_template(token, &Fault("died"));
                     self.finish(token, cpu_us, peak_bytes);
                 }
-                (News::Gone { pid, cpu_us, peak_bytes }, _) => {
+                (Notice::Gone { pid, cpu_us, peak_bytes }, _) => {
                     self.failures = 0;
                     match self.token_of(pid) {
                         Some(token) => self.finish(token, cpu_us, peak_bytes),
@@ -78,7 +78,7 @@ impl Worker {
         if let Some(mut run) = self.runs.remove(&token) {
             // It may have sent its last messages before this read.
             run.drain(&mut self.chunk, &self.bell);
-            if run.in_doubt() {
+            if run.may_be_caused_by_reuse() {
                 run.queued.lost += 1;
                 return self.again.push_back(run.queued);
             }
@@ -164,7 +164,7 @@ impl Worker {
             self.bell.silence();
         }
         for pid in spares {
-            self.spares.hear(pid, &mut self.chunk);
+            self.spares.receive(pid, &mut self.chunk);
         }
         for (token, events) in tokens.into_iter().zip(ready) {
             let Some(run) = self.runs.get_mut(&token) else { continue };
@@ -181,7 +181,7 @@ impl Worker {
             }
         }
         if zygote {
-            self.hear_zygote();
+            self.receive_from_zygote();
         }
         for token in templates {
             self.advance(token, Template::proceed);
@@ -194,8 +194,8 @@ impl Worker {
         let before = template.compiled();
         match step(template) {
             Ok(()) if template.compiled() && !before => {
-                template.weigh();
-                self.templates.make_room(token);
+                template.measure_memory();
+                self.templates.evict(token);
             }
             Ok(()) => {}
             Err(fault) => self.lose_template(token, &fault),

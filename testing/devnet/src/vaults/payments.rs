@@ -1,4 +1,4 @@
-//! When vaults' payments are due, and what became of them, according to the chain alone.
+//! The due times and outcomes of vaults' payments, according to the chain alone.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -6,16 +6,16 @@ use alloy::primitives::Address;
 
 use super::SLOT_BLOCKS;
 
-/// Seconds between two payments of a vault. The vault does not make up for a moment that passes without a run, and a killed
-/// executor's turns are empty until the epoch ends: so this is longer than several of them in a row.
+/// Seconds between two payments of a vault. The vault does not make up for a missed due time, and a killed executor's
+/// turns are empty until the epoch ends: so this is longer than several consecutive turns.
 pub const EVERY: u64 = 8 * SLOT_BLOCKS;
 
 /// When a vault's payments are due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Plan {
-    /// The first moment, in Unix seconds.
+    /// The first due time, in Unix seconds.
     pub first: u64,
-    /// How many moments there are, [`EVERY`] seconds apart.
+    /// The number of due times, [`EVERY`] seconds apart.
     pub times: u64,
 }
 
@@ -27,10 +27,10 @@ impl Plan {
         Self { first, times: (until - first).div_ceil(EVERY) }
     }
 
-    /// The moment that a run at this time belongs to: the vault's own rule.
-    fn moment(&self, seconds: u64) -> Option<u64> {
-        let moment = seconds.checked_sub(self.first)? / EVERY;
-        (moment < self.times).then_some(moment)
+    /// The due time that a run at this time belongs to, by the vault's own rule.
+    fn due_time(&self, seconds: u64) -> Option<u64> {
+        let due_time = seconds.checked_sub(self.first)? / EVERY;
+        (due_time < self.times).then_some(due_time)
     }
 }
 
@@ -42,22 +42,22 @@ pub struct Run {
     pub seconds: u64,
 }
 
-/// What became of a vault's payments.
+/// The outcomes of a vault's payments.
 #[derive(Clone, Debug)]
 struct Vault {
     plan: Plan,
     runs: BTreeMap<u64, Vec<Run>>,
-    /// Runs after the last moment, in place of missed ones.
+    /// Runs after the last due time, in place of missed ones.
     beyond: u64,
-    /// What the target counted. `None` until the end.
+    /// The target contract's count. `None` until the end.
     counted: Option<u64>,
 }
 
 /// All vaults' payments.
 #[derive(Clone, Debug, Default)]
-pub struct Moments(HashMap<Address, Vault>);
+pub struct Payments(HashMap<Address, Vault>);
 
-/// Payments by what became of them.
+/// Payments by outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
     pub due: u64,
@@ -66,7 +66,7 @@ pub struct Counts {
     pub lost: u64,
 }
 
-impl Moments {
+impl Payments {
     #[must_use]
     pub fn new(plans: impl IntoIterator<Item = (Address, Plan)>) -> Self {
         let vault = |(address, plan)| (address, Vault { plan, runs: BTreeMap::new(), beyond: 0, counted: None });
@@ -76,8 +76,8 @@ impl Moments {
     /// Records a success that the entry point reports.
     pub fn note(&mut self, vault: Address, run: Run) {
         let Some(vault) = self.0.get_mut(&vault) else { return };
-        match vault.plan.moment(run.seconds) {
-            Some(moment) => vault.runs.entry(moment).or_default().push(run),
+        match vault.plan.due_time(run.seconds) {
+            Some(due_time) => vault.runs.entry(due_time).or_default().push(run),
             None => vault.beyond += 1,
         }
     }
@@ -93,7 +93,7 @@ impl Moments {
         self.0.keys().copied()
     }
 
-    /// What the target counted has the last word: a run that it did not see is lost, one that only it saw is a second one.
+    /// The target's count is authoritative: a run that it missed is lost, and one that only it saw is a duplicate.
     #[must_use]
     pub fn counts(&self) -> Counts {
         let mut counts = Counts::default();
@@ -114,9 +114,9 @@ impl Moments {
     #[must_use]
     pub fn made_later(&self, (after, until): (u64, u64), block: u64) -> u64 {
         let late = |vault: &Vault| {
-            let due = |moment: u64| vault.plan.first + moment * EVERY;
-            let late = |(moment, runs): (&u64, &Vec<Run>)| {
-                (after + 1..=until).contains(&due(*moment)) && runs.iter().all(|run| run.block > block)
+            let due = |due_time: u64| vault.plan.first + due_time * EVERY;
+            let late = |(due_time, runs): (&u64, &Vec<Run>)| {
+                (after + 1..=until).contains(&due(*due_time)) && runs.iter().all(|run| run.block > block)
             };
             vault.runs.iter().filter(|entry| late(*entry)).count() as u64
         };
@@ -124,14 +124,18 @@ impl Moments {
     }
 }
 
+// Released names.
+#[doc(hidden)]
+pub use self::Payments as Moments;
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     const VAULT: Address = Address::repeat_byte(7);
 
-    fn moments(times: u64) -> Moments {
-        Moments::new([(VAULT, Plan { first: 1_000, times })])
+    fn payments(times: u64) -> Payments {
+        Payments::new([(VAULT, Plan { first: 1_000, times })])
     }
 
     fn run(seconds: u64) -> Run {
@@ -150,38 +154,38 @@ mod tests {
     }
 
     #[test]
-    fn every_moment_counts_once() {
-        let mut moments = moments(3);
-        assert_eq!(moments.counts(), Counts { due: 3, lost: 3, ..Counts::default() });
-        moments.note(VAULT, run(1_003));
-        moments.note(VAULT, run(1_000 + 3 * EVERY)); // after the last one
-        moments.note_counted(VAULT, 2);
-        assert_eq!(moments.counts(), Counts { due: 3, executed: 1, executed_twice: 0, lost: 2 });
-        moments.note(VAULT, run(1_004));
-        moments.note_counted(VAULT, 3);
-        assert_eq!(moments.counts(), Counts { due: 3, executed: 1, executed_twice: 1, lost: 2 });
+    fn every_due_time_counts_once() {
+        let mut payments = payments(3);
+        assert_eq!(payments.counts(), Counts { due: 3, lost: 3, ..Counts::default() });
+        payments.note(VAULT, run(1_003));
+        payments.note(VAULT, run(1_000 + 3 * EVERY)); // after the last one
+        payments.note_counted(VAULT, 2);
+        assert_eq!(payments.counts(), Counts { due: 3, executed: 1, executed_twice: 0, lost: 2 });
+        payments.note(VAULT, run(1_004));
+        payments.note_counted(VAULT, 3);
+        assert_eq!(payments.counts(), Counts { due: 3, executed: 1, executed_twice: 1, lost: 2 });
     }
 
     #[test]
-    fn the_target_has_the_last_word() {
-        let mut moments = moments(2);
-        for moment in 0..2 {
-            moments.note(VAULT, run(1_001 + moment * EVERY));
+    fn the_count_of_the_target_is_authoritative() {
+        let mut payments = payments(2);
+        for due_time in 0..2 {
+            payments.note(VAULT, run(1_001 + due_time * EVERY));
         }
-        moments.note_counted(VAULT, 2);
-        assert_eq!(moments.counts(), Counts { due: 2, executed: 2, ..Counts::default() });
-        moments.note_counted(VAULT, 1);
-        assert_eq!(moments.counts(), Counts { due: 2, executed: 1, executed_twice: 0, lost: 1 });
-        moments.note_counted(VAULT, 3);
-        assert_eq!(moments.counts(), Counts { due: 2, executed: 2, executed_twice: 1, lost: 0 });
+        payments.note_counted(VAULT, 2);
+        assert_eq!(payments.counts(), Counts { due: 2, executed: 2, ..Counts::default() });
+        payments.note_counted(VAULT, 1);
+        assert_eq!(payments.counts(), Counts { due: 2, executed: 1, executed_twice: 0, lost: 1 });
+        payments.note_counted(VAULT, 3);
+        assert_eq!(payments.counts(), Counts { due: 2, executed: 2, executed_twice: 1, lost: 0 });
     }
 
     #[test]
-    fn what_the_next_executor_did_is_told_apart() {
-        let mut moments = moments(2);
-        moments.note(VAULT, run(1_010));
-        assert_eq!(moments.made_later((999, 1_005), 105), 1);
-        assert_eq!(moments.made_later((1_000, 1_005), 105), 0, "it was due before");
-        assert_eq!(moments.made_later((999, 1_005), 110), 0, "it was made in time");
+    fn payments_by_the_next_executor_are_distinguished() {
+        let mut payments = payments(2);
+        payments.note(VAULT, run(1_010));
+        assert_eq!(payments.made_later((999, 1_005), 105), 1);
+        assert_eq!(payments.made_later((1_000, 1_005), 105), 0, "it was due before");
+        assert_eq!(payments.made_later((999, 1_005), 110), 0, "it was made in time");
     }
 }

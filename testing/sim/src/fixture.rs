@@ -19,23 +19,23 @@ use tokio::runtime::Runtime;
 use tokio::sync::{mpsc, watch};
 
 use crate::aggregator::{self, Aggregator};
-use crate::chain::{Chain, Deed, Member, SOURCE, State, TARGET, Terms, View};
+use crate::chain::{AdminAction, Chain, Member, SOURCE, State, TARGET, Terms, View};
+use crate::invariants::InvariantChecker;
 use crate::liar::Liar;
 use crate::machine::Machine;
 use crate::operator::{self, Operator};
 use crate::os::{self, BEGINNING, Disk, NEVER};
 use crate::plan::{DEEPEST, Setting};
 use crate::random::Random;
-use crate::witness::Witness;
 use crate::workflows::{self, Triggers};
 use crate::world::{Node, Order, World, with};
 
 /// The slot in which a simulation begins.
 pub const FIRST_SLOT: u64 = 1_000;
 /// The age of the chains at that time, in seconds: more than the longest pin lag, and time for a set to settle.
-const BEFORE: u64 = 40;
+const INITIAL_AGE_SECONDS: u64 = 40;
 /// Seconds between two blocks until then. Every node reads all of them when it starts.
-const SELDOM: usize = 4;
+const EARLY_BLOCK_SECONDS: usize = 4;
 /// The capacity of a node's event queue.
 const EVENTS: usize = 4_096;
 
@@ -52,7 +52,7 @@ pub struct Process {
 pub enum Program {
     /// It is starting.
     #[default]
-    Begins,
+    Starting,
     /// It failed to start.
     Failed,
     /// An aggregator.
@@ -67,7 +67,7 @@ impl Process {
     #[must_use]
     pub fn has_ended(&self) -> bool {
         match &*self.program.lock() {
-            Program::Begins => false,
+            Program::Starting => false,
             Program::Failed => true,
             Program::Aggregator(aggregator) => aggregator.service.ledger.failed().is_cancelled(),
             Program::Operator(operator) => operator.journal_failed.is_cancelled(),
@@ -76,14 +76,14 @@ impl Process {
 }
 
 impl Process {
-    /// Tells the process to drain and end.
+    /// Signals the process to drain and end.
     pub fn stop(&self, at: usize) {
         let program = std::mem::take(&mut *self.program.lock());
         self.runtime.spawn(async move {
             match program {
                 Program::Aggregator(aggregator) => aggregator.shutdown().await,
                 Program::Operator(operator) => operator.shutdown().await,
-                Program::Begins | Program::Failed => {}
+                Program::Starting | Program::Failed => {}
             }
             with(|world| world.orders.push(Order::Kill(at)));
         });
@@ -92,7 +92,7 @@ impl Process {
 }
 
 /// The values that do not change during a run.
-pub struct Ground {
+pub struct Fixture {
     directory: PathBuf,
     network: NetworkConfig,
     chain: ChainConfig,
@@ -105,7 +105,7 @@ pub struct Ground {
     keys: Vec<(SecretKey, PrivateKeySigner)>,
 }
 
-impl Ground {
+impl Fixture {
     /// Creates the fixed part.
     ///
     /// # Errors
@@ -178,7 +178,7 @@ impl Ground {
     }
 
     /// Creates a chain with some blocks.
-    fn chain(&self, id: u64, seats: u16, deeds: Vec<Deed>) -> Chain {
+    fn chain(&self, id: u64, seats: u16, actions: Vec<AdminAction>) -> Chain {
         let contents = [workflows::code(), workflows::policy()].map(|content| (keccak256(&content), content)).into();
         let mut network = self.network.clone();
         network.target_chain = id;
@@ -188,10 +188,10 @@ impl Ground {
         let slot = u32::try_from(network.slot_seconds).unwrap_or(u32::MAX);
         let deadline = slot.saturating_add(slot.div_ceil(2));
         let terms = Terms { network, contracts, domain, deadline, grace: 600, contents, policy, seats, pin_lag };
-        let mut chain = Chain::new(terms, BEGINNING - BEFORE, State::default());
-        chain.deeds = deeds;
-        for second in (0..=BEFORE).step_by(SELDOM).skip(1) {
-            chain.mine(BEGINNING - BEFORE + second);
+        let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS, State::default());
+        chain.actions = actions;
+        for second in (0..=INITIAL_AGE_SECONDS).step_by(EARLY_BLOCK_SECONDS).skip(1) {
+            chain.mine(BEGINNING - INITIAL_AGE_SECONDS + second);
         }
         chain
     }
@@ -200,20 +200,20 @@ impl Ground {
     ///
     /// # Errors
     /// When the simulation itself has an error.
-    pub fn world(&self, setting: &Setting, aloud: bool) -> anyhow::Result<World> {
-        let mut deeds = vec![Deed::Commit((1..=setting.members).map(|at| self.member(at)).collect())];
+    pub fn world(&self, setting: &Setting, verbose: bool) -> anyhow::Result<World> {
+        let mut actions = vec![AdminAction::Commit((1..=setting.members).map(|at| self.member(at)).collect())];
         for id in 1..=setting.workflows {
             let workflow = self.triggers.workflow(id).map_err(anyhow::Error::msg)?;
-            deeds.push(Deed::Publish(id, Box::new(workflow)));
+            actions.push(AdminAction::Publish(id, Box::new(workflow)));
         }
-        let chain = self.chain(TARGET, setting.seats, deeds);
+        let chain = self.chain(TARGET, setting.seats, actions);
         let source = self.triggers.source.then(|| self.chain(SOURCE, 0, Vec::new()));
         let mut peers = Random::new(setting.seed, 2);
         let nodes = (0..=setting.operators).map(|at| self.node(at, setting, &mut peers));
         let nodes = nodes.collect::<anyhow::Result<Vec<_>>>()?;
         let operators = nodes.iter().zip(&self.keys).map(|(node, (_, signer))| (signer.address(), node.liar.is_none()));
-        let witness = Witness::new(self.domain, operators.collect(), self.triggers, aloud);
-        Ok(World::new((chain, source), self.triggers, nodes, Random::new(setting.seed, 1), witness))
+        let checker = InvariantChecker::new(self.domain, operators.collect(), self.triggers, verbose);
+        Ok(World::new((chain, source), self.triggers, nodes, Random::new(setting.seed, 1), checker))
     }
 
     fn node(&self, at: usize, setting: &Setting, random: &mut Random) -> anyhow::Result<Node> {
@@ -247,7 +247,7 @@ impl Ground {
             machine: setting.slower.get(at.wrapping_sub(1)).map(|slower| Machine::new(*slower)),
             liar: lie.map(|lie| Liar { lie, consensus, signer, domain: self.domain }),
             misled: false,
-            rested: false,
+            was_suspended: false,
         })
     }
 
@@ -270,7 +270,7 @@ impl Ground {
         let (place, (consensus, signer)) = (program.clone(), self.keys[at].clone());
         let directory = self.directory.join(at.to_string());
         if at == 0 {
-            let begins = aggregator::Begins {
+            let begins = aggregator::StartArgs {
                 node: at,
                 directory,
                 network: self.network.clone(),
@@ -290,7 +290,7 @@ impl Ground {
             if !directory.exists() {
                 operator::prepare(&directory, &config, &consensus, FIRST_SLOT - 3)?;
             }
-            let begins = operator::Begins { node: at, config, consensus, signer, events, peer, peers };
+            let begins = operator::StartArgs { node: at, config, consensus, signer, events, peer, peers };
             let starting = async { Ok(Program::Operator(Box::new(operator::start(begins).await?))) };
             runtime.spawn(begin(at, place, starting));
         }
@@ -304,7 +304,7 @@ fn controller(at: usize) -> Address {
 
 async fn begin(at: usize, place: Arc<Mutex<Program>>, starting: impl Future<Output = anyhow::Result<Program>> + Send) {
     let program = starting.await.unwrap_or_else(|error| {
-        with(|world| world.witness.note(format_args!("{at} does not start: {error:#}")));
+        with(|world| world.checker.note(format_args!("{at} does not start: {error:#}")));
         Program::Failed
     });
     *place.lock() = program;

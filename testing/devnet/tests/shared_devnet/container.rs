@@ -10,14 +10,14 @@ use alloy::primitives::{Address, U256, Uint};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_devnet::keys::{self, Role, Seed};
-use ditto_devnet::transactions::{Row, Sender};
+use ditto_devnet::transactions::{Sender, TxGroup};
 use ditto_runtime::ports::free_port;
 use serde_json::json;
 
 use super::chain::ask;
+use super::harness::{SEED, SharedDevnet, bin_dir};
 use super::registration::{answered, configuration, operator as with_config, refused};
 use super::said;
-use super::town::{SEED, Town, bin_dir};
 
 /// Its part of the power: too little to keep the others from a quorum when it stops.
 const POWER: u64 = 1;
@@ -54,13 +54,13 @@ impl Drop for Running {
 }
 
 /// Governance gives the operator power, if any is left to give, and commits a set.
-fn commit(town: &Town, member: Option<Address>) {
-    let (network, power) = (&town.devnet.network, Uint::from(POWER));
+fn commit(shared: &SharedDevnet, member: Option<Address>) {
+    let (network, power) = (&shared.devnet.network, Uint::from(POWER));
     let key = Seed::new(SEED).ecdsa(Role::Governance, 0).unwrap();
     let power = member.map(|one| OBLS::setVotingPowerCall { controllers: vec![one], powers: vec![power] }.abi_encode());
-    town.devnet.wait(async {
+    shared.devnet.wait(async {
         let mut governance = Sender::funded(&network.chain, key).await.unwrap();
-        let mut row = Row::new(&network.chain);
+        let mut row = TxGroup::new(&network.chain);
         for call in power.into_iter().chain([OBLS::commitSetCall {}.abi_encode()]) {
             let sent = governance.call("a set", network.contracts.obls, U256::ZERO, call, 1_000_000).await.unwrap();
             row.add(sent).await.unwrap();
@@ -69,13 +69,13 @@ fn commit(town: &Town, member: Option<Address>) {
     });
 }
 
-pub fn the_documented_commands_take_an_operator_from_its_keys_to_its_leaving(town: &Town) {
-    let network = &town.devnet.network;
-    let obls = OBLS::new(network.contracts.obls, town.devnet.provider());
+pub fn the_documented_commands_take_an_operator_from_its_keys_to_its_leaving(shared: &SharedDevnet) {
+    let network = &shared.devnet.network;
+    let obls = OBLS::new(network.contracts.obls, shared.devnet.provider());
     let center = network.contracts.attestation_center.to_string();
     let flags = ["--node-url", &network.chain.url, "--contract-addr", &center];
     let with = |command: &'static str, more: &[&'static str]| [&[command][..], &flags[..], more].concat();
-    let done = |variables: &[(&str, &str)], arguments: &[&str]| town.devnet.run(&mut docker(variables, arguments));
+    let done = |variables: &[(&str, &str)], arguments: &[&str]| shared.devnet.run(&mut docker(variables, arguments));
 
     let printed = done(&[], &["generate"]);
     let keys = generated(std::str::from_utf8(&printed.stdout).unwrap());
@@ -83,11 +83,11 @@ pub fn the_documented_commands_take_an_operator_from_its_keys_to_its_leaving(tow
         ["controller", "signer", "consensus"].map(|name| keys[name].clone());
     let (own, signer): (Address, Address) = (own.parse().unwrap(), signer.parse().unwrap());
     for address in [own, signer] {
-        ask(&town.rpc, "anvil_setBalance", &json!([address, U256::from(10_u64.pow(18))]));
+        ask(&shared.rpc, "anvil_setBalance", &json!([address, U256::from(10_u64.pow(18))]));
     }
     let operator = ("OPERATOR_PRIVATE_KEY", controller.as_str());
     let secrets = [("EXECUTOR_PRIVATE_KEY", executor.as_str()), ("CONSENSUS_PRIVATE_KEY", consensus.as_str())];
-    let found = || town.devnet.wait(async { obls.operatorOf(own).call().await.unwrap() });
+    let found = || shared.devnet.wait(async { obls.operatorOf(own).call().await.unwrap() });
 
     // The error names the key that the documentation does not mention yet. Another contract is not accepted for
     // this network.
@@ -106,44 +106,44 @@ pub fn the_documented_commands_take_an_operator_from_its_keys_to_its_leaving(tow
     assert!(!found().active);
 
     // A daemon with the flags alone. The variables are only needed because other operators run on the same machine.
-    let (state, http) = (town.dir.path().join("state").display().to_string(), free_port().unwrap());
+    let (state, http) = (shared.dir.path().join("state").display().to_string(), free_port().unwrap());
     let listen = format!("127.0.0.1:{http}");
     let here = [
         ("DITTO_STATE_DIR", state.as_str()),
         ("DITTO_TELEMETRY__LISTEN", listen.as_str()),
         ("DITTO_P2P__LISTEN", "[\"/ip4/127.0.0.1/tcp/0\"]"),
     ];
-    let log = town.devnet.dir.join("container.log");
+    let log = shared.devnet.dir.join("container.log");
     let mut run = docker(&[&secrets[..], &here[..]].concat(), &with("run", &[]));
     run.stdout(Stdio::null()).stderr(File::create(&log).unwrap());
     let mut running = Running(run.spawn().unwrap());
-    town.eventually("it activates itself", || found().active.then_some(()));
-    commit(town, Some(own));
+    shared.eventually("it activates itself", || found().active.then_some(()));
+    commit(shared, Some(own));
     // Ready means that the chain answers, the set is known, and the aggregator has admitted the operator, which
     // requires the network's own rules.
     let ready = format!("curl -sf http://{listen}/health/ready");
-    town.eventually("it is ready", || town.sh("", &ready).status.success().then_some(()));
+    shared.eventually("it is ready", || shared.sh("", &ready).status.success().then_some(()));
 
     // `docker stop`.
     Command::new("kill").args(["-TERM", &running.0.id().to_string()]).status().unwrap();
     let ended = std::cell::RefCell::new(&mut running.0);
-    let ended = town.eventually("the operator ends", || ended.borrow_mut().try_wait().unwrap());
+    let ended = shared.eventually("the operator ends", || ended.borrow_mut().try_wait().unwrap());
     assert!(ended.success(), "{}", std::fs::read_to_string(&log).unwrap());
-    town.eventually("it deactivated itself", || (!found().active).then_some(()));
+    shared.eventually("it deactivated itself", || (!found().active).then_some(()));
     good(&done(&[operator], &with("deregister", &[])));
     assert!(found().member.key.is_empty());
 
     // A member that leaves is counted until there is a set without it.
-    let path = |name: &str| town.dir.path().join(name);
+    let path = |name: &str| shared.dir.path().join(name);
     for (name, (_, secret)) in ["consensus", "signer"].map(|name| (name, &keys[name])) {
         keys::write(&path(name), &hex::decode(secret.trim_start_matches("0x")).unwrap().try_into().unwrap()).unwrap();
     }
-    let config = configuration(town, "left.toml", &path("consensus"), &path("signer"));
-    let again = with_config(town, &config, Some(&controller), &["deregister", "--send", "--yes"]);
+    let config = configuration(shared, "left.toml", &path("consensus"), &path("signer"));
+    let again = with_config(shared, &config, Some(&controller), &["deregister", "--send", "--yes"]);
     refused(&again, "has deregistered already: it is counted until");
-    let told = answered(&with_config(town, &config, None, &["status", "--json"]));
+    let told = answered(&with_config(shared, &config, None, &["status", "--json"]));
     let told = &told["consensus"];
     assert_eq!((&told["registered"], &told["power"]), (&false.into(), &POWER.to_string().into()), "{told:#}");
     assert!(told["leaving"].as_str().unwrap().contains("until an operator set without it takes over"), "{told:#}");
-    commit(town, None);
+    commit(shared, None);
 }

@@ -1,4 +1,4 @@
-//! What submitters sent to the AttestationCenter in vain.
+//! Checks for wasted submissions to the AttestationCenter.
 
 use alloy::consensus::Transaction;
 use alloy::network::TransactionResponse;
@@ -9,8 +9,8 @@ use ditto_chain::bindings::attestation_center::AttestationCenter::TaskRejected;
 use ditto_chain::bindings::hook::DittoHook::OperationFailed;
 use ditto_devnet::setup::Network;
 
-/// The state may change between sending and mining: of so many transactions or operations, one may execute nothing.
-const SELDOM: usize = 10;
+/// The state may change between sending and mining: one in this many transactions or operations may execute nothing.
+const WASTED_ONE_IN: usize = 10;
 /// Most gas that a transaction may cost its submitter beyond the accounts' payments: the certificate, when it has a
 /// single operation.
 const LOST_GAS: u64 = 200_000;
@@ -29,7 +29,7 @@ struct Sum {
     lost_gas: u64,
 }
 
-/// What was wrong about all submissions so far.
+/// The problems of all submissions so far.
 pub async fn wasted(network: &Network) -> Vec<String> {
     let (provider, center) = (&network.chain.provider, network.contracts.attestation_center);
     let mut sum = Sum::default();
@@ -59,8 +59,8 @@ pub async fn wasted(network: &Network) -> Vec<String> {
         (sum.transactions == 0, "nobody submitted anything".to_owned()),
         // They cost almost nothing next to a certificate's approvals.
         (sum.only_rejected > 0, format!("{} transactions only rejected, which settles nothing", sum.only_rejected)),
-        (SELDOM * sum.idle > sum.transactions, format!("{} transactions executed nothing", sum.idle)),
-        (SELDOM * sum.refused > sum.executed, format!("the EntryPoint refused {} operations", sum.refused)),
+        (WASTED_ONE_IN * sum.idle > sum.transactions, format!("{} transactions executed nothing", sum.idle)),
+        (WASTED_ONE_IN * sum.refused > sum.executed, format!("the EntryPoint refused {} operations", sum.refused)),
         (sum.lost_gas > bound, format!("submitters lost {} gas; {bound} is the certificates' price", sum.lost_gas)),
     ];
     wrongs.into_iter().filter(|(is, _)| *is).map(|(_, wrong)| wrong).collect()

@@ -9,12 +9,12 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_devnet::{anvil, keys};
 use serde_json::{Value, json};
 
-use super::town::{Town, published};
+use super::harness::{SharedDevnet, published};
 use super::{printed, said};
 
 /// Answers of the registry and the module, and of the chain.
 struct Chain<'a> {
-    town: &'a Town,
+    shared: &'a SharedDevnet,
     registry: WorkflowRegistry::WorkflowRegistryInstance<alloy::providers::DynProvider>,
     module: DittoValidatorModule::DittoValidatorModuleInstance<alloy::providers::DynProvider>,
     account: Address,
@@ -22,47 +22,48 @@ struct Chain<'a> {
 
 impl Chain<'_> {
     fn workflow(&self, id: u64) -> WorkflowRegistry::Workflow {
-        self.town.devnet.wait(async { self.registry.workflowOf(id).call().await.unwrap() })
+        self.shared.devnet.wait(async { self.registry.workflowOf(id).call().await.unwrap() })
     }
 
     fn is_cancelled(&self, id: u64) -> bool {
-        self.town.devnet.wait(async { self.registry.isCancelled(id).call().await.unwrap() })
+        self.shared.devnet.wait(async { self.registry.isCancelled(id).call().await.unwrap() })
     }
 
     /// The number of limited arguments in each rule of a session's limits.
     fn limits(&self, session: Address) -> Vec<usize> {
         let asked = async { self.module.limitsOf(self.account, session).call().await.unwrap() };
-        self.town.devnet.wait(asked).rules.iter().map(|rule| rule.arguments.len()).collect()
+        self.shared.devnet.wait(asked).rules.iter().map(|rule| rule.arguments.len()).collect()
     }
 
     fn sessions(&self) -> usize {
         let asked = async { self.module.sessionKeysOf(self.account).call().await.unwrap().len() };
-        self.town.devnet.wait(asked)
+        self.shared.devnet.wait(asked)
     }
 
     /// The transactions that the account's owner has sent.
     fn sent(&self, owner: Address) -> u64 {
-        let asked = async { self.town.devnet.provider().get_transaction_count(owner).await.unwrap() };
-        self.town.devnet.wait(asked)
+        let asked = async { self.shared.devnet.provider().get_transaction_count(owner).await.unwrap() };
+        self.shared.devnet.wait(asked)
     }
 }
 
-pub fn a_workflow_runs_is_published_once_and_replaced(town: &Town) {
-    let network = &town.devnet.network;
-    let account = network.accounts.iter().find(|account| account.address.to_string() == town.account).unwrap();
-    let provider = town.devnet.provider().clone();
+pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
+    let network = &shared.devnet.network;
+    let account = network.accounts.iter().find(|account| account.address.to_string() == shared.account).unwrap();
+    let provider = shared.devnet.provider().clone();
     let chain = Chain {
-        town,
+        shared,
         registry: WorkflowRegistry::new(network.contracts.registry, provider.clone()),
         module: DittoValidatorModule::new(network.contracts.validator_module, provider),
         account: account.address,
     };
-    let (key, place) = (town.key(), "savings");
-    let made = format!("ditto-operator workflow new {place} --network {} --account {}", town.network(), town.account);
-    town.done("", &made);
+    let (key, place) = (shared.key(), "savings");
+    let made =
+        format!("ditto-operator workflow new {place} --network {} --account {}", shared.network(), shared.account);
+    shared.done("", &made);
 
     // A transfer of the demo token, which the template's policy does not allow yet.
-    let project = town.dir.path().join(place);
+    let project = shared.dir.path().join(place);
     std::fs::write(project.join("workflow.ts"), include_str!("../../../../workflows/examples/recurring-transfer.ts"))
         .unwrap();
     let manifest = project.join("workflow.toml");
@@ -75,23 +76,23 @@ pub fn a_workflow_runs_is_published_once_and_replaced(town: &Town) {
         account.recipient
     );
     std::fs::write(&manifest, format!("{}{args}{}", &text[..from], &text[to..])).unwrap();
-    let report = town.tried(place, "");
+    let report = shared.tried(place, "");
     assert_eq!(report["outcome"], "calls", "{report:#}");
     assert_eq!(report["policy"]["allowed"], false);
     assert_eq!(report["trial"]["works"], true, "the account has the tokens: {report:#}");
     assert!(report["slot"].as_u64().unwrap() > 0);
-    assert_eq!(report["reads"][0]["decoded"], format!("balanceOf(owner: {})", town.account));
+    assert_eq!(report["reads"][0]["decoded"], format!("balanceOf(owner: {})", shared.account));
     let fix = report["policy"]["fix"].as_str().unwrap();
     assert!(fix.contains("transfer(address,uint256)"), "{fix}");
 
     // Adding the lines that it proposes is enough.
-    town.edit(place, "# The chains it reads", &format!("{fix}\n\n# The chains it reads"));
-    let report = town.tried(place, "");
+    shared.edit(place, "# The chains it reads", &format!("{fix}\n\n# The chains it reads"));
+    let report = shared.tried(place, "");
     assert_eq!(report["policy"]["allowed"], true, "{report:#}");
     assert!(report["trial"]["gas"].as_u64().unwrap() > 20_000);
 
     // If the calls fail, it names the contract that refuses.
-    let report = town.tried(place, &format!("--set args.to='\"{}\"'", Address::ZERO));
+    let report = shared.tried(place, &format!("--set args.to='\"{}\"'", Address::ZERO));
     let refused = report["trial"]["failure"].as_array().and_then(|way| way.last()).unwrap_or(&Value::Null);
     assert_eq!(refused["to"], json!(network.demo.token), "{report:#}");
     assert_eq!(refused["call"], format!("transfer(to: {}, amount: 1000)", Address::ZERO));
@@ -100,41 +101,41 @@ pub fn a_workflow_runs_is_published_once_and_replaced(town: &Town) {
     // A dry run sends nothing, and needs no key.
     let owner = account.owner.address();
     let before = chain.sent(owner);
-    let planned = town.json(place, "ditto-operator workflow publish --dry-run --json");
+    let planned = shared.json(place, "ditto-operator workflow publish --dry-run --json");
     assert_eq!(planned["steps"].as_array().unwrap().len(), 2, "the code is already published: {planned:#}");
     assert_eq!(planned["workflow"], Value::Null);
     assert_eq!(chain.sent(owner), before);
 
     // Another key is refused before anything is sent for the account.
-    let other = town.dir.path().join("other.key");
+    let other = shared.dir.path().join("other.key");
     keys::write(&other, &network.submitter.to_bytes().0).unwrap();
     let other = other.display();
-    let refused = town.sh(place, &format!("ditto-operator workflow publish --key {other} --yes"));
+    let refused = shared.sh(place, &format!("ditto-operator workflow publish --key {other} --yes"));
     let told = said(&refused);
     assert!(!refused.status.success() && told.contains("not the key of the account's owner"), "{told}");
 
-    let (first, _) = town.publish(place);
+    let (first, _) = shared.publish(place);
     let found = chain.workflow(first);
     assert_eq!(found.account, account.address);
     let asked = async { chain.module.sessionOf(account.address, found.sessionKey).call().await.unwrap() };
-    let session = town.devnet.wait(asked);
+    let session = shared.devnet.wait(asked);
     assert_ne!(session.policyHash, B256::ZERO);
 
     // The second time everything is already there.
     let publish = format!("ditto-operator workflow publish --key {key}");
-    let again = town.json(place, &format!("{publish} --json"));
+    let again = shared.json(place, &format!("{publish} --json"));
     assert_eq!((again["steps"].as_array().unwrap().len(), again["workflow"].as_u64()), (0, Some(first)), "{again:#}");
 
     // Limits are sent to the module, and only once.
     assert!(chain.limits(found.sessionKey).is_empty());
     let transfer = "call = \"transfer(address,uint256)\"";
-    town.edit(place, transfer, &format!("{transfer}\nwhere.1.max = 5000"));
-    let limited = town.done(place, &format!("{publish} --yes"));
+    shared.edit(place, transfer, &format!("{transfer}\nwhere.1.max = 5000"));
+    let limited = shared.done(place, &format!("{publish} --yes"));
     assert!(limited.contains("give the session its new limits"), "{limited}");
     assert!(chain.limits(found.sessionKey).contains(&1));
-    let again = town.json(place, &format!("{publish} --json"));
+    let again = shared.json(place, &format!("{publish} --json"));
     assert_eq!(again["steps"].as_array().unwrap().len(), 0, "{again:#}");
-    let broken = town.sh(place, "ditto-operator workflow run --set args.amount='\"5001\"'");
+    let broken = shared.sh(place, "ditto-operator workflow run --set args.amount='\"5001\"'");
     assert!(!broken.status.success() && said(&broken).contains("session's limits"), "{}", said(&broken));
 
     // A new workflow with the same name replaces the old one. Its code is new too, so nothing could be tried in
@@ -142,10 +143,10 @@ pub fn a_workflow_runs_is_published_once_and_replaced(town: &Town) {
     let code = project.join("workflow.ts");
     let text = std::fs::read_to_string(&code).unwrap();
     std::fs::write(&code, text + "// Twice as much from now on.\n").unwrap();
-    let told = town.done(place, &format!("{publish} --yes --set args.amount='\"2000\"'"));
+    let told = shared.done(place, &format!("{publish} --yes --set args.amount='\"2000\"'"));
     let second = published(&told);
     assert!(told.contains("publish the code") && told.contains(&format!("cancel workflow {first}")), "{told}");
-    assert!(told.contains(&format!("an operation of workflow {first} is under way")), "{told}");
+    assert!(told.contains(&format!("an operation of workflow {first} is in flight")), "{told}");
     assert!(told.contains(&format!("workflow {first} ends, because this one has its name")), "{told}");
     assert!(told.contains("have  the policy") && told.contains("have  the session"), "{told}");
     assert!(chain.is_cancelled(first) && !chain.is_cancelled(second));
@@ -162,15 +163,15 @@ pub fn a_workflow_runs_is_published_once_and_replaced(town: &Town) {
 
 /// An endpoint and one address are enough.
 fn is_seen_and_stopped(chain: &Chain<'_>, workflow: u64, other: &str) {
-    let (town, key) = (chain.town, chain.town.key());
-    let network = &town.devnet.network;
+    let (shared, key) = (chain.shared, chain.shared.key());
+    let network = &shared.devnet.network;
     let center = network.contracts.attestation_center.to_string();
     let place = ["--node-url", network.chain.url.as_str(), "--contract-addr", center.as_str()];
     let call = |line: &str| -> Output {
-        let mut command = Command::new(super::town::bin_dir().join("ditto-operator"));
-        town.devnet.run(command.arg("workflow").args(line.split_whitespace()).args(place))
+        let mut command = Command::new(super::harness::bin_dir().join("ditto-operator"));
+        shared.devnet.run(command.arg("workflow").args(line.split_whitespace()).args(place))
     };
-    let listed = printed(&call(&format!("list --account {} --json", town.account)));
+    let listed = printed(&call(&format!("list --account {} --json", shared.account)));
     assert_eq!(listed["workflows"].as_array().unwrap().len(), 1, "{listed:#}");
     assert_eq!(listed["workflows"][0]["workflow"], workflow);
     let status = call(&format!("status {workflow} --json"));
@@ -194,7 +195,7 @@ fn is_seen_and_stopped(chain: &Chain<'_>, workflow: u64, other: &str) {
     // Every session of the account, including the devnet's own.
     let sessions = chain.sessions();
     assert!(sessions > 1);
-    let revoked = call(&format!("revoke --account {} --key {key} --json", town.account));
+    let revoked = call(&format!("revoke --account {} --key {key} --json", shared.account));
     assert!(revoked.status.success(), "{}", said(&revoked));
     assert_eq!(printed(&revoked)["account_calls"].as_array().unwrap().len(), sessions);
     assert_eq!(chain.sessions(), 0);

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 
-use super::town::LONG;
+use super::harness::LONG;
 
 /// The result of a JSON-RPC request.
 pub fn ask(rpc: &str, method: &str, params: &Value) -> Value {

@@ -1,6 +1,6 @@
 //! Realistic workflows whose payments must be right, on a network that sees its own results as late as real chains do.
 //!
-//! `src/pipeline/plan/due/tests/turn.rs` asks the same questions of many simulated networks that also lose operations, restart
+//! `src/pipeline/plan/due/tests/serial.rs` asks the same questions of many simulated networks that also lose operations, restart
 //! and pause.
 
 use std::time::Duration;
@@ -18,12 +18,12 @@ use ditto_devnet::setup::Account;
 use serde_json::json;
 
 use super::chain::ask;
-use super::town::{Devnet, Town};
+use super::harness::{Devnet, SharedDevnet};
 
 const LIMIT_ORDER: &str = include_str!("limit-order.ts");
 const SPLIT_DEPOSITS: &str = include_str!("../../../../workflows/examples/split-deposits.ts");
 const TRADE: &str = include_str!("trade.ts");
-/// An address for payments that nobody checks.
+/// An address for payments that the test does not check.
 const MARKET: Address = address!("00000000000000000000000000000000000ba2a2");
 /// The limit for the price.
 const LIMIT: u64 = 2_000;
@@ -55,27 +55,27 @@ fn tables(devnet: &Devnet) -> String {
     toml::to_string(&toml::Table::from_iter([("network".to_owned(), slots), ("chains".to_owned(), chains)])).unwrap()
 }
 
-/// Somebody with an account, and the address that their workflow pays.
+/// A user with an account, and the address that their workflow pays.
 struct Person<'a> {
-    town: &'a Town,
+    shared: &'a SharedDevnet,
     account: Account,
 }
 
 impl<'a> Person<'a> {
-    fn new(town: &'a Town) -> Self {
-        let account = town.devnet.account();
-        town.devnet.fund(&account);
-        Self { town, account }
+    fn new(shared: &'a SharedDevnet) -> Self {
+        let account = shared.devnet.account();
+        shared.devnet.fund(&account);
+        Self { shared, account }
     }
 
     /// Publishes a workflow. `manifest` is the author's text: first general keys such as `count`, then tables. A second
     /// workflow with the same name replaces the first.
     fn publish(&self, name: &str, manifest: &str, code: Option<&str>) {
-        let (town, account) = (self.town, self.account.address);
-        let project = town.dir.path().join(name);
+        let (shared, account) = (self.shared, self.account.address);
+        let project = shared.dir.path().join(name);
         std::fs::create_dir_all(&project).unwrap();
         let code_line = code.map_or("", |_| "code = \"workflow.ts\"\n");
-        let network = tables(&town.devnet);
+        let network = tables(&shared.devnet);
         let text = format!(
             "name = \"{name}\"\naccount = \"{account}\"\ntarget_chain = {CHAIN_ID}\n{code_line}{manifest}\n{network}"
         );
@@ -87,7 +87,7 @@ impl<'a> Person<'a> {
         if !key.exists() {
             ditto_devnet::keys::write(&key, &self.account.owner.to_bytes().0).unwrap();
         }
-        let said = town.json(name, "ditto-operator workflow publish --key owner.key --json");
+        let said = shared.json(name, "ditto-operator workflow publish --key owner.key --json");
         assert!(said["workflow"].is_u64(), "nothing was published: {said:#}");
     }
 
@@ -97,7 +97,7 @@ impl<'a> Person<'a> {
             .event_signature(UserOperationEvent::SIGNATURE_HASH)
             .topic2(self.account.address.into_word())
             .from_block(0);
-        let logs = self.town.devnet.provider().get_logs(&filter).await.unwrap();
+        let logs = self.shared.devnet.provider().get_logs(&filter).await.unwrap();
         let ends = logs.iter().map(|log| UserOperationEvent::decode_log(&log.inner).unwrap());
         // The owner's operations, such as publications, have lane 0.
         let ends: Vec<bool> = ends.filter(|end| end.nonce >> 64 != U256::ZERO).map(|end| end.success).collect();
@@ -106,13 +106,13 @@ impl<'a> Person<'a> {
     }
 }
 
-pub fn what_was_due_is_paid_once(town: &Town) {
-    let (devnet, demo) = (&town.devnet, town.devnet.network.demo);
+pub fn due_payments_are_made_once(shared: &SharedDevnet) {
+    let (devnet, demo) = (&shared.devnet, shared.devnet.network.demo);
     let token = demo.token;
-    let people: [Person<'_>; 5] = std::array::from_fn(|_| Person::new(town));
+    let people: [Person<'_>; 5] = std::array::from_fn(|_| Person::new(shared));
     let [wallet, seller, employer, partner, borrower] = &people;
     let payee = |person: &Person<'_>| person.account.recipient;
-    ask(&town.rpc, "anvil_setBalance", &json!([MARKET, U256::from(10_u128.pow(21))]));
+    ask(&shared.rpc, "anvil_setBalance", &json!([MARKET, U256::from(10_u128.pow(21))]));
     let held = devnet.wait(async {
         for (to, amount) in [(payee(wallet), 100), (MARKET, 1_000)] {
             let mint = DemoToken::mintCall { to, amount: U256::from(amount) }.abi_encode();
@@ -158,7 +158,7 @@ pub fn what_was_due_is_paid_once(town: &Town) {
         only(demo.pool, "trade(uint256 quotedAt)")
     );
     borrower.publish("trade", &trades, Some(TRADE));
-    // Nothing else may come first: after five reverts in a row the workflow would rest.
+    // This must come first: after five reverts in a row the workflow would be suspended.
     devnet.wait(async {
         devnet.eventually("a trade that reverts", async || (borrower.operations().await.1 > 0).then_some(())).await;
         let leave = DemoPool::contestCall { trader: borrower.account.address, on: false }.abi_encode();
@@ -174,7 +174,7 @@ pub fn what_was_due_is_paid_once(town: &Town) {
         something_happens(devnet, payee(wallet), partner.account.address).await;
         paid(devnet, payee(employer), 3_000).await;
     });
-    // Editing the workflow does not change what was already paid.
+    // Editing the workflow does not repeat earlier payments.
     employer.publish("salary", &salary("valid_until = 4000000000"), None);
     let (tokens, traded) = devnet.wait(async {
         devnet.eventually("a trade", async || (borrower.operations().await.0 > 0).then_some(())).await;
@@ -192,7 +192,7 @@ pub fn what_was_due_is_paid_once(town: &Town) {
     assert_eq!(traded, 1, "a trade that is wanted once");
 }
 
-/// Waits until somebody holds at least this many tokens.
+/// Waits until an address holds at least this many tokens.
 async fn paid(devnet: &Devnet, whose: Address, amount: u128) {
     devnet.eventually("a payment", async || (devnet.tokens(whose).await >= amount).then_some(())).await;
 }

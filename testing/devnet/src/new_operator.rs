@@ -1,4 +1,4 @@
-//! The needs of an operator that joins a network that stays up: its addresses, ether, and voting power.
+//! Helps a new operator join a devnet that keeps running: addresses, ether, and voting power.
 
 use std::path::Path;
 

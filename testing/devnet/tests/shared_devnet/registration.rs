@@ -11,17 +11,17 @@ use ditto_protocol::bls::SecretKey;
 use serde_json::{Value, json};
 
 use super::chain::ask;
+use super::harness::{SharedDevnet, bin_dir};
 use super::said;
-use super::town::{Town, bin_dir};
 
 /// Runs `ditto-operator` with this configuration and `key` in OPERATOR_PRIVATE_KEY.
-pub fn operator(town: &Town, config: &Path, key: Option<&str>, arguments: &[&str]) -> Output {
+pub fn operator(shared: &SharedDevnet, config: &Path, key: Option<&str>, arguments: &[&str]) -> Output {
     let mut command = Command::new(bin_dir().join("ditto-operator"));
     command.args(arguments).arg("--config").arg(config).env_clear().stdin(Stdio::null());
     if let Some(key) = key {
         command.env("OPERATOR_PRIVATE_KEY", key);
     }
-    town.devnet.run(&mut command)
+    shared.devnet.run(&mut command)
 }
 
 #[track_caller]
@@ -36,17 +36,18 @@ pub fn answered(output: &Output) -> Value {
 }
 
 /// The doctor's findings about the registration.
-fn diagnosis(town: &Town, config: &Path) -> String {
-    town.eventually("a settled operator set", || {
-        let told: Value = serde_json::from_slice(&operator(town, config, None, &["doctor", "--json"]).stdout).unwrap();
+fn diagnosis(shared: &SharedDevnet, config: &Path) -> String {
+    shared.eventually("a settled operator set", || {
+        let told: Value =
+            serde_json::from_slice(&operator(shared, config, None, &["doctor", "--json"]).stdout).unwrap();
         let found = told["findings"].as_array().unwrap().iter().find(|found| found["what"] == "registration")?;
         Some(format!("{}: {}", found["status"], found["detail"]))
     })
 }
 
 /// A configuration with these keys.
-pub fn configuration(town: &Town, name: &str, consensus: &Path, signer: &Path) -> PathBuf {
-    let network = &town.devnet.network;
+pub fn configuration(shared: &SharedDevnet, name: &str, consensus: &Path, signer: &Path) -> PathBuf {
+    let network = &shared.devnet.network;
     let mut table = toml::Table::new();
     table.insert("network".into(), toml::Value::try_from(&network.config).unwrap());
     let chain = toml::Value::try_from(network.chain_config().unwrap()).unwrap();
@@ -54,27 +55,27 @@ pub fn configuration(town: &Town, name: &str, consensus: &Path, signer: &Path) -
     let file = |path: &Path| toml::Table::from_iter([("file".to_owned(), path.display().to_string().into())]).into();
     let keys = [("consensus".to_owned(), file(consensus)), ("signer".to_owned(), file(signer))];
     table.insert("keys".into(), toml::Table::from_iter(keys).into());
-    let path = town.dir.path().join(name);
+    let path = shared.dir.path().join(name);
     std::fs::write(&path, toml::to_string(&table).unwrap()).unwrap();
     path
 }
 
-pub fn a_controller_registers_once_and_changes_its_signer_when_it_says_so(town: &Town) {
-    let network = &town.devnet.network;
-    let obls = OBLS::new(network.contracts.obls, town.devnet.provider());
-    let operator = |config: &Path, key: Option<&str>, arguments: &[&str]| operator(town, config, key, arguments);
+pub fn a_controller_registers_once_and_changes_its_signer_on_request(shared: &SharedDevnet) {
+    let network = &shared.devnet.network;
+    let obls = OBLS::new(network.contracts.obls, shared.devnet.provider());
+    let operator = |config: &Path, key: Option<&str>, arguments: &[&str]| operator(shared, config, key, arguments);
 
     let (consensus, signer, controller) = ([0x11; 32], [0x22; 32], [0x33; 32]);
-    let path = |name: &str| town.dir.path().join(name);
+    let path = |name: &str| shared.dir.path().join(name);
     for (name, key) in [("consensus", consensus), ("signer", signer), ("controller", controller)] {
         keys::write(&path(name), &key).unwrap();
     }
-    let config = configuration(town, "operator.toml", &path("consensus"), &path("signer"));
+    let config = configuration(shared, "operator.toml", &path("consensus"), &path("signer"));
     let address = |key: [u8; 32]| PrivateKeySigner::from_bytes(&key.into()).unwrap().address();
     let (own, hex) = (address(controller), "33".repeat(32));
-    let member = || town.devnet.wait(async { obls.operatorOf(own).call().await.unwrap().member });
+    let member = || shared.devnet.wait(async { obls.operatorOf(own).call().await.unwrap().member });
 
-    let told = diagnosis(town, &config);
+    let told = diagnosis(shared, &config);
     assert!(told.contains("fail") && told.contains("is not in operator set"), "{told}");
     // The command does not know whose registration is meant.
     refused(&operator(&config, None, &["register"]), "OPERATOR_PRIVATE_KEY");
@@ -84,7 +85,7 @@ pub fn a_controller_registers_once_and_changes_its_signer_when_it_says_so(town: 
     assert_eq!(call["to"], network.contracts.obls.to_string().to_lowercase());
     assert!(call["data"].as_str().unwrap().starts_with("0x") && call["transaction"] == Value::Null);
 
-    // Without --send nothing is sent. A warning names the place of the key without showing the key.
+    // Without --send nothing is sent. A warning names the source of the key without showing the key.
     let dry = operator(&config, Some(&hex), &["register"]);
     let told = said(&dry);
     assert!(dry.status.success() && told.contains("nothing was sent") && told.contains("safer"), "{told}");
@@ -93,7 +94,7 @@ pub fn a_controller_registers_once_and_changes_its_signer_when_it_says_so(town: 
     }
     assert!(!told.contains(&hex));
     refused(&operator(&config, Some(&hex), &["register", "--send", "--yes"]), "too little");
-    ask(&town.rpc, "anvil_setBalance", &json!([own, U256::from(10_u64.pow(18))]));
+    ask(&shared.rpc, "anvil_setBalance", &json!([own, U256::from(10_u64.pow(18))]));
     refused(&operator(&config, Some(&hex), &["register", "--send"]), "--yes");
     assert!(member().key.is_empty(), "no transaction was sent so far");
 
@@ -103,8 +104,8 @@ pub fn a_controller_registers_once_and_changes_its_signer_when_it_says_so(town: 
     let public = SecretKey::from_bytes(&consensus).unwrap().public();
     assert_eq!(registered.key.as_ref(), public.to_eip2537().as_slice());
     assert_eq!(registered.signer, address(signer));
-    // The operator cannot do what is left.
-    let told = diagnosis(town, &config);
+    // The remaining step is not the operator's.
+    let told = diagnosis(shared, &config);
     assert!(told.contains("warn") && told.contains("without voting power yet"), "{told}");
     refused(&operator(&config, Some(&hex), &["register", "--send", "--yes"]), "is registered already");
 

@@ -5,9 +5,9 @@
 //! 3. Every task that the aggregator accepted ends once, with its reason, even after crashes, and as the chain
 //!    shows. Each time that a workflow is due, it succeeds at most once on the chain, and so it answers each event.
 //!
-//! The run checks a fourth one at its end, by the stages' own metrics: every item of every stage is counted. And
-//! [`crate::rests`] a fifth one: who proposes wrong operations only has to rest from it, and no honest operator whose node is
-//! true does.
+//! The run checks a fourth one at its end, by the stages' own metrics: every item of every stage is counted.
+//! [`crate::suspensions`] checks a fifth: a performer that proposes only wrong operations is suspended, and an honest
+//! operator with a correct RPC node never is.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -28,16 +28,16 @@ use crate::workflows::{self, Triggers};
 
 /// An operator's verdict on an occurrence in a slot.
 #[derive(Debug, Default)]
-struct Said {
+struct RecordedVerdict {
     approved: BTreeSet<B256>,
     rejected: BTreeSet<B256>,
 }
 
 /// The recorded events.
 #[derive(Debug)]
-pub struct Witness {
+pub struct InvariantChecker {
     /// Whether to print the events.
-    pub aloud: bool,
+    pub verbose: bool,
     /// The hash of all recorded events.
     pub digest: DefaultHasher,
     /// The broken invariants.
@@ -49,7 +49,7 @@ pub struct Witness {
     operators: Vec<(Address, bool)>,
     /// Votes on batches that were not proposed yet.
     early: Vec<(usize, Vote)>,
-    said: BTreeMap<(usize, u64, Occurrence), Said>,
+    said: BTreeMap<(usize, u64, Occurrence), RecordedVerdict>,
     proposed: BTreeMap<(usize, u64), B256>,
     approvals: BTreeMap<(BatchId, u16), BTreeSet<usize>>,
     /// The calls that honest runs produced, with the numbers of the events that they answer.
@@ -58,12 +58,12 @@ pub struct Witness {
     ends: BTreeMap<(BatchId, u16), TaskState>,
 }
 
-impl Witness {
-    /// Creates a witness without events.
+impl InvariantChecker {
+    /// Creates a checker without events.
     #[must_use]
-    pub fn new(domain: SigningDomain, operators: Vec<(Address, bool)>, triggers: Triggers, aloud: bool) -> Self {
+    pub fn new(domain: SigningDomain, operators: Vec<(Address, bool)>, triggers: Triggers, verbose: bool) -> Self {
         Self {
-            aloud,
+            verbose,
             digest: DefaultHasher::new(),
             broken: Vec::new(),
             batches: BTreeMap::new(),
@@ -82,13 +82,13 @@ impl Witness {
     /// Records an event.
     pub fn note(&mut self, what: fmt::Arguments<'_>) {
         (os::now(), what.to_string()).hash(&mut self.digest);
-        if self.aloud {
+        if self.verbose {
             println!("{:>12.6} {what}", os::now() as f64 / 1e9);
         }
     }
 
     /// Records a broken invariant.
-    pub fn breaks(&mut self, what: String) {
+    pub fn violation(&mut self, what: String) {
         self.note(format_args!("BROKEN: {what}"));
         self.broken.push(what);
     }
@@ -105,7 +105,7 @@ impl Witness {
 
     /// Records an endpoint's answer.
     pub fn answered(&mut self, to: usize, asked: &str, said: &[u8]) {
-        // Requests and answers are most of what is said, so they get a quick checksum.
+        // Requests and answers are most of the traffic, so they get a quick checksum.
         let sums = [asked.as_bytes(), said].map(|bytes| (bytes.len(), crc32fast::hash(bytes)));
         (os::now(), to, sums).hash(&mut self.digest);
     }
@@ -128,7 +128,7 @@ impl Witness {
             }
             Topic::Votes => match Vote::decode(bytes) {
                 Ok(vote) => self.votes(from, vote),
-                Err(error) if self.is_honest(from) => self.breaks(format!("{from} sends a vote that is none: {error}")),
+                Err(error) if self.is_honest(from) => self.violation(format!("{from} sends an invalid vote: {error}")),
                 Err(_) => {}
             },
             Topic::Splits | Topic::Internal | Topic::Offers => {}
@@ -139,7 +139,7 @@ impl Witness {
         let (id, slot) = (batch.id(&self.domain), batch.proposal.slot);
         let first = *self.proposed.entry((from, slot)).or_insert(id.proposal);
         if first != id.proposal && self.is_honest(from) {
-            self.breaks(format!("(1) operator {from} signed two proposals for slot {slot}"));
+            self.violation(format!("(1) operator {from} signed two proposals for slot {slot}"));
         }
         self.batches.entry(id).or_insert(batch);
         let (now, later) = std::mem::take(&mut self.early).into_iter().partition(|(_, vote)| vote.batch == id);
@@ -155,13 +155,13 @@ impl Witness {
         };
         let slot = batch.proposal.slot;
         let mut broken = Vec::new();
-        for ((place, task), verdict) in (0u16..).zip(&batch.tasks).zip(&vote.verdicts.0) {
+        for ((index, task), verdict) in (0u16..).zip(&batch.tasks).zip(&vote.verdicts.0) {
             let hash = self.domain.user_op_hash(task);
             let said = self.said.entry((from, slot, task.occurrence)).or_default();
             match verdict {
                 Verdict::Approve => {
                     said.approved.insert(hash);
-                    self.approvals.entry((vote.batch, place)).or_default().insert(from);
+                    self.approvals.entry((vote.batch, index)).or_default().insert(from);
                 }
                 Verdict::Reject(_) => drop(said.rejected.insert(hash)),
                 Verdict::Abstain => {}
@@ -171,7 +171,7 @@ impl Witness {
             }
         }
         if self.is_honest(from) {
-            broken.into_iter().for_each(|what| self.breaks(what));
+            broken.into_iter().for_each(|what| self.violation(what));
         }
     }
 
@@ -194,22 +194,22 @@ impl Witness {
         let (id, workflow) = (executed.batch, executed.occurrence >> 64usize);
         let id = BatchId { proposal: id.0, index: id.1 };
         self.note(format_args!("executed: workflow {workflow}, slot {}, success {}", executed.slot, executed.success));
-        let place = self.batches.get(&id).and_then(|batch| {
+        let index = self.batches.get(&id).and_then(|batch| {
             (0u16..).zip(&batch.tasks).find(|(_, task)| self.domain.user_op_hash(task) == executed.hash)
         });
-        let place = place.map(|(place, _)| place);
-        let approving = place.and_then(|place| self.approvals.get(&(id, place))).cloned().unwrap_or_default();
+        let index = index.map(|(index, _)| index);
+        let approving = index.and_then(|index| self.approvals.get(&(id, index))).cloned().unwrap_or_default();
         let approves = |signer: Address| approving.iter().any(|node| self.operators[*node].0 == signer);
         let signed = executed.quorum.signers.iter().filter(|(signer, _)| approves(*signer));
         let weight: u64 = signed.map(|(_, weight)| weight).sum();
         if !executed.quorum.approves(weight) {
             let whole = executed.quorum.whole;
-            self.breaks(format!(
+            self.violation(format!(
                 "(2) an operation of workflow {workflow} executed, and {weight} of {whole} approved it"
             ));
         }
         if !self.came_to.contains_key(&keccak256(&executed.call_data)) {
-            self.breaks(format!("(2) an operation of workflow {workflow} executed that no honest run came to"));
+            self.violation(format!("(2) an operation of workflow {workflow} executed that no honest run produced"));
         }
         // The chain itself ensures that an occurrence executes once. Here, each due time and each event must have one
         // success.
@@ -224,13 +224,13 @@ impl Witness {
             let mut once = BTreeSet::new();
             let twice = answered.copied().find(|event| !once.insert(*event));
             if let Some(event) = twice {
-                self.breaks(format!("(3) workflow {workflow} succeeded twice for event {event}"));
+                self.violation(format!("(3) workflow {workflow} succeeded twice for event {event}"));
             }
             return;
         }
-        let moment = |executed: &Executed| workflows::moment(workflow, executed.occurrence.as_limbs()[0]);
-        if successes().filter(|other| moment(other) == moment(executed)).count() > 1 {
-            self.breaks(format!("(3) workflow {workflow} succeeded twice for slot {}", moment(executed)));
+        let due_slot = |executed: &Executed| workflows::due_slot(workflow, executed.occurrence.as_limbs()[0]);
+        if successes().filter(|other| due_slot(other) == due_slot(executed)).count() > 1 {
+            self.violation(format!("(3) workflow {workflow} succeeded twice for slot {}", due_slot(executed)));
         }
     }
 
@@ -241,7 +241,7 @@ impl Witness {
             if let Some(ended) = self.ends.get(&key) {
                 if *ended != task.state {
                     let what = format!("(3) task {} ended as {ended:?} and then as {:?}", task.occurrence, task.state);
-                    self.breaks(what);
+                    self.violation(what);
                 }
             } else if task.state.is_end() {
                 self.note(format_args!("task {} of {} ended: {:?}", task.occurrence, task.batch, task.state));
@@ -250,8 +250,8 @@ impl Witness {
         }
         let known: BTreeSet<_> = tasks.iter().map(|task| (task.batch, task.place)).collect();
         let lost: Vec<_> = self.ends.keys().filter(|key| !known.contains(key)).copied().collect();
-        for (batch, place) in lost {
-            self.breaks(format!("(3) the ledger forgot task {place} of {batch}"));
+        for (batch, index) in lost {
+            self.violation(format!("(3) the ledger forgot task {index} of {batch}"));
         }
         let Some(latest) = end else { return };
         let on_chain: BTreeMap<B256, bool> =
@@ -268,7 +268,7 @@ impl Witness {
                 TaskState::Proposed | TaskState::Certified | TaskState::Submitted => false,
             };
             if !right {
-                self.breaks(format!("(3) {name} ended as {:?}, and the chain shows {shown:?}", task.state));
+                self.violation(format!("(3) {name} ended as {:?}, and the chain shows {shown:?}", task.state));
             }
         }
     }

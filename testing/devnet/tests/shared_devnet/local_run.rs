@@ -1,13 +1,13 @@
-//! What an author learns from a run before there is a policy.
+//! An author's local run of a workflow that has no policy yet.
 
 use alloy::primitives::Address;
 use ditto_devnet::anvil;
 use serde_json::json;
 
-use super::town::Town;
+use super::harness::SharedDevnet;
 use super::{printed, said};
 
-/// What every swap does: the second call spends what the first one approves. The policy is missing.
+/// The pattern of every swap: the second call spends the first one's approval. The policy is missing.
 const ALLOWED_AND_SPENT: &str = r#"
 import { defineWorkflow } from "@ditto/workflow";
 import { encodeFunctionData, parseAbi } from "viem";
@@ -29,10 +29,10 @@ export default defineWorkflow<{ token: `0x${string}`; nobody: `0x${string}` }>({
 });
 "#;
 
-pub fn a_run_tells_what_would_happen_before_there_is_a_policy(town: &Town) {
-    let (account, token, rpc) = (&town.account, &town.token, &town.rpc);
-    town.done("", &format!("ditto-operator workflow new allowance --account {account}"));
-    let file = |name: &str| town.dir.path().join("allowance").join(name);
+pub fn a_run_reports_its_effects_without_a_policy(shared: &SharedDevnet) {
+    let (account, token, rpc) = (&shared.account, &shared.token, &shared.rpc);
+    shared.done("", &format!("ditto-operator workflow new allowance --account {account}"));
+    let file = |name: &str| shared.dir.path().join("allowance").join(name);
     std::fs::write(file("workflow.ts"), ALLOWED_AND_SPENT).unwrap();
     std::fs::write(file("spender.ts"), "export const spender = \"0x000000000000000000000000000000000000dEaD\";\n")
         .unwrap();
@@ -43,8 +43,8 @@ pub fn a_run_tells_what_would_happen_before_there_is_a_policy(town: &Town) {
     );
     std::fs::write(file("workflow.toml"), &manifest).unwrap();
 
-    // Without contracts and without a policy, the error names at once what is missing.
-    let ran = town.sh("", &format!("ditto-operator workflow run allowance/workflow.ts --rpc {rpc} --json"));
+    // Without contracts and without a policy, one error names everything that is missing.
+    let ran = shared.sh("", &format!("ditto-operator workflow run allowance/workflow.ts --rpc {rpc} --json"));
     let report = printed(&ran);
     assert!(!ran.status.success());
     assert_eq!(report["trial"]["works"], true, "all calls are tried together: {report:#}");
@@ -61,7 +61,7 @@ pub fn a_run_tells_what_would_happen_before_there_is_a_policy(town: &Town) {
     // Adding the lines that it proposes is enough.
     let (policy, rules) = fix.split_at(fix.find("[[policy.allow]]").unwrap());
     std::fs::write(file("workflow.toml"), format!("{manifest}[policy]\n{policy}\n{rules}\n")).unwrap();
-    let ran = town.sh("", &format!("ditto-operator workflow run allowance --rpc {rpc}"));
+    let ran = shared.sh("", &format!("ditto-operator workflow run allowance --rpc {rpc}"));
     assert!(ran.status.success(), "{}", said(&ran));
     assert!(said(&ran).contains("-0.000000000000000005 "), "{}", said(&ran));
     assert!(
@@ -70,14 +70,14 @@ pub fn a_run_tells_what_would_happen_before_there_is_a_policy(town: &Town) {
         said(&ran)
     );
 
-    // A promise is never below a number, so the calls are made, and operators would accept them. It is no good news.
+    // A promise is never below a number, so the calls are made and operators would accept them, despite the bug.
     let forgotten = format!(
         "run(ctx) {{\n    const {{ account, args: {{ token, nobody }} }} = ctx;\n    if (ctx.chain({}).getBalance(account) < 5n) return [];",
         anvil::CHAIN_ID
     );
     let code = ALLOWED_AND_SPENT.replace("run({ account, args: { token, nobody } }) {", &forgotten);
     std::fs::write(file("workflow.ts"), code).unwrap();
-    let told = said(&town.sh("", &format!("ditto-operator workflow run allowance --rpc {rpc}")));
+    let told = said(&shared.sh("", &format!("ditto-operator workflow run allowance --rpc {rpc}")));
     assert!(told.contains("allowance makes 3 calls. It has a mistake, so `publish` refuses it"), "{told}");
     assert!(told.contains("wrong") && told.contains("`await`"), "{told}");
 }

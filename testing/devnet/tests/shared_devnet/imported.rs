@@ -1,5 +1,5 @@
-//! A document as users of Ditto have it executes, beside a workflow whose limits are too strict; and what the operators'
-//! own tools say about both.
+//! An imported Ditto workflow document executes, beside a workflow whose limits are too strict; the operators' tools
+//! explain both.
 
 use std::path::Path;
 use std::process::Command;
@@ -9,7 +9,7 @@ use ditto_devnet::{anvil, nodes};
 use ditto_operator::observe::history::{Event, trace};
 use serde_json::{Value, json};
 
-use super::town::{Town, bin_dir, published};
+use super::harness::{SharedDevnet, bin_dir, published};
 
 /// How an operator's run of a workflow ended, according to its history; `None` when it has not run yet.
 fn outcome(state_dir: &Path, workflow: u64) -> Option<String> {
@@ -21,10 +21,10 @@ fn outcome(state_dir: &Path, workflow: u64) -> Option<String> {
 }
 
 /// Output of `ditto-operator trace …` next to this running operator.
-fn traced(town: &Town, operator: &str, arguments: &[&str]) -> String {
+fn traced(shared: &SharedDevnet, operator: &str, arguments: &[&str]) -> String {
     let mut command = Command::new(bin_dir().join("ditto-operator"));
-    let config = town.devnet.dir.join(format!("{operator}.toml"));
-    let output = town.devnet.run(command.arg("trace").arg("--config").arg(config).args(arguments));
+    let config = shared.devnet.dir.join(format!("{operator}.toml"));
+    let output = shared.devnet.run(command.arg("trace").arg("--config").arg(config).args(arguments));
     String::from_utf8(output.stdout).unwrap()
 }
 
@@ -32,38 +32,39 @@ fn events(told: &str) -> Vec<Value> {
     told.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
-pub fn a_document_executes_and_is_explained(town: &Town) {
+pub fn a_document_executes_and_is_explained(shared: &SharedDevnet) {
     // A single payment of a token, in two steps, to a new recipient.
-    let (devnet, somebody) = (&town.devnet, Address::repeat_byte(0xfe));
-    let owner = devnet.network.accounts.iter().find(|account| account.address.to_string() == town.account).unwrap();
+    let (devnet, somebody) = (&shared.devnet, Address::repeat_byte(0xfe));
+    let owner = devnet.network.accounts.iter().find(|account| account.address.to_string() == shared.account).unwrap();
     let document = json!({
         "workflow": {
             "owner": owner.owner.address(), "triggers": [], "count": 1,
             "jobs": [{ "id": "pay", "chainId": anvil::CHAIN_ID, "session": "none", "steps": [
-                { "target": town.token, "abi": "transfer(address,uint256)", "args": [somebody, "41"], "value": "0" },
-                { "target": town.token, "abi": "transfer(address,uint256)", "args": [somebody, "1"], "value": "0" },
+                { "target": shared.token, "abi": "transfer(address,uint256)", "args": [somebody, "41"], "value": "0" },
+                { "target": shared.token, "abi": "transfer(address,uint256)", "args": [somebody, "1"], "value": "0" },
             ] }],
         },
         "metadata": { "createdAt": 1_700_000_000_000_u64, "version": "1.0.0" },
     });
-    std::fs::write(town.dir.path().join("payment.json"), document.to_string()).unwrap();
-    let import = format!("import payment.json --network {} --account {}", town.network(), town.account);
-    town.done("", &format!("ditto-operator workflow {import}"));
-    town.done("payment", "ditto-operator workflow check --json");
-    let ran = town.tried("payment", "");
+    std::fs::write(shared.dir.path().join("payment.json"), document.to_string()).unwrap();
+    let import = format!("import payment.json --network {} --account {}", shared.network(), shared.account);
+    shared.done("", &format!("ditto-operator workflow {import}"));
+    shared.done("payment", "ditto-operator workflow check --json");
+    let ran = shared.tried("payment", "");
     assert_eq!(
         (&ran["outcome"], &ran["declared"], &ran["trial"]["works"]),
         (&json!("calls"), &json!(true), &json!(true))
     );
     assert_eq!(ran["policy"]["allowed"], true, "{ran:#}");
-    let publish = format!("ditto-operator workflow publish --key {} --yes --keep-earlier", town.key());
-    let id = published(&town.done("payment", &publish));
+    let publish = format!("ditto-operator workflow publish --key {} --yes --keep-earlier", shared.key());
+    let id = published(&shared.done("payment", &publish));
 
     devnet.wait(devnet.eventually("the payment", async || (devnet.tokens(somebody).await == 42).then_some(())));
 
-    // What the chain says about it, to somebody who runs no operator.
-    let status = town.eventually("the payment's status", || {
-        let status = town.json("", &format!("ditto-operator workflow status {id} --json --network {}", town.network()));
+    // Its status from the chain alone, for a user who runs no operator.
+    let status = shared.eventually("the payment's status", || {
+        let status =
+            shared.json("", &format!("ditto-operator workflow status {id} --json --network {}", shared.network()));
         (status["executed"] == 1).then_some(status)
     });
     assert_eq!(
@@ -72,17 +73,17 @@ pub fn a_document_executes_and_is_explained(town: &Town) {
         "{status:#}"
     );
     assert!(status["executions"][0]["cost_wei"].is_string(), "{status:#}");
-    is_explained(town, &format!("{id}@{}", status["executions"][0]["slot"]));
+    is_explained(shared, &format!("{id}@{}", status["executions"][0]["slot"]));
 }
 
-/// What the operators say about the payment, and about the network's own workflows, of which the first is allowed no
+/// Checks the operators' traces of the payment, and of the network's own workflows, of which the first is allowed no
 /// reads.
-fn is_explained(town: &Town, payment: &str) {
-    let devnet = &town.devnet;
+fn is_explained(shared: &SharedDevnet, payment: &str) {
+    let devnet = &shared.devnet;
     let names: Vec<&str> = devnet.nodes.operators.iter().map(|node| node.name.as_str()).collect();
-    // The one that proposed it has the whole story.
-    let (name, paid) = town.eventually("the payment's trace", || {
-        let told = names.iter().map(|name| (*name, events(&traced(town, name, &["--json", payment]))));
+    // The operator that proposed it has the whole trace.
+    let (name, paid) = shared.eventually("the payment's trace", || {
+        let told = names.iter().map(|name| (*name, events(&traced(shared, name, &["--json", payment]))));
         let whole = ["due", "found", "proposed", "judged", "certified", "executed"];
         let is_whole = |events: &[Value]| whole.iter().all(|what| events.iter().any(|event| event["what"] == *what));
         told.into_iter().find(|(_, events)| is_whole(events))
@@ -97,24 +98,24 @@ fn is_explained(town: &Town, payment: &str) {
     assert!(of("proposed", "operation").contains(&of("executed", "operation")[0]), "{paid:#?}");
     assert!(of("certified", "transaction").contains(&of("executed", "transaction")[0]), "{paid:#?}");
     // When its operation is no longer valid, the history has the outcome, and no endpoint is queried.
-    let ended = town.eventually("the payment's end in the history", || {
-        let told = events(&traced(town, name, &["--json", "--offline", payment]));
+    let ended = shared.eventually("the payment's end in the history", || {
+        let told = events(&traced(shared, name, &["--json", "--offline", payment]));
         told.into_iter().find(|event| event["what"] == "executed")
     });
     assert!(of("executed", "transaction").contains(&ended["transaction"]), "{ended:#}");
 
     let state_dir = devnet.dir.join(name);
-    let both = town.eventually("both runs", || Some((outcome(&state_dir, 1)?, outcome(&state_dir, 2)?)));
+    let both = shared.eventually("both runs", || Some((outcome(&state_dir, 1)?, outcome(&state_dir, 2)?)));
     assert_eq!(both, ("too_many_reads".to_owned(), "calls".to_owned()));
     // The latest run may still be in progress.
-    town.eventually("the other one's trace", || {
-        let told = traced(town, name, &["1"]);
+    shared.eventually("the other one's trace", || {
+        let told = traced(shared, name, &["1"]);
         let whole = ["simulated   too_many_reads", "built       refused: threw", "the chain does not show it executed"];
         whole.iter().all(|part| told.contains(part)).then_some(())
     });
     let url = format!("{}/status", devnet.nodes.operators[0].http);
-    town.eventually("a certificate in /status", || {
-        let status: Value = serde_json::from_str(&town.done("", &format!("curl -sf {url}"))).unwrap();
+    shared.eventually("a certificate in /status", || {
+        let status: Value = serde_json::from_str(&shared.done("", &format!("curl -sf {url}"))).unwrap();
         status["last_certificate"]["slot"].as_u64()
     });
     let log = |name: &str| std::fs::read_to_string(devnet.dir.join(format!("{name}.log"))).unwrap();

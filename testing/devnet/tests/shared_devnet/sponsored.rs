@@ -5,7 +5,7 @@ use alloy::sol_types::{SolCall, SolValue};
 use serde_json::json;
 
 use super::chain::{ask, deploy, sent};
-use super::town::Town;
+use super::harness::SharedDevnet;
 
 /// EntryPoint v0.7 has this address on every chain.
 const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
@@ -28,22 +28,22 @@ fn paymaster(rpc: &str) -> String {
     contract
 }
 
-/// Takes everything from an account with which it could pay for gas.
-fn impoverish(rpc: &str, account: Address) {
+/// Removes all funds with which an account could pay for gas.
+fn drain_funds(rpc: &str, account: Address) {
     ask(rpc, "anvil_setBalance", &json!([account, "0x0"]));
     // The EntryPoint's first variable maps accounts to structures that begin with the deposit.
     let place = keccak256((account, U256::ZERO).abi_encode());
     ask(rpc, "anvil_setStorageAt", &json!([ENTRY_POINT, place, B256::ZERO]));
 }
 
-pub fn a_paymaster_pays_for_an_account_without_ether(town: &Town) {
-    let (rpc, network) = (&town.rpc, town.network());
-    let account: Address = town.account.parse().unwrap();
+pub fn a_paymaster_pays_for_an_account_without_ether(shared: &SharedDevnet) {
+    let (rpc, network) = (&shared.rpc, shared.network());
+    let account: Address = shared.account.parse().unwrap();
     let paymaster = paymaster(rpc);
 
-    town.done("", &format!("ditto-operator workflow new pay --network {network} --account {account}"));
-    town.edit("pay", "code = \"workflow.ts\"\n", "");
-    let path = town.dir.path().join("pay/workflow.toml");
+    shared.done("", &format!("ditto-operator workflow new pay --network {network} --account {account}"));
+    shared.edit("pay", "code = \"workflow.ts\"\n", "");
+    let path = shared.dir.path().join("pay/workflow.toml");
     let text = std::fs::read_to_string(&path).unwrap();
     let (from, to) = (text.find("# When the workflow runs").unwrap(), text.find("# The chains it reads").unwrap());
     let pays = format!(
@@ -51,26 +51,26 @@ pub fn a_paymaster_pays_for_an_account_without_ether(town: &Town) {
          args = [\"0x00000000000000000000000000000000000000fe\", \"7\"]\n[policy]\nmax_fee_per_gas = \"100 gwei\"\n\
          [paymaster]\naddress = \"{paymaster}\"\nverification_gas = 60000\npost_op_gas = 60000\n\
          [[policy.allow]]\ntarget = \"{0}\"\ncall = \"transfer(address,uint256)\"\n",
-        town.token
+        shared.token
     );
     std::fs::write(&path, format!("{}{pays}{}", &text[..from], &text[to..])).unwrap();
 
     // The paymaster takes tokens for gas, and the account has none yet.
-    let refused = town.sh("pay", "ditto-operator workflow run");
+    let refused = shared.sh("pay", "ditto-operator workflow run");
     let told = super::said(&refused).split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(!refused.status.success() && told.contains("would not pay: \"TokenPaymaster: no balance\""), "{told}");
     let tokens = U256::from(10_u128.pow(18));
     let mint = mintTokensCall { recipient: account, amount: tokens }.abi_encode();
     sent(rpc, json!({ "to": paymaster, "data": alloy::hex::encode_prefixed(mint) }));
-    let run = town.json("pay", "ditto-operator workflow run --json");
+    let run = shared.json("pay", "ditto-operator workflow run --json");
     assert_eq!(run["trial"]["works"], true, "{run:#}");
     assert_eq!(run["cost"]["paymaster"]["deposit_wei"], "1000000000000000000", "{run:#}");
 
     // The account pays for the publication, which opens the session.
-    let (id, _) = town.publish("pay");
-    impoverish(rpc, account);
-    let done = town.eventually("two payments", || {
-        let status = town.json("pay", &format!("ditto-operator workflow status {id} --json"));
+    let (id, _) = shared.publish("pay");
+    drain_funds(rpc, account);
+    let done = shared.eventually("two payments", || {
+        let status = shared.json("pay", &format!("ditto-operator workflow status {id} --json"));
         (status["state"] == "done").then_some(status)
     });
     assert_eq!((&done["executed"], &done["deposit_wei"]), (&json!(2), &json!("0")), "{done:#}");

@@ -21,7 +21,7 @@ const CLEAN: [&str; 7] = [
        const number = await ctx.chain(31337).getBlockNumber();
        return [{ to: ctx.account, data: encodeFunctionData({ abi, functionName: 'f', args: [number + ctx.occurrence] }) }];
      } });",
-    // What TypeScript adds to the language, and what only a class can see.
+    // TypeScript's additions to the language, and private class members.
     "enum Mood { Calm, Wild = 5, Name = 'x' } const WIDTHS: Record<number, number> = { [Mood.Calm]: 1, [Mood.Wild]: 4 };
      class Ring<T> { readonly #items: T[] = []; constructor(private readonly most: number) {}
        push(item: T): this { this.#items.push(item); if (this.#items.length > this.most) this.#items.shift(); return this; }
@@ -70,7 +70,7 @@ const LEAVING: [&str; 31] = [
     "export default { run(ctx) { (async () => { for (;;) await null; })(); ctx.log(1); } };",
     "export default { run(ctx) { (async () => { for (let i = 0; i < 20; i++) await null; ctx.log('late'); })(); ctx.log(1); } };",
     "export default { run(ctx) { ctx.chain(31337).getBlockNumber(); ctx.log(1); } };",
-    // State that nobody can inspect gets a new process for every run.
+    // State that cannot be inspected gets a new process for every run.
     "const next = (() => { let n = 0; return () => n++; })(); export default { run(ctx) { ctx.log(next()); } };",
     "const seen = new Map(); export default { run(ctx) { ctx.log(seen.size); seen.set(seen.size, 1); } };",
 ];
@@ -95,7 +95,7 @@ fn run(sandbox: &Sandbox, job: &Job) -> Report {
 }
 
 /// The same code for another occurrence, with another time and seed.
-fn turn(code: &str, number: u8) -> Job {
+fn nth_job(code: &str, number: u8) -> Job {
     let mut job = job(code);
     job.limits.wall_ms = 20_000;
     job.input.occurrence = number.to_string();
@@ -105,12 +105,12 @@ fn turn(code: &str, number: u8) -> Job {
 }
 
 /// Runs the code repeatedly, compares each run with one in a fresh process, and counts the forks that were saved.
-fn compared(edition: Edition, rows: &Sandbox, plain: &Sandbox, code: &str) -> u32 {
+fn compared(edition: Edition, reusing: &Sandbox, plain: &Sandbox, code: &str) -> u32 {
     let told = |report: Report| (report.outcome, report.logs, report.reads);
     let compare = |number| {
-        let mut job = turn(code, number);
+        let mut job = nth_job(code, number);
         job.input.edition = edition;
-        assert_eq!(told(run(rows, &job)), told(run(plain, &job)), "run {number} of {code}");
+        assert_eq!(told(run(reusing, &job)), told(run(plain, &job)), "run {number} of {code}");
     };
     let (before, others) = (measured(SPARED), templates());
     // The first runs compile for themselves, and the second one creates the template. Only its forks can make further runs.
@@ -121,26 +121,26 @@ fn compared(edition: Edition, rows: &Sandbox, plain: &Sandbox, code: &str) -> u3
 }
 
 #[test]
-fn a_row_of_runs_in_one_process_is_as_many_runs_of_their_own() {
+fn runs_in_a_reused_process_equal_runs_in_fresh_ones() {
     let before = measured("ditto_sandbox_forks_spared_total");
-    rows_of(Edition::One);
+    check_reuse(Edition::One);
     assert!(measured("ditto_sandbox_forks_spared_total") > before);
 }
 
 #[test]
-fn so_it_is_in_the_second_edition() {
-    rows_of(Edition::Two);
+fn process_reuse_is_invisible_in_the_second_edition() {
+    check_reuse(Edition::Two);
 }
 
-fn rows_of(edition: Edition) {
+fn check_reuse(edition: Edition) {
     let _alone = alone();
     let plain = started(SandboxConfig { templates_bytes: 0, ..config(1) });
-    let rows = started(config(1));
+    let reusing = started(config(1));
     for code in CLEAN.into_iter().chain([LOCKED]) {
-        assert!(compared(edition, &rows, &plain, code) > 0, "no process was reused: {code}");
+        assert!(compared(edition, &reusing, &plain, code) > 0, "no process was reused: {code}");
     }
     for code in LEAVING {
-        assert_eq!(compared(edition, &rows, &plain, code), 0, "a process was reused although it kept state: {code}");
+        assert_eq!(compared(edition, &reusing, &plain, code), 0, "a process was reused although it kept state: {code}");
     }
 }
 
@@ -148,17 +148,17 @@ fn rows_of(edition: Edition) {
 fn runs_that_wait_together_leave_their_processes_to_the_next_ones() {
     const TOGETHER: u8 = 40;
     let _alone = alone();
-    let rows = started(config(1));
+    let reusing = started(config(1));
     let code = "export default { async run(ctx) { await ctx.chain(31337).getBlockNumber(); } };";
     let others = templates();
-    (0..2).for_each(|number| drop(run(&rows, &turn(code, number))));
+    (0..2).for_each(|number| drop(run(&reusing, &nth_job(code, number))));
     wait_until(|| templates().into_iter().any(|pid| !others.contains(&pid) && waits_to_fork(pid)));
     let spared_together = || {
         let (before, held, (tell, ended)) = (measured(SPARED), Arc::new(Held::default()), mpsc::channel());
         for number in 0..TOGETHER {
             let tell = tell.clone();
             let done = Box::new(move |report: Report| tell.send(report.outcome).unwrap());
-            rows.submit(turn(code, number), held.clone(), done).unwrap();
+            reusing.submit(nth_job(code, number), held.clone(), done).unwrap();
         }
         wait_until(|| held.0.lock().unwrap().len() == usize::from(TOGETHER));
         held.0.lock().unwrap().drain(..).for_each(|(_, reply)| reply.answer(ReadAnswer::Ok("\"0x1\"".into())));
@@ -171,22 +171,24 @@ fn runs_that_wait_together_leave_their_processes_to_the_next_ones() {
 }
 
 #[test]
-fn what_earlier_runs_used_is_not_counted_against_the_next() {
+fn resources_of_earlier_runs_do_not_count_against_the_next() {
     let _alone = alone();
-    let rows = started(config(1));
+    let reusing = started(config(1));
     // Objects that refer to each other stay until the next collection: 4 MiB of each run, for 24 runs.
     let code = "export default { run(ctx) { const all = []; for (let i = 0; i < 64; i++) all.push({ all, block: new Uint8Array(1 << 16).fill(1) }); ctx.log(all.length); } };";
     for number in 0..60 {
-        let mut job = turn(code, number);
+        let mut job = nth_job(code, number);
         job.limits.memory_bytes = 24 << 20;
-        let report = run(&rows, &job);
+        let report = run(&reusing, &job);
         assert_eq!((report.outcome, report.logs), (Outcome::NothingToDo, vec!["64".to_string()]), "run {number}");
     }
     // Every run reports its own processor time.
     let idle = "export default { run(ctx) { ctx.log(1); } };";
-    let busy = (0..30).map(|number| run(&rows, &turn(idle, number)).cpu).max().unwrap();
-    let heavy =
-        run(&rows, &turn("let s = 0; for (let i = 0; i < 3_000_000; i++) s += i % 7; export default { run() {} };", 0))
-            .cpu;
+    let busy = (0..30).map(|number| run(&reusing, &nth_job(idle, number)).cpu).max().unwrap();
+    let heavy = run(
+        &reusing,
+        &nth_job("let s = 0; for (let i = 0; i < 3_000_000; i++) s += i % 7; export default { run() {} };", 0),
+    )
+    .cpu;
     assert!(busy < heavy, "{busy:?} of a run that does nothing, {heavy:?} of one that does much");
 }

@@ -1,4 +1,4 @@
-//! A network that stays up, and what its users have: each an account, a directory, and the commands of `ditto-operator`.
+//! A long-running devnet and its users. Each has an account, a directory, and the commands of `ditto-operator`.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -28,10 +28,10 @@ use super::chain::{ask, sent};
 /// Seed of the network's keys.
 pub const SEED: &str = "town";
 
-/// The longest wait: a schedule is due after at most a minute, and everybody shares the processors.
+/// The longest wait: a schedule is due after at most a minute, and all stories share the processors.
 pub const LONG: Duration = Duration::from_secs(240);
 
-/// Pause between two questions of an author who waits.
+/// Interval between polls.
 const PAUSE: Duration = Duration::from_secs(2);
 
 /// Most commands of users at the same time. A sandbox has to start within seconds, and the network needs processors, too.
@@ -52,11 +52,11 @@ pub struct Devnet {
     /// The directory with its files.
     pub dir: PathBuf,
     runtime: Handle,
-    /// The end of a node that ended by itself, with its log.
+    /// The error of a node that ended by itself, with its log.
     pub ended: OnceLock<String>,
     /// The commands that it prints for authors.
     introduction: String,
-    /// Accounts that nobody has yet.
+    /// Unassigned accounts.
     free: Mutex<Vec<Account>>,
     commands: Semaphore,
 }
@@ -97,18 +97,18 @@ impl Devnet {
         &self.network.chain.provider
     }
 
-    /// Waits for what a story asks the chain.
+    /// Blocks on a story's request to the chain.
     pub fn wait<T>(&self, asked: impl Future<Output = T>) -> T {
         self.runtime.block_on(asked)
     }
 
-    /// Runs a program to its end when it is its turn.
+    /// Runs a program to its end, once fewer than [`COMMANDS`] others run.
     pub fn run(&self, command: &mut Command) -> Output {
         let _turn = block_on(self.commands.acquire()).unwrap();
         command.output().unwrap()
     }
 
-    /// An account that nobody else has. The last one comes first: the network introduces it.
+    /// An unassigned account. The last one comes first, because the network prints its commands for it.
     pub fn account(&self) -> Account {
         self.free.lock().unwrap().pop().expect("there are too few accounts for users")
     }
@@ -132,7 +132,7 @@ impl Devnet {
         assert!(receipt.status(), "{receipt:#?}");
     }
 
-    /// Somebody's balance of the demo token.
+    /// An address's balance of the demo token.
     pub async fn tokens(&self, whose: Address) -> u128 {
         let token = DemoToken::new(self.network.demo.token, self.provider());
         token.balanceOf(whose).call().await.unwrap().to()
@@ -145,13 +145,13 @@ impl Devnet {
             if let Some(answer) = ask().await {
                 return answer;
             }
-            self.still(what, begin);
+            self.assert_alive(what, begin);
             tokio::time::sleep(Duration::from_millis(500)).await;
         }
     }
 
-    /// Fails when waiting has become pointless.
-    fn still(&self, what: &str, begin: Instant) {
+    /// Panics when a node has ended or the wait has timed out.
+    fn assert_alive(&self, what: &str, begin: Instant) {
         if let Some(ended) = self.ended.get() {
             panic!("not any more: {what}; {ended}");
         }
@@ -165,8 +165,8 @@ impl Devnet {
     }
 }
 
-/// The network as one user sees it, who has an account and a directory.
-pub struct Town {
+/// One user's handle to the shared devnet, with an account and a directory.
+pub struct SharedDevnet {
     pub devnet: Arc<Devnet>,
     /// The commands that the network prints for authors.
     pub commands: Vec<String>,
@@ -189,8 +189,8 @@ pub fn bin_dir() -> PathBuf {
     directory
 }
 
-impl Town {
-    /// Gives somebody this account, and the owner's key.
+impl SharedDevnet {
+    /// Creates a user with this account and its owner's key.
     pub fn new(devnet: Arc<Devnet>, account: &Account) -> Self {
         devnet.fund(account);
         let dir = directory("ditto-author-");
@@ -228,7 +228,7 @@ impl Town {
         super::printed(&self.sh(place, line))
     }
 
-    /// Runs `ditto-operator workflow run … --json`. A run has a second, also while this machine is busy.
+    /// Runs `ditto-operator workflow run … --json`. Retries, because a busy machine may exceed a run's one-second limit.
     pub fn tried(&self, place: &str, more: &str) -> Value {
         self.eventually("a run in time", || {
             let run = self.json(place, &format!("ditto-operator workflow run --json {more}"));
@@ -267,7 +267,7 @@ impl Town {
             if let Some(answer) = ask() {
                 return answer;
             }
-            self.devnet.still(what, begin);
+            self.devnet.assert_alive(what, begin);
             std::thread::sleep(PAUSE);
         }
     }

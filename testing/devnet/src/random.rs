@@ -4,9 +4,9 @@ use alloy::primitives::keccak256;
 
 /// A sequence of numbers that follows from a seed.
 #[derive(Clone, Debug)]
-pub struct Chance(u64);
+pub struct Random(u64);
 
-impl Chance {
+impl Random {
     #[must_use]
     pub fn new(seed: &str) -> Self {
         let seed = keccak256(seed);
@@ -21,3 +21,7 @@ impl Chance {
         self.0 % limit
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::Random as Chance;

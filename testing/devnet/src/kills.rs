@@ -2,9 +2,9 @@
 
 use std::collections::VecDeque;
 
-use crate::chance::Chance;
 use crate::nodes::AGGREGATOR;
 use crate::process::Children;
+use crate::random::Random;
 
 /// Longest time between a kill and the restart, in milliseconds.
 const PAUSE_MS: u64 = 100;
@@ -14,7 +14,7 @@ const ROUND_MS: u64 = 5_000;
 
 /// The planned and the past kills.
 #[derive(Debug)]
-pub struct Deaths {
+pub struct KillSchedule {
     /// Times of kills with a restart, the next one first.
     at_ms: VecDeque<u64>,
     restart_at_ms: Option<u64>,
@@ -22,33 +22,38 @@ pub struct Deaths {
     last_ms: Option<u64>,
     gone: bool,
     kills: u64,
-    chance: Chance,
+    random: Random,
 }
 
-impl Deaths {
+impl KillSchedule {
     /// Plans the kills in rounds: the aggregator works undisturbed for three fifths of each round, is then killed
     /// at work, and again while it recovers. A final kill follows at `lost_at_ms`, if set. The same seed gives the
     /// same times, as far as the machine allows.
     #[must_use]
     pub fn planned(seed: &str, kills: u64, from_ms: u64, to_ms: u64, lost_at_ms: Option<u64>) -> Self {
-        let mut deaths = Self {
+        let mut kill_schedule = Self {
             at_ms: VecDeque::new(),
             restart_at_ms: None,
             last_ms: lost_at_ms,
             gone: false,
             kills: 0,
-            chance: Chance::new(seed),
+            random: Random::new(seed),
         };
         let length = lost_at_ms.unwrap_or(to_ms).saturating_sub(from_ms).max(1);
         let rounds = (length / ROUND_MS).max(1);
         let round = length / rounds;
         let killing = (round * 2 / 5).max(1);
         let mut at_ms: Vec<u64> = (0..kills)
-            .map(|_| from_ms + deaths.chance.below(rounds) * round + (round - killing) + deaths.chance.below(killing))
+            .map(|_| {
+                from_ms
+                    + kill_schedule.random.below(rounds) * round
+                    + (round - killing)
+                    + kill_schedule.random.below(killing)
+            })
             .collect();
         at_ms.sort_unstable();
-        deaths.at_ms = at_ms.into();
-        deaths
+        kill_schedule.at_ms = at_ms.into();
+        kill_schedule
     }
 
     /// Number of kills so far.
@@ -88,38 +93,42 @@ impl Deaths {
             self.gone = true;
             return Ok(Some("the aggregator is killed for good".to_owned()));
         }
-        let pause = self.chance.below(PAUSE_MS);
+        let pause = self.random.below(PAUSE_MS);
         self.restart_at_ms = Some(now_ms + pause);
         Ok(Some(format!("the aggregator is killed, and started again {pause} ms later")))
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use self::KillSchedule as Deaths;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn every_kill_comes_however_late_and_the_last_one_is_for_good() {
-        let mut deaths = Deaths::planned("seed", 50, 1_000, 99_000, Some(21_000));
-        assert!(deaths.at_ms.iter().all(|at| (1_000..21_000).contains(at)));
-        assert_eq!(deaths.at_ms, Deaths::planned("seed", 50, 1_000, 0, Some(21_000)).at_ms);
-        assert_ne!(deaths.at_ms, Deaths::planned("other", 50, 1_000, 0, Some(21_000)).at_ms);
+    fn overdue_kills_still_happen_and_the_last_is_permanent() {
+        let mut kill_schedule = KillSchedule::planned("seed", 50, 1_000, 99_000, Some(21_000));
+        assert!(kill_schedule.at_ms.iter().all(|at| (1_000..21_000).contains(at)));
+        assert_eq!(kill_schedule.at_ms, KillSchedule::planned("seed", 50, 1_000, 0, Some(21_000)).at_ms);
+        assert_ne!(kill_schedule.at_ms, KillSchedule::planned("other", 50, 1_000, 0, Some(21_000)).at_ms);
         let mut children = Children::default();
-        assert_eq!(deaths.strike(&mut children, 999).unwrap(), None);
+        assert_eq!(kill_schedule.strike(&mut children, 999).unwrap(), None);
         // On a busy machine, everything is due at once.
         for kills in 1..=50 {
-            assert!(deaths.strike(&mut children, 30_000).unwrap().unwrap().contains("started again"));
-            assert!(deaths.is_down());
-            assert_eq!(deaths.kills(), kills);
-            assert!(deaths.next_ms().unwrap() < 30_000 + PAUSE_MS);
+            assert!(kill_schedule.strike(&mut children, 30_000).unwrap().unwrap().contains("started again"));
+            assert!(kill_schedule.is_down());
+            assert_eq!(kill_schedule.kills(), kills);
+            assert!(kill_schedule.next_ms().unwrap() < 30_000 + PAUSE_MS);
             assert!(
-                deaths.strike(&mut children, 31_000).is_err(),
+                kill_schedule.strike(&mut children, 31_000).is_err(),
                 "a process that was never started cannot be restarted"
             );
-            assert!(!deaths.is_down());
+            assert!(!kill_schedule.is_down());
         }
-        assert!(deaths.strike(&mut children, 31_000).unwrap().unwrap().contains("for good"));
-        assert_eq!((deaths.next_ms(), deaths.is_down(), deaths.kills()), (None, true, 51));
-        assert_eq!(deaths.strike(&mut children, 99_000).unwrap(), None);
+        assert!(kill_schedule.strike(&mut children, 31_000).unwrap().unwrap().contains("for good"));
+        assert_eq!((kill_schedule.next_ms(), kill_schedule.is_down(), kill_schedule.kills()), (None, true, 51));
+        assert_eq!(kill_schedule.strike(&mut children, 99_000).unwrap(), None);
     }
 }

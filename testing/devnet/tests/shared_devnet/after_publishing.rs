@@ -1,4 +1,4 @@
-//! What authors do after publishing: pause a workflow, find out why it does nothing, get a message when it fails.
+//! After publishing, an author pauses a workflow, finds out why it does nothing, and gets a message when it fails.
 
 use std::io::{Read, Write};
 use std::net::TcpListener;
@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
 use super::chain;
-use super::town::Town;
+use super::harness::SharedDevnet;
 use serde_json::{Value, json};
 
 /// Receives a webhook's messages.
@@ -36,108 +36,110 @@ fn webhook() -> (String, Receiver<Value>) {
     (url, messages)
 }
 
-pub fn what_is_published_is_paused_explained_and_watched(town: &Town) {
-    let (key, network, account) = (town.key(), town.network(), &town.account);
-    town.done("", &format!("ditto-operator workflow new pay --network {network} --account {account}"));
+pub fn a_published_workflow_is_paused_explained_and_watched(shared: &SharedDevnet) {
+    let (key, network, account) = (shared.key(), shared.network(), &shared.account);
+    shared.done("", &format!("ditto-operator workflow new pay --network {network} --account {account}"));
     // Sends some of the token in each slot, three times in total.
     let somebody = "0x00000000000000000000000000000000000000fe";
     let steps = format!(
         "count = 3\n[[triggers]]\nevery = 1\n[[steps]]\ntarget = \"{}\"\nabi = \"transfer(address,uint256)\"\nargs = [\"{somebody}\", \"7\"]\n",
-        town.token
+        shared.token
     );
-    town.edit("pay", "code = \"workflow.ts\"\n", "");
-    let path = town.dir.path().join("pay/workflow.toml");
+    shared.edit("pay", "code = \"workflow.ts\"\n", "");
+    let path = shared.dir.path().join("pay/workflow.toml");
     let text = std::fs::read_to_string(&path).unwrap();
     let (from, to) = (text.find("# When the workflow runs").unwrap(), text.find("# The chains it reads").unwrap());
     // The policy allows another function. Only a run detects this mistake.
     let policy = format!(
         "[policy]\nmax_fee_per_gas = \"100 gwei\"\n[[policy.allow]]\ntarget = \"{}\"\ncall = \"approve(address,uint256)\"\n",
-        town.token
+        shared.token
     );
     std::fs::write(&path, format!("{}{steps}{policy}{}", &text[..from], &text[to..])).unwrap();
-    let (id, _) = town.publish("pay");
+    let (id, _) = shared.publish("pay");
 
-    let status = town.sh("pay", &format!("ditto-operator workflow status {id}"));
+    let status = shared.sh("pay", &format!("ditto-operator workflow status {id}"));
     let told = super::said(&status);
     assert!(!status.status.success() && told.contains("no rule allows transfer(address,uint256)"), "{told}");
     // The operator reports the reason within a slot or two.
-    let asked = format!("ditto-operator workflow status {id} --json --operator {}", town.page);
-    town.eventually("why nothing came of it", || {
-        let told = town.json("pay", &asked);
+    let asked = format!("ditto-operator workflow status {id} --json --operator {}", shared.page);
+    shared.eventually("why nothing came of it", || {
+        let told = shared.json("pay", &asked);
         let reason = told["runs"][0]["reason"].as_str()?.to_owned();
         reason.contains("no rule allows").then_some(())
     });
 
     // A watcher reports once that the run is missing, and once that all is well again.
     let (url, messages) = webhook();
-    let state = town.dir.path().join("watched.json");
+    let state = shared.dir.path().join("watched.json");
     let watch =
         format!("ditto-operator workflow watch {id} --once --state {} --webhook {url} --patience 4", state.display());
-    let missed = town.eventually("that it was missed", || {
-        assert!(!super::said(&town.sh("pay", &watch)).contains("secret-path"));
+    let missed = shared.eventually("that it was missed", || {
+        assert!(!super::said(&shared.sh("pay", &watch)).contains("secret-path"));
         messages.recv_timeout(Duration::from_millis(100)).ok()
     });
     assert_eq!((&missed["trouble"], &missed["workflow"]), (&json!("missed"), &json!(id)), "{missed:#}");
     assert!(missed["text"].as_str().unwrap().contains("no rule allows"), "{missed:#}");
-    town.sh("pay", &watch);
+    shared.sh("pay", &watch);
     assert!(messages.recv_timeout(Duration::from_millis(100)).is_err(), "once");
 
     // The workflow is paused before it is corrected, and the edit does not resume it.
-    let paused = town.done("pay", &format!("ditto-operator workflow pause {id} --key {key} --yes"));
+    let paused = shared.done("pay", &format!("ditto-operator workflow pause {id} --key {key} --yes"));
     assert!(paused.contains(&format!("workflow resume {id}")), "{paused}");
-    town.edit("pay", "approve(address,uint256)", "transfer(address,uint256)");
-    let told = town.done("pay", &format!("ditto-operator workflow publish --key {key} --yes"));
+    shared.edit("pay", "approve(address,uint256)", "transfer(address,uint256)");
+    let told = shared.done("pay", &format!("ditto-operator workflow publish --key {key} --yes"));
     assert!(told.contains("is paused"), "{told}");
-    let listed = town.json("pay", "ditto-operator workflow list --json");
+    let listed = shared.json("pay", "ditto-operator workflow list --json");
     let of =
         |id: u64| listed["workflows"].as_array().unwrap().iter().find(|one| one["workflow"] == id).cloned().unwrap();
     assert_eq!((&of(id)["state"], &of(id)["name"]), (&json!("paused"), &json!("pay")), "{listed:#}");
     assert_eq!(of(id)["executed"], 0, "{listed:#}");
 
-    town.done("pay", &format!("ditto-operator workflow resume {id} --key {key} --yes"));
-    let done = town.eventually("three payments", || {
-        let status = town.json("pay", &format!("ditto-operator workflow status {id} --json"));
+    shared.done("pay", &format!("ditto-operator workflow resume {id} --key {key} --yes"));
+    let done = shared.eventually("three payments", || {
+        let status = shared.json("pay", &format!("ditto-operator workflow status {id} --json"));
         (status["state"] == "done").then_some(status)
     });
     assert_eq!(done["executed"], 3, "{done:#}");
     // A workflow that has executed `count` times is neither active nor due.
-    let again = town.done("pay", &format!("ditto-operator workflow publish --key {key} --yes"));
+    let again = shared.done("pay", &format!("ditto-operator workflow publish --key {key} --yes"));
     assert!(again.contains("as often as its `count` allows"), "{again}");
     // It stays in the list for a day.
-    let listed = town.json("pay", "ditto-operator workflow list --json");
+    let listed = shared.json("pay", "ditto-operator workflow list --json");
     let listed = listed["workflows"].as_array().unwrap().iter().find(|one| one["workflow"] == id).unwrap();
     assert!(listed["state"] == "done" && listed["ended"].is_u64(), "{listed:#}");
 }
 
-pub fn an_edit_says_when_it_is_due_and_what_may_still_be_paid(town: &Town) {
-    let (network, account) = (town.network(), &town.account);
-    town.done("", &format!("ditto-operator workflow new pay --network {network} --account {account}"));
-    let path = town.dir.path().join("pay/workflow.toml");
+pub fn an_edit_reports_its_due_time_and_operations_in_flight(shared: &SharedDevnet) {
+    let (network, account) = (shared.network(), &shared.account);
+    shared.done("", &format!("ditto-operator workflow new pay --network {network} --account {account}"));
+    let path = shared.dir.path().join("pay/workflow.toml");
     let text = std::fs::read_to_string(&path).unwrap().replace("code = \"workflow.ts\"\n", "");
     let (from, to) = (text.find("# When the workflow runs").unwrap(), text.find("# The chains it reads").unwrap());
     let pays = format!(
         "[[triggers]]\nevery = 1\n[[steps]]\ntarget = \"{0}\"\nabi = \"transfer(address,uint256)\"\n\
          args = [\"0x00000000000000000000000000000000000000fe\", \"7\"]\n[policy]\nmax_fee_per_gas = \"100 gwei\"\n\
          [[policy.allow]]\ntarget = \"{0}\"\ncall = \"transfer(address,uint256)\"\n",
-        town.token
+        shared.token
     );
     std::fs::write(&path, format!("{}{pays}{}", &text[..from], &text[to..])).unwrap();
     // The plan needs no key.
-    let planned = town.done("pay", "ditto-operator workflow publish --dry-run");
+    let planned = shared.done("pay", "ditto-operator workflow publish --dry-run");
     assert!(planned.contains("publish the workflow") && planned.contains("pays at most"), "{planned}");
-    let (old, _) = town.publish("pay");
-    let status = |id: u64| town.json("pay", &format!("ditto-operator workflow status {id} --json --no-run --last 100"));
-    let before = town.eventually("a payment", || Some(status(old)).filter(|status| status["executed"] != 0));
+    let (old, _) = shared.publish("pay");
+    let status =
+        |id: u64| shared.json("pay", &format!("ditto-operator workflow status {id} --json --no-run --last 100"));
+    let before = shared.eventually("a payment", || Some(status(old)).filter(|status| status["executed"] != 0));
 
-    town.edit("pay", "\"7\"", "\"8\"");
-    let (new, told) = town.publish("pay");
-    assert!(told.contains(&format!("an operation of workflow {old} is under way")), "{told}");
+    shared.edit("pay", "\"7\"", "\"8\"");
+    let (new, told) = shared.publish("pay");
+    assert!(told.contains(&format!("an operation of workflow {old} is in flight")), "{told}");
     let edited = status(new);
     let due = |status: &Value| status["next"][0]["slot"].as_u64().unwrap();
     let shown = told.split_once("(slot ").and_then(|(_, rest)| rest.split(')').next()?.parse::<u64>().ok()).unwrap();
     // `validity_slots` is 3 by default, and two slots more are between two attempts.
     assert!(shown >= due(&before) + 5 && due(&edited) >= shown, "{told}\n{edited:#}");
-    let done = town.eventually("a payment of the edit", || Some(status(new)).filter(|status| status["executed"] != 0));
+    let done =
+        shared.eventually("a payment of the edit", || Some(status(new)).filter(|status| status["executed"] != 0));
     let of = |executions: &Value, id: u64| executions.as_array().unwrap().iter().all(|one| one["workflow"] == id);
     assert!(of(&done["executions"], new) && of(&done["earlier_executions"], old), "{done:#}");
     assert!(done["executed_earlier"].as_u64() >= before["executed"].as_u64(), "{done:#}");
@@ -145,23 +147,23 @@ pub fn an_edit_says_when_it_is_due_and_what_may_still_be_paid(town: &Town) {
     assert!(first >= shown, "{told}\n{done:#}");
 }
 
-pub fn an_automation_compatible_contract_goes_on_as_it_is(town: &Town) {
-    let (network, account, rpc) = (town.network(), &town.account, &town.rpc);
+pub fn an_automation_compatible_contract_works_unchanged(shared: &SharedDevnet) {
+    let (network, account, rpc) = (shared.network(), &shared.account, &shared.rpc);
     let artifact: Value = serde_json::from_str(include_str!("../../../../abi/DemoUpkeep.json")).unwrap();
     let contract = chain::deploy(rpc, artifact["bytecode"].as_str().unwrap());
     let asked = format!("ditto-operator workflow import upkeep {contract} --network {network} --account {account}");
-    let made = town.done("", &asked);
+    let made = shared.done("", &asked);
     assert!(!made.contains("mind"), "{made}");
     let place = format!("upkeep-{}", &contract[2..10].to_lowercase());
-    let idle = town.tried(&place, "");
+    let idle = shared.tried(&place, "");
     assert_eq!(idle["outcome"], "nothing_to_do", "{idle:#}");
     let ask = alloy::hex::encode(&alloy::primitives::keccak256("ask(uint256)")[..4]);
     chain::sent(rpc, json!({ "to": contract, "data": format!("0x{ask}{:0>64}", 5) }));
-    let due = town.tried(&place, "");
+    let due = shared.tried(&place, "");
     assert_eq!((&due["outcome"], &due["trial"]["works"]), (&json!("calls"), &json!(true)), "{due:#}");
-    let (id, _) = town.publish(&place);
-    let status = town.eventually("its upkeep", || {
-        let status = town.json(&place, &format!("ditto-operator workflow status {id} --json"));
+    let (id, _) = shared.publish(&place);
+    let status = shared.eventually("its upkeep", || {
+        let status = shared.json(&place, &format!("ditto-operator workflow status {id} --json"));
         (status["executed"].as_u64()? > 0).then_some(status)
     });
     assert_eq!(

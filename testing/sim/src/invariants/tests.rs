@@ -1,4 +1,4 @@
-//! Checks that the witness detects each broken invariant.
+//! Checks that the checker detects each broken invariant.
 #![allow(clippy::unwrap_used)]
 
 use std::sync::Arc;
@@ -10,10 +10,10 @@ use ditto_testing::{SLOT, domain, propose, signer, signer_key, task};
 use super::*;
 use crate::chain::State;
 
-/// A witness of an aggregator, an honest operator and a liar.
-fn witness() -> Witness {
+/// A checker for an aggregator, an honest operator and a liar.
+fn checker() -> InvariantChecker {
     let honest = |honest| (signer(0), honest);
-    Witness::new(domain(), vec![honest(true), honest(true), honest(false)], Triggers::default(), false)
+    InvariantChecker::new(domain(), vec![honest(true), honest(true), honest(false)], Triggers::default(), false)
 }
 
 /// A proposal of one operation.
@@ -25,7 +25,7 @@ fn proposal(call: u8) -> ProposedBatch {
 
 fn vote(batch: &ProposedBatch, verdict: Verdict) -> Vec<u8> {
     let verdicts = VerdictVector(vec![verdict]);
-    // The witness does not check signatures, so any point of the curve is fine.
+    // The checker does not check signatures, so any point of the curve is fine.
     let signature = ditto_protocol::bls::SecretKey::derive(&[7; 32]).unwrap();
     let signature = signature.sign(&[0; 32], ditto_protocol::bls::Purpose::Vote).to_bytes();
     Vote { batch: batch.id(&domain()), set_id: 1, attester: 0, verdicts, signature }.encode().unwrap()
@@ -33,13 +33,13 @@ fn vote(batch: &ProposedBatch, verdict: Verdict) -> Vec<u8> {
 
 /// The number of broken invariants after a node sent these messages.
 fn broken(node: usize, said: &[(Topic, Vec<u8>)]) -> usize {
-    let mut witness = witness();
-    said.iter().for_each(|(topic, bytes)| witness.published(node, *topic, bytes));
-    witness.broken.len()
+    let mut checker = checker();
+    said.iter().for_each(|(topic, bytes)| checker.published(node, *topic, bytes));
+    checker.broken.len()
 }
 
 #[test]
-fn an_honest_operator_says_one_thing_and_a_liar_may_say_two() {
+fn only_an_honest_operator_must_not_equivocate() {
     let (one, other) = (proposal(1), proposal(2));
     let proposes = |batch: &ProposedBatch| (Topic::Proposals, encode_batch(batch).unwrap());
     let says = |batch: &ProposedBatch, verdict| (Topic::Votes, vote(batch, verdict));
@@ -65,11 +65,11 @@ fn a_task_ends_once_and_stays_in_the_ledger() {
         state: state.clone(),
     };
     let looks = |states: &[Option<TaskState>]| {
-        let mut witness = witness();
+        let mut checker = checker();
         for state in states {
-            witness.ledger(&state.iter().map(task).collect::<Vec<_>>(), None);
+            checker.ledger(&state.iter().map(task).collect::<Vec<_>>(), None);
         }
-        witness.broken.len()
+        checker.broken.len()
     };
     let expired = || Some(TaskState::Expired { reason: "no_quorum".into() });
     assert_eq!(looks(&[Some(TaskState::Proposed), expired(), expired()]), 0);
@@ -81,12 +81,12 @@ fn a_task_ends_once_and_stays_in_the_ledger() {
 fn an_event_is_answered_once() {
     // Workflow 2 waits for events. Each of its runs succeeds.
     let is_broken = |runs: &[&[u64]]| {
-        let mut witness = witness();
-        witness.triggers.events = true;
+        let mut checker = checker();
+        checker.triggers.events = true;
         let mut state = State::default();
         for (slot, events) in (0u8..).zip(runs) {
             let call_data = Bytes::from(vec![slot]);
-            witness.ran(1, &call_data, events.iter().copied().map(U256::from).collect());
+            checker.ran(1, &call_data, events.iter().copied().map(U256::from).collect());
             state.executed.push(Executed {
                 occurrence: (U256::from(2) << 64usize) | U256::from(slot),
                 sender: Address::ZERO,
@@ -104,14 +104,14 @@ fn an_event_is_answered_once() {
             parent: B256::ZERO,
             time: 0,
             base_fee: 0,
-            deeds: Vec::new(),
+            actions: Vec::new(),
             receipts: Vec::new(),
             logs: Vec::new(),
             state: Arc::new(state),
             header: Default::default(),
         };
-        witness.mined(&block, runs.len() - 1);
-        witness.broken.iter().any(|what| what.starts_with("(3)"))
+        checker.mined(&block, runs.len() - 1);
+        checker.broken.iter().any(|what| what.starts_with("(3)"))
     };
     assert!(!is_broken(&[&[1, 2], &[3]]));
     assert!(is_broken(&[&[1, 2], &[2, 3]]));
