@@ -244,7 +244,7 @@ fn main() {
             ));
             for (stem, share) in [("latency_p50_us", 0.5), ("latency_p99_us", 0.99)] {
                 let (ours, peer) = (at(&ours.latencies, share), at(&peer.latencies, share));
-                rows.push(row(&name(stem), "us a read, waiting for a place included", ours, peer, &what));
+                rows.push(row(&name(stem), "us a read, including the wait for a permit", ours, peer, &what));
             }
         }
         let fixture = Fixture::start().await;

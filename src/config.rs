@@ -44,7 +44,7 @@ pub struct OperatorConfig {
     /// The first block that can hold a published workflow, on the target chain.
     #[serde(default)]
     pub registry_first_block: u64,
-    /// Who tells OBLS whether the next operator sets include this operator.
+    /// Whether the operator is activated and deactivated at OBLS manually or automatically.
     #[serde(default)]
     pub activation: Activation,
     #[serde(default)]
@@ -69,7 +69,7 @@ pub struct OperatorConfig {
     /// The reports for authors of workflows.
     #[serde(default)]
     pub authors: AuthorsConfig,
-    /// Submitting what the aggregator has not submitted.
+    /// Submitting the certificates that the aggregator has not submitted.
     #[serde(default)]
     pub standby: StandbyConfig,
     /// Certifying the powers that follow from stake on L1, where the network has that.
@@ -103,14 +103,14 @@ impl Default for KeysConfig {
     }
 }
 
-/// The key `activation`: who activates and deactivates the operator.
+/// The key `activation`: how the operator is activated and deactivated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Activation {
-    /// The person who runs it, with `ditto-operator activate` and `deactivate`: a restart costs no place in a set.
+    /// By hand, with `ditto-operator activate` and `deactivate`: a restart does not remove it from a set.
     #[default]
     Manual,
-    /// The operator itself, when it starts and when it is told to stop.
+    /// By the operator itself, when it starts and when it stops gracefully.
     Automatic,
 }
 
@@ -131,9 +131,9 @@ pub struct AuthorsConfig {
 pub struct StagesConfig {
     /// Slots to be planned: one at a time, and the next.
     pub plan: StageConfig,
-    /// Due occurrences; `workers` limits how many are in work at once, from the run to the operation.
+    /// Due occurrences; `workers` limits how many are in progress at once, from the run to the operation.
     pub simulate: StageConfig,
-    /// Finished runs; `workers` limits how many trials wait for the endpoint at once.
+    /// Finished runs; `workers` limits how many dry runs wait for the endpoint at once.
     pub build: StageConfig,
     /// Results for the performer.
     pub propose: StageConfig,
@@ -149,7 +149,7 @@ impl Default for StagesConfig {
     fn default() -> Self {
         Self {
             plan: StageConfig::waiting(2, 1),
-            // An operation waits for several loads of state. With fewer in work, processors would rest meanwhile.
+            // An operation waits for several state loads. With fewer in progress, processors would idle meanwhile.
             simulate: StageConfig::waiting(4_096, 512),
             build: StageConfig::waiting(1_024, 512),
             propose: StageConfig::waiting(4_096, 1),
@@ -210,7 +210,7 @@ impl OperatorConfig {
             return Err(("chains", format!("[chains.{id}.contracts] is missing: the target chain's table names them")));
         }
         if self.network.event_catch_up_slots > MAX_CATCH_UP {
-            let cause = format!("every attempt in that time is looked at in every slot: at most {MAX_CATCH_UP} slots");
+            let cause = format!("every attempt in that time is evaluated in every slot: at most {MAX_CATCH_UP} slots");
             return Err(("network.event_catch_up_slots", cause));
         }
         if let Err((key, cause)) = self.standby.submission.check() {
@@ -234,13 +234,13 @@ impl OperatorConfig {
             return Ok(());
         }
         let cause = format!(
-            "{lag} are more than two slots ({longest}): what has executed would not be seen in time, and workflows would exceed their \
+            "{lag} are more than two slots ({longest}): executions would not be seen in time, and workflows would exceed their \
              limits"
         );
         Err((format!("chains.{id}.pin_lag_seconds"), cause))
     }
 
-    /// What every node of the network must have equally.
+    /// The settings that must be equal on every node of the network.
     #[must_use]
     pub fn shared(&self) -> Shared<'_> {
         Shared { network: &self.network, chains: &self.chains, first_block: Some(self.registry_first_block) }
@@ -303,14 +303,14 @@ mod tests {
     }
 
     #[test]
-    fn little_needs_to_be_set() {
+    fn few_keys_are_required() {
         let config = load(GOOD).unwrap();
         assert_eq!(config.network.ranks, 3);
         assert!(config.contracts().is_some());
     }
 
     #[test]
-    fn the_sandbox_has_room_for_every_run_in_work() {
+    fn the_sandbox_queue_fits_every_run_in_progress() {
         for (queue, room) in [(4, 16), (99, 99)] {
             let text = format!("{GOOD}\n[stages.simulate]\nworkers = 16\n[sandbox]\nqueue = {queue}\n");
             assert_eq!(load(&text).unwrap().sandbox_with_room().queue, room);
@@ -326,7 +326,7 @@ mod tests {
     }
 
     #[test]
-    fn an_rpc_url_is_shown_without_what_may_be_a_credential() {
+    fn an_rpc_url_is_shown_without_credentials() {
         let url = "https://user:SECRET@node.example:8443/v2/SECRET?key=SECRET";
         let config = load(&GOOD.replace("http://127.0.0.1:8545", url)).unwrap();
         let shown = format!("{} {config:?}", serde_json::to_string_pretty(&config).unwrap());
@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_named() {
+    fn invalid_values_are_named() {
         for (from, to, named) in [
             ("slot_seconds = 2", "slot_seconds = 0", "network.slot_seconds"),
             ("slot_seconds = 2", "slot_second = 2", "slot_seconds"),

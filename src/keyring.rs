@@ -17,7 +17,7 @@ pub struct Keys {
 }
 
 impl Keys {
-    /// Reads the keys from the places in the configuration.
+    /// Reads the keys from the configured sources.
     ///
     /// # Errors
     /// Names the field and the fix; never the content.
@@ -35,7 +35,7 @@ impl Keys {
                 let source = SecretSource { allow_exposed_file: true, ..file };
                 source.load_text(&format!("{field}.password_file")).err()
             };
-            // Its error would propose to make keys.
+            // The usual error would advise generating new keys.
             if let Some(path) = source.file.as_ref().filter(|_| !source.is_there()) {
                 return Some(format!(
                     "`{field}`: {} is gone. Put it back from your backup, and make no new key",
@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_whose_file_is_gone_is_missed_before_the_next_start() {
+    fn a_missing_key_file_is_reported_before_the_next_start() {
         let dir = tempfile::tempdir().unwrap();
         let [consensus, signer] = ["consensus", "signer"].map(|name| dir.path().join(name));
         for file in [&consensus, &signer] {

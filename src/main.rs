@@ -112,7 +112,7 @@ enum Command {
         #[command(flatten)]
         options: keys::SendFlags,
     },
-    /// Show what this operator has earned by role, and what of it can be claimed
+    /// Show this operator's earnings by role, and the claimable amount
     Rewards {
         #[command(flatten)]
         source: Source,
@@ -135,7 +135,7 @@ enum Command {
         #[command(flatten)]
         options: keys::SendFlags,
     },
-    /// Show whether this operator is registered, its power, its signer's balance and what it earned; and its part in running
+    /// Show this operator's registration, power, signer balance and earnings, and its state as an executor of
     /// vaults' workflows
     Status {
         #[command(flatten)]

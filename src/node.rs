@@ -30,7 +30,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::{Activation, OperatorConfig, StakeConfig, make_state_dir};
 use crate::duties::activation::Presence;
-use crate::duties::attention::{Attention, Witness};
+use crate::duties::attention::{Attention, Reporter};
 use crate::duties::challenges::Watcher;
 use crate::duties::stake;
 use crate::duties::standby::{self, Standby};
@@ -39,7 +39,7 @@ pub use crate::keyring::Keys;
 use crate::observe::agreement;
 use crate::observe::checks::neighbour::{self, Neighbour};
 use crate::observe::checks::rules::Rules;
-use crate::observe::checks::{doppelganger, no_peers, rest, signer};
+use crate::observe::checks::{doppelganger, no_peers, signer, suspension};
 use crate::observe::history::ends::Endings;
 use crate::observe::history::{History, Recent};
 use crate::observe::income::{self, Income};
@@ -102,7 +102,7 @@ impl Node {
     /// only the operator's owner can fix the problem. `clients` gets the chains' clients.
     ///
     /// # Errors
-    /// What must be fixed.
+    /// Names the problem that the owner must fix.
     pub async fn start(
         config: OperatorConfig,
         clients: Clients,
@@ -181,10 +181,10 @@ impl Node {
                 process,
                 "another process on this machine has this operator's consensus key: signing nothing until it ends"
             );
-            journal.rest(clock.current().unwrap_or_default());
+            journal.pause(clock.current().unwrap_or_default());
         }
         let turns = Arc::new(turns(&config, &keys));
-        // Everything that its owner must fix is correct; the rest only needs time.
+        // All checks that need the owner have passed; the remaining steps only wait.
         supervisor::up(readiness.clone(), stop.clone());
 
         let sets = SetReader::new(target, contracts.obls, config.network.settling());
@@ -226,7 +226,7 @@ impl Node {
         admitted.replace(vec![set]);
 
         let (heard, events) = mpsc::channel(EVENTS);
-        // Another one at each start: with the same, this operator could not meet a copy of its whole `state_dir`.
+        // A new peer id at each start, so that this operator can connect to a copy of its whole `state_dir`.
         let keypair = Keypair::generate_ed25519();
         let (network, _service) = p2p::spawn(
             config.p2p.clone(),
@@ -243,12 +243,13 @@ impl Node {
         status.peers(admitted.clone(), network.clone());
         let set_changed = Arc::new(Notify::new());
         let key = keys.consensus.public();
-        let others = no_peers::Others { peers: network.watch_peers(), contract, nodes: network.watch_others_rules() };
+        let others =
+            no_peers::RuleSources { peers: network.watch_peers(), contract, nodes: network.watch_others_rules() };
         let apart = no_peers::watch(config.clone(), others, stop.clone());
         follow_peers(network.clone(), (admitted.clone(), key), (set_changed.clone(), apart), peers_ready, stop.clone());
         tokio::spawn(agreement::watch(stats.agreement.clone(), agreement_ready, stop.clone()));
         tokio::spawn(signer::watch(admitted.clone(), key, keys.signer.address(), signer_ready, stop.clone()));
-        tokio::spawn(rest::watch(admitted.clone(), key, turns_ready, stop.clone()));
+        tokio::spawn(suspension::watch(admitted.clone(), key, turns_ready, stop.clone()));
         tokio::spawn(slot_stats::watch_load(stats.clone(), load_ready, stop.clone()));
         let (met, key, stopping) = ((neighbour, network.watch_peers()), keys.consensus.public(), stop.clone());
         let watched = alone.clone();
@@ -293,7 +294,7 @@ impl Node {
             let rpc = chains[&target].rpc().clone();
             Presence::begin(rpc, contracts.obls, keys.signer.clone(), account.clone())
         });
-        // What the executor keeps about others is judged when operators certify.
+        // The executor's records of other executors are judged in the certification rounds.
         let records = ditto_executor::checks::Records::default();
         let vaults = account.clone().zip(executor_ready).map(|(account, check)| {
             let (chain, heads) = (chains[&target].clone(), heads[&target].clone());
@@ -312,13 +313,17 @@ impl Node {
         let stake = config.stake.clone().map(|stake| certify(stake, &config, &chains, time, sending)).transpose()?;
         if let Some(stake) = &stake {
             status.stake(stake.report.clone());
-            // Only who certifies gets the votes.
+            // Only operators that certify receive these votes.
             network.subscribe(Topic::Internal);
         }
         network.subscribe(Topic::Offers);
         let evidence = Store::open(&config.state_dir, config.standby.evidence);
-        // Votes are more important.
-        let evidence = evidence.inspect_err(|error| tracing::error!(%error, "faults of others are only counted")).ok();
+        // Not fatal: voting is more important.
+        let evidence = evidence
+            .inspect_err(
+                |error| tracing::error!(%error, "cannot store evidence: other operators' faults are only counted"),
+            )
+            .ok();
         if let Some(stake) = config.stake.as_ref().filter(|stake| stake.challenge) {
             let watcher = Watcher {
                 chain: chains[&target].rpc().clone(),
@@ -331,7 +336,7 @@ impl Node {
             tokio::spawn(watcher.follow(stop.clone()));
         }
         let attention = Arc::<Attention>::default();
-        let witness = Witness {
+        let reporter = Reporter {
             attention: attention.clone(),
             chain: chains[&target].clone(),
             heads: heads[&target].clone(),
@@ -343,7 +348,7 @@ impl Node {
             signer: keys.signer.clone(),
             account,
         };
-        tokio::spawn(witness.follow(stop.clone()));
+        tokio::spawn(reporter.follow(stop.clone()));
         let income = Income::default();
         status.income(income.clone());
         let reader = income::Reader {
@@ -407,7 +412,7 @@ impl Node {
             let Some(standby) = &self.standby else { return std::future::pending().await };
             tokio::select! {
                 ended = standby.fault() => Fault::Ended(ended),
-                () = standby.failed().cancelled_owned() => Fault::Disk("the ledger of what was submitted standing by"),
+                () = standby.failed().cancelled_owned() => Fault::Disk("the standby's ledger"),
             }
         };
         let executor = async {
@@ -424,13 +429,13 @@ impl Node {
         }
     }
 
-    /// Whether another process runs with this operator's keys. Whoever ends one of them wants the other to stay active.
+    /// Whether another process runs with this operator's keys. Stopping one of them must not deactivate the other.
     #[must_use]
     pub fn has_twin(&self) -> bool {
         self.readiness.fails("alone")
     }
 
-    /// Tells OBLS that the operator leaves, if it does so itself: for a permanent stop.
+    /// Deactivates the operator at OBLS on a permanent stop, if activation is automatic.
     pub fn presence(&mut self) -> Option<Presence> {
         self.presence.take()
     }
@@ -468,14 +473,14 @@ fn stand_by(means: standby::Deps<'_>) -> (Option<Standby>, standby::Ends) {
     match Standby::start(means) {
         Ok((standby, ends)) => (Some(standby), ends),
         Err(error) => {
-            // Votes are more important.
+            // Not fatal: voting is more important.
             tracing::error!(%error, "cannot start the standby for the aggregator; continuing without it");
             (None, standby::Ends::none())
         }
     }
 }
 
-/// What certifying operator sets needs. L1 has endpoints of its own, or those of its table in `[chains]`.
+/// The dependencies for certifying operator sets. L1 has its own endpoints, or those of its table in `[chains]`.
 fn certify(
     config: StakeConfig,
     operator: &OperatorConfig,
@@ -499,7 +504,7 @@ fn journal(config: &OperatorConfig, keys: &Keys, clock: &SlotClock) -> anyhow::R
     Ok(Journal::open(&config.state_dir, &identity, &config.journal, clock.current().unwrap_or_default())?)
 }
 
-/// Opens the record of failed attempts. Without it, an operator follows the others, so neither a damaged file nor a
+/// Opens the record of failed attempts. Without it, an operator follows the majority, so neither a damaged file nor a
 /// full disk stops it.
 fn turns(config: &OperatorConfig, keys: &Keys) -> Turns {
     let network = format!("{}/eip155:{}", config.network.name, config.network.target_chain);
@@ -507,12 +512,12 @@ fn turns(config: &OperatorConfig, keys: &Keys) -> Turns {
     match Turns::open(&config.state_dir, &network, &key) {
         Ok(turns) => turns,
         Err(error @ StoreError::Damaged { .. }) => {
-            tracing::warn!(%error, "the record of failed attempts starts again: this operator follows the others for \
+            tracing::warn!(%error, "the record of failed attempts starts again: this operator follows the majority for \
                 some time");
             Turns::anew(&config.state_dir, &network, &key).unwrap_or_default()
         }
         Err(error) => {
-            tracing::error!(%error, "what came to nothing is not written down");
+            tracing::error!(%error, "cannot open the record of failed attempts; they are not persisted");
             Turns::default()
         }
     }
@@ -572,7 +577,7 @@ fn follow_peers(
                 if member || !why.is_empty() {
                     return format!("not connected to the aggregator{why}");
                 }
-                format!("{NOT_IN_THE_SET}: the others admit its members alone, and this operator watches until it is one. `ditto-operator doctor` tells what it lacks, or that it was convicted")
+                format!("{NOT_IN_THE_SET}: peers admit only its members, and this operator watches until it is one. `ditto-operator doctor` shows what is missing, or that it was convicted")
             }));
             tokio::select! {
                 () = stop.cancelled() => return,

@@ -55,8 +55,8 @@ pub(crate) struct Call<'a> {
     pub next: &'a str,
 }
 
-/// The chain's state before anything is sent.
-pub(crate) struct Place {
+/// A contract at one block, read before anything is sent.
+pub(crate) struct ContractView {
     rpc: Arc<Rpc>,
     /// The contract that is called.
     pub obls: Address,
@@ -75,8 +75,8 @@ struct Block {
     base_fee_per_gas: U256,
 }
 
-impl Place {
-    pub async fn look(config: &OperatorConfig) -> anyhow::Result<Self> {
+impl ContractView {
+    pub async fn connect(config: &OperatorConfig) -> anyhow::Result<Self> {
         let target = config.network.target_chain;
         let obls = config.contracts().context("the target chain names no contracts")?.obls;
         let chain = config.chains.get(&target).context("the target chain has no table")?;
@@ -126,14 +126,14 @@ impl Place {
     /// A controller's registration at OBLS; `None` when it is not registered.
     pub async fn operator(&self, controller: Address) -> anyhow::Result<Option<OBLS::operatorOfReturn>> {
         let found = self.rpc.call(self.obls, &OBLS::operatorOfCall { controller }, self.block.hash).await;
-        let found = found.context("OBLS does not say who is registered")?;
+        let found = found.context("cannot read the registration from OBLS")?;
         Ok((!found.member.key.is_empty()).then_some(found))
     }
 
     /// The controller of this delegated signer; zero if there is none.
     pub async fn controller_of(&self, signer: Address) -> anyhow::Result<Address> {
         let found = self.rpc.call(self.obls, &OBLS::controllerOfCall { signer }, self.block.hash).await;
-        found.context("OBLS does not say whose signer this is")
+        found.context("cannot read the signer's controller from OBLS")
     }
 }
 
@@ -148,8 +148,13 @@ pub(crate) fn already(flags: &SendFlags, told: &str, as_json: &Value) -> anyhow:
 }
 
 /// Shows the transaction, and sends it if requested.
-pub(crate) async fn carry_out(flags: &SendFlags, place: &Place, caller: &Caller, call: Call<'_>) -> anyhow::Result<()> {
-    let Place { rpc, obls, name: contract, block } = place;
+pub(crate) async fn carry_out(
+    flags: &SendFlags,
+    place: &ContractView,
+    caller: &Caller,
+    call: Call<'_>,
+) -> anyhow::Result<()> {
+    let ContractView { rpc, obls, name: contract, block } = place;
     let Call { what, name, data, next } = call;
     let intent = Intent { what: what.to_owned(), to: *obls, value: U256::ZERO, data: data.into() };
     let asked = json!([{ "from": caller.address, "to": intent.to, "data": intent.data }]);
@@ -215,7 +220,7 @@ pub(crate) async fn carry_out(flags: &SendFlags, place: &Place, caller: &Caller,
 /// Why the chain would refuse it, with the contract's own reason if it has one.
 fn refused(error: RpcError, contract: &str) -> anyhow::Error {
     let RpcError::Reverted(data) = &error else {
-        return anyhow::Error::new(error).context("the node tells no gas for it");
+        return anyhow::Error::new(error).context("the node returns no gas estimate");
     };
     if let Ok(why) = DittoEntryPointErrors::abi_decode(data) {
         return anyhow::anyhow!("{contract} would refuse it: {why:?}");
@@ -242,7 +247,7 @@ fn refused(error: RpcError, contract: &str) -> anyhow::Error {
 
 fn confirmed(json: bool) -> anyhow::Result<bool> {
     if json || !std::io::stdin().is_terminal() {
-        bail!("say `--yes` to send: nobody can be asked here");
+        bail!("pass `--yes` to send: cannot ask for confirmation here");
     }
     std::print!("Send? [y/N] ");
     std::io::stdout().flush()?;

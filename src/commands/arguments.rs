@@ -1,4 +1,4 @@
-//! Parses the command line: configuration options may stand anywhere, and mistakes get a hint.
+//! Parses the command line: configuration options may appear anywhere, and mistakes get a hint.
 
 use std::ffi::OsString;
 
@@ -7,9 +7,9 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use ditto_core::console;
 
 /// The options of [`super::source::Source`], which all take a value.
-const NAMES_CONFIGURATION: [&str; 6] = ["--config", "--set", "--preset", "--node-url", "--contract-addr", "-c"];
+const CONFIG_OPTIONS: [&str; 6] = ["--config", "--set", "--preset", "--node-url", "--contract-addr", "-c"];
 /// Commands whose subcommands take these options. All other commands take them themselves.
-const TAKEN_BELOW: [&str; 2] = ["config", "workflow"];
+const OPTIONS_ON_SUBCOMMANDS: [&str; 2] = ["config", "workflow"];
 
 /// Parses the process's command line. On a mistake, prints a message and exits.
 #[must_use]
@@ -68,7 +68,7 @@ fn hint(error: &clap::Error, of_workflow: bool) -> Option<String> {
     }
 }
 
-/// The command of `workflow` that is meant by a word.
+/// A hint at the `workflow` subcommand that the user probably means.
 fn for_authors(word: &str) -> Option<&'static str> {
     Some(match word {
         "stop" | "end" | "delete" | "remove" | "disable" | "kill" => {
@@ -87,7 +87,7 @@ fn for_authors(word: &str) -> Option<&'static str> {
     })
 }
 
-/// Moves configuration options to the command that takes them, wherever they stand.
+/// Moves configuration options to the command that takes them, wherever they appear.
 fn gathered(given: Vec<OsString>) -> Vec<OsString> {
     let mut given = given.into_iter();
     let mut others: Vec<OsString> = given.next().into_iter().collect();
@@ -98,7 +98,7 @@ fn gathered(given: Vec<OsString>) -> Vec<OsString> {
             others.push(word);
             break;
         }
-        if NAMES_CONFIGURATION.contains(&&*text) {
+        if CONFIG_OPTIONS.contains(&&*text) {
             named.push(word);
             named.extend(given.next());
         } else if is_with_value(&text) {
@@ -111,7 +111,9 @@ fn gathered(given: Vec<OsString>) -> Vec<OsString> {
     let words: Vec<usize> =
         others.iter().enumerate().skip(1).filter(|(_, word)| !is_flag(word)).map(|(at, _)| at).take(2).collect();
     let command = match words.as_slice() {
-        [first, second] if TAKEN_BELOW.iter().any(|above| others.get(*first).is_some_and(|word| word == above)) => {
+        [first, second]
+            if OPTIONS_ON_SUBCOMMANDS.iter().any(|above| others.get(*first).is_some_and(|word| word == above)) =>
+        {
             *second
         }
         [first, ..] => *first,
@@ -127,7 +129,7 @@ fn is_flag(word: &OsString) -> bool {
 
 /// Whether the text is `--config=FILE` or `-cFILE`.
 fn is_with_value(text: &str) -> bool {
-    let long = text.split_once('=').is_some_and(|(name, _)| NAMES_CONFIGURATION.contains(&name));
+    let long = text.split_once('=').is_some_and(|(name, _)| CONFIG_OPTIONS.contains(&name));
     long || (text.starts_with("-c") && text.len() > 2)
 }
 
@@ -136,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_names_the_configuration_may_stand_anywhere() {
+    fn configuration_options_may_appear_anywhere() {
         let gathered = |line: &str| {
             let words = line.split(' ').map(OsString::from).collect();
             let words: Vec<_> = gathered(words).into_iter().map(|word| word.to_string_lossy().into_owned()).collect();

@@ -1,4 +1,4 @@
-//! `ditto-operator challenge`: the faults of others that this node has seen, and the transaction that proves one.
+//! `ditto-operator challenge`: lists other operators' faults that this node has seen, and proves one on chain.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use crate::config::OperatorConfig;
 use crate::duties::challenges::{Answer, Challenger, files};
 use crate::keyring::Keys;
-use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{BOLD, DIM};
 
 /// Which fault, and whether to send.
@@ -30,20 +30,20 @@ pub struct ChallengeOptions {
     sending: SendFlags,
 }
 
-/// The contract at the latest block, and what this command needs to ask it.
-struct Court {
+/// The `ChallengeManager` at the latest block, with the clients to call it.
+struct ChallengeClient {
     challenger: Challenger,
-    place: Place,
+    place: ContractView,
 }
 
-/// Lists what this node has seen, or proves it.
+/// Lists the recorded faults, or proves one.
 ///
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
 pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Result<()> {
     let known = files(&config.state_dir);
     block_on(async {
-        let court = Court::find(config).await?;
+        let court = ChallengeClient::find(config).await?;
         match &options.file {
             Some(file) => {
                 // The list names files without their directories.
@@ -59,16 +59,16 @@ pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Resul
     })
 }
 
-impl Court {
+impl ChallengeClient {
     async fn find(config: &OperatorConfig) -> anyhow::Result<Self> {
         let target = config.network.target_chain;
         let contracts = config.contracts().context("the target chain names no contracts")?;
         let rpc = Arc::new(Rpc::new(target, config.chains.get(&target).context("the target chain has no table")?)?);
         rpc.check_chain_ids().await?;
-        let now = Place::now(rpc.clone(), contracts.obls).await?;
+        let now = ContractView::now(rpc.clone(), contracts.obls).await?;
         let found = Challenger::find(rpc.clone(), contracts, now.block()).await?;
         let challenger = found.context("this network convicts nobody: its power source names no ChallengeManager")?;
-        let place = Place::of(rpc, challenger.manager, "ChallengeManager").await?;
+        let place = ContractView::of(rpc, challenger.manager, "ChallengeManager").await?;
         Ok(Self { challenger, place })
     }
 
@@ -88,7 +88,7 @@ impl Court {
         Ok(None)
     }
 
-    /// What a challenger gets for the next conviction.
+    /// The challenger's bounty for the next conviction.
     async fn bounty(&self) -> anyhow::Result<U256> {
         let (bounty, free) = (self.place.ask(&bountyCall {}).await?, self.place.ask(&freeCall {}).await?);
         Ok(free.min(U256::from(bounty)))
@@ -125,7 +125,7 @@ impl Court {
         }
         if records.is_empty() {
             println!(
-                "{} has no evidence against an operator. Whether this one was convicted, `ditto-operator doctor` tells",
+                "{} has no evidence against an operator. `ditto-operator doctor` shows whether this one was convicted",
                 state_dir.display()
             );
             return Ok(());
@@ -148,7 +148,7 @@ impl Court {
         Ok(())
     }
 
-    /// Shows or sends what is next for a record: the proof, or the payment for it.
+    /// Shows or sends a record's next transaction: the proof, or the bounty's payment.
     async fn prove(&self, file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
         let record = evidence::read(file);
         let answer = self.ask(&record).await?;

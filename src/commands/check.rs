@@ -9,7 +9,7 @@ use ditto_core::doctor::network::{ask, id};
 use ditto_core::exposed::without_keys;
 use ditto_core::telemetry::log;
 
-use super::executor::{NotConnected, Place};
+use super::executor::{ExecutorTarget, NotConnected};
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
 
@@ -17,7 +17,7 @@ use crate::keyring::Keys;
 /// problems, and then returns `false`.
 ///
 /// # Errors
-/// What prevents an operator from starting.
+/// When a problem prevents the operator from starting.
 pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool> {
     let mut wrong: Vec<String> = loaded.doubts.iter().map(ToString::to_string).collect();
     let config = &loaded.value;
@@ -44,7 +44,7 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
                 }
             }
         }
-        if let Some(place) = Place::of(config) {
+        if let Some(place) = ExecutorTarget::of(config) {
             let rpc = Arc::new(Rpc::new(place.chain, &place.endpoints)?);
             if let Err(NotConnected::Elsewhere(why)) = runtime.block_on(place.connect(rpc, keys.signer.address())) {
                 wrong.push(format!(

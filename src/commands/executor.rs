@@ -26,31 +26,35 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use crate::config::{KeysConfig, OperatorConfig};
 use crate::observe::checks::neighbour::{self, Neighbour};
 
+// Released names.
+#[doc(hidden)]
+pub use self::ExecutorTarget as Place;
+
 /// Longest wait of a command for the chain's head.
-const PATIENCE: Duration = Duration::from_secs(10);
-/// Pause between two looks at the chain's head.
-const LOOK: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// Interval between two checks of the chain's head.
+const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Why there is no connection to an entry point.
 #[derive(Debug, thiserror::Error)]
 pub enum NotConnected {
-    /// The address has none.
+    /// The address is not a `DittoEntryPoint`.
     #[error("{0}")]
     Elsewhere(Hindrance),
     #[error(transparent)]
     Node(RpcError),
 }
 
-/// Where an executor works.
+/// The chain and the entry point at which an executor works.
 #[derive(Clone, Debug)]
-pub struct Place {
+pub struct ExecutorTarget {
     pub endpoints: ChainConfig,
     pub chain: u64,
     pub entry_point: Address,
 }
 
-impl Place {
-    /// Where an operator of the consensus network runs vaults' workflows, too; `None` if it does not.
+impl ExecutorTarget {
+    /// The entry point at which a consensus operator also runs vaults' workflows; `None` if it runs none.
     #[must_use]
     pub fn of(config: &OperatorConfig) -> Option<Self> {
         let chain = config.network.target_chain;
@@ -89,18 +93,18 @@ impl Place {
 /// Waits for the chain's latest block.
 ///
 /// # Errors
-/// When none comes.
+/// When no block arrives in time.
 pub async fn first_head(heads: &mut Heads) -> anyhow::Result<Head> {
     let first = async { while heads.latest().is_none() && heads.changed().await {} };
-    tokio::time::timeout(PATIENCE, first).await.context("the node tells no block")?;
-    heads.latest().context("the node tells no block")
+    tokio::time::timeout(TIMEOUT, first).await.context("the node reports no block")?;
+    heads.latest().context("the node reports no block")
 }
 
 /// The parts of the configuration that an executor has. Other keys belong to the consensus, and are ignored.
 #[derive(Default, Deserialize, Serialize)]
 #[serde(default)]
 pub struct Settings {
-    /// Directory for what was due while others were on duty, and for what it has earned. Without it, neither is kept.
+    /// Directory for the records of other executors' turns and of this one's earnings. Without it, neither is stored.
     pub state_dir: Option<PathBuf>,
     pub keys: KeysConfig,
     pub telemetry: TelemetryConfig,
@@ -118,7 +122,7 @@ pub fn settings(overrides: &[(String, String)]) -> anyhow::Result<Settings> {
     Ok(layers.load_node::<Settings>()?.into_value())
 }
 
-/// The place of the delegated signer's key, as flags and variables name it.
+/// The source of the delegated signer's key, from flags and variables.
 ///
 /// # Errors
 /// Names the variable or flag that is wrong.
@@ -136,11 +140,11 @@ pub fn signer(keys: &KeysConfig) -> anyhow::Result<PrivateKeySigner> {
         .map_err(|_| anyhow::anyhow!("`keys.signer`: not a secp256k1 key: zero, or not below the curve's order"))
 }
 
-/// Runs until SIGTERM or SIGINT, and then leaves the executors, unless told otherwise.
+/// Runs until SIGTERM or SIGINT, and then deactivates the executor if `auto_deactivate` is set.
 ///
 /// # Errors
 /// When it cannot start or continue.
-pub fn run(place: &Place, overrides: &[(String, String)], auto_deactivate: bool) -> anyhow::Result<()> {
+pub fn run(place: &ExecutorTarget, overrides: &[(String, String)], auto_deactivate: bool) -> anyhow::Result<()> {
     let settings = settings(overrides)?;
     log::install(&settings.telemetry.log)?;
     let signer = signer(&settings.keys)?;
@@ -166,7 +170,7 @@ pub fn run(place: &Place, overrides: &[(String, String)], auto_deactivate: bool)
         let mut interrupt = signal(SignalKind::interrupt())?;
         let alone = readiness.check("alone");
         let neighbour = neighbour::watch_for(signer.to_bytes().as_slice(), stop.clone()).await;
-        tokio::spawn(tell_twin(neighbour, alone.clone(), stop.clone()));
+        tokio::spawn(report_doppelganger(neighbour, alone.clone(), stop.clone()));
         let directory = settings.state_dir.map(|directory| directory.join("executor"));
         let checks = (readiness.check("executor"), alone);
         let (endpoints, entry_point) = (&place.endpoints, place.entry_point);
@@ -179,7 +183,7 @@ pub fn run(place: &Place, overrides: &[(String, String)], auto_deactivate: bool)
             while !stopping.is_cancelled() {
                 chain.set(heads.stalled(SystemClock.now_ms()));
                 // The first block makes it ready at once.
-                if let Ok(false) = tokio::time::timeout(LOOK, heads.changed()).await {
+                if let Ok(false) = tokio::time::timeout(CHECK_INTERVAL, heads.changed()).await {
                     return;
                 }
             }
@@ -224,7 +228,7 @@ fn status(known: Status, executor: &Executor, readiness: &Readiness, began: Inst
 }
 
 /// Reports another process of this machine with the same signer, until `stop`.
-async fn tell_twin(mut neighbour: watch::Receiver<Neighbour>, alone: Check, stop: CancellationToken) {
+async fn report_doppelganger(mut neighbour: watch::Receiver<Neighbour>, alone: Check, stop: CancellationToken) {
     loop {
         alone.set(match *neighbour.borrow_and_update() {
             Neighbour::Process(process) => Some(format!(

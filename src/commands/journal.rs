@@ -1,4 +1,4 @@
-//! `ditto-operator journal …`: an operator's decisions about the journal. The operator itself must not be running.
+//! `ditto-operator journal …`: creates, checks and moves the signing journal. The operator must not be running.
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -75,7 +75,7 @@ fn now(config: &OperatorConfig) -> Slot {
 /// exported again, so it is never lost in between.
 fn export(exporting: &Exporting, to: Option<&Path>, retire: bool) -> anyhow::Result<()> {
     let content = &exporting.content;
-    let text = serde_json::to_string_pretty(content).context("the journal does not write as JSON")? + "\n";
+    let text = serde_json::to_string_pretty(content).context("cannot serialise the journal as JSON")? + "\n";
     if let Some(to) = to {
         // The file gets its name only when the journal no longer signs.
         write_new_when(to, text.as_bytes(), || {
@@ -101,7 +101,7 @@ fn export(exporting: &Exporting, to: Option<&Path>, retire: bool) -> anyhow::Res
     })
 }
 
-/// Waits until a file is on disk. Others, such as a pipe, cannot be synced.
+/// Syncs standard output if it is a file. Other outputs, such as pipes, cannot be synced.
 fn synced(out: &std::io::StdoutLock<'_>) -> std::io::Result<()> {
     match rustix::fs::fsync(out) {
         Err(rustix::io::Errno::INVAL | rustix::io::Errno::NOTSUP | rustix::io::Errno::ROFS) | Ok(()) => Ok(()),
@@ -112,7 +112,7 @@ fn synced(out: &std::io::StdoutLock<'_>) -> std::io::Result<()> {
 /// Runs the command.
 ///
 /// # Errors
-/// What prevents it, with the fix.
+/// Names the problem and the fix.
 pub fn act(config: &OperatorConfig, what: &JournalCommand) -> anyhow::Result<()> {
     let identity = identity(config)?;
     let directory = &config.state_dir;
@@ -134,7 +134,7 @@ pub fn act(config: &OperatorConfig, what: &JournalCommand) -> anyhow::Result<()>
         }
         JournalCommand::Check => {
             // With the clock alone, without an endpoint.
-            Journal::open(directory, &identity, &config.journal, now)?.told(now, now)?;
+            Journal::open(directory, &identity, &config.journal, now)?.update_time(now, now)?;
             println!("{} is good", shown(&path));
         }
         JournalCommand::Export { to, retire } => {
@@ -161,7 +161,7 @@ pub fn act(config: &OperatorConfig, what: &JournalCommand) -> anyhow::Result<()>
             );
             if imported.sealed > 0 {
                 println!(
-                    "{} occurrences were approved differently in the two journals: nothing more is said of them",
+                    "{} occurrences were approved differently in the two journals: no further verdict on them is signed",
                     imported.sealed
                 );
             }

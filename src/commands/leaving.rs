@@ -1,4 +1,4 @@
-//! Until when an operator is counted that leaves: for `doctor`, `status` and `deregister`.
+//! Determines until when a leaving operator's votes count: for `doctor`, `status` and `deregister`.
 //!
 //! Sets are frozen. Its votes count until a set without it takes over, and are accepted for the grace time after that.
 
@@ -17,24 +17,28 @@ use tokio_util::sync::CancellationToken;
 use super::executor::first_head;
 use crate::config::OperatorConfig;
 
+// Released names.
+#[doc(hidden)]
+pub use self::OblsView as Place;
+
 /// OBLS at a block.
-pub struct Place<'a> {
+pub struct OblsView<'a> {
     pub rpc: &'a Rpc,
     pub obls: Address,
     pub sets: &'a SetReader,
     pub head: &'a Head,
 }
 
-/// How far it has left.
+/// The progress of an operator's exit.
 #[derive(Clone, Debug)]
 pub enum Leaving {
     /// There is no set without it yet.
     Counted,
     /// A set without it exists, and is not in force yet.
     Replaced { set: u32, next: u32, from: TakesOver, until: String },
-    /// The set in force lacks it, and the one before is still accepted.
+    /// It is not in the set in force, and the previous set is still accepted.
     Accepted { set: u32, current: u32, until: String },
-    /// No set that is accepted has it.
+    /// It is in no accepted set.
     Over { current: u32 },
 }
 
@@ -69,7 +73,7 @@ impl std::fmt::Display for Leaving {
     }
 }
 
-/// What an operator still is that has ended its registration.
+/// The remaining membership of a deregistered operator.
 #[derive(Clone, Debug)]
 pub struct Former {
     pub controller: Address,
@@ -79,7 +83,7 @@ pub struct Former {
 }
 
 impl Former {
-    /// Looks for an operator that OBLS does not have any more in the sets of the latest block. `None`: they do not have it, either.
+    /// Searches the sets at the latest block for an operator that OBLS no longer has. `None`: it is in no set either.
     ///
     /// # Errors
     /// When the node does not answer.
@@ -93,7 +97,7 @@ impl Former {
         let mut heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop);
         let head = first_head(&mut heads).await?;
         let sets = SetReader::new(rpc.clone(), obls, config.network.settling());
-        let place = Place { rpc: &rpc, obls, sets: &sets, head: &head };
+        let place = OblsView { rpc: &rpc, obls, sets: &sets, head: &head };
         let set = match sets.current(&head).await {
             Ok(set) => set,
             Err(SetError::Rpc(error)) => return Err(error.into()),
@@ -114,7 +118,7 @@ impl Former {
     }
 }
 
-impl Place<'_> {
+impl OblsView<'_> {
     /// Whether the newest set is not in force yet, and does not contain this key of a member of set `current`.
     ///
     /// # Errors
@@ -135,7 +139,7 @@ impl Place<'_> {
         Ok(Some(Leaving::Replaced { set: current, next: newest, from, until }))
     }
 
-    /// The controller of the operator that the set before the one in force had, and how far it has left.
+    /// The controller and exit progress of an operator that was in the previous set.
     pub async fn left(&self, is_own: impl Fn(&Member) -> bool, current: u32) -> Option<(Address, Leaving)> {
         let before = current.checked_sub(1).filter(|id| *id > 0)?;
         let set = self.sets.set(before, self.head.hash).await.ok()?;
@@ -156,7 +160,7 @@ impl Place<'_> {
     }
 }
 
-/// A time on the chain, for people.
+/// Formats a chain timestamp for display.
 #[must_use]
 pub fn clock(seconds: u64) -> String {
     let at = i64::try_from(seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
@@ -168,7 +172,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_is_told_for_people() {
+    fn timestamps_are_formatted_for_display() {
         assert_eq!(clock(1_700_000_000), "2023-11-14 22:13 UTC");
     }
 }

@@ -1,4 +1,4 @@
-//! `ditto-operator rewards`: what an operator has earned, and the transaction that pays it.
+//! `ditto-operator rewards`: shows an operator's earnings, and claims them.
 
 use std::sync::Arc;
 
@@ -19,13 +19,13 @@ use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
-use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{BOLD, DIM};
 
-/// Whose earnings, and what to do with them.
+/// Options of `rewards`.
 #[derive(Args)]
 pub struct RewardsOptions {
-    /// Whose earnings: an operator's controller, or an aggregator. Default: the controller of the configured signer.
+    /// The account: an operator's controller, or an aggregator. Default: the controller of the configured signer.
     #[arg(long, global = true, value_name = "ADDRESS")]
     account: Option<Address>,
     /// The contract that pays operators. Default: the one that the network names.
@@ -40,14 +40,14 @@ pub struct RewardsOptions {
 
 #[derive(Subcommand)]
 enum RewardsCommand {
-    /// Have everything paid that was not paid yet, to the account that earned it. Prints the transaction; `--send`
+    /// Claim all unpaid earnings for the account that earned them. Prints the transaction; `--send`
     /// submits it with the delegated signer's key
     Claim(SendFlags),
 }
 
 /// An account's earnings at one block.
 struct Account {
-    place: Place,
+    place: ContractView,
     earned: Earned,
     standing: Standing,
     epochs: Epochs,
@@ -69,7 +69,7 @@ pub fn act(options: &RewardsOptions, config: &OperatorConfig) -> anyhow::Result<
     })
 }
 
-/// What an account has earned, and what of it can be claimed: in wei.
+/// An account's total and claimable earnings, in wei.
 ///
 /// # Errors
 /// When the network pays nobody, or the node does not answer.
@@ -85,7 +85,7 @@ impl Account {
         let contracts = config.contracts().context("the target chain names no contracts")?;
         let rpc = Arc::new(Rpc::new(target, config.chains.get(&target).context("the target chain has no table")?)?);
         rpc.check_chain_ids().await?;
-        let now = Place::now(rpc.clone(), contracts.obls).await?;
+        let now = ContractView::now(rpc.clone(), contracts.obls).await?;
         let rewards = match options.rewards {
             Some(rewards) => rewards,
             None => named(&now, &rpc).await?,
@@ -93,17 +93,17 @@ impl Account {
         let address = match options.account {
             Some(account) => account,
             None => {
-                let signer = Keys::signer(config).context("whose earnings? Say `--account ADDRESS`")?.address();
+                let signer = Keys::signer(config).context("no account is known: pass `--account ADDRESS`")?.address();
                 let controller = now.controller_of(signer).await?;
                 if controller.is_zero() {
-                    bail!("{signer} is no operator's delegated signer: say whose earnings with `--account ADDRESS`");
+                    bail!("{signer} is no operator's delegated signer: name the account with `--account ADDRESS`");
                 }
                 controller
             }
         };
         let books = books(config, &contracts, rpc.clone(), rewards);
         let (standing, epochs) = (books.standing().await?, books.epochs().await?);
-        let place = Place::of(rpc, rewards, "Rewards").await?;
+        let place = ContractView::of(rpc, rewards, "Rewards").await?;
         let settled = place.ask(&settledOfCall { account: address }).await?;
         Ok(Self { place, earned: standing.sums.of(address), standing, epochs, settled })
     }
@@ -183,12 +183,12 @@ impl Account {
 }
 
 /// The contract that the network's `InternalTaskHandler` names.
-async fn named(obls: &Place, rpc: &Arc<Rpc>) -> anyhow::Result<Address> {
-    let handler = Place::of(rpc.clone(), obls.ask(&powerSourceCall {}).await?, "the power source").await?;
-    // A key of governance has no such function.
+async fn named(obls: &ContractView, rpc: &Arc<Rpc>) -> anyhow::Result<Address> {
+    let handler = ContractView::of(rpc.clone(), obls.ask(&powerSourceCall {}).await?, "the power source").await?;
+    // The power source may be governance's key, which has no such function.
     let rewards = handler.ask(&rewardsCall {}).await.unwrap_or_default();
     if rewards.is_zero() {
-        bail!("this network does not say where it pays operators; if you know the contract, say `--rewards ADDRESS`");
+        bail!("this network does not say where it pays operators; if you know the contract, pass `--rewards ADDRESS`");
     }
     Ok(rewards)
 }

@@ -21,7 +21,7 @@ pub struct RunOptions {
     /// else.
     #[arg(long)]
     pub new_journal: bool,
-    /// With a DittoEntryPoint: leave its executors at a graceful stop, so that nobody waits for this one.
+    /// With a DittoEntryPoint: deactivate the executor at a graceful stop, so that it gets no more turns.
     #[arg(long, value_name = "BOOL", default_value_t = true, action = clap::ArgAction::Set)]
     pub auto_deactivate: bool,
 }

@@ -16,7 +16,7 @@ use ditto_executor::service::entry_point_at;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::executor::{self, Place};
+use super::executor::{self, ExecutorTarget};
 use crate::config::{KeysConfig, OperatorConfig};
 
 /// The default configuration file.
@@ -95,36 +95,36 @@ impl Source {
     ///
     /// # Errors
     /// When the operating system refuses a runtime.
-    pub fn entry_point(&self) -> anyhow::Result<Option<Place>> {
+    pub fn entry_point(&self) -> anyhow::Result<Option<ExecutorTarget>> {
         let (Some(node), Some(entry_point)) = (&self.node_url, self.contract_addr) else { return Ok(None) };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        // If the node does not answer, reading the configuration says so.
+        // If the node does not answer, loading the configuration reports the error.
         let chain = runtime.block_on(entry_point_at(node, entry_point)).ok().flatten();
         let endpoints = ChainConfig::new(vec![node.clone()]);
-        Ok(chain.map(|chain| Place { endpoints, chain, entry_point }))
+        Ok(chain.map(|chain| ExecutorTarget { endpoints, chain, entry_point }))
     }
 
-    /// The `DittoEntryPoint` that flags or the configuration name, and the place of its signer's key. `None` for those who
-    /// use none.
+    /// The `DittoEntryPoint` that flags or the configuration name, and the source of its signer's key. `None` if no
+    /// entry point is configured.
     ///
     /// # Errors
     /// When the given configuration cannot be read.
-    pub fn executor(&self) -> anyhow::Result<Option<(Place, KeysConfig)>> {
+    pub fn executor(&self) -> anyhow::Result<Option<(ExecutorTarget, KeysConfig)>> {
         if let Some(place) = self.entry_point()? {
             return Ok(Some((place, executor::keys(&self.overrides)?)));
         }
         let config = self.load()?;
-        Ok(Place::of(&config).map(|place| (place, config.keys)))
+        Ok(ExecutorTarget::of(&config).map(|place| (place, config.keys)))
     }
 
-    /// Where the operator answers questions about itself. No other key needs to be right for that.
+    /// The operator's telemetry address. The other configuration keys need not be valid.
     ///
     /// # Errors
-    /// When the configuration cannot be read, or has another value there.
+    /// When the configuration cannot be read, or this value is invalid.
     pub fn listens(&self) -> anyhow::Result<SocketAddr> {
         let mut layers = Layers::new();
         let usual = Path::new(FILE);
-        // Who needs no file has none.
+        // The configuration file is optional here.
         let is_there = || self.contract_addr.is_none() && usual.try_exists().unwrap_or(true);
         if let Some(file) = self.config.as_deref().or_else(|| is_there().then_some(usual)) {
             layers.file(file)?;

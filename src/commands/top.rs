@@ -26,8 +26,8 @@ pub struct TopFlags {
     pub every: u64,
 }
 
-/// Shows the status until `q`, or once. `listens` reads the configured address. If it cannot, the default one is tried: the file may be
-/// the service's alone.
+/// Shows the status until `q`, or once. `listens` reads the configured address. If that fails, the default address is
+/// tried, because the file may be readable only by the service's user.
 ///
 /// # Errors
 /// When nothing answers.

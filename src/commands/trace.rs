@@ -1,4 +1,4 @@
-//! `ditto-operator trace`: prints an occurrence's history, and what the chain shows.
+//! `ditto-operator trace`: prints an occurrence's history and its result on the chain.
 
 use anyhow::Context;
 use clap::Args;
@@ -79,7 +79,7 @@ pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bo
                 println!("{:>11}  {}", "", unseen(&config.network, &lines, SystemClock.now_ms() / 1_000));
             }
         }
-        Err(error) => eprintln!("the chain could not be asked: {}", with_causes(&error)),
+        Err(error) => eprintln!("cannot read the chain: {}", with_causes(&error)),
     }
     Ok(true)
 }
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn what_may_still_come_is_not_told_as_lost() {
+    fn a_pending_operation_is_not_reported_as_lost() {
         let network: NetworkConfig = serde_json::from_value(serde_json::json!({
             "name": "x", "target_chain": 1, "genesis_seconds": 0, "slot_seconds": 2, "aggregator": alloy::primitives::Address::ZERO,
         }))
@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn what_strangers_wrote_steers_no_terminal() {
+    fn control_characters_in_untrusted_text_are_removed() {
         assert_eq!(plain(&"\u{1b}[2Jgone\nagain"), "\u{fffd}[2Jgone\u{fffd}again");
     }
 }

@@ -86,7 +86,7 @@ fn the_page_on_configuration_has_every_key_with_its_default() {
 }
 
 #[test]
-fn the_packages_examples_name_every_rule_and_are_whole_with_each_preset() {
+fn packaged_examples_name_every_rule_and_are_complete_with_each_preset() {
     let load = |text: &str, what: &str| {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), text).unwrap();
@@ -119,7 +119,7 @@ fn the_packages_examples_name_every_rule_and_are_whole_with_each_preset() {
 }
 
 #[test]
-fn the_presets_of_the_page_are_those_there_are() {
+fn the_page_lists_exactly_the_existing_presets() {
     let page = include_str!("../../docs/configuration.md");
     for Preset { name, chain, slot_seconds, pin_lag_seconds, poll_ms, set_settles_blocks, confirmations, .. } in PRESETS
     {

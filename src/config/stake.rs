@@ -17,7 +17,7 @@ pub struct StakeConfig {
     #[serde(default = "StakeConfig::ethereum")]
     pub chain: u64,
     /// L1's endpoints, in order of preference; by default those of the chain's own table. They are not in `[chains]`,
-    /// because every chain there is part of each slot's pins, and so of what operators vote on.
+    /// because every chain there is part of each slot's pins, on which operators vote.
     #[serde(default, deserialize_with = "ditto_chain::urls")]
     pub rpc: Vec<RpcUrl>,
     /// Length of a round. Equal on every node, or their messages differ.
@@ -27,11 +27,10 @@ pub struct StakeConfig {
     /// nodes keep states. Equal on every node.
     #[serde(default = "StakeConfig::default_lag")]
     pub lag_seconds: u64,
-    /// Delay between one sender and the next: longer than a transaction needs, because the second one is paid for
-    /// nothing.
+    /// Delay between consecutive senders. Longer than a transaction takes, because a duplicate wastes gas.
     #[serde(default = "StakeConfig::default_step")]
     pub step_seconds: u64,
-    /// Whether this operator proves others' faults on the target chain by itself. Its delegated signer pays the
+    /// Whether this operator automatically proves other operators' faults on chain. Its delegated signer pays the
     /// transaction, and gets the bounty.
     #[serde(default)]
     pub challenge: bool,
@@ -70,7 +69,7 @@ impl StakeConfig {
     /// Checks that involve several fields.
     ///
     /// # Errors
-    /// The key, and what is wrong with it.
+    /// Returns the key and its problem.
     pub fn check(&self, chains: &BTreeMap<u64, ChainConfig>) -> Result<(), (&'static str, String)> {
         if self.governance.is_zero() {
             return Err(("governance", "zero; your network's announcement has the address of `AvsGovernance`".into()));
@@ -99,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_work_is_named() {
+    fn invalid_values_are_named() {
         let known = BTreeMap::from([(5, ChainConfig::new(vec!["http://127.0.0.1:1".into()]))]);
         let wrong = |text: &str| config(text).check(&known).err().map(|(key, _)| key);
         assert_eq!(wrong("rpc = [\"http://127.0.0.1:2\"]"), None);

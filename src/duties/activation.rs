@@ -13,24 +13,24 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_settlement::tx::Account;
 use tokio::task::JoinHandle;
 
-use crate::transactions::Place;
+use crate::transactions::ContractView;
 use ditto_tx::sender::{Intent, Sender};
 
 /// Pause between two attempts: about one block of the slowest chain.
 const PAUSE: Duration = Duration::from_secs(12);
 /// How long a stopping operator tries to deactivate. A container gets ten seconds before it is killed.
-const FAREWELL: Duration = Duration::from_secs(8);
+const DEACTIVATION_TIMEOUT: Duration = Duration::from_secs(8);
 /// Pause between two of these attempts.
 const SHORT_PAUSE: Duration = Duration::from_millis(500);
 
 /// Activates and deactivates the operator at OBLS.
 pub struct Presence {
-    teller: Teller,
-    coming: JoinHandle<()>,
+    activator: Activator,
+    task: JoinHandle<()>,
 }
 
 #[derive(Clone)]
-struct Teller {
+struct Activator {
     rpc: Arc<Rpc>,
     obls: Address,
     signer: PrivateKeySigner,
@@ -43,32 +43,32 @@ impl Presence {
     /// only now. `account` is shared with the other senders of this process that use the signer.
     #[must_use]
     pub fn begin(rpc: Arc<Rpc>, obls: Address, signer: PrivateKeySigner, account: Option<Arc<Account>>) -> Self {
-        let teller = Teller { rpc, obls, signer, account };
-        let coming = tokio::spawn(teller.clone().come_at_last());
-        Self { teller, coming }
+        let activator = Activator { rpc, obls, signer, account };
+        let task = tokio::spawn(activator.clone().keep_active());
+        Self { activator, task }
     }
 
     /// Deactivates the operator, as far as possible in the remaining time. Does not wait for the transaction to be
     /// mined.
     pub async fn end(self) {
-        self.coming.abort();
+        self.task.abort();
         let leaving = async {
-            while let Err(error) = self.teller.leave().await {
+            while let Err(error) = self.activator.deactivate().await {
                 tracing::warn!("cannot deactivate this operator yet; retrying: {error:#}");
                 tokio::time::sleep(SHORT_PAUSE).await;
             }
         };
-        if tokio::time::timeout(FAREWELL, leaving).await.is_err() {
+        if tokio::time::timeout(DEACTIVATION_TIMEOUT, leaving).await.is_err() {
             tracing::error!("this operator was not deactivated in time: run `ditto-operator deactivate`");
         }
     }
 }
 
-impl Teller {
-    async fn come_at_last(self) {
+impl Activator {
+    async fn keep_active(self) {
         let mut said = String::new();
         loop {
-            let now = match self.come().await {
+            let now = match self.activate().await {
                 Ok(()) => {
                     "this operator is active: the next operator sets include it, if it has voting power".to_owned()
                 }
@@ -82,15 +82,15 @@ impl Teller {
         }
     }
 
-    async fn come(&self) -> anyhow::Result<()> {
-        let (active, sender) = self.look().await?.with_context(|| {
+    async fn activate(&self) -> anyhow::Result<()> {
+        let (active, sender) = self.read_status().await?.with_context(|| {
             let signer = self.signer.address();
             format!(
                 "{signer} is no operator's delegated signer: `ditto-operator register` or `set-signer` makes it one"
             )
         })?;
         if !active {
-            let (intent, gas) = self.word(&sender, true).await?;
+            let (intent, gas) = self.intent(&sender, true).await?;
             sender.send(&intent, gas).await?;
         }
         Ok(())
@@ -98,9 +98,9 @@ impl Teller {
 
     /// Sends the deactivation whatever OBLS says now: an earlier activation that is not mined yet would otherwise
     /// come later, and count.
-    async fn leave(&self) -> anyhow::Result<()> {
-        let Some((_, sender)) = self.look().await? else { return Ok(()) };
-        let (intent, gas) = self.word(&sender, false).await?;
+    async fn deactivate(&self) -> anyhow::Result<()> {
+        let Some((_, sender)) = self.read_status().await? else { return Ok(()) };
+        let (intent, gas) = self.intent(&sender, false).await?;
         let transaction = sender.submit(&intent, gas).await?.hash;
         tracing::info!(%transaction, "deactivated this operator: the next operator sets leave it out");
         Ok(())
@@ -108,8 +108,8 @@ impl Teller {
 
     /// Whether the operator is active, and a sender that can change it; `None` when the signer belongs to no
     /// operator.
-    async fn look(&self) -> anyhow::Result<Option<(bool, Sender)>> {
-        let place = Place::now(self.rpc.clone(), self.obls).await?;
+    async fn read_status(&self) -> anyhow::Result<Option<(bool, Sender)>> {
+        let place = ContractView::now(self.rpc.clone(), self.obls).await?;
         let controller = place.controller_of(self.signer.address()).await?;
         let Some(found) = place.operator(controller).await? else { return Ok(None) };
         let sender = place.sender(self.signer.clone()).await?.sharing(self.account.clone());
@@ -117,7 +117,7 @@ impl Teller {
     }
 
     /// The transaction that activates or deactivates, and its gas.
-    async fn word(&self, sender: &Sender, active: bool) -> anyhow::Result<(Intent, u64)> {
+    async fn intent(&self, sender: &Sender, active: bool) -> anyhow::Result<(Intent, u64)> {
         let what = if active { "activate this operator" } else { "deactivate this operator" };
         let data = OBLS::setActiveCall { active }.abi_encode().into();
         let intent = Intent { what: what.to_owned(), to: self.obls, value: U256::ZERO, data };

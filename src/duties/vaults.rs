@@ -13,8 +13,8 @@ use ditto_executor::service::{Executor, Shared, StartError};
 /// Pause between two attempts to reach the contract.
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// Starts the executor, if the configuration names an entry point. An endpoint that does not answer now is waited for: the
-/// same one answered a moment ago. Without a right address there is no executor, and the operator votes all the same.
+/// Starts the executor, if the configuration names an entry point. Waits for an unavailable endpoint, because it
+/// answered a moment ago. With a wrong address there is no executor, but the operator still votes.
 pub async fn start(config: &ExecutorConfig, shared: Shared) -> Option<Executor> {
     let entry_point = config.entry_point?;
     ditto_executor::metrics::describe();

@@ -1,7 +1,7 @@
 //! Notices an operator that disagrees with all others: with another rule, engine or endpoint it looks healthy, plans, runs and votes, but
 //! its votes are lost. It refuses the proposals of all other performers, or a quorum decides against each of its verdicts.
 //!
-//! Others may also be wrong. So one agreement is enough to start again, and proposals of a single performer show nothing.
+//! Other operators may also be wrong. So one agreement resets the count, and a single performer's proposals prove nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -15,20 +15,20 @@ use parking_lot::{Mutex, MutexGuard};
 use tokio_util::sync::CancellationToken;
 
 /// Pause between two checks.
-const LOOK: Duration = Duration::from_secs(1);
-/// Slots without any agreement that are no accident.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// Number of slots without any agreement that counts as a problem.
 const SLOTS: usize = 5;
-/// Performers that cannot all be wrong.
+/// Fewest refused performers that count as a problem.
 const PERFORMERS: usize = 2;
 /// Counts the verdicts that a quorum decided against.
 const OUTVOTED: &str = "ditto_operator_outvoted_total";
 
-/// What happened since this operator last agreed with others.
+/// The disagreements since this operator last agreed with others.
 #[derive(Debug, Default)]
-pub struct Agreement(Mutex<Apart>);
+pub struct Agreement(Mutex<Disagreements>);
 
 #[derive(Debug, Default)]
-struct Apart {
+struct Disagreements {
     proposals: Streak,
     performers: BTreeSet<Address>,
     verdicts: Streak,
@@ -91,7 +91,7 @@ impl Agreement {
         apart.verdicts.add(slot, own);
     }
 
-    /// What is wrong, if this operator disagrees with all others.
+    /// Describes the problem, if this operator disagrees with all others.
     #[must_use]
     pub fn lacking(&self) -> Option<String> {
         let apart = self.lock();
@@ -109,7 +109,7 @@ impl Agreement {
         ))
     }
 
-    fn lock(&self) -> MutexGuard<'_, Apart> {
+    fn lock(&self) -> MutexGuard<'_, Disagreements> {
         self.0.lock()
     }
 }
@@ -151,7 +151,7 @@ pub async fn watch(agreement: Arc<Agreement>, check: Check, stop: CancellationTo
         check.set(agreement.lacking());
         tokio::select! {
             () = stop.cancelled() => return,
-            () = tokio::time::sleep(LOOK) => {}
+            () = tokio::time::sleep(CHECK_INTERVAL) => {}
         }
     }
 }
@@ -163,7 +163,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_refuses_everybody_is_told_what_to_compare_and_who_refuses_one_is_not() {
+    fn refusing_all_performers_is_reported_and_refusing_one_is_not() {
         let agreement = Agreement::default();
         let one = Address::repeat_byte(1);
         for slot in 0..100 {
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn verdicts_that_no_quorum_shares_are_counted_and_told_until_one_is_shared() {
+    fn outvoted_verdicts_are_counted_and_reported_until_a_quorum_agrees() {
         let outvoted = || measured("ditto_operator_outvoted_total", &[("verdict", "reject")]);
         let before = outvoted();
         let agreement = Agreement::default();

@@ -1,4 +1,4 @@
-//! What this operator earns, in a network that pays operators: for `/status`, metrics and alerts.
+//! This operator's earnings, in a network that pays operators: for `/status`, metrics and alerts.
 //!
 //! The operators certify everybody's earnings once per epoch, and the contract `Rewards` shows them. So this needs no part in
 //! certifying, and no knowledge of an epoch's certificates.
@@ -20,8 +20,8 @@ use tokio_util::sync::CancellationToken;
 
 use crate::duties::attention::Attention;
 
-/// Pause between two looks. Epochs last hours.
-const LOOK: Duration = Duration::from_secs(20);
+/// Interval between two reads. Epochs last hours.
+const CHECK_INTERVAL: Duration = Duration::from_secs(20);
 
 const EARNED: &str = "ditto_operator_earned_wei";
 const CLAIMABLE: &str = "ditto_operator_claimable_wei";
@@ -49,15 +49,15 @@ pub(crate) fn describe() {
     );
 }
 
-/// What was read last. Clones share it.
+/// The last income that was read. Clones share it.
 #[derive(Clone, Debug, Default)]
 pub struct Income(Arc<Mutex<Option<IncomeStatus>>>);
 
-/// Whose income to read, and where.
+/// The account and the contracts from which the income is read.
 pub struct Reader {
     /// Knows the contract that pays.
     pub attention: Arc<Attention>,
-    /// Reads that contract; its address in here does not count.
+    /// Reads that contract; the address stored in it is ignored.
     pub books: Books,
     pub heads: Heads,
     pub sets: AcceptedSets,
@@ -65,7 +65,7 @@ pub struct Reader {
     pub key: PublicKey,
 }
 
-/// What changes only with an epoch.
+/// The values that change only with an epoch.
 #[derive(Debug, Default)]
 struct Certified {
     rewards: Address,
@@ -75,13 +75,13 @@ struct Certified {
 }
 
 impl Income {
-    /// The state for `/status`; `None` in a network that pays nobody, and for who is in no operator set.
+    /// The state for `/status`; `None` if the network pays no operators, or this one is in no operator set.
     #[must_use]
     pub fn show(&self) -> Option<IncomeStatus> {
         self.lock().clone()
     }
 
-    /// Reads it again and again, until `stop`.
+    /// Reads the income periodically, until `stop`.
     pub async fn follow(self, reader: Reader, stop: CancellationToken) {
         let mut certified = Certified::default();
         loop {
@@ -92,7 +92,7 @@ impl Income {
             }
             tokio::select! {
                 () = stop.cancelled() => return,
-                () = tokio::time::sleep(LOOK) => {}
+                () = tokio::time::sleep(CHECK_INTERVAL) => {}
             }
         }
     }
@@ -125,7 +125,7 @@ impl Reader {
         let settled = rpc.call(rewards, &settledOfCall { account }, head.hash).await?;
         let free = rpc.call(rewards, &freeCall {}, head.hash).await?;
         let over = epochs.at(head.timestamp).saturating_sub(1);
-        Ok(Some(certified.told(account, settled, free, over)))
+        Ok(Some(certified.status(account, settled, free, over)))
     }
 }
 
@@ -133,7 +133,7 @@ impl Certified {
     /// The operators have certified more.
     fn follow(&mut self, now: Standing, account: Address) {
         let before = std::mem::replace(&mut self.standing, now);
-        // What was certified before the start cannot be told apart.
+        // Earnings that were certified before the start cannot be attributed to epochs.
         if before.epoch == 0 {
             return;
         }
@@ -146,7 +146,7 @@ impl Certified {
     }
 
     /// `over`: the last epoch that has ended.
-    fn told(&self, account: Address, settled: U256, free: U256, over: u64) -> IncomeStatus {
+    fn status(&self, account: Address, settled: U256, free: U256, over: u64) -> IncomeStatus {
         let Standing { epoch, sums, .. } = &self.standing;
         let earned = U256::from(sums.of(account).total());
         let claimable = earned.saturating_sub(settled);
@@ -172,7 +172,7 @@ impl Certified {
     }
 }
 
-/// What everybody has earned.
+/// The total earnings of all accounts.
 fn all(standing: &Standing) -> u128 {
     standing.sums.list().iter().map(|earned| earned.total()).sum()
 }
@@ -207,10 +207,10 @@ mod tests {
             certified.follow(next, OWN);
             assert_eq!(certified.unpaid, unpaid, "epoch {}", certified.standing.epoch);
         }
-        let told = certified.told(OWN, U256::from(61), U256::from(250), 13);
-        assert_eq!((told.earned_wei.as_str(), told.claimable_wei.as_str()), ("101", "40"));
+        let status = certified.status(OWN, U256::from(61), U256::from(250), 13);
+        assert_eq!((status.earned_wei.as_str(), status.claimable_wei.as_str()), ("101", "40"));
         // 1,000 wei in ten epochs: 100 in each.
-        assert_eq!((told.epoch, told.uncertified_epochs, told.funded_epochs), (10, 3, Some(2)));
+        assert_eq!((status.epoch, status.uncertified_epochs, status.funded_epochs), (10, 3, Some(2)));
         for (name, value) in [
             ("ditto_operator_earned_wei", 101.0),
             ("ditto_operator_claimable_wei", 40.0),
@@ -220,6 +220,6 @@ mod tests {
         ] {
             assert_eq!(measured(name, &[]), value, "{name}");
         }
-        assert_eq!(Certified::default().told(OWN, U256::ZERO, U256::ZERO, 2).funded_epochs, None);
+        assert_eq!(Certified::default().status(OWN, U256::ZERO, U256::ZERO, 2).funded_epochs, None);
     }
 }

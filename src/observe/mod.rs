@@ -1,4 +1,4 @@
-//! Observation: what the operator records and reports about its work.
+//! Observation: the operator's records and reports of its work.
 //!
 //! - [`history`], [`slot_stats`]: the events of each occurrence, and counts for each slot;
 //! - [`agreement`], [`performances`]: how this operator's results compare with those of others;

@@ -1,11 +1,11 @@
-//! What this operator thinks of the others' last turns as performers.
+//! This operator's verdicts on the other operators' last turns as performers.
 //!
-//! Operators certify together that a performer rests ([`crate::duties::stake`]), when most of them rejected most of what it
-//! proposed. So each must come to its opinion by itself, from its own verdicts, and they need not have seen the same turns:
-//! a performer whose node lies to it gets worse in everybody's eyes, and one that is right does not.
+//! Operators certify a performer's suspension ([`crate::duties::stake`]) when most of them rejected most of its
+//! proposals. Each decides from its own verdicts, and they need not have seen the same turns: all of them reject the
+//! proposals of a performer with a faulty node, and none rejects those of a correct one.
 //!
-//! Only rank 0 proposes a whole slot. Others propose what the first one left out or what differs, and one wrong operation
-//! would be all that is seen of them.
+//! Only rank 0 proposes a whole slot, so only its turns count. Later ranks propose only missing or differing
+//! operations, and would be judged by a single wrong one.
 
 use std::collections::BTreeMap;
 
@@ -15,18 +15,18 @@ use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::verdict::{Verdict, VerdictVector};
 use parking_lot::{Mutex, MutexGuard};
 
-/// The last turns of a performer count.
+/// Number of a performer's last turns that count.
 const LAST: usize = 5;
-/// A performer is bad when it was in so many of them: one or two may be a bad moment of its node, or of ours.
+/// Bad turns among them that make a performer bad: one or two may be a brief fault of its node, or of ours.
 const BAD: usize = 3;
 
 /// The last turns of each performer, by its controller.
 #[derive(Debug, Default)]
-pub struct Performances(Mutex<BTreeMap<Address, BTreeMap<Slot, Turn>>>);
+pub struct Performances(Mutex<BTreeMap<Address, BTreeMap<Slot, TurnVerdicts>>>);
 
-/// This operator's verdicts on what a performer proposed in its turn. Abstentions say nothing.
+/// This operator's verdicts on a performer's proposals in one turn. Abstentions do not count.
 #[derive(Clone, Copy, Debug, Default)]
-struct Turn {
+struct TurnVerdicts {
     approved: usize,
     rejected: usize,
 }
@@ -49,7 +49,7 @@ impl Performances {
         }
     }
 
-    /// Forgets whoever rests, so that it begins anew, and whoever is no member any more.
+    /// Forgets suspended performers, so that they start with a clean record, and former members.
     pub fn follow(&self, set: &OperatorSet) {
         let mut all = self.lock();
         if !all.is_empty() {
@@ -59,15 +59,16 @@ impl Performances {
         }
     }
 
-    /// The performers of whose last turns most were bad, by their controllers.
+    /// The controllers of the performers whose last turns were mostly bad.
     #[must_use]
     pub fn bad(&self) -> Vec<Address> {
-        let is_bad =
-            |turns: &BTreeMap<Slot, Turn>| turns.values().filter(|turn| turn.rejected > turn.approved).count() >= BAD;
+        let is_bad = |turns: &BTreeMap<Slot, TurnVerdicts>| {
+            turns.values().filter(|turn| turn.rejected > turn.approved).count() >= BAD
+        };
         self.lock().iter().filter(|(_, turns)| is_bad(turns)).map(|(performer, _)| *performer).collect()
     }
 
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Address, BTreeMap<Slot, Turn>>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<Address, BTreeMap<Slot, TurnVerdicts>>> {
         self.0.lock()
     }
 }
@@ -112,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn who_rests_or_leaves_begins_anew() {
+    fn a_suspended_or_departed_performer_gets_a_clean_record() {
         let performances = Performances::default();
         let set = operator_set(&[1; 3]);
         for slot in 0..9 {

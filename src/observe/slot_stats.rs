@@ -21,13 +21,13 @@ use crate::observe::performances::Performances;
 use ditto_workflow::slot::begins;
 
 /// Number of remembered slots: two minutes of two-second slots, enough to read after a problem.
-const KEPT: usize = 64;
-/// One part in so many that is not finished in time is too much, as in the alert `DittoOverloaded`.
+const RETAINED_SLOTS: usize = 64;
+/// Overload begins when one in this many occurrences is not finished in time, as in the alert `DittoOverloaded`.
 const TOO_MANY: u64 = 10;
-/// Fewer may be a single slow workflow.
+/// Fewest late occurrences that count as overload: fewer may be a single slow workflow.
 const LEAST: u64 = 5;
-/// Pause between two looks at the load.
-const LOOK: Duration = Duration::from_secs(1);
+/// Interval between two checks of the load.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The counts of one slot.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -62,7 +62,7 @@ impl SlotCounts {
             Some(rank) if self.missed => format!("performer of rank {rank}, and missed it"),
             Some(rank) => format!("performer of rank {rank}"),
             None if self.attests => "attester".to_owned(),
-            // Nobody has seen who has a part in the slot. The missing plan has its own log line.
+            // The slot's roles are unknown. The missing plan has its own log line.
             None if self.missed => UNKNOWN.to_owned(),
             // Not in the set, or without power or seat.
             None => "watcher".to_owned(),
@@ -75,37 +75,37 @@ impl SlotCounts {
 pub(crate) struct Shown {
     #[serde(flatten)]
     counts: SlotCounts,
-    /// Due occurrences that were put off, or not finished in time.
+    /// Due occurrences that were deferred, or not finished in time.
     late: u64,
 }
 
 /// The role in a slot without a plan.
 const UNKNOWN: &str = "unknown";
 
-/// What is remembered of a slot.
+/// The record of a slot.
 #[derive(Default)]
-struct Noted {
+struct SlotRecord {
     counts: SlotCounts,
     /// Occurrences that were not finished in time.
     late: u64,
-    /// Whether there was nobody to vote to.
+    /// Whether there was no peer to send votes to.
     alone: bool,
 }
 
 /// The recent slots, and access to the history of their occurrences.
 #[derive(Default)]
 pub struct SlotStats {
-    slots: Mutex<BTreeMap<Slot, Noted>>,
+    slots: Mutex<BTreeMap<Slot, SlotRecord>>,
     /// The slot that is being prepared. It is not shown before it begins.
     prepared: Mutex<Option<Slot>>,
-    /// Says whether there are peers.
+    /// Shows whether there are peers.
     readiness: OnceLock<Readiness>,
     vote: Mutex<Option<(Done, Instant)>>,
     certificate: Mutex<Option<(Done, Instant)>>,
     history: History,
     /// Whether this operator agrees with others.
     pub agreement: Arc<Agreement>,
-    /// What it thinks of the others' proposals.
+    /// Its verdicts on other performers' proposals.
     pub performances: Arc<Performances>,
 }
 
@@ -136,7 +136,7 @@ impl SlotStats {
         *self.prepared.lock() = None;
     }
 
-    /// Forgets the counts of work that was of no use.
+    /// Forgets the counts of discarded work.
     pub fn forget(&self, slot: Slot) {
         self.slots.lock().remove(&slot);
     }
@@ -161,7 +161,7 @@ impl SlotStats {
         self.change(slot, |noted| noted.late += 1);
     }
 
-    /// Counts occurrences for which there is no time in a slot, and tells their authors.
+    /// Counts occurrences that are deferred for lack of time in a slot, and reports them to their authors.
     pub fn put_off(&self, slot: Slot, occurrences: impl IntoIterator<Item = Occurrence>) {
         let event = || Event::Simulated {
             outcome: PUT_OFF.to_owned(),
@@ -178,7 +178,7 @@ impl SlotStats {
         self.change(slot, |noted| noted.late += count);
     }
 
-    /// What is wrong, if this operator does not finish much of what is due.
+    /// Describes the overload, if too many due occurrences are not finished in time.
     #[must_use]
     pub fn overload(&self) -> Option<String> {
         let slots = self.slots.lock();
@@ -194,11 +194,11 @@ impl SlotStats {
         })
     }
 
-    fn change(&self, slot: Slot, change: impl FnOnce(&mut Noted)) {
+    fn change(&self, slot: Slot, change: impl FnOnce(&mut SlotRecord)) {
         let mut slots = self.slots.lock();
         let counts = SlotCounts { slot, ..SlotCounts::default() };
-        change(slots.entry(slot).or_insert(Noted { counts, ..Noted::default() }));
-        while slots.len() > KEPT {
+        change(slots.entry(slot).or_insert(SlotRecord { counts, ..SlotRecord::default() }));
+        while slots.len() > RETAINED_SLOTS {
             slots.pop_first();
         }
     }
@@ -249,7 +249,7 @@ impl SlotStats {
 
     pub(crate) fn shown(&self) -> Vec<Shown> {
         let slots = self.slots.lock();
-        let shown = |noted: &Noted| Shown {
+        let shown = |noted: &SlotRecord| Shown {
             counts: SlotCounts { attests: noted.counts.attests && !noted.alone, ..noted.counts },
             late: noted.late,
         };
@@ -273,7 +273,7 @@ pub async fn watch_load(stats: Arc<SlotStats>, check: Check, stop: CancellationT
         }
         tokio::select! {
             () = stop.cancelled() => return,
-            () = tokio::time::sleep(LOOK) => {}
+            () = tokio::time::sleep(CHECK_INTERVAL) => {}
         }
     }
 }
@@ -325,7 +325,7 @@ mod tests {
     use ditto_testing::ManualClock;
 
     #[tokio::test]
-    async fn a_slot_is_over_when_whoever_steps_in_has_proposed() {
+    async fn a_slot_is_over_after_the_fallback_performers_have_proposed() {
         let clock = |ms| SlotClock::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 1_000 }, ManualClock::at(ms));
         let just_ended = clock(10_000_000);
         assert!(futures::poll!(std::pin::pin!(over(&just_ended, 9))).is_pending());
@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_not_counted_is_no_attester() {
+    fn an_operator_whose_votes_do_not_count_is_not_an_attester() {
         let role = |rank, attests| SlotCounts { rank, attests, ..SlotCounts::default() }.role();
         assert_eq!(role(Some(1), false), "performer of rank 1");
         let missed = SlotCounts { rank: Some(0), missed: true, ..SlotCounts::default() };
@@ -359,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn who_does_not_finish_a_tenth_in_time_is_told() {
+    fn overload_is_reported_when_a_tenth_is_late() {
         let stats = SlotStats::default();
         stats.note(1, |counts| counts.due = 60);
         for _ in 0..5 {
@@ -371,7 +371,7 @@ mod tests {
         assert_eq!([&shown[0]["due"], &shown[0]["late"], &shown[1]["late"]], [60, 5, 1]);
         let told = stats.overload().unwrap_or_default();
         assert!(told.starts_with("6 of the last 60 due occurrences were not finished in time"), "{told}");
-        (3..3 + KEPT as u64).for_each(|slot| stats.note(slot, |counts| counts.due = 1));
+        (3..3 + RETAINED_SLOTS as u64).for_each(|slot| stats.note(slot, |counts| counts.due = 1));
         assert_eq!(stats.overload(), None, "that is over");
     }
 }

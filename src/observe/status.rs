@@ -60,12 +60,12 @@ struct Inner {
     executor: OnceLock<(ditto_executor::service::Report, Depths)>,
     balance: Mutex<Option<(U256, Instant)>>,
     /// The last search for the next turn: the operator set and the result.
-    turn: Mutex<Option<(Arc<OperatorSet>, Turn)>>,
+    turn: Mutex<Option<(Arc<OperatorSet>, TurnSearch)>>,
 }
 
 /// The slot from which the next turn was searched, and the result.
 #[derive(Clone, Copy, Debug)]
-struct Turn {
+struct TurnSearch {
     from: Slot,
     found: Option<Slot>,
 }
@@ -266,7 +266,7 @@ impl StatusSource {
             Some((_, turn)) => turn.found,
             None => {
                 let found = turn_after(set, &self.0.key, slot);
-                *last = Some((set.clone(), Turn { from: slot, found }));
+                *last = Some((set.clone(), TurnSearch { from: slot, found }));
                 found
             }
         };
@@ -358,7 +358,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_there_is_told_and_what_is_not_yet_is_left_out() {
+    async fn known_values_are_reported_and_unknown_ones_are_omitted() {
         use ditto_core::telemetry::measured;
         use ditto_protocol::clock::SystemClock;
         let url = node("0x16345785d8a0000").await;

@@ -112,7 +112,7 @@ pub enum InterchangeError {
     #[error(
         "{} was exported with --retire, and this file knows of nothing that was signed since: it is what was exported here. It belongs on \
          the new server. To come back from there, import what `journal export --retire` writes there. Only if nothing signs with this key \
-         any more, for that server is lost or never began: add `--signs-nowhere-else`", path.display()
+         any more, because that server is lost or never started: add `--signs-nowhere-else`", path.display()
     )]
     NothingNew { path: PathBuf },
     /// The journal belongs to another network or key.

@@ -5,7 +5,7 @@
 //! operations for one occurrence and slot. Repeating a verdict in another grouping is no conflict. A verdict that
 //! would conflict becomes an abstention; so does every verdict when the journal cannot be written.
 //!
-//! The journal is a witnessed store: when it is lost, swapped or rolled back, it does not open, and nothing is
+//! The journal has commit markers: when it is lost, swapped or rolled back, it does not open, and nothing is
 //! signed until an operator decides ([`Journal::init`]). A new journal signs nothing for slots for which the key
 //! may have signed before. The same holds for a journal without recent signatures, because journal and marks may
 //! have been restored together from a backup ([`super::rollback_guard`]).
@@ -47,12 +47,12 @@ pub(super) const HIGH: &str = "high";
 pub(super) const RETIRED: &str = "retired";
 /// The file name in the state directory.
 const FILE: &str = "journal.redb";
-/// An empty file beside a retired journal. It still tells that the key moved when the journal is damaged, lost, or
+/// An empty file beside a retired journal. It still shows that the key moved when the journal is damaged, lost, or
 /// replaced by an older copy.
 const NOTE: &str = "journal.redb.retired";
 const SCHEMA: u32 = 1;
 /// Number of remembered slots. Consents are valid for a few slots; this covers hours, in case a clock was wrong.
-const KEPT: Slot = 8_192;
+const RETAINED_SLOTS: Slot = 8_192;
 /// The floor moves in steps, so that deleting old entries costs one write per step.
 const STEP: Slot = 256;
 
@@ -61,9 +61,9 @@ const STEP: Slot = 256;
 pub enum JournalError {
     /// It is missing.
     #[error(
-        "{} is missing, so nothing is signed. Has this consensus key never voted, or only here, and the journal is lost? Then run \
-         `ditto-operator-as-service journal init` (without the packages: `ditto-operator journal init`, as the service's user). Has it, on \
-         another server? Then bring its journal: `journal export --retire` there, `journal import` here", path.display()
+        "{} is missing, so nothing is signed. If this consensus key has never voted, or only here and the journal is lost, run \
+         `ditto-operator-as-service journal init` (without the packages: `ditto-operator journal init`, as the service's user). If it has voted on \
+         another server, bring its journal: `journal export --retire` there, `journal import` here", path.display()
     )]
     Absent {
         /// The expected path.
@@ -77,12 +77,12 @@ pub enum JournalError {
     )]
     Distrusted {
         path: PathBuf,
-        /// What the marks show.
+        /// The problem that the marks show.
         why: Distrust,
     },
     /// It is damaged.
     #[error(
-        "{} is damaged ({cause}), so nothing is signed. Mend the disk if it is the cause, and run `ditto-operator-as-service journal init \
+        "{} is damaged ({cause}), so nothing is signed. Fix the disk if it is the cause, and run `ditto-operator-as-service journal init \
          --replace` (without the packages: `ditto-operator …`, as the service's user): that moves the journal away and makes one that signs only from the next slots on, for nothing that may have been signed before", path.display()
     )]
     Damaged {
@@ -142,7 +142,7 @@ impl JournalError {
             StoreError::Distrusted { path, why } => Self::Distrusted { path, why },
             StoreError::Damaged { path, cause } => Self::Damaged { path, cause },
             StoreError::Foreign { path, found, expected }
-                if found.network == expected.network && is_other_key_s(&found, &expected) =>
+                if found.network == expected.network && belongs_to_other_key(&found, &expected) =>
             {
                 Self::OtherKey { path, found: found.key, configured: expected.key }
             }
@@ -151,8 +151,8 @@ impl JournalError {
     }
 }
 
-/// Whether the found store is a journal, and another key's than expected.
-fn is_other_key_s(found: &StoreIdentity, expected: &StoreIdentity) -> bool {
+/// Whether the found store is the journal of another key than expected.
+fn belongs_to_other_key(found: &StoreIdentity, expected: &StoreIdentity) -> bool {
     found.kind == expected.kind && found.key != expected.key
 }
 
@@ -258,7 +258,7 @@ impl Journal {
             // A running operator would continue to sign, and a second one could start beside it.
             Some(Err(error @ StoreError::InUse { .. })) => return Err(error.into()),
             // It protects that key's stake.
-            Some(Err(StoreError::Foreign { path, found, expected })) if is_other_key_s(&found, &expected) => {
+            Some(Err(StoreError::Foreign { path, found, expected })) if belongs_to_other_key(&found, &expected) => {
                 return Err(JournalError::of(StoreError::Foreign { path, found, expected }));
             }
             Some(Err(_)) | None => None,
@@ -290,8 +290,8 @@ impl Journal {
     }
 
     /// Pauses until slot `now` plus [`AHEAD`], because another process with its own journal may be signing.
-    pub fn rest(&self, now: Slot) {
-        self.since.rest(now);
+    pub fn pause(&self, now: Slot) {
+        self.since.pause(now);
     }
 
     /// Whether it may have forgotten signatures, so that it paused when it was opened.
@@ -309,13 +309,24 @@ impl Journal {
     ///
     /// # Errors
     /// When nothing can be signed for some time, with the reason and a remedy.
-    pub fn told(&self, clock: Slot, block: Slot) -> Result<(), JournalError> {
-        self.since.told(clock, block)?;
+    pub fn update_time(&self, clock: Slot, block: Slot) -> Result<(), JournalError> {
+        self.since.update_time(clock, block)?;
         let first = self.opens()?;
         if first > latest(clock, block) {
             return Err(JournalError::Ahead { path: self.store().path().to_owned(), first, now: clock });
         }
         Ok(())
+    }
+
+    // Released names.
+    #[doc(hidden)]
+    pub fn rest(&self, now: Slot) {
+        self.pause(now);
+    }
+
+    #[doc(hidden)]
+    pub fn told(&self, clock: Slot, block: Slot) -> Result<(), JournalError> {
+        self.update_time(clock, block)
     }
 
     /// The first slot that is open for new signatures.
@@ -359,7 +370,7 @@ impl Journal {
                     Some(bytes) => Record::read(bytes.value()),
                     None => Record::default(),
                 };
-                let verdict = record.say(entry.operation, entry.verdict);
+                let verdict = record.admit(entry.operation, entry.verdict);
                 if verdict != Verdict::Abstain {
                     table.insert(&key, record.bytes().as_slice())?;
                 }
@@ -420,7 +431,7 @@ fn is_noted_retired(journal: &Path) -> bool {
     journal.with_file_name(NOTE).exists()
 }
 
-/// Notes beside the journal that it is retired. The journal itself says so, too, so a failure loses nothing yet.
+/// Creates the retirement note beside the journal. The journal records its retirement too, so a failure is not fatal.
 pub(super) fn note_retired(journal: &Path) {
     let path = journal.with_file_name(NOTE);
     let note = || {
@@ -449,7 +460,7 @@ fn forget(transaction: &WriteTransaction, slot: Slot) -> Result<Slot, redb::Erro
     let mut marks = transaction.open_table(MARKS)?;
     let floor = marks.get(FLOOR)?.map_or(0, |floor| floor.value());
     let since = marks.get(SINCE)?.map_or(0, |since| since.value());
-    let wanted = slot.saturating_sub(KEPT) / STEP * STEP;
+    let wanted = slot.saturating_sub(RETAINED_SLOTS) / STEP * STEP;
     if wanted <= floor {
         return Ok(floor.max(since));
     }

@@ -54,7 +54,7 @@ impl Record {
     }
 
     /// Records and returns the verdict if it is allowed; otherwise returns an abstention.
-    pub fn say(&mut self, operation: B256, verdict: Verdict) -> Verdict {
+    pub fn admit(&mut self, operation: B256, verdict: Verdict) -> Verdict {
         let conflicts = match verdict {
             Verdict::Approve | Verdict::Reject(_) if self.is_sealed() => true,
             Verdict::Abstain => false,

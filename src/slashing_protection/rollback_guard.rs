@@ -12,7 +12,7 @@
 //! - A clock that is behind knows neither when the journal was opened nor what may have been signed since. The
 //!   chain's blocks reveal it, and nothing is signed until it is corrected.
 //!
-//! The first block after the opening counts most: it shows how late it was at least, however little the clock is behind.
+//! The first block after the opening counts most: it gives a lower bound for the time, however little the clock is behind.
 //! So a mistake needs both to be wrong at once. The marks on disk never decrease, whatever the checks show.
 
 use std::sync::Arc;
@@ -34,13 +34,13 @@ pub(super) const AHEAD: Slot = 2;
 pub(super) const RESTART: Slot = 1;
 /// Largest accepted difference between clock and latest block: some chains rarely make blocks, and one or two may
 /// be missing.
-pub(super) const APART: Slot = 16;
+pub(super) const MAX_CLOCK_GAP: Slot = 16;
 /// A block that is this many slots ahead of the clock shows that the clock is behind, and not how blocks are timed.
 const BEHIND: Slot = 2;
 /// Pause between two checks.
-const LOOK: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The same until the first block is known: nothing should be signed before it was compared.
-const FIRST_LOOK: Duration = Duration::from_millis(50);
+const FIRST_CHECK_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The first slot that is open for signatures since the journal was opened. Clones share it.
 #[derive(Clone, Debug)]
@@ -70,7 +70,7 @@ impl Since {
     }
 
     /// Pauses signing for all slots for which another process may have signed by now.
-    pub fn rest(&self, now: Slot) {
+    pub fn pause(&self, now: Slot) {
         self.wait_for(now.saturating_add(AHEAD));
     }
 
@@ -83,16 +83,16 @@ impl Since {
     ///
     /// # Errors
     /// When the clock is behind.
-    pub fn told(&self, clock: Slot, block: Slot) -> Result<(), ClockBehind> {
+    pub fn update_time(&self, clock: Slot, block: Slot) -> Result<(), ClockBehind> {
         if !self.0.compared.swap(true, Ordering::SeqCst) {
             // A restart costs no vote only because of blocks whose time is rounded up.
             let rounded = if self.first() == 0 { RESTART } else { 0 };
             if block > clock.saturating_add(rounded) && block > self.0.last.saturating_add(RESTART) {
-                self.rest(block);
+                self.pause(block);
             }
         }
-        if block > clock.saturating_add(APART) {
-            self.rest(block);
+        if block > clock.saturating_add(MAX_CLOCK_GAP) {
+            self.pause(block);
             return Err(ClockBehind { clock, block });
         }
         let latest = latest(clock, block);
@@ -108,7 +108,7 @@ impl Since {
 
 /// The latest slot in which a journal may start to sign, at this time.
 pub(super) fn latest(clock: Slot, block: Slot) -> Slot {
-    clock.max(block).saturating_add(APART)
+    clock.max(block).saturating_add(MAX_CLOCK_GAP)
 }
 
 /// The chain has a block that is later than the clock.
@@ -129,14 +129,14 @@ pub struct ClockBehind {
 pub fn follow(journal: Journal, clock: SlotClock, heads: Heads, check: Check, stop: CancellationToken) {
     let tell = move || {
         // The block first: the clock is read later, and so cannot be earlier.
-        let Some(head) = heads.latest() else { return FIRST_LOOK };
+        let Some(head) = heads.latest() else { return FIRST_CHECK_INTERVAL };
         let block = clock.schedule().slot_at_ms(head.timestamp.saturating_mul(1_000)).unwrap_or_default();
         let now = clock.current().unwrap_or_default();
-        check.set(match journal.told(now, block) {
+        check.set(match journal.update_time(now, block) {
             Ok(()) => waits(&journal, now).or_else(|| late(now, block)),
             Err(error) => Some(error.to_string()),
         });
-        LOOK
+        CHECK_INTERVAL
     };
     let mut pause = tell();
     tokio::spawn(async move {
@@ -172,16 +172,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_clock_that_was_ahead_is_made_up_for_and_a_right_one_changes_nothing() {
+    fn a_clock_that_was_ahead_is_compensated_and_a_correct_one_changes_nothing() {
         let since = Since::opened(90, 1_000_000);
-        assert_eq!((since.told(100, 98), since.first()), (Ok(()), 100 + APART));
-        assert_eq!((since.told(101, 99), since.first()), (Ok(()), 100 + APART), "the first open slot does not move on");
+        assert_eq!((since.update_time(100, 98), since.first()), (Ok(()), 100 + MAX_CLOCK_GAP));
+        assert_eq!(
+            (since.update_time(101, 99), since.first()),
+            (Ok(()), 100 + MAX_CLOCK_GAP),
+            "the first open slot does not move on"
+        );
         let right = Since::opened(90, 100);
         for slot in 100..200 {
-            assert_eq!((right.told(slot, slot - 6), right.first()), (Ok(()), 100 + AHEAD));
+            assert_eq!((right.update_time(slot, slot - 6), right.first()), (Ok(()), 100 + AHEAD));
         }
         let restarted = Since::opened(99, 100);
-        assert_eq!((restarted.told(100, 94), restarted.first()), (Ok(()), 0), "a restart costs no vote");
+        assert_eq!((restarted.update_time(100, 94), restarted.first()), (Ok(()), 0), "a restart costs no vote");
     }
 
     /// Opened in slot 100 with a restored journal: signatures up to slot 101 are forgotten.
@@ -190,22 +194,26 @@ mod tests {
         let since = Since::opened(50, 100);
         for clock in (0..100).rev() {
             // The chain continues, with blocks several slots apart.
-            since.told(clock, 94).ok();
+            since.update_time(clock, 94).ok();
             assert!(since.first() >= 100 + AHEAD, "with the clock at slot {clock}: {}", since.first());
         }
-        assert!(since.told(0, 94).is_err());
+        assert!(since.update_time(0, 94).is_err());
     }
 
     /// The key has signed up to slot 369, and the clock shows 354.
     #[test]
-    fn the_first_block_shows_what_a_clock_slightly_behind_hides() {
+    fn the_first_block_reveals_a_clock_that_is_slightly_behind() {
         let lost = Since::opened(0, 354);
-        assert_eq!((lost.told(354, 369), lost.first()), (Ok(()), 369 + AHEAD));
-        assert_eq!((lost.told(355, 370), lost.first()), (Ok(()), 369 + AHEAD), "later blocks change nothing");
+        assert_eq!((lost.update_time(354, 369), lost.first()), (Ok(()), 369 + AHEAD));
+        assert_eq!((lost.update_time(355, 370), lost.first()), (Ok(()), 369 + AHEAD), "later blocks change nothing");
         let from_a_backup = Since::opened(353, 354);
-        assert_eq!((from_a_backup.told(354, 369), from_a_backup.first()), (Ok(()), 369 + AHEAD));
+        assert_eq!((from_a_backup.update_time(354, 369), from_a_backup.first()), (Ok(()), 369 + AHEAD));
         let restarted = Since::opened(353, 354);
-        assert_eq!((restarted.told(354, 355), restarted.first()), (Ok(()), 0), "this block's time is rounded up");
+        assert_eq!(
+            (restarted.update_time(354, 355), restarted.first()),
+            (Ok(()), 0),
+            "this block's time is rounded up"
+        );
         assert!(late(354, 369).is_some() && late(354, 355).is_none());
     }
 
@@ -213,8 +221,8 @@ mod tests {
     fn a_start_with_a_clock_that_is_behind_is_no_restart() {
         let since = Since::opened(50, 51);
         assert_eq!(since.first(), 0);
-        assert_eq!(since.told(51, 100), Err(ClockBehind { clock: 51, block: 100 }));
+        assert_eq!(since.update_time(51, 100), Err(ClockBehind { clock: 51, block: 100 }));
         assert_eq!(since.first(), 100 + AHEAD);
-        assert_eq!((since.told(101, 100), since.first()), (Ok(()), 100 + AHEAD));
+        assert_eq!((since.update_time(101, 100), since.first()), (Ok(()), 100 + AHEAD));
     }
 }

@@ -19,7 +19,7 @@ const PAYEE: Address = Address::repeat_byte(0x77);
 struct Guide {
     network: [String; 4],
     directory: tempfile::TempDir,
-    /// Where the executor answers questions.
+    /// The executor's telemetry address.
     listens: String,
 }
 
@@ -46,7 +46,7 @@ impl Guide {
         said
     }
 
-    /// What `workflow list` tells whoever pays.
+    /// The output of `workflow list` for a payer.
     async fn listed(&self, whose: &str, address: Address) -> serde_json::Value {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ditto-operator"));
         command.args(["workflow", "list", "--json", whose, &address.to_string()]).args(&self.network);
@@ -56,7 +56,7 @@ impl Guide {
         serde_json::from_slice(&output.stdout).unwrap()
     }
 
-    /// What `workflow watch` says on stderr about an owner without anything, whom it refuses to watch.
+    /// The error of `workflow watch` for an owner without vaults or workflows.
     async fn refused(&self, owner: &str) -> String {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ditto-operator"));
         command.args(["workflow", "watch", "--once", "--owner", owner]).args(&self.network);

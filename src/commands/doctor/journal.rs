@@ -12,7 +12,7 @@ use crate::slashing_protection::{Journal, JournalError};
 const SECTION: &str = "disk";
 const WHAT: &str = "journal";
 
-/// `runs` says whether an operator answers at this one's address. Returns whether the journal belongs to another consensus key.
+/// `runs`: an operator answers at the configured address. Returns whether the journal belongs to another consensus key.
 pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&Keys>, runs: bool) -> bool {
     let path = Journal::path(&config.state_dir);
     let Some(keys) = keys else {
@@ -25,14 +25,14 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&K
     let identity = Journal::identity(&network.name, network.target_chain, &keys.consensus.public());
     let now = SlotClock::new(network.schedule(), Arc::new(SystemClock)).current().unwrap_or_default();
     let opened = Journal::open(&config.state_dir, &identity, &config.journal, now);
-    let error = match opened.and_then(|journal| journal.told(now, now)) {
+    let error = match opened.and_then(|journal| journal.update_time(now, now)) {
         Ok(()) => {
             findings.ok(SECTION, WHAT, "it opens, and can be signed with");
             return false;
         }
         Err(error) => error,
     };
-    let is_other_key_s = matches!(error, JournalError::OtherKey { .. });
+    let belongs_to_other_key = matches!(error, JournalError::OtherKey { .. });
     match error {
         JournalError::Absent { .. } => {
             let fix = "Run `ditto-operator-as-service journal init` (without the packages: `ditto-operator journal init`, as the service's \
@@ -50,7 +50,7 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&K
             findings.ok(SECTION, WHAT, "the running operator signs with it");
         }
         JournalError::Store(StoreError::InUse { .. }) => {
-            let fix = "Is it an operator with another `telemetry.listen`, or one that starts or stops? Two with one key are too many.";
+            let fix = "Is it an operator with another `telemetry.listen`, or one that starts or stops? Never run two operators with one key.";
             findings.warn(SECTION, WHAT, "another process has it open, and no operator answers here", fix);
         }
         JournalError::Store(StoreError::File { cause, .. }) if disk::refuses(&cause) => {
@@ -65,5 +65,5 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&K
             findings.fail(SECTION, WHAT, error.to_string(), fix);
         }
     }
-    is_other_key_s
+    belongs_to_other_key
 }

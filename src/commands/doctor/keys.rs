@@ -12,7 +12,7 @@ const SECTION: &str = "keys";
 
 pub fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<Keys> {
     for (field, source) in [("keys.consensus", &config.keys.consensus), ("keys.signer", &config.keys.signer)] {
-        kept(findings, field, source);
+        check_storage(findings, field, source);
     }
     match Keys::load(config) {
         Ok(keys) => {
@@ -29,8 +29,8 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<Keys>
                 "This operator has run before: correct `keys` in the configuration, or put the keys' files back from your backup. Make no \
                  new ones: a registered consensus key cannot be exchanged (\"Keys\" in docs/operators-guide.md)."
             } else {
-                "Correct `keys` in the configuration, or put the keys' files back from your backup. Only who has never had keys makes \
-                 some, by `ditto-operator generate`."
+                "Correct `keys` in the configuration, or put the keys' files back from your backup. Only a new operator without keys creates \
+                 them, with `ditto-operator generate`."
             };
             findings.fail(SECTION, "keys", told, fix);
             None
@@ -39,9 +39,9 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<Keys>
 }
 
 /// Reports how a key is stored. Errors in reading it are reported elsewhere.
-fn kept(findings: &mut Findings, field: &str, source: &SecretSource) {
+fn check_storage(findings: &mut Findings, field: &str, source: &SecretSource) {
     let fix = "`ditto-operator keys import` puts it into a keystore.";
-    match source.kept() {
+    match source.check_storage() {
         Some(Kept::Keystore) => findings.ok(SECTION, field, "in a keystore"),
         Some(Kept::Bare) => {
             findings.warn(

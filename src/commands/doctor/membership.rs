@@ -1,4 +1,4 @@
-//! Checks this operator's place in the network: whether it is registered, in the set, with which power, and whether
+//! Checks this operator's membership: whether it is registered, in the set, with which power, and whether
 //! it can pay for a transaction.
 
 use std::sync::Arc;
@@ -13,8 +13,8 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::{Member, OperatorSet};
 use serde_json::json;
 
-use super::coming;
-use crate::commands::leaving::Place;
+use super::next_sets;
+use crate::commands::leaving::OblsView;
 use crate::config::OperatorConfig;
 use crate::duties::stake::own_key;
 use crate::keyring::Keys;
@@ -22,10 +22,10 @@ use crate::keyring::Keys;
 const SECTION: &str = "operator";
 /// Least recommended balance of a signer: enough for a few transactions, 0.01 ether.
 const GOOD_BALANCE: u128 = 10_000_000_000_000_000;
-/// About an operator with voting power that does not run here.
+/// The warning for an operator with voting power that does not run on this machine.
 pub const NOT_RUNNING: &str = "it is not running on this machine, and the network misses its voting power";
 pub const START: &str = "Start it: `systemctl start ditto-operator`, or `ditto-operator run`. If it runs on another machine, leave it \
-                         there: two with one key are too many.";
+                         there: never run two operators with one key.";
 
 /// `idle`: no operator runs on this machine. Returns whether `keys.signer` is not the registered key: then nothing should be sent to
 /// its address, or registered for it.
@@ -51,7 +51,7 @@ pub async fn examine(
     }
 
     let sets = SetReader::new(rpc.clone(), contracts.obls, config.network.settling());
-    let place = Place { rpc: &rpc, obls: contracts.obls, sets: &sets, head };
+    let place = OblsView { rpc: &rpc, obls: contracts.obls, sets: &sets, head };
     let own = keys.consensus.public();
     let signer = keys.signer.address();
     let wrong_signer = match sets.current(head).await {
@@ -78,16 +78,16 @@ pub async fn examine(
     wrong_signer
 }
 
-/// In the set in force: reports its part of it. Returns whether `keys.signer` is not the registered key.
+/// For a member of the set in force: reports its power. Returns whether `keys.signer` is not the registered key.
 async fn counted(
     findings: &mut Findings,
-    place: &Place<'_>,
+    place: &OblsView<'_>,
     set: &OperatorSet,
     (index, member): (usize, &Member),
     signer: Address,
     idle: bool,
 ) -> bool {
-    // Before any advice to start with what may be another operator's consensus key.
+    // Check this before advising a start: the consensus key may be another operator's.
     if member.signer != signer
         && let Some(found) = operator_of(place.rpc, place.obls, place.head.hash, signer).await
         && !has_key(&found, &member.key)
@@ -112,12 +112,12 @@ async fn counted(
             findings.warn(SECTION, "process", NOT_RUNNING, START);
         }
     }
-    coming::examine(findings, place, set, member, signer).await
+    next_sets::examine(findings, place, set, member, signer).await
 }
 
 /// Not in the set in force: checks whether it is in a newer one. Returns whether `keys.signer` is not the registered key.
-async fn absent(findings: &mut Findings, place: &Place<'_>, keys: &Keys, current: u32) -> bool {
-    let Place { rpc, obls, sets, head, .. } = *place;
+async fn absent(findings: &mut Findings, place: &OblsView<'_>, keys: &Keys, current: u32) -> bool {
+    let OblsView { rpc, obls, sets, head, .. } = *place;
     let newest = rpc.call(obls, &OBLS::currentSetIdCall {}, head.hash).await.unwrap_or(current);
     if newest > current
         && let Ok(set) = sets.set(newest, head.hash).await
@@ -137,18 +137,18 @@ async fn absent(findings: &mut Findings, place: &Place<'_>, keys: &Keys, current
         if of_signer.is_some() {
             mixed(findings);
         } else {
-            coming::wrong_signer(findings, other, signer);
+            next_sets::wrong_signer(findings, other, signer);
         }
         return true;
     }
-    // One that pauses leaves like one that deregisters, and must stay as long.
+    // A deactivated operator leaves the sets like a deregistered one, and must keep running as long.
     let back = match registered {
         None => Some("register"),
         Some(found) if !found.active && !found.jailed => Some("activate --send"),
         Some(_) => None,
     };
     if let Some(back) = back
-        && coming::left(findings, place, &own, current, back).await
+        && next_sets::left(findings, place, &own, current, back).await
     {
         return false;
     }
@@ -204,7 +204,7 @@ fn waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
         let fix = "`ditto-operator activate --send` has the next operator sets take it in again.";
         findings.fail(SECTION, what, "registered, and inactive: operator sets leave it out", fix);
     } else if found.member.power.is_zero() {
-        let fix = "Nothing to mend here: the network's governance gives it power. Until then it only watches.";
+        let fix = "Nothing to fix here: the network's governance gives it power. Until then it only watches.";
         findings.warn(SECTION, what, "registered, and without voting power yet", fix);
     } else {
         let detail = format!("registered with voting power {}: the next operator set takes it in", found.member.power);

@@ -1,10 +1,10 @@
 //! `ditto-operator doctor`: checks whether this machine, its endpoints, its keys and its registration are ready for
-//! an operator, and says what to do about problems. It changes nothing, and may run beside a running operator.
+//! an operator, and proposes fixes. It changes nothing, and may run beside a running operator.
 
-mod coming;
 mod journal;
 mod keys;
 pub(super) mod membership;
+mod next_sets;
 mod process;
 mod sandbox;
 mod stake;
@@ -18,7 +18,7 @@ use ditto_core::doctor::{
 use ditto_p2p::P2pConfig;
 use ditto_settlement::fee_check;
 
-use super::executor::{Place, settings, signer};
+use super::executor::{ExecutorTarget, settings, signer};
 use crate::config::OperatorConfig;
 use ditto_core::terminal::with_causes;
 
@@ -43,7 +43,11 @@ pub fn run(options: &DoctorOptions, config: anyhow::Result<Loaded<OperatorConfig
 ///
 /// # Errors
 /// When the flags or variables are wrong, or the findings cannot be printed.
-pub fn run_alone(options: &DoctorOptions, place: &Place, overrides: &[(String, String)]) -> anyhow::Result<bool> {
+pub fn run_alone(
+    options: &DoctorOptions,
+    place: &ExecutorTarget,
+    overrides: &[(String, String)],
+) -> anyhow::Result<bool> {
     let settings = settings(overrides)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     let findings = runtime.block_on(async {
@@ -87,12 +91,12 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
     let Some(config) = config else { return findings.list() };
     let running = ports::answers("ditto-operator", config.telemetry.listen).await;
     let counted = running.as_ref().and_then(|status| status.executor.clone());
-    // When something holds its port, "ports" says what.
+    // If another process holds the port, the "ports" section reports it.
     let absent = running.is_none() && ports::is_free(config.telemetry.listen);
     let keys = keys::examine(&mut findings, &config);
     disk::examine(&mut findings, &config.state_dir);
     let wrong_key = journal::examine(&mut findings, &config, keys.as_ref(), running.is_some());
-    // What a wrong consensus key lacks must not be mended: it would be registered.
+    // Give no registration advice for a wrong consensus key: the user would register that key.
     let registered = keys.as_ref().filter(|_| !wrong_key);
     let mut of_chains = Findings::default();
     let (heads, still) = chain::examine(&mut of_chains, &config.chains, config.network.target_chain).await;
@@ -101,7 +105,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
     ports::examine(&mut findings, "operator", config.telemetry.listen, &config.p2p, running, node_works).await;
     if config.p2p.bootstrap.is_empty() {
         let fix = "Name the aggregator's address in `p2p.bootstrap`: without it this operator finds nobody.";
-        findings.warn("ports", "p2p.bootstrap", "no node to meet the network through", fix);
+        findings.warn("ports", "p2p.bootstrap", "no bootstrap node is configured", fix);
     }
     of_chains.list().into_iter().for_each(|finding| findings.take(finding));
     clock::against_chains(&mut findings, config.network.schedule(), &heads, &still);
@@ -118,7 +122,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
     }
     let wrong_signer = membership::examine(&mut findings, &config, registered, &heads, absent).await;
     stake::examine(&mut findings, &config, registered, &heads).await;
-    if let Some(place) = Place::of(&config) {
+    if let Some(place) = ExecutorTarget::of(&config) {
         let signer = keys.as_ref().filter(|_| !wrong_signer).map(|keys| keys.signer.address());
         vaults::examine(&mut findings, &place, &config.executor, signer, heads.get(&place.chain), counted.as_ref())
             .await;

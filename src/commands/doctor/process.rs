@@ -40,7 +40,7 @@ pub fn examine(findings: &mut Findings, config: Option<&OperatorConfig>) {
             format!("Give the service {DESCRIPTORS} or more: LimitNOFILE= in its unit, or `ulimit -n`."),
         ),
         Some(limit) => findings.ok(SECTION, "open files", format!("{limit} at once")),
-        None => findings.ok(SECTION, "open files", "as many as it likes"),
+        None => findings.ok(SECTION, "open files", "no limit"),
     }
 }
 

@@ -32,7 +32,7 @@ pub async fn examine(findings: &mut Findings, config: Option<&SandboxConfig>) {
                 findings.fail(SECTION, what, layer.explanation, "Run the operator on a kernel that has it.")
             }
             (false, false) => {
-                findings.warn(SECTION, what, layer.explanation, "It runs without; mend it where you can.");
+                findings.warn(SECTION, what, layer.explanation, "The sandbox runs without it; fix it if you can.");
             }
         }
     }
@@ -44,7 +44,7 @@ pub async fn examine(findings: &mut Findings, config: Option<&SandboxConfig>) {
             findings.ok(SECTION, "a run", format!("a workflow ran in it, in {milliseconds} ms"));
         }
         Ok(Ok((outcome, _))) => {
-            let fix = "Mend what is said above. When nothing is, look at the kernel's log: it names system calls that were refused.";
+            let fix = "Fix the problems above. If there are none, look at the kernel's log: it names system calls that were refused.";
             findings.fail(
                 SECTION,
                 "a run",
@@ -53,7 +53,7 @@ pub async fn examine(findings: &mut Findings, config: Option<&SandboxConfig>) {
             );
         }
         Ok(Err(error)) => {
-            let fix = "Mend what is said above; in a container, allow seccomp and, as far as there is one, Landlock.";
+            let fix = "Fix the problems above; in a container, allow seccomp and, as far as there is one, Landlock.";
             findings.fail(SECTION, "a run", error, fix);
         }
         Err(_) => findings.fail(SECTION, "a run", "it panicked", "Report this."),

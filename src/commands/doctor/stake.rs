@@ -1,4 +1,4 @@
-//! Checks the way from the stake on L1 to this operator's power, where the network has that.
+//! Checks that the stake on L1 gives this operator voting power, in networks where power follows stake.
 
 use alloy::primitives::{Address, B256, U64};
 use ditto_chain::bindings::obls::OBLS;
@@ -55,12 +55,12 @@ async fn convicted(
     let all = convictions(rpc, manager, 1, block).await?;
     let last = all.into_iter().map(|(_, conviction)| conviction).rfind(|conviction| Some(conviction.keyHash) == own);
     let Some(last) = last else { return Ok(None) };
-    // Governance may have refused it, or L1 decides by now.
+    // Governance may have refused the conviction, or it has passed to L1.
     let jailed = rpc.call(handler, &isConvictedCall { controller: last.operator }, block).await?;
     Ok(jailed.then_some(last))
 }
 
-/// What L1 says at its last finalized block.
+/// L1's state at its last finalized block.
 async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfig) -> Option<L1State> {
     let (chain, governance) = (stake.chain, stake.governance);
     let (what, fix) = (format!("L1, chain {chain}"), "Correct `stake.rpc` and `stake.chain`.");
@@ -131,7 +131,7 @@ fn registration(findings: &mut Findings, l1: &L1State, keys: Option<&Keys>) {
     }
 }
 
-/// Whether the target chain takes powers from certified sets. Returns the contract that does, and where to ask it.
+/// Checks that the target chain takes powers from certified sets. Returns the client, the handler and the block.
 async fn power_source(findings: &mut Findings, config: &OperatorConfig, heads: &Heads) -> Option<(Rpc, Address, B256)> {
     let (what, target) = ("power source", config.network.target_chain);
     let (Some(head), Some(contracts)) = (heads.get(&target), config.contracts()) else {
@@ -168,7 +168,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_operator_learns_what_its_stake_is_worth() {
+    fn the_power_of_an_operator_s_stake_is_reported() {
         let keys = Keys {
             consensus: SecretKey::derive(&[1; 32]).unwrap(),
             signer: PrivateKeySigner::from_bytes(&B256::repeat_byte(2)).unwrap(),

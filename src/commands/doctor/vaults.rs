@@ -1,4 +1,4 @@
-//! Checks the part of running vaults' workflows: whether the contract is right, and whether this signer can work there.
+//! Checks the executor of vaults' workflows: whether the contract is right, and whether this signer can work there.
 
 use std::sync::Arc;
 
@@ -12,14 +12,14 @@ use ditto_executor::hindrance::Hindrance;
 use ditto_executor::situation::{Role, Situation};
 use ditto_executor::standing::operator_of;
 
-use crate::commands::executor::{NotConnected, Place};
+use crate::commands::executor::{ExecutorTarget, NotConnected};
 
 const SECTION: &str = "vaults";
 
-/// Checks the `DittoEntryPoint` of this place, and the signer's standing there. `counted`: what the running executor has done.
+/// Checks the `DittoEntryPoint`, and the signer's status there. `counted`: the running executor's statistics.
 pub async fn examine(
     findings: &mut Findings,
-    place: &Place,
+    place: &ExecutorTarget,
     config: &ExecutorConfig,
     signer: Option<Address>,
     head: Option<&Head>,
@@ -29,7 +29,7 @@ pub async fn examine(
     let (Some(signer), Some(head)) = (signer, head) else {
         return findings.skip(SECTION, "DittoEntryPoint", "needs the signer's key and a node of the target chain");
     };
-    // Its endpoints were looked at before.
+    // Its endpoints are already checked.
     let Ok(rpc) = Rpc::new(place.chain, &place.endpoints) else { return };
     let read = async {
         let node = place.connect(Arc::new(rpc), signer).await?;
@@ -62,7 +62,7 @@ pub async fn examine(
     }
 }
 
-fn registration(findings: &mut Findings, place: &Place, signer: Address, operator: Option<(Address, U256)>) {
+fn registration(findings: &mut Findings, place: &ExecutorTarget, signer: Address, operator: Option<(Address, U256)>) {
     const WHAT: &str = "registration";
     let there = format!("--node-url URL --contract-addr {}", place.entry_point);
     match operator {

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
-use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
 /// Activates or deactivates the operator for future operator sets.
 ///
@@ -17,7 +17,7 @@ pub fn set_active(active: bool, flags: &SendFlags, config: &OperatorConfig) -> a
     let key = Keys::signer(config)?;
     let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
-        let place = Place::look(config).await?;
+        let place = ContractView::connect(config).await?;
         let controller = place.controller_of(signer.address).await?;
         if controller.is_zero() {
             bail!(

@@ -12,27 +12,27 @@ use ditto_executor::contracts::DittoEntryPoint as Dep;
 use serde_json::json;
 
 use super::register::{ControllerOptions, SetSignerOptions, load};
-use crate::commands::executor::{Place as Found, keys, signer};
-use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::commands::executor::{ExecutorTarget, keys, signer};
+use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
 const NAME: &str = "DittoEntryPoint";
 /// Seconds for which the signature of a registration is valid.
 const VALID: u64 = 3_600;
 
-pub(super) async fn look(found: &Found) -> anyhow::Result<Place> {
+pub(super) async fn view(found: &ExecutorTarget) -> anyhow::Result<ContractView> {
     let rpc = Rpc::new(found.chain, &found.endpoints)?;
-    Place::of(Arc::new(rpc), found.entry_point, NAME).await
+    ContractView::of(Arc::new(rpc), found.entry_point, NAME).await
 }
 
 /// Registers the operator as one of this service, with its signature over the digest that the contract gives.
 ///
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
-pub fn register(found: &Found, options: &ControllerOptions) -> anyhow::Result<()> {
+pub fn register(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
     let operator = load(options)?;
     let key = operator.key.clone().context("the operator's own key has to sign its registration: give `--keystore`")?;
     block_on(async {
-        let place = look(found).await?;
+        let place = view(found).await?;
         let salt = B256::from(rand::random::<[u8; 32]>());
         let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs();
         let expiry = U256::from(now + VALID);
@@ -57,11 +57,11 @@ pub fn register(found: &Found, options: &ControllerOptions) -> anyhow::Result<()
 ///
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
-pub fn set_signer(found: &Found, options: &SetSignerOptions) -> anyhow::Result<()> {
+pub fn set_signer(found: &ExecutorTarget, options: &SetSignerOptions) -> anyhow::Result<()> {
     let operator = load(&options.controller)?;
     let signer: Address = options.address.context("which signer? Give `--address ADDRESS`")?;
     block_on(async {
-        let place = look(found).await?;
+        let place = view(found).await?;
         let sending = &options.controller.sending;
         if place.ask(&Dep::getAssignedOperatorCall { delegatedSigner: signer }).await? == operator.address {
             let told = format!("{signer} is the delegated signer already");
@@ -81,10 +81,10 @@ pub fn set_signer(found: &Found, options: &SetSignerOptions) -> anyhow::Result<(
 ///
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
-pub fn deregister(found: &Found, options: &ControllerOptions) -> anyhow::Result<()> {
+pub fn deregister(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
     let operator = load(options)?;
     block_on(async {
-        let place = look(found).await?;
+        let place = view(found).await?;
         let call = Call {
             what: "end this operator's registration for vaults' workflows",
             name: "DittoEntryPoint.deregisterOperatorFromAVS",
@@ -102,14 +102,14 @@ pub fn deregister(found: &Found, options: &ControllerOptions) -> anyhow::Result<
 /// When something is missing, or the chain would refuse the transaction.
 pub fn set_active(
     active: bool,
-    found: &Found,
+    found: &ExecutorTarget,
     overrides: &[(String, String)],
     flags: &SendFlags,
 ) -> anyhow::Result<()> {
     let key = signer(&keys(overrides)?)?;
     let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
-        let place = look(found).await?;
+        let place = view(found).await?;
         if place.ask(&Dep::isActiveExecutorCall { delegatedSigner: signer.address }).await? == active {
             let state = if active { "active" } else { "inactive" };
             let told = format!("the executor is {state} already");

@@ -1,5 +1,5 @@
-//! `ditto-operator arrange`: begins the next epoch at a `DittoEntryPoint`. Executors do it by themselves; by hand it is for an
-//! entry point that has none yet, or none that runs.
+//! `ditto-operator arrange`: begins the next epoch at a `DittoEntryPoint`. Executors do this automatically; the command
+//! is for an entry point without a running executor.
 
 use alloy::signers::local::PrivateKeySigner;
 use anstream::{eprintln, println};
@@ -10,12 +10,12 @@ use ditto_executor::node::Node;
 use ditto_executor::situation::Situation;
 use serde_json::json;
 
-use super::entry_point::look;
-use crate::commands::executor::Place;
+use super::entry_point::view;
+use crate::commands::executor::ExecutorTarget;
 use crate::transactions::{Call, Caller, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{DIM, GOOD};
 
-/// Blocks in which a mined call must show at the node.
+/// Blocks within which the node must show a mined call.
 const SHOWS: u64 = 4;
 
 /// Sends the two calls that the next epoch needs, and waits in between for the block that draws its order. Without `--send`,
@@ -23,7 +23,7 @@ const SHOWS: u64 = 4;
 ///
 /// # Errors
 /// When the node does not answer, or refuses a transaction.
-pub fn arrange(place: &Place, key: PrivateKeySigner, flags: &SendFlags) -> anyhow::Result<()> {
+pub fn arrange(place: &ExecutorTarget, key: PrivateKeySigner, flags: &SendFlags) -> anyhow::Result<()> {
     let caller = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
         let (node, mut heads, _following) = place.follow(caller.address).await?;
@@ -61,11 +61,17 @@ pub fn arrange(place: &Place, key: PrivateKeySigner, flags: &SendFlags) -> anyho
 }
 
 async fn read(node: &Node, heads: &Heads) -> anyhow::Result<Situation> {
-    let head = heads.latest().context("the node tells no block")?;
+    let head = heads.latest().context("the node reports no block")?;
     Ok(Situation::read(node, head).await?)
 }
 
-async fn send(place: &Place, node: &Node, flags: &SendFlags, caller: &Caller, step: Step) -> anyhow::Result<()> {
+async fn send(
+    place: &ExecutorTarget,
+    node: &Node,
+    flags: &SendFlags,
+    caller: &Caller,
+    step: Step,
+) -> anyhow::Result<()> {
     let (what, name, next) = match step {
         Step::Arrange => (
             "fix the stakes of the next epoch",
@@ -75,7 +81,7 @@ async fn send(place: &Place, node: &Node, flags: &SendFlags, caller: &Caller, st
         Step::Begin(_) => ("begin the next epoch", "DittoEntryPoint.beginEpoch", "It starts with the next slot."),
     };
     let data = epochs::call(node, step).await?.to_vec();
-    carry_out(flags, &look(place).await?, caller, Call { what, name, data, next }).await
+    carry_out(flags, &view(place).await?, caller, Call { what, name, data, next }).await
 }
 
 fn finish(flags: &SendFlags, now: &Situation, progress: Progress, did: bool) -> anyhow::Result<()> {

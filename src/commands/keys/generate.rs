@@ -12,7 +12,7 @@ use serde_json::json;
 
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
 
-/// What to make.
+/// Options of `generate`.
 #[derive(Args)]
 pub struct GenerateOptions {
     /// Directory for the three keystores; created if missing.

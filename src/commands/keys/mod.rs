@@ -19,7 +19,7 @@ pub use register::{ControllerOptions, SetSignerOptions, deregister, register, se
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
 
-/// What to do with a key.
+/// Subcommands of `keys`.
 #[derive(Subcommand)]
 pub enum KeysCommand {
     #[command(flatten)]
@@ -31,7 +31,7 @@ pub enum KeysCommand {
 /// Runs the command. `load` reads the configuration for commands that need it.
 ///
 /// # Errors
-/// Says what is missing or wrong; never contains a key or password.
+/// Names the problem; never contains a key or password.
 pub fn act(command: Option<KeysCommand>, load: impl FnOnce() -> anyhow::Result<OperatorConfig>) -> anyhow::Result<()> {
     match command {
         Some(KeysCommand::Keystore(keystore)) => command::act(&keystore)?,

@@ -20,7 +20,7 @@ use serde_json::json;
 use crate::commands::leaving::Former;
 use crate::config::{KeysConfig, OperatorConfig};
 use crate::keyring::Keys;
-use crate::transactions::{Call, Caller, Place, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
 /// The variable that the documented containers use.
 const VARIABLE: &str = "OPERATOR_PRIVATE_KEY";
@@ -63,7 +63,7 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
     let later = !config.keys.signer.is_there() && config.keys.signer == KeysConfig::default().signer;
     let signer = if later { controller.address } else { Keys::signer(config)?.address() };
     block_on(async {
-        let place = Place::look(config).await?;
+        let place = ContractView::connect(config).await?;
         if let Some(found) = place.operator(controller.address).await? {
             let same = found.member.key.as_ref() == consensus.public().to_eip2537().as_slice();
             let which =
@@ -84,7 +84,7 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
         } else {
             (
                 format!("register the configured consensus key, and the delegated signer {signer}"),
-                "Next: governance gives the operator voting power and commits a set; `ditto-operator doctor` tells.",
+                "Next: governance gives the operator voting power and commits a set; `ditto-operator doctor` shows the progress.",
             )
         };
         let call = Call { what: &what, name: "OBLS.register", data: call.abi_encode(), next };
@@ -104,7 +104,7 @@ pub fn set_signer(options: &SetSignerOptions, config: &OperatorConfig) -> anyhow
         None => Keys::signer(config)?.address(),
     };
     block_on(async {
-        let place = Place::look(config).await?;
+        let place = ContractView::connect(config).await?;
         let old = registered(&place, &controller).await?.member.signer;
         if old == signer {
             let told = format!("{signer} is the delegated signer already");
@@ -128,7 +128,7 @@ pub fn set_signer(options: &SetSignerOptions, config: &OperatorConfig) -> anyhow
 pub fn deregister(options: &ControllerOptions, config: &OperatorConfig) -> anyhow::Result<()> {
     let controller = load(options)?;
     block_on(async {
-        let place = Place::look(config).await?;
+        let place = ContractView::connect(config).await?;
         if let Err(error) = registered(&place, &controller).await {
             let Some(former) = Former::find(config, |member| member.controller == controller.address).await? else {
                 return Err(error);
@@ -172,7 +172,7 @@ pub(super) fn registration(
     }
 }
 
-async fn registered(place: &Place, controller: &Caller) -> anyhow::Result<OBLS::operatorOfReturn> {
+async fn registered(place: &ContractView, controller: &Caller) -> anyhow::Result<OBLS::operatorOfReturn> {
     let found = place.operator(controller.address).await?;
     found.with_context(|| format!("{} is not registered at OBLS {}: register first", controller.address, place.obls))
 }

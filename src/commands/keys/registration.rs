@@ -40,6 +40,6 @@ pub(super) fn print(options: &RegistrationOptions, config: &OperatorConfig) -> a
         "It registers the signer {signer} and the configured consensus key, which it proves to have. Anybody may see",
     );
     println!("this; only the controller can send it. Then wait for voting power and for the next operator set:");
-    println!("`ditto-operator doctor` tells.");
+    println!("`ditto-operator doctor` shows the progress.");
     Ok(())
 }

@@ -17,18 +17,18 @@ use crate::commands::leaving::Former;
 use crate::commands::rewards;
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
-use crate::transactions::Place;
+use crate::transactions::ContractView;
 use ditto_core::terminal::{BOLD, DIM, WARNING};
 
-/// What the chain says.
-pub struct Standing {
+/// The operator's state on the chain.
+pub struct ConsensusStatus {
     network: String,
     chain: u64,
     signer: Address,
     balance: U256,
     /// Its registration at OBLS, if it has one.
     operator: Option<Registered>,
-    /// What the operator sets still have of it, if it has ended its registration.
+    /// Its remaining membership in the operator sets, if it has deregistered.
     former: Option<Former>,
     /// The signer with which the configured consensus key is registered, if it is not this one.
     registered_signer: Option<Address>,
@@ -38,19 +38,19 @@ struct Registered {
     controller: Address,
     active: bool,
     jailed: bool,
-    /// The set in force, its power, and this operator's part of it; `None` if there is no set.
+    /// The set in force, its total power, and this operator's power; `None` if there is no set.
     set: Option<(u32, u128, u128)>,
-    /// What it earned and can claim, or why nobody knows.
+    /// Its total and claimable earnings, or the reason why they are unknown.
     earned: Result<[U256; 2], String>,
 }
 
-impl Standing {
-    /// Reads it at the latest block. `is_own`: the signer is that of the configuration, as the consensus key is.
+impl ConsensusStatus {
+    /// Reads the state at the latest block. `is_own`: the signer is the configured one, like the consensus key.
     ///
     /// # Errors
     /// When the node does not answer.
     pub async fn read(config: &OperatorConfig, signer: Address, is_own: bool) -> anyhow::Result<Self> {
-        let place = Place::look(config).await?;
+        let place = ContractView::connect(config).await?;
         let target = config.network.target_chain;
         let chain = config.chains.get(&target).context("the target chain has no table")?;
         let rpc = Arc::new(Rpc::new(target, chain)?);
@@ -60,11 +60,11 @@ impl Standing {
         let operator = match place.operator(controller).await? {
             None => {
                 former = Former::find(config, |member| member.signer == signer).await?;
-                // Opening a keystore takes about a second, so this comes only now.
+                // Opening a keystore takes about a second, so it is done only when needed.
                 if is_own && let Ok(key) = Keys::consensus(config) {
                     registered_signer = signer_of(&rpc, place.obls, place.block(), &key.public()).await;
                 }
-                // An operator that is registered has not left: a set before the one in force had this signer.
+                // A registered operator has not left: this signer only belongs to the previous set.
                 former = former.filter(|former| registered_signer.is_none() || former.set.2 > 0);
                 None
             }
@@ -178,14 +178,14 @@ impl Standing {
             Ok([earned, claimable]) => {
                 row("earned", &ether(*earned), &format!("{} to claim: `ditto-operator rewards`", ether(*claimable)));
             }
-            // What follows is for the command `rewards`.
+            // The rest of the message applies only to the `rewards` command.
             Err(why) => row("earned", "unknown", why.split(';').next().unwrap_or(why)),
         }
         println!();
     }
 }
 
-/// Its part of the set in force.
+/// Prints its power in the set in force.
 fn power((id, total, own): (u32, u128, u128)) {
     if own == 0 {
         return row("power", "0", &format!("in operator set {id}: it only watches"));

@@ -1,5 +1,5 @@
-//! `ditto-operator status`: whether an operator is registered, what its signer has, and what it earned. From the chain, so that any
-//! machine can ask; and from the running operator, if it answers here.
+//! `ditto-operator status`: shows an operator's registration, its signer's balance and its earnings. Reads the chain,
+//! so it works on any machine, and also queries a running local operator.
 
 mod consensus;
 mod vaults;
@@ -18,13 +18,13 @@ use ditto_core::telemetry::status::Status;
 use serde_json::{Value, json};
 
 use super::doctor::membership::{NOT_RUNNING, START};
-use super::executor::{Place, settings, signer};
+use super::executor::{ExecutorTarget, settings, signer};
 use super::source::Source;
 use crate::transactions::block_on;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging, with_causes};
 
-/// What helps when the chain cannot be asked.
-const OTHERS: &str = "`ditto-operator top` shows a running operator, `ditto-operator doctor` what is wrong";
+/// The hint for when the chain cannot be read.
+const OFFLINE_HINT: &str = "`ditto-operator top` shows a running operator, `ditto-operator doctor` what is wrong";
 
 /// Options of `status`.
 #[derive(Args)]
@@ -42,7 +42,7 @@ pub struct StatusOptions {
 /// # Errors
 /// When the configuration or the key cannot be read, or the node does not answer.
 pub fn act(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
-    show(source, options).map_err(|error| anyhow!("{}. {OTHERS}", with_causes(&error).trim_end_matches('.')))
+    show(source, options).map_err(|error| anyhow!("{}. {OFFLINE_HINT}", with_causes(&error).trim_end_matches('.')))
 }
 
 fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
@@ -55,7 +55,7 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
         }
         None => {
             let config = source.load()?;
-            let (place, keys, executor) = (Place::of(&config), config.keys.clone(), config.executor.clone());
+            let (place, keys, executor) = (ExecutorTarget::of(&config), config.keys.clone(), config.executor.clone());
             let listens = config.telemetry.listen;
             (Some(config), place, keys, executor, listens)
         }
@@ -90,22 +90,28 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
         }
         let mut wrong_signer = false;
         if let Some(config) = &config {
-            let standing = consensus::Standing::read(config, address, options.address.is_none()).await?;
+            let standing = consensus::ConsensusStatus::read(config, address, options.address.is_none()).await?;
             wrong_signer = standing.has_wrong_signer();
             if options.json {
                 add(json!({ "consensus": standing.as_json() }));
             } else {
                 standing.print();
-                // Another operator's address says nothing about this machine.
+                // The local process is irrelevant for another operator's address.
                 if options.address.is_none() && standing.has_power() && running.is_none() && ports::is_free(listens) {
                     println!("{WARNING}not running{WARNING:#}: {}\n", hanging(&format!("{NOT_RUNNING}. {START}"), 2));
                 }
             }
         }
-        // For a wrong signer, it could only say how to register it.
+        // For a wrong signer, this section could only advise registering it.
         if let Some(place) = place.as_ref().filter(|_| options.json || !wrong_signer) {
-            let seen = vaults::Seen::read(place, address, &executor, running.and_then(|status| status.executor), still)
-                .await?;
+            let seen = vaults::VaultsStatus::read(
+                place,
+                address,
+                &executor,
+                running.and_then(|status| status.executor),
+                still,
+            )
+            .await?;
             if options.json {
                 add(seen.as_json());
             } else {
@@ -119,7 +125,7 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
     })
 }
 
-/// Nothing below is of now.
+/// Warns that the chain has stalled, so the rest of the output is stale.
 fn frozen(chain: u64, still: &Still) {
     let told = format!(
         "chain {chain} has had {still}. What follows is as of block {}; `ditto-operator doctor` says what to do",
@@ -144,7 +150,7 @@ fn process(listens: SocketAddr, running: Option<&Status>) {
     let reasons = || status.checks.iter().filter_map(|(name, check)| Some((name, check.reason.as_ref()?)));
     let all_begin = reasons().all(|(_, reason)| reason == STARTING);
     for (name, reason) in reasons() {
-        // What only waits for the others would hide them.
+        // Checks that are merely starting would hide the real problems.
         if all_begin || reason != STARTING {
             println!("  {WARNING}{name}{WARNING:#}: {}", reason.replace(char::is_control, " "));
         }
@@ -152,7 +158,7 @@ fn process(listens: SocketAddr, running: Option<&Status>) {
     println!();
 }
 
-/// An amount, without the zeros at its end.
+/// Formats an amount without trailing zeros.
 fn ether(wei: U256) -> String {
     format!("{} ether", format_ether(wei).trim_end_matches('0').trim_end_matches('.'))
 }

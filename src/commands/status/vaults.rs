@@ -12,34 +12,34 @@ use ditto_executor::standing::Standing;
 use serde_json::{Value, json};
 
 use super::{ether, row, yes};
-use crate::commands::executor::Place;
+use crate::commands::executor::ExecutorTarget;
 use ditto_core::terminal::{BOLD, DIM, WARNING, hanging};
 
-/// What the chain and the running executor say.
-pub struct Seen<'a> {
-    place: &'a Place,
+/// The executor's state, from the chain and from the running process.
+pub struct VaultsStatus<'a> {
+    place: &'a ExecutorTarget,
     signer: Address,
     standing: Standing,
-    /// What will prevent runs, as the chain shows it.
+    /// The on-chain problem that prevents runs, if any.
     hindrance: Option<Hindrance>,
-    /// What the executor of this machine has counted, if it has this signer.
+    /// The local executor's statistics, if it has this signer.
     counted: Option<ExecutorStatus>,
 }
 
-impl<'a> Seen<'a> {
-    /// Reads it at the latest block. `still`: whether that is an old one, so that the clock has to tell the turns.
+impl<'a> VaultsStatus<'a> {
+    /// Reads the state at the latest block. `still`: the chain has stalled, so turns are computed from the clock.
     ///
     /// # Errors
     /// When the node does not answer.
     pub async fn read(
-        place: &'a Place,
+        place: &'a ExecutorTarget,
         signer: Address,
         config: &ExecutorConfig,
         counted: Option<ExecutorStatus>,
         still: Option<Still>,
     ) -> anyhow::Result<Self> {
         let (node, heads, _following) = place.follow(signer).await?;
-        let head = heads.latest().context("the node tells no block")?;
+        let head = heads.latest().context("the node reports no block")?;
         let present = still.map_or(head.number, |still| still.expected.max(head.number));
         let standing = Standing::read(&node, head, present).await?;
         let hindrance = Hindrance::foreseen(&standing.now, config, signer);
@@ -66,7 +66,7 @@ impl<'a> Seen<'a> {
     }
 
     pub fn print(&self) {
-        let Place { chain, entry_point, .. } = self.place;
+        let ExecutorTarget { chain, entry_point, .. } = self.place;
         println!("{BOLD}Executor of vaults' workflows{BOLD:#}  {DIM}at {entry_point}, chain {chain}{DIM:#}\n");
         let Standing { now, operator, stake, turns, money, .. } = &self.standing;
         let block = now.head.number;
@@ -115,14 +115,14 @@ impl<'a> Seen<'a> {
                 row("all in all", "unknown", "the executor that runs with this signer knows it, and none answers here")
             }
         }
-        // A running executor has told it above.
+        // For a running executor, this is already printed above.
         if let (Some(why), None) = (&self.hindrance, &self.counted) {
             println!("\n{WARNING}it cannot run anything{WARNING:#}: {}", hanging(&why.to_string(), 2));
         }
     }
 }
 
-/// What only the executor itself knows: sums over all epochs, and missed turns.
+/// Prints the figures that only the running executor has: sums over all epochs, and missed turns.
 fn print_counted(counted: &ExecutorStatus) {
     let time = |seconds: u64| {
         let at = i64::try_from(seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));

@@ -1,4 +1,4 @@
-//! Notices when others show that this operator signed a batch about which it had to stay silent.
+//! Detects reports that this operator signed a batch on which it had to stay silent.
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
@@ -12,13 +12,13 @@ use ditto_stake::bindings::treasury::Rewards::Exposed;
 use ditto_stake::rewards::attention::{is_silent, shown};
 use ditto_stake::rewards::{Certified, Place, Submission};
 
-use super::{Rule, Witness};
+use super::{Reporter, Rule};
 
-/// Counts what costs this operator an epoch's pay as an attester.
+/// Counts exposures, which cost this operator an epoch's pay as an attester.
 const EXPOSURES: &str = "ditto_operator_exposures_total";
-/// Blocks before an exposure in which its certificate is searched: witnesses need some minutes at most.
+/// Blocks before an exposure in which its certificate is searched: reporters need a few minutes at most.
 const BEFORE: u64 = 4_096;
-/// Most exposures that one look examines. Anybody can send false ones, and each costs some requests.
+/// Most exposures that one check examines. Anybody can send false ones, and each costs some requests.
 const MOST: usize = 16;
 
 /// Starts the counter at zero.
@@ -30,7 +30,7 @@ pub(crate) fn describe() {
     metrics::counter!(EXPOSURES).increment(0);
 }
 
-impl Witness {
+impl Reporter {
     /// Examines the exposures from this block on.
     pub(super) async fn exposures(&self, rule: &Rule, from: u64, to: BlockNumHash) -> Result<(), ReadError> {
         let logs = |address, topics, from| {
@@ -49,7 +49,7 @@ impl Witness {
                 let slot = certified.proposal.slot;
                 let attention = rule.attention(self.schedule.start_seconds(slot));
                 if is_exposed(self.signer.address(), &certified, &set, &proofs, &exposed.runs, attention) {
-                    tell(slot, exposed.witness);
+                    report_exposure(slot, exposed.witness);
                 }
             }
         }
@@ -61,10 +61,10 @@ fn read(log: &LogEntry) -> Option<Exposed> {
     Exposed::decode_log_data(&alloy::primitives::LogData::new(log.topics.clone(), log.data.clone())?).ok()
 }
 
-fn tell(slot: Slot, witness: Address) {
+fn report_exposure(slot: Slot, reporter: Address) {
     metrics::counter!(EXPOSURES).increment(1);
     tracing::error!(
-        slot, %witness,
+        slot, witness = %reporter,
         "this operator signed a batch although it had to stay silent: it loses the epoch's pay as an attester"
     );
 }
@@ -93,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_who_signed_and_had_to_be_silent_is_exposed_and_only_by_its_own_runs() {
+    fn only_a_signer_that_had_to_be_silent_is_exposed_and_only_by_matching_runs() {
         let (task, run) = ran(1, B256::repeat_byte(9));
         let attention = Attention::default();
         attention.set_rule(Some(Rule::always(2)));
@@ -123,7 +123,7 @@ mod tests {
 
         let counted = || ditto_core::telemetry::measured("ditto_operator_exposures_total", &[]);
         let before = counted();
-        tell(7, Address::ZERO);
+        report_exposure(7, Address::ZERO);
         assert!(counted() >= before + 1.0);
     }
 }

@@ -1,15 +1,16 @@
-//! Now and then this operator has to stay silent, so that it is seen who votes without running anything.
+//! The attention test: an operator must occasionally stay silent, which reveals operators that vote without simulating.
 //!
-//! Whether it must, it learns only from what its own runs read ([`ditto_stake::rewards::attention`]). [`Attention`]
-//! remembers the last runs, and says so before a vote is signed. [`Witness`] looks at the certificates on the chain, and
-//! shows the runs of those that somebody signed who had to stay silent. That operator then loses an epoch's pay as an
-//! attester, and half of it goes to this one. [`exposed`] notices when others show it of this operator.
+//! Only the reads of its own runs show an operator when to stay silent ([`ditto_stake::rewards::attention`]).
+//! [`Attention`] remembers the last runs, and is consulted before a vote is signed. [`Reporter`] checks the
+//! certificates on the chain, and publishes the runs of any batch with a signer that had to stay silent. That signer
+//! loses an epoch's pay as an attester, and half of it goes to the reporter. [`exposed`] detects such reports about
+//! this operator.
 //!
 //! In a network that pays no attesters, there is no such test, and none of this does anything.
 
 mod exposed;
+mod reporter;
 mod rule;
-mod witness;
 
 use std::collections::{HashMap, VecDeque};
 
@@ -21,21 +22,25 @@ use ditto_stake::rewards::attention::{is_silent, secret_of};
 use parking_lot::{Mutex, RwLock};
 
 pub(crate) use exposed::describe;
+pub use reporter::Reporter;
 pub use rule::Rule;
-pub use witness::Witness;
+
+// Released names.
+#[doc(hidden)]
+pub use reporter::Reporter as Witness;
 
 /// Runs that are remembered: those of some minutes, with up to half a kilobyte each. Their certificates are on the chain
 /// by then.
 const RUNS: usize = 16_384;
 
-/// What this operator's last runs read, and the test that is in force.
+/// The reads of this operator's last runs, and the test in force.
 #[derive(Debug, Default)]
 pub struct Attention {
     runs: Mutex<Runs>,
     rule: RwLock<Option<Rule>>,
 }
 
-/// By proof of task: what it is the hash of.
+/// The preimage of each proof of task.
 #[derive(Debug, Default)]
 struct Runs {
     known: HashMap<B256, Vec<u8>>,
@@ -59,7 +64,7 @@ impl Attention {
         }
     }
 
-    /// What these proofs are the hashes of, one after the other; `None` when this operator did not run all of them.
+    /// The concatenated preimages of these proofs; `None` when this operator did not run all of them.
     fn runs(&self, proofs: impl IntoIterator<Item = B256>) -> Option<Vec<u8>> {
         let runs = self.runs.lock();
         let found: Option<Vec<&[u8]>> =

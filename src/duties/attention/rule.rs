@@ -9,7 +9,7 @@ use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::bindings::treasury::Rewards::{currentEpochCall, epochEndCall, epochSecondsCall, ratesOfCall};
 use ditto_stake::rewards::Epochs;
 
-/// The attention test of a task definition around now. Governance announces changes more than an epoch ahead.
+/// A task definition's attention test in the epochs around now. Governance announces changes more than an epoch ahead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rule {
     /// The contract that pays operators.
@@ -17,7 +17,7 @@ pub struct Rule {
     epochs: Epochs,
     /// The epoch before the running one.
     first: u64,
-    /// From that epoch on: silent in one of so many batches.
+    /// For each epoch from that one on: an operator is silent in one of this many batches.
     attention: [u16; 3],
 }
 
@@ -28,7 +28,7 @@ impl Rule {
     /// When there is no answer.
     pub async fn read(rpc: &Rpc, obls: Address, definition: u16, block: B256) -> Result<Option<Self>, RpcError> {
         let source = rpc.call(obls, &powerSourceCall {}, block).await?;
-        // A key of governance, or a contract that is no InternalTaskHandler, names none.
+        // Governance's key, or a contract that is not an InternalTaskHandler, names no rewards contract.
         let Some(rewards) = answered(rpc.call(source, &rewardsCall {}, block).await)?.filter(|named| !named.is_zero())
         else {
             return Ok(None);
@@ -44,7 +44,7 @@ impl Rule {
         Ok(Some(Self { rewards, epochs: Epochs { begin, seconds: seconds.into() }, first, attention }))
     }
 
-    /// How long it is known for certain: a change applies after the end of the next epoch at the earliest.
+    /// How long this rule stays valid: a change applies after the end of the next epoch at the earliest.
     #[must_use]
     pub fn known_for(&self) -> Duration {
         Duration::from_secs(self.epochs.seconds)

@@ -24,7 +24,7 @@ pub(super) fn ran(workflow: u64, reads: B256) -> (Task, ProofOfTask) {
 }
 
 #[test]
-fn who_ran_a_batch_knows_when_to_be_silent() {
+fn an_operator_that_ran_a_batch_knows_when_to_be_silent() {
     let attention = Attention::default();
     let runs: Vec<_> = (1..=3).map(|seed| ran(seed, B256::from(U256::from(seed)))).collect();
     let tasks: Vec<Task> = runs.iter().map(|(task, _)| task.clone()).collect();
@@ -39,7 +39,7 @@ fn who_ran_a_batch_knows_when_to_be_silent() {
     assert!((10..=54).contains(&silent(&attention, &verdicts)), "about half: {}", silent(&attention, &verdicts));
     assert_eq!(silent(&attention, &VerdictVector(vec![Verdict::Reject(Reason::Reverts); 3])), 0);
 
-    // The chain's side comes to the same, from the proofs in the call data.
+    // The proofs in the call data give the same result.
     let approved = [tasks[0].proof(), tasks[2].proof()];
     let bytes = attention.runs(approved).unwrap();
     assert_eq!(shown(&bytes, &approved), Some(secret([runs[0].1.reads, runs[2].1.reads])));
@@ -65,7 +65,7 @@ fn the_last_runs_are_remembered() {
     assert_eq!(attention.runs.lock().known.len(), RUNS);
 }
 
-/// Governance announces a change more than an epoch ahead, so what was read last holds until it is read again.
+/// Governance announces a change more than an epoch ahead, so the last rule holds until it is read again.
 #[test]
 fn the_test_belongs_to_the_epoch_of_the_slot() {
     let rule = Rule::of(1_000, 100, 4, [2, 0, 8]);

@@ -1,12 +1,12 @@
-//! Proves others' faults on the target chain, with the evidence that this node keeps.
+//! Proves other operators' faults on the target chain, with the evidence that this node stores.
 //!
-//! An operator that signs two proposals for one slot shows it to everybody, and whoever collects votes sees when somebody
-//! approves two operations for one occurrence. Both are written down with the signatures
+//! Every node sees two proposals of one performer for one slot, and a vote collector sees two approvals of different
+//! operations for one occurrence. Both faults are recorded with their signatures
 //! ([`ditto_settlement::evidence`]). `ChallengeManager` checks such a record by itself: [`Challenger`] asks whether it would
 //! convict, `ditto-operator challenge` sends the proof, and [`Watcher`] does so in a running operator.
 //!
-//! An approval and a rejection of one operation are written down as well, and convict nobody: a rejection does not say for
-//! which occurrence it is.
+//! An approval and a rejection of one operation are recorded as well, but cannot convict: a rejection does not name
+//! its occurrence.
 
 mod proof;
 mod watcher;
@@ -24,7 +24,7 @@ use ditto_stake::convictions::challenges;
 
 pub use watcher::Watcher;
 
-/// What the contract says to a record.
+/// The contract's answer to a record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
     /// It would convict. This is the call.
@@ -72,8 +72,8 @@ impl Challenger {
         Ok(manager.map(|manager| Self { rpc, sets, contracts, manager }))
     }
 
-    /// This signer's place among those who send a proof one after the other. Somebody without power has none, nor has
-    /// the accused.
+    /// This signer's rank among the operators that send a proof in turn. The accused and operators without power have
+    /// none.
     ///
     /// # Errors
     /// When there is no answer.
@@ -113,8 +113,7 @@ impl Challenger {
     }
 }
 
-/// The files with records below an operator's state directory, by slot: its own ones, and those that it wrote when it stood
-/// by for the aggregator.
+/// The record files below an operator's state directory, by slot: its own, and those of its standby.
 #[must_use]
 pub fn files(state_dir: &Path) -> Vec<PathBuf> {
     let entries = |directory: &Path| std::fs::read_dir(directory).into_iter().flatten().flatten();
@@ -122,7 +121,7 @@ pub fn files(state_dir: &Path) -> Vec<PathBuf> {
     let standbys = entries(&state_dir.join("standby")).map(|entry| entry.path());
     let places = std::iter::once(state_dir.to_owned()).chain(standbys);
     let found = places.flat_map(|place| entries(&evidence::directory(&place)).map(|entry| entry.path()));
-    // What begins with a point is being written.
+    // A file whose name begins with a dot is still being written.
     let is_record = |path: &PathBuf| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         name.ends_with(".json") && !name.starts_with('.')

@@ -1,4 +1,4 @@
-//! A record of a fault as the call that convicts for it.
+//! Encodes a fault's record as the call that convicts the operator.
 
 use alloy::primitives::aliases::U48;
 use alloy::primitives::{B256, U256};
@@ -40,7 +40,7 @@ pub(super) fn call(evidence: &Evidence, set: &OperatorSet) -> Result<Vec<u8>, Re
     }
 }
 
-/// The places of two approved operations for one occurrence.
+/// The indices of two approved operations for one occurrence.
 fn twice(first: &[Consent], second: &[Consent]) -> Option<(u16, u16)> {
     let pairs = first.iter().enumerate().flat_map(|one| second.iter().enumerate().map(move |other| (one, other)));
     let mut twice = pairs

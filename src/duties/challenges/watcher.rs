@@ -1,4 +1,4 @@
-//! Sends proofs by itself, where the configuration says so.
+//! Sends proofs automatically, if the configuration enables that.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
@@ -13,15 +13,15 @@ use ditto_settlement::tx::Account;
 use tokio_util::sync::CancellationToken;
 
 use super::{Answer, Challenger, files};
-use crate::transactions::Place;
+use crate::transactions::ContractView;
 use ditto_tx::sender::Intent;
 
-/// Longest pause between two looks at the directory.
-const LOOK: Duration = Duration::from_secs(20);
+/// Longest interval between two scans of the directory.
+const CHECK_INTERVAL: Duration = Duration::from_secs(20);
 /// Pause after a failure. Meanwhile another operator may have sent the proof.
-const AGAIN: Duration = Duration::from_secs(600);
+const RETRY_DELAY: Duration = Duration::from_secs(600);
 
-/// Challenges whom this node has seen contradict itself.
+/// Challenges operators that this node has seen contradict themselves.
 pub struct Watcher {
     /// The target chain.
     pub chain: Arc<Rpc>,
@@ -36,31 +36,31 @@ pub struct Watcher {
 }
 
 /// When it is this operator's turn to send a file's proof; `None` when there is nothing more to do.
-type Turns = HashMap<PathBuf, Option<Instant>>;
+type SendTimes = HashMap<PathBuf, Option<Instant>>;
 
 impl Watcher {
     /// Looks for new records, until `stop`.
     pub async fn follow(self, stop: CancellationToken) {
-        let mut turns = Turns::new();
+        let mut turns = SendTimes::new();
         loop {
-            if let Err(error) = self.look(&mut turns).await {
+            if let Err(error) = self.poll(&mut turns).await {
                 tracing::debug!("cannot ask for convictions; trying again: {error:#}");
             }
             tokio::select! {
                 () = stop.cancelled() => return,
-                () = tokio::time::sleep(self.step.min(LOOK)) => {}
+                () = tokio::time::sleep(self.step.min(CHECK_INTERVAL)) => {}
             }
         }
     }
 
-    async fn look(&self, turns: &mut Turns) -> anyhow::Result<()> {
+    async fn poll(&self, turns: &mut SendTimes) -> anyhow::Result<()> {
         let now = Instant::now();
         let is_due = |path: &PathBuf| turns.get(path).is_none_or(|turn| turn.is_some_and(|turn| turn <= now));
         let due: Vec<PathBuf> = files(&self.state_dir).into_iter().filter(is_due).collect();
         if due.is_empty() {
             return Ok(());
         }
-        let block = Place::now(self.chain.clone(), self.contracts.obls).await?.block();
+        let block = ContractView::now(self.chain.clone(), self.contracts.obls).await?.block();
         let Some(challenger) = Challenger::find(self.chain.clone(), self.contracts, block).await? else {
             return Ok(());
         };
@@ -75,7 +75,7 @@ impl Watcher {
         Ok(())
     }
 
-    /// Sends a file's proof, if it is this operator's turn. Returns when to look at it again.
+    /// Sends a file's proof, if it is this operator's turn. Returns when to check the file again.
     async fn challenge(
         &self,
         challenger: &Challenger,
@@ -100,13 +100,13 @@ impl Watcher {
             }
             Err(error) => {
                 tracing::warn!("cannot {}: {error:#}", intent.what);
-                Ok(Some(Instant::now() + AGAIN))
+                Ok(Some(Instant::now() + RETRY_DELAY))
             }
         }
     }
 
     async fn send(&self, intent: &Intent) -> anyhow::Result<B256> {
-        let place = Place::of(self.chain.clone(), intent.to, "ChallengeManager").await?;
+        let place = ContractView::of(self.chain.clone(), intent.to, "ChallengeManager").await?;
         let sender = place.sender(self.signer.clone()).await?.sharing(self.account.clone());
         let gas = sender.estimate(intent).await?;
         Ok(sender.send(intent, gas).await?.transaction_hash)

@@ -4,13 +4,13 @@ use alloy::primitives::Address;
 use ditto_chain::{RpcError, SetError};
 use ditto_stake::ReadError;
 
-/// Why this operator signs nothing in a round. The others go on without it.
+/// Why this operator signs nothing in a round. The other operators continue without it.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum Abstention {
     /// L1's node does not answer, has another chain, or has not finalized the block.
     #[error("L1: {0}")]
     L1(#[from] ReadError),
-    /// The target chain makes no blocks, or its node does not tell.
+    /// The target chain makes no blocks, or its node does not report them.
     #[error("the target chain has no block for this round yet")]
     NoPin,
     #[error("the target chain: {0}")]

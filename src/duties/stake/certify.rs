@@ -1,4 +1,4 @@
-//! Signs the messages of a round, and counts the others' votes.
+//! Signs the messages of a round, and counts the other operators' votes.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -11,15 +11,15 @@ use ditto_protocol::operators::OperatorSet;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_stake::{Certified, Domain, Elsewhere, Message, Round, Vote, VoteError};
 
-use super::early::{Early, Kept};
+use super::early::{Buffered, Early};
 use super::{Due, Report};
 
 /// Rounds whose votes are counted: an operator that is a little late may still complete the one before.
 const OPEN: usize = 2;
-/// How often a vote is sent again in a round, for those that had not computed the message, or had no connection.
+/// How often a vote is resent in a round, for operators that had not computed the message or were not connected.
 const COPIES: u8 = 7;
 
-/// What there is to certify in a round. All operators come to the same.
+/// The messages of a round. All operators compute the same ones.
 #[derive(Clone, Debug)]
 pub struct Planned {
     pub round: u64,
@@ -27,11 +27,11 @@ pub struct Planned {
     pub domain: Domain,
     /// The set in force, whose members certify.
     pub set: Arc<OperatorSet>,
-    /// Whatever follows from the chains. The stage does not look into it.
+    /// The messages derived from the chains. The stage does not inspect them.
     pub messages: Vec<Message>,
-    /// What the same members certify for L1.
+    /// The messages that the same members certify for L1.
     pub on_l1: Option<Elsewhere>,
-    /// What is to be sent without a signature.
+    /// The message that is sent without a signature.
     pub ready: Vec<Certified>,
 }
 
@@ -67,7 +67,7 @@ pub struct Certify {
 struct Open {
     number: u64,
     round: Round,
-    /// What needs no signature, until it is passed on.
+    /// The message that needs no signature, until it is passed on.
     ready: Vec<Certified>,
     votes: Vec<Vote>,
     /// How often they were sent again, and when they will be.
@@ -111,11 +111,14 @@ impl Certify {
                 self.report.not_certified();
                 tracing::warn!(
                     round = old.number,
-                    "no quorum has certified what this operator signed: the others read something else, or are silent"
+                    "no quorum has certified this operator's messages: other operators read different state, or are silent"
                 );
             } else if !old.round.is_over() {
                 self.report.idle();
-                tracing::debug!(round = old.number, "too few operators share this one's opinion of another");
+                tracing::debug!(
+                    round = old.number,
+                    "too few operators share this operator's verdict on another operator"
+                );
             }
         }
         self.publish().await;
@@ -140,7 +143,7 @@ impl Certify {
         }
     }
 
-    /// Counts a vote, or keeps it. Only votes that are new to us are forwarded, so nobody can make us repeat others'.
+    /// Counts or buffers a vote. Only new votes are forwarded, so a peer cannot make this node repeat old ones.
     fn hear(&mut self, vote: Vote) -> (Outcome, Acceptance) {
         for open in self.open.iter_mut().rev() {
             match open.round.count(&vote) {
@@ -154,14 +157,14 @@ impl Certify {
             return ("no_member", Acceptance::Ignore);
         };
         match self.early.keep(vote, open.round.set()) {
-            Ok(Kept::Yes) => ("kept", Acceptance::Accept),
-            Ok(Kept::Known) => ("known", Acceptance::Ignore),
-            Ok(Kept::Full) => ("too_many", Acceptance::Ignore),
+            Ok(Buffered::Yes) => ("kept", Acceptance::Accept),
+            Ok(Buffered::Known) => ("known", Acceptance::Ignore),
+            Ok(Buffered::Full) => ("too_many", Acceptance::Ignore),
             Err(error) => refused(error),
         }
     }
 
-    /// Passes on what a quorum has certified, for this operator's turn to send it.
+    /// Passes on certified messages, to be sent in this operator's turn.
     async fn pass_on(&mut self) {
         for open in &mut self.open {
             let mut certified = open.round.certified();
@@ -172,7 +175,7 @@ impl Certify {
             if certified.is_empty() {
                 continue;
             }
-            // The order changes with the round. Somebody without power has no turn.
+            // The order changes with the round. An operator without power has no turn.
             let Some(rank) = open.round.set().standby_rank(open.number, self.signer) else { continue };
             let wait = self.step.saturating_mul(u32::try_from(rank).unwrap_or(u32::MAX));
             for certified in certified {
@@ -183,8 +186,8 @@ impl Certify {
     }
 }
 
-/// A forged vote is its sender's fault, because everybody checks before forwarding. About members, nodes may differ for
-/// a moment.
+/// A forged vote is its sender's fault, because every node checks before forwarding. Nodes may briefly disagree about
+/// membership.
 fn refused(error: VoteError) -> (Outcome, Acceptance) {
     match error {
         VoteError::Invalid(_) => ("forged", Acceptance::Reject),

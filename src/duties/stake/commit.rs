@@ -11,7 +11,7 @@ use ditto_settlement::tx::Account;
 use ditto_stake::Certified;
 
 use super::Report;
-use crate::transactions::Place;
+use crate::transactions::ContractView;
 use ditto_tx::sender::Intent;
 
 /// Most messages that wait for their turn. Each is certified again in the next round, so the oldest can go.
@@ -47,25 +47,25 @@ impl Commit {
         Self { target, l1, signer, account, report, waiting: Vec::new() }
     }
 
-    /// Sends it, unless somebody else did. Returns the outcome.
+    /// Sends the message, unless another operator did. Returns the outcome.
     async fn send(&self, due: &Due) -> anyhow::Result<&'static str> {
         let (message, domain) = (&due.certified.message, &due.certified.domain);
         let (chain, account) = match domain.chain_id == self.target.chain() {
             true => (&self.target, self.account.clone()),
             false => (&self.l1, None),
         };
-        let place = Place::of(chain.clone(), domain.handler, "the message's contract").await?;
+        let place = ContractView::of(chain.clone(), domain.handler, "the message's contract").await?;
         if message.is_done(chain, domain, place.block()).await? {
             return Ok("sent_by_others");
         }
         let sender = place.sender(self.signer.clone()).await?.sharing(account);
         let what = format!("send the certified {}", message.name());
         let intent = Intent { what, to: domain.handler, value: U256::ZERO, data: due.certified.call() };
-        // Fails when the contract would refuse it, so that nobody pays for that.
+        // Fails if the contract would refuse the message, so no gas is wasted.
         let gas = sender.estimate(&intent).await?;
         let mined = sender.send(&intent, gas).await?;
         let (transaction, gas) = (mined.transaction_hash, mined.gas_used);
-        tracing::info!(%transaction, gas, what = message.name(), "sent what the operators certified");
+        tracing::info!(%transaction, gas, what = message.name(), "sent a certified message");
         Ok("mined")
     }
 }
@@ -90,7 +90,7 @@ impl Actor for Commit {
         let due = self.waiting.remove(first);
         let outcome = self.send(&due).await.unwrap_or_else(|error| {
             let what = due.certified.message.name();
-            tracing::warn!(what, "cannot send what the operators certified; the next one will: {error:#}");
+            tracing::warn!(what, "cannot send a certified message; the next operator will: {error:#}");
             "failed"
         });
         self.report.sent(outcome);

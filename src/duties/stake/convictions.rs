@@ -1,4 +1,4 @@
-//! Looks for convictions on the target chain in every round, and computes for whom L1 is to slash.
+//! Reads the target chain's convictions in every round, and computes the slashings for L1.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ pub struct Convictions {
     /// This operator's key, as both chains name it.
     own: B256,
     report: Report,
-    /// The first conviction that may still need something. Earlier ones are not read again.
+    /// The first conviction that may still need action. Earlier ones are not read again.
     open_from: Mutex<u64>,
 }
 
@@ -35,8 +35,8 @@ impl Convictions {
         Self { l1, target, governance, own, report, open_from: Mutex::new(1) }
     }
 
-    /// The calls that follow from the target chain's state at a block, and from L1's. Only what was final on the target chain at
-    /// `over_by` counts, so everybody comes to the same.
+    /// The calls that follow from the target chain's state at a block, and from L1's. Only convictions that were final
+    /// at `over_by` count, so all operators compute the same calls.
     ///
     /// # Errors
     /// When there is no answer.

@@ -1,4 +1,4 @@
-//! Votes for messages that this operator has not computed yet: others' nodes may be faster.
+//! Buffers votes for messages that this operator has not computed yet: other operators' nodes may be faster.
 
 use std::collections::BTreeMap;
 
@@ -6,24 +6,24 @@ use ditto_protocol::operators::OperatorSet;
 use ditto_stake::{Vote, VoteError};
 
 /// Most votes of one member that are kept for a round. A round has fewer messages.
-const OF_ONE: usize = 8;
+const MAX_PER_MEMBER: usize = 8;
 
-/// Checked votes of this round and of the one before. Nobody can fill another one's places, except with votes that the
-/// other one signed in earlier rounds; and those of this round are sent again.
+/// Verified votes of this round and the previous one. An attacker can fill a member's quota only by replaying its votes
+/// from earlier rounds, and the votes of this round are resent.
 #[derive(Debug, Default)]
 pub struct Early {
     now: BTreeMap<(u32, u16), Vec<Vote>>,
     before: BTreeMap<(u32, u16), Vec<Vote>>,
 }
 
-/// What became of a vote.
+/// The result of buffering a vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kept {
+pub enum Buffered {
     /// It is new.
     Yes,
-    /// It was there.
+    /// It was already buffered.
     Known,
-    /// Its member has as many already.
+    /// Its member's quota is full.
     Full,
 }
 
@@ -32,19 +32,19 @@ impl Early {
     ///
     /// # Errors
     /// When it does not count.
-    pub fn keep(&mut self, vote: Vote, set: &OperatorSet) -> Result<Kept, VoteError> {
+    pub fn keep(&mut self, vote: Vote, set: &OperatorSet) -> Result<Buffered, VoteError> {
         let member = (vote.set, vote.member);
         let [kept, before] = [&self.now, &self.before].map(|votes| votes.get(&member).map_or(&[][..], Vec::as_slice));
         // Both cost nothing, unlike checking a signature.
         if kept.iter().chain(before).any(|known| known.digest == vote.digest) {
-            return Ok(Kept::Known);
+            return Ok(Buffered::Known);
         }
-        if kept.len() >= OF_ONE {
-            return Ok(Kept::Full);
+        if kept.len() >= MAX_PER_MEMBER {
+            return Ok(Buffered::Full);
         }
         vote.check(set)?;
         self.now.entry(member).or_default().push(vote);
-        Ok(Kept::Yes)
+        Ok(Buffered::Yes)
     }
 
     /// All votes.

@@ -1,6 +1,6 @@
-//! What operators have earned, as one more message of a round.
+//! Computes the operators' earnings, as one more message of a round.
 //!
-//! Adding up an epoch's certificates may take longer than a round, so it goes on beside the rounds. The result is the same
+//! Adding up an epoch's certificates may take longer than a round, so it runs in the background. The result is the same
 //! whenever it is computed: operators that are ready later sign it in a later round.
 
 use std::sync::Arc;
@@ -16,10 +16,10 @@ use ditto_stake::{Message, ReadError};
 use tokio::sync::Mutex;
 use tokio::task::JoinHandle;
 
-/// Time that a round gives the computation before it goes on without it.
-const PATIENCE: Duration = Duration::from_secs(1);
+/// Longest time that a round waits for the computation.
+const TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Computes what operators have earned.
+/// Computes the operators' earnings.
 pub struct Earnings {
     chain: Batcher,
     sets: Arc<SetReader>,
@@ -81,7 +81,7 @@ impl Earnings {
         }
         let Some(known) = computed.as_mut() else { return Ok(None) };
         if let State::Running(running) = &mut known.state {
-            let Ok(ended) = tokio::time::timeout(PATIENCE, running).await else { return Ok(None) };
+            let Ok(ended) = tokio::time::timeout(TIMEOUT, running).await else { return Ok(None) };
             match ended.unwrap_or(Ok(None)) {
                 Ok(Some(found)) => known.state = State::Done(found),
                 // The next round tries again.

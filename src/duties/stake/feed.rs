@@ -1,4 +1,4 @@
-//! The way of gossiped votes to the stage that counts them.
+//! Routes gossiped votes to the stage that counts them.
 
 use ditto_p2p::{Acceptance, MessageToken, PeerId, Transport};
 use ditto_runtime::stage::{Deadline, Outbox};
@@ -26,7 +26,7 @@ impl Feed {
         // A dropped token means *ignore*.
         let Some(certify) = &self.0 else { return };
         match Vote::from_bytes(bytes) {
-            // The stage counts what it has no room for.
+            // The stage counts the votes that its full queue drops.
             Some(vote) => certify.offer_now(Input::Heard { vote, token }, Deadline::none()),
             None => {
                 tracing::info!(%from, "not a vote on an internal message");

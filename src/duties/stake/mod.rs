@@ -2,18 +2,18 @@
 //!
 //! Time is divided into *rounds*, whose numbers and times are the same for all operators. In each of them
 //!
-//! 1. [`rounds`] reads L1 and the target chain, each at the block that belongs to the round, and computes what is to
-//!    be certified (`ditto_stake`);
-//! 2. [`Certify`] signs it with the consensus key, gossips the votes, and counts those of the others;
-//! 3. [`Commit`] sends what a quorum certified. The members take turns: the first one of a round sends at once, the next
-//!    one only if the chain does not have it some seconds later, and so on.
+//! 1. [`rounds`] reads L1 and the target chain, each at the round's block, and computes the messages to certify
+//!    (`ditto_stake`);
+//! 2. [`Certify`] signs them with the consensus key, gossips the votes, and counts the other operators' votes;
+//! 3. [`Commit`] sends the certified messages. The members take turns: the first one of a round sends at once, the next
+//!    one only if the chain does not have the message some seconds later, and so on.
 //!
-//! The same members certify for L1 ([`OnL1`]) that it slashes whom the target chain has convicted ([`Convictions`]), and pays
-//! those whose stake the operators work with ([`Stakers`]).
+//! The same members certify messages for L1 ([`OnL1`]): slashings of convicted operators ([`Convictions`]), and
+//! payments to stakers ([`Stakers`]).
 //!
 //! An operator without `[stake]` in its configuration has none of this, and does not get the votes. The stages do not
-//! look into a message, so whatever else operators have to certify among themselves can take the same way, such as who rests
-//! from performing ([`Rests`]).
+//! inspect messages, so operators can certify other decisions in the same way, such as the suspension of performers
+//! ([`Suspensions`]).
 //! Reasons: `docs/decisions/0017-power-follows-stake.md`.
 
 mod abstention;
@@ -25,11 +25,11 @@ mod earnings;
 mod feed;
 mod on_l1;
 mod report;
-mod rests;
 mod rounds;
 #[cfg(test)]
 mod scripted;
 mod stakers;
+mod suspensions;
 mod verdicts;
 
 use std::sync::Arc;
@@ -49,19 +49,23 @@ pub use earnings::Earnings;
 pub use feed::Feed;
 pub use on_l1::OnL1;
 pub use report::{Report, describe};
-pub use rests::Rests;
 pub(crate) use rounds::own_key;
 pub use rounds::{Reader, rounds};
 pub use stakers::Stakers;
+pub use suspensions::Suspensions;
 pub use verdicts::{NoVerdicts, Verdicts};
 
-/// Room for a vote on each of a round's messages by every member of a large set. A vote that finds none is sent again.
+// Released names.
+#[doc(hidden)]
+pub use suspensions::Suspensions as Rests;
+
+/// Holds a vote on each of a round's messages by every member of a large set. A dropped vote is sent again.
 pub const CERTIFY: StageConfig = StageConfig::waiting(1_024, 1);
-/// A round has few messages. While a transaction waits for its block, those of some more rounds fit; what is dropped is
+/// A round has few messages. While a transaction waits for its block, those of some more rounds fit; dropped ones are
 /// certified again.
 pub const COMMIT: StageConfig = StageConfig::dropping(16, 1);
 
-/// What [`crate::node`] creates for this room.
+/// The dependencies that [`crate::node`] creates for this module.
 pub struct Deps {
     pub config: StakeConfig,
     /// L1's endpoints.

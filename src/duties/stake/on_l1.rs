@@ -1,4 +1,4 @@
-//! The calls that L1 is to make, as what the members of its own set have to sign.
+//! Turns calls on L1 into messages for the members of L1's own operator set to sign.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
 use ditto_stake::convictions::Court;
 use ditto_stake::{Certified, Elsewhere, L1Block, Message, ReadError};
 
-/// What there is to do on L1.
+/// The pending messages for L1.
 #[derive(Debug, Default)]
 pub struct OnL1 {
     /// To be signed.
@@ -18,8 +18,8 @@ pub struct OnL1 {
 }
 
 impl OnL1 {
-    /// Finds out who decides on these calls at a block of L1. Where powers there are old, they are to follow the stake: before
-    /// the next call if that is soon enough, and otherwise without one.
+    /// Reads the set that decides on these calls at a block of L1. Stale powers there are synchronised with the stake:
+    /// before the next call if that is soon enough, and otherwise on their own.
     ///
     /// # Errors
     /// When there is no answer.

@@ -1,4 +1,4 @@
-//! What this operator tells about its part: metrics and `/status`.
+//! Reports this operator's part in the rounds: metrics and `/status`.
 
 use std::sync::Arc;
 
@@ -50,7 +50,7 @@ pub fn describe() {
     );
 }
 
-/// What an operator read in a round.
+/// The values that an operator read in a round.
 #[derive(Clone, Copy, Debug)]
 pub struct Reading {
     pub l1_block: u64,
@@ -60,7 +60,7 @@ pub struct Reading {
     pub followed: Option<u64>,
 }
 
-/// What an operator knows of convictions.
+/// A summary of the open convictions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Convicted {
     /// Governance can still refuse them.
@@ -120,11 +120,11 @@ impl Report {
         }
     }
 
-    /// What governance has for stakers; `None` where it pays them nothing.
+    /// Records governance's funds for stakers; `None` if it does not pay them.
     pub(super) fn funds(&self, funds: Option<Funds>) {
         let payments = funds.and_then(|funds| funds.payments());
         let told = std::mem::replace(&mut self.lock().pays_stakers, payments.is_some());
-        // Who never paid them has no such series. Who stopped leaves no old number behind.
+        // Export the gauge only once payments begin; reset it when they stop.
         if payments.is_some() || told {
             gauge!(STAKER_PAYMENTS).set(payments.unwrap_or(f64::NAN));
         }
@@ -143,7 +143,7 @@ impl Report {
         counter!(ABSTENTIONS, "reason" => why.label()).increment(1);
     }
 
-    /// Powers are as they should be.
+    /// The powers are up to date.
     pub(super) fn idle(&self) {
         self.over("idle", 0);
     }
@@ -153,7 +153,7 @@ impl Report {
         self.over("certified", 0);
     }
 
-    /// A round ended without a quorum for what this operator signed.
+    /// A round ended without a quorum for this operator's messages.
     pub(super) fn not_certified(&self) {
         let before = self.lock().uncertified;
         self.over("no_quorum", before.saturating_add(1));
@@ -198,7 +198,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_abstains_tells_why_until_it_takes_part_again() {
+    fn an_abstaining_operator_reports_the_reason_until_it_takes_part_again() {
         let counted = || measured("ditto_operator_stake_abstentions_total", &[("reason", "no_pin")]);
         let (before, report) = (counted(), Report::new());
         report.read(Reading { l1_block: 7, power: Some(250), followed: Some(1_000) });

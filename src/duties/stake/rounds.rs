@@ -1,4 +1,4 @@
-//! Reads both chains in every round, and computes what is to be certified.
+//! Reads both chains in every round, and computes the messages to certify.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,7 +28,7 @@ const ATTEMPTS: u64 = 30;
 /// Shortest pause between two of them.
 const PAUSE: Duration = Duration::from_millis(250);
 
-/// What a round's messages follow from.
+/// The inputs of a round's messages.
 pub struct Reader {
     pub config: StakeConfig,
     /// The rounds' clock.
@@ -40,7 +40,7 @@ pub struct Reader {
     /// The target chain's `pin_lag_seconds`: its block of a round is found like a slot's pin.
     pub pin_lag: u64,
     pub obls: Address,
-    pub rests: super::Rests,
+    pub rests: super::Suspensions,
     pub sets: SetReader,
     pub earnings: Earnings,
     pub convictions: Convictions,
@@ -54,7 +54,7 @@ pub struct Reader {
     pub certified: Mutex<Option<(u64, u64)>>,
 }
 
-/// Passes on what is to be certified in each round, until `stop`. A round that has begun already is left to the others.
+/// Passes on each round's messages, until `stop`. A round that has already begun is left to the other operators.
 pub async fn rounds(reader: Reader, certify: Outbox<Input>, stop: CancellationToken) {
     let mut next = reader.clock.current().unwrap_or_default().saturating_add(1);
     loop {

@@ -1,4 +1,4 @@
-//! A node whose answers a test writes.
+//! A scripted node for tests.
 #![allow(clippy::unwrap_used)]
 use std::sync::{Arc, Mutex};
 

@@ -1,4 +1,4 @@
-//! Looks in every round whether L1 is to pay stakers, and whether governance has the money for it.
+//! Checks in every round whether a payment to stakers is due on L1, and whether governance can fund it.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use ditto_stake::{L1Block, ReadError};
 
 use super::Report;
 
-/// Has L1 pay stakers for what their operators earned on the target chain.
+/// Computes the payments to stakers on L1, from their operators' earnings on the target chain.
 pub struct Stakers {
     l1: Arc<Rpc>,
     /// `AvsGovernance`.
@@ -29,8 +29,8 @@ impl Stakers {
         Self { l1, governance, obls, report }
     }
 
-    /// The payment that follows from what operators had certified on the target chain at a block, and from L1's state; `None`
-    /// when none is due, or governance lacks the money for it.
+    /// The payment that follows from the certified earnings on the target chain at a block, and from L1's state; `None`
+    /// when none is due, or governance cannot fund it.
     ///
     /// # Errors
     /// When there is no answer.
@@ -42,7 +42,7 @@ impl Stakers {
         };
         let (due, funds) = futures::try_join!(pay.due(), pay.funds())?;
         self.report.funds(Some(funds));
-        // Nothing is certified up to a time that has not come.
+        // Earnings cannot be certified up to a future time.
         if due > block.timestamp {
             return Ok(None);
         }

@@ -1,4 +1,4 @@
-//! What this operator says about the executors of vaults' workflows, as messages of a round.
+//! This operator's verdicts on the executors of vaults' workflows, as messages of a round.
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
@@ -20,7 +20,7 @@ pub enum NoVerdicts {
     Handler(#[from] RpcError),
 }
 
-/// Judges the executors from what this operator's own one saw while they were on duty.
+/// Judges the executors by the local executor's observations during their turns.
 #[derive(Clone)]
 pub struct Verdicts {
     pub chain: Batcher,

@@ -4,7 +4,7 @@
 //! A batch is passed on only when another operator's vote on it arrives, by gossip or directly, because that means
 //! that the aggregator is not reachable. Until then, a standby writes nothing and sends no requests. Only batches
 //! that this operator judged and voted on are passed on: their performer and time are checked, and the judge's
-//! limits bound their number. An operator whose turn would come after the operations have expired leaves a batch to the others.
+//! limits bound their number. An operator skips a batch if its turn would come after the operations have expired.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use crate::pipeline::messages::{Ballot, FIRST_STANDBYS};
 /// Most messages that wait.
 const WAITING: usize = 1_024;
 /// Most batches that are remembered; a slot has a handful.
-const KEPT: usize = 256;
+const MAX_BATCHES: usize = 256;
 /// Most ids remembered of batches that others voted on before this operator did.
 const WANTED: usize = 1_024;
 
@@ -91,7 +91,7 @@ impl Feed {
     }
 }
 
-/// This operator's place among those that submit.
+/// This operator's position in the order of submitters.
 pub(super) struct Turn {
     pub sets: AcceptedSets,
     pub signer: Address,
@@ -101,7 +101,7 @@ pub(super) struct Turn {
 }
 
 impl Turn {
-    /// Whether this operator may have to do something about the batch. The first standbys ask for votes in parts.
+    /// Whether this operator may have to act on the batch. The first standbys ask for votes in parts.
     fn comes(&self, ballot: &Ballot) -> bool {
         let sets = self.sets.get();
         let rank = sets.set(ballot.batch.proposal.setId).and_then(|set| set.standby_rank(ballot.slot, self.signer));
@@ -140,7 +140,7 @@ pub(super) async fn run(
 }
 
 /// A batch that this operator voted on.
-struct Known {
+struct VotedBatch {
     /// The first vote, which contains the batch, and the votes on parts of it.
     votes: Vec<Arc<Ballot>>,
     until: Deadline,
@@ -149,7 +149,7 @@ struct Known {
 
 struct Intake {
     own: PeerId,
-    known: HashMap<BatchId, Known>,
+    known: HashMap<BatchId, VotedBatch>,
     wanted: HashSet<BatchId>,
 }
 
@@ -190,11 +190,11 @@ impl Intake {
             }
             return events;
         }
-        if self.known.len() >= KEPT {
+        if self.known.len() >= MAX_BATCHES {
             metrics::counter!("ditto_operator_standby_dropped_total", "what" => "batch").increment(1);
             return Vec::new();
         }
-        self.known.insert(id, Known { votes: vec![ballot], until, handed_on: false });
+        self.known.insert(id, VotedBatch { votes: vec![ballot], until, handed_on: false });
         if self.wanted.remove(&id) { self.wanted(id) } else { Vec::new() }
     }
 

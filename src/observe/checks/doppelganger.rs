@@ -1,6 +1,6 @@
-//! One key, one process. Another process with this operator's consensus key has a journal of its own, and the two would
-//! contradict each other. When they meet, on this machine ([`super::neighbour`]) or on the network, neither signs until the other is
-//! gone.
+//! Doppelganger protection. Another process with this operator's consensus key has its own journal, so the two could
+//! contradict each other. When they detect each other, on this machine ([`super::neighbour`]) or on the network,
+//! neither signs until the other is gone.
 //!
 //! On the network they meet as peers: every process has a peer id of its own, even in a copy of a whole machine, and the first node
 //! that admits a new process names all others to it. Both then prove that they have the key, so nobody without it can keep an
@@ -22,12 +22,12 @@ use super::neighbour::Neighbour;
 use crate::slashing_protection::Journal;
 
 /// Pause between two checks: a part of the shortest slot.
-const LOOK: Duration = Duration::from_millis(250);
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Time in which a new process meets the others, from its first peer on: it gets their list, dials, and both sides prove who they are.
+/// Time that a new process needs to connect to the other nodes after its first peer: peer list, dialling and handshake.
 const MEETING: Duration = Duration::from_secs(3);
 
-/// Checks for one until `stop`, and updates `check`.
+/// Checks for a doppelganger until `stop`, and updates `check`.
 pub async fn watch(
     (neighbour, peers): (watch::Receiver<Neighbour>, watch::Receiver<Arc<[PeerInfo]>>),
     sets: AcceptedSets,
@@ -57,12 +57,12 @@ pub async fn watch(
             )
         });
         if met.is_some() {
-            journal.rest(clock.current().unwrap_or_default());
+            journal.pause(clock.current().unwrap_or_default());
         }
         check.set(met);
         tokio::select! {
             () = stop.cancelled() => return,
-            () = tokio::time::sleep(LOOK) => {}
+            () = tokio::time::sleep(CHECK_INTERVAL) => {}
         }
     }
 }
@@ -114,7 +114,7 @@ mod tests {
 
     /// Otherwise an operator that starts from an old copy could contradict the one that still runs.
     #[tokio::test]
-    async fn after_a_pause_an_operator_meets_the_others_before_it_signs() {
+    async fn after_a_pause_an_operator_connects_to_peers_before_it_signs() {
         let directory = tempfile::tempdir().unwrap();
         let identity = Journal::identity("test", 1, &key(1));
         Journal::init(directory.path(), &identity, 0).unwrap();
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn only_who_has_proven_the_same_key_is_a_twin() {
+    fn only_a_peer_that_proved_the_same_key_is_a_doppelganger() {
         let member = |n: u8| Member {
             controller: Address::repeat_byte(n),
             signer: Address::repeat_byte(n + 100),

@@ -1,8 +1,12 @@
-//! What a running operator checks all the time, for its readiness.
+//! The continuous readiness checks of a running operator.
 
 pub mod doppelganger;
 pub mod neighbour;
 pub mod no_peers;
-pub mod rest;
 pub mod rules;
 pub mod signer;
+pub mod suspension;
+
+// Released names.
+#[doc(hidden)]
+pub use suspension as rest;

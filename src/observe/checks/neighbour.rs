@@ -23,18 +23,18 @@ use tokio_util::sync::CancellationToken;
 /// Pause between two attempts to bind the name.
 const PAUSE: Duration = Duration::from_millis(250);
 /// A process with the key answers at once.
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 /// Connections at once. Only processes without the key open more.
 const MOST: usize = 16;
 
-/// What is known of other processes with the key.
+/// Whether another process on this machine has the key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Neighbour {
     /// Not checked yet.
     Unknown,
     /// No other process of this machine has the key.
     None,
-    /// The process with this id has it; 0 if the kernel does not tell.
+    /// The process with this id has it; 0 if the kernel does not report the id.
     Process(i32),
 }
 
@@ -45,12 +45,12 @@ pub async fn watch(key: &SecretKey, stop: CancellationToken) -> watch::Receiver<
 
 /// The same, for any key.
 pub async fn watch_for(key: &[u8], stop: CancellationToken) -> watch::Receiver<Neighbour> {
-    let (told, mut met) = watch::channel(Neighbour::Unknown);
+    let (state, mut met) = watch::channel(Neighbour::Unknown);
     let secret = Secret::of(key);
     tokio::spawn(async move {
         tokio::select! {
             () = stop.cancelled() => {}
-            () = look(&secret, &told) => {}
+            () = poll(&secret, &state) => {}
         }
     });
     // Fails only after `stop`.
@@ -58,15 +58,15 @@ pub async fn watch_for(key: &[u8], stop: CancellationToken) -> watch::Receiver<N
     met
 }
 
-async fn look(secret: &Secret, told: &watch::Sender<Neighbour>) {
+async fn poll(secret: &Secret, state: &watch::Sender<Neighbour>) {
     let mut said = false;
     loop {
         let looked = match secret.address().and_then(|name| bind(&name)) {
-            Ok(listener) => first(secret, &listener, told).await,
-            Err(error) if error.kind() == io::ErrorKind::AddrInUse => second(secret, told).await,
+            Ok(listener) => first(secret, &listener, state).await,
+            Err(error) if error.kind() == io::ErrorKind::AddrInUse => second(secret, state).await,
             Err(error) => Err(error),
         };
-        told.send_replace(Neighbour::None);
+        state.send_replace(Neighbour::None);
         if let Err(error) = looked
             && !std::mem::replace(&mut said, true)
         {
@@ -84,15 +84,15 @@ fn bind(name: &SocketAddr) -> io::Result<UnixListener> {
 }
 
 /// Keeps the name, and waits for others.
-async fn first(secret: &Secret, listener: &UnixListener, told: &watch::Sender<Neighbour>) -> io::Result<()> {
-    told.send_replace(Neighbour::None);
+async fn first(secret: &Secret, listener: &UnixListener, state: &watch::Sender<Neighbour>) -> io::Result<()> {
+    state.send_replace(Neighbour::None);
     let mut others = JoinSet::new();
     loop {
         tokio::select! {
             came = listener.accept() => {
                 let (stream, _) = came?;
                 if others.len() < MOST {
-                    others.spawn(greet(secret.clone(), stream, told.clone()));
+                    others.spawn(greet(secret.clone(), stream, state.clone()));
                 }
             }
             Some(_) = others.join_next() => {}
@@ -100,26 +100,26 @@ async fn first(secret: &Secret, listener: &UnixListener, told: &watch::Sender<Ne
     }
 }
 
-async fn greet(secret: Secret, mut stream: UnixStream, told: watch::Sender<Neighbour>) {
+async fn greet(secret: Secret, mut stream: UnixStream, state: watch::Sender<Neighbour>) {
     let own = nonce();
-    let proven = timeout(PATIENCE, async {
+    let proven = timeout(TIMEOUT, async {
         let theirs = read(&mut stream).await?;
         stream.write_all(&secret.proof("first", &theirs).0).await?;
         stream.write_all(&own.0).await?;
         io::Result::Ok(read(&mut stream).await? == secret.proof("second", &own))
     });
     if matches!(proven.await, Ok(Ok(true))) {
-        beside(&mut stream, &told).await;
+        beside(&mut stream, &state).await;
     }
 }
 
 /// Another process has the name: does it have the key?
-async fn second(secret: &Secret, told: &watch::Sender<Neighbour>) -> io::Result<()> {
+async fn second(secret: &Secret, state: &watch::Sender<Neighbour>) -> io::Result<()> {
     let stream = StdStream::connect_addr(&secret.address()?)?;
     stream.set_nonblocking(true)?;
     let mut stream = UnixStream::from_std(stream)?;
     let own = nonce();
-    let proven = timeout(PATIENCE, async {
+    let proven = timeout(TIMEOUT, async {
         stream.write_all(&own.0).await?;
         if read(&mut stream).await? != secret.proof("first", &own) {
             return io::Result::Ok(false);
@@ -134,7 +134,7 @@ async fn second(secret: &Secret, told: &watch::Sender<Neighbour>) -> io::Result<
             detect each other",
         ));
     }
-    beside(&mut stream, told).await;
+    beside(&mut stream, state).await;
     Ok(())
 }
 
@@ -150,12 +150,12 @@ async fn read(stream: &mut UnixStream) -> io::Result<B256> {
 }
 
 /// Reports the other process until it ends.
-async fn beside(stream: &mut UnixStream, told: &watch::Sender<Neighbour>) {
+async fn beside(stream: &mut UnixStream, state: &watch::Sender<Neighbour>) {
     let process = stream.peer_cred().ok().and_then(|peer| peer.pid()).unwrap_or_default();
-    told.send_replace(Neighbour::Process(process));
+    state.send_replace(Neighbour::Process(process));
     // Nothing more is sent, so any result means that it ended.
     stream.read_u8().await.ok();
-    told.send_replace(Neighbour::None);
+    state.send_replace(Neighbour::None);
 }
 
 /// Known only to processes with the key.
@@ -189,12 +189,12 @@ mod tests {
     use super::*;
 
     fn key() -> SecretKey {
-        // Another one in each run: names are the machine's.
+        // A different key in each run, because socket names are machine-wide.
         SecretKey::derive(&nonce().0).unwrap()
     }
 
     #[tokio::test]
-    async fn two_with_one_key_meet_and_the_second_goes_on_when_the_first_ends() {
+    async fn two_processes_with_one_key_detect_each_other_until_one_ends() {
         let (key, other) = (key(), key());
         let stops = [CancellationToken::new(), CancellationToken::new(), CancellationToken::new()];
         let mut first = watch(&key, stops[0].clone()).await;
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_holds_the_name_without_the_key_keeps_nobody_from_signing() {
+    async fn a_process_that_holds_the_name_without_the_key_does_not_stop_signing() {
         let key = key();
         let squatter = bind(&Secret::of(&key.to_bytes()).address().unwrap()).unwrap();
         tokio::spawn(async move {

@@ -1,5 +1,5 @@
-//! Finds out why this node has no peers: one of its rules differs from the network's. Peers compare only a hash of their rules, so they
-//! cannot say which one differs. The network's contract has most of them, and the others' hash shows the rest.
+//! Finds out why this node has no peers: one of its rules differs from the network's. Peers compare only a hash of
+//! their rules, so they cannot name the rule. The network's contract has most rules, and the peers' hash shows the rest.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,14 +11,18 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::OperatorConfig;
 
-/// By then, nodes with equal rules are connected.
-const PATIENCE: Duration = Duration::from_secs(3);
+// Released names.
+#[doc(hidden)]
+pub use self::RuleSources as Others;
 
-/// This process has the rules with which it started, whatever the file says by now.
+/// By then, nodes with equal rules are connected.
+const GRACE_PERIOD: Duration = Duration::from_secs(3);
+
+/// This process uses the rules with which it started, even if the file has changed since.
 pub(super) const RESTART: &str = "Then restart; if the file has it already, only the restart is missing.";
 
-/// What is known about the rules of others.
-pub struct Others {
+/// The sources of information about other nodes' rules.
+pub struct RuleSources {
     /// The connected peers.
     pub peers: watch::Receiver<Arc<[PeerInfo]>>,
     /// The comparison with the network's contract.
@@ -28,20 +32,24 @@ pub struct Others {
 }
 
 /// Reports the rules that differ while the aggregator is not connected, until `stop`.
-pub fn watch(config: Arc<OperatorConfig>, others: Others, stop: CancellationToken) -> watch::Receiver<Option<String>> {
+pub fn watch(
+    config: Arc<OperatorConfig>,
+    others: RuleSources,
+    stop: CancellationToken,
+) -> watch::Receiver<Option<String>> {
     let (told, apart) = watch::channel(None);
     tokio::spawn(async move {
         tokio::select! {
             () = stop.cancelled() => {}
-            () = look(config, others, &told) => {}
+            () = poll(config, others, &told) => {}
         }
     });
     apart
 }
 
-async fn look(config: Arc<OperatorConfig>, mut others: Others, told: &watch::Sender<Option<String>>) {
+async fn poll(config: Arc<OperatorConfig>, mut others: RuleSources, told: &watch::Sender<Option<String>>) {
     loop {
-        tokio::time::sleep(PATIENCE).await;
+        tokio::time::sleep(GRACE_PERIOD).await;
         let connected = others.peers.borrow_and_update().iter().any(|peer| peer.role.is_aggregator());
         let (contract, nodes) = (others.contract.borrow_and_update().clone(), others.nodes.borrow_and_update().clone());
         let why = if connected {
@@ -49,7 +57,7 @@ async fn look(config: Arc<OperatorConfig>, mut others: Others, told: &watch::Sen
         } else {
             let config = config.clone();
             let compared = move || reason(&Compared::clone(&contract).with_nodes(config.shared(), nodes));
-            // A panic is reported by itself, and there is no reason then.
+            // A panic is already logged, and gives no reason.
             tokio::task::spawn_blocking(compared).await.unwrap_or_default()
         };
         told.send_replace(why);

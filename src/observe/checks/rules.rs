@@ -22,9 +22,9 @@ use crate::config::OperatorConfig;
 /// Pause between two checks. Rules are announced hours before the slot from which they apply.
 const PAUSE: Duration = Duration::from_secs(60);
 /// Pause after an endpoint did not answer, before the first announcement is read.
-const AGAIN: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The longest time for the first check. Without an answer, the operator uses its file and tries again.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The data for the comparison.
 pub struct Rules {
@@ -47,11 +47,11 @@ impl Rules {
     pub async fn adopt(self, stop: CancellationToken) {
         let mut last = None;
         let first = async {
-            while !self.look(&mut last).await {
-                tokio::time::sleep(AGAIN).await;
+            while !self.poll(&mut last).await {
+                tokio::time::sleep(RETRY_DELAY).await;
             }
         };
-        if tokio::time::timeout(PATIENCE, first).await.is_err() {
+        if tokio::time::timeout(TIMEOUT, first).await.is_err() {
             tracing::warn!("the network's announcement cannot be read; the file's rules apply until then");
         }
         tokio::spawn(async move {
@@ -60,13 +60,13 @@ impl Rules {
                     () = stop.cancelled() => return,
                     () = tokio::time::sleep(PAUSE) => {}
                 }
-                self.look(&mut last).await;
+                self.poll(&mut last).await;
             }
         });
     }
 
     /// Checks for a new announcement. Returns `false` if the endpoint does not answer.
-    async fn look(&self, last: &mut Option<Announcement>) -> bool {
+    async fn poll(&self, last: &mut Option<Announcement>) -> bool {
         let Some(head) = self.heads.latest() else { return false };
         match Announcement::at(&self.node, self.contract, head.hash).await {
             Ok(told) if last.as_ref() == Some(&told) => {}

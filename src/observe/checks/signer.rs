@@ -11,7 +11,7 @@ use ditto_protocol::bls::PublicKey;
 use tokio_util::sync::CancellationToken;
 
 /// Pause between two checks: sets change rarely.
-const LOOK: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Compares the two until `stop`, and reports to `check`.
 pub async fn watch(sets: AcceptedSets, key: PublicKey, signer: Address, check: Check, stop: CancellationToken) {
@@ -26,7 +26,7 @@ pub async fn watch(sets: AcceptedSets, key: PublicKey, signer: Address, check: C
         check.set(told);
         tokio::select! {
             () = stop.cancelled() => return,
-            () = tokio::time::sleep(LOOK) => {}
+            () = tokio::time::sleep(CHECK_INTERVAL) => {}
         }
     }
 }
@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_member_with_another_signer_than_the_set_s_is_told() {
+    fn only_a_member_whose_signer_differs_from_the_set_is_warned() {
         let key = |n: u8| SecretKey::derive(&[n; 32]).unwrap().public();
         let (own, old) = (Address::repeat_byte(1), Address::repeat_byte(2));
         let set = |id, signer| {

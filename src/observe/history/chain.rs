@@ -45,7 +45,7 @@ impl Names {
         let occurrence = line.occurrence();
         match &line.event {
             Event::Due { pin, .. } => self.pin = Some(self.pin.map_or(*pin, |first| first.min(*pin))),
-            // Findings other than operations have no hash.
+            // Results other than operations have no hash.
             Event::Found { detail, .. } => {
                 self.operations.extend(detail.parse::<B256>().map(|operation| (operation, occurrence)));
             }
@@ -241,7 +241,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn what_the_chain_shows_is_told_in_order_and_nothing_of_others() {
+    fn only_the_occurrence_s_own_events_are_returned_in_order() {
         let (ours, theirs, proposal) = (B256::repeat_byte(5), B256::repeat_byte(6), B256::repeat_byte(7));
         let judged = Event::Judged {
             performer: Address::ZERO,

@@ -73,7 +73,7 @@ impl Endings {
         let looks = async {
             while heads.next_second().await {
                 if let Some(head) = heads.latest() {
-                    self.look(head).await;
+                    self.poll(head).await;
                 }
             }
         };
@@ -83,7 +83,7 @@ impl Endings {
         }
     }
 
-    async fn look(&self, head: Head) {
+    async fn poll(&self, head: Head) {
         for (slot, names) in self.history.open.take(|slot| self.network.valid_until(slot) < head.timestamp) {
             // The last valid block is before the head, and by now every endpoint has that one.
             match search(&self.rpc, &self.contracts, &names, head.number.saturating_sub(1)).await {
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_slot_that_is_over_is_asked_for_once_and_everything_in_it_gets_its_end() {
+    async fn a_finished_slot_is_searched_once_and_every_occurrence_gets_its_outcome() {
         let logs = vec![log(ENTRY_POINT, 16, &ended(OURS, true)), log(CENTER, 16, &certified(PROPOSAL, 0))];
         let (rpc, asked) = node(logs).await;
         let (lines, told) = crossbeam_channel::bounded(16);
@@ -197,16 +197,16 @@ mod tests {
             history.open.note(&line);
         }
         // Slot 7 begins at second 14, and its operations are valid until 20.
-        ends.look(head(20)).await;
+        ends.poll(head(20)).await;
         assert!(asked.lock().is_empty() && told.is_empty(), "the operations may still execute");
-        ends.look(head(21)).await;
+        ends.poll(head(21)).await;
         let (block, transaction) = (16, B256::with_last_byte(0xee));
         let found: Vec<(u64, Event)> = told.try_iter().map(|line| (line.workflow, line.event)).collect();
         let certified = Event::Certified { proposal: PROPOSAL, index: 0, signers: 4, block, transaction };
         let executed = Event::Executed { operation: OURS, block, transaction };
         assert_eq!(found, [(1, certified.clone()), (2, certified), (1, executed), (2, Event::Expired)]);
         history.open.note(&judged(2, LATE));
-        ends.look(head(22)).await;
+        ends.poll(head(22)).await;
         assert!(told.is_empty(), "the outcome is already recorded");
         let asked = asked.lock();
         assert_eq!(asked.len(), 1, "one request covers all tasks: {asked:#?}");
@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_a_node_does_not_have_yet_is_not_said_to_have_expired() {
+    async fn an_operation_is_not_reported_as_expired_while_the_node_lags() {
         let (rpc, asked) = node(Vec::new()).await;
         let (lines, told) = crossbeam_channel::bounded(16);
         let history = History { lines: Some(lines), ..History::default() };
@@ -230,12 +230,12 @@ mod tests {
         history.open.note(&line(1, 7, Event::Due { pin: 13, code: B256::ZERO }));
         history.open.note(&judged(1, OURS));
         // The previous block is the 21st, and the endpoint has 20.
-        ends.look(head(22)).await;
+        ends.poll(head(22)).await;
         assert_eq!((asked.lock().len(), told.len()), (1, 0));
     }
 
     #[test]
-    fn no_more_slots_are_remembered_than_may_be() {
+    fn the_number_of_remembered_slots_is_bounded() {
         let open = Open::default();
         for slot in 0..SLOTS as u64 + 5 {
             open.note(&line(1, slot, Event::Due { pin: slot, code: B256::ZERO }));

@@ -145,7 +145,7 @@ fn write(queue: &Receiver<Line>, files: &mut Files, open: &Open) {
             }
             Err(RecvTimeoutError::Timeout) => files.flush(),
             Err(RecvTimeoutError::Disconnected) => {
-                // Nobody can be told any more.
+                // There is no caller left to report an error to.
                 drop(files.flush());
                 return;
             }
@@ -156,7 +156,7 @@ fn write(queue: &Receiver<Line>, files: &mut Files, open: &Open) {
                 metrics::counter!(DROPPED).increment(1);
                 files.file = None;
                 if !std::mem::replace(&mut failing, true) {
-                    complain(&error, &files.dir);
+                    log_write_error(&error, &files.dir);
                 }
             }
         }
@@ -165,13 +165,13 @@ fn write(queue: &Receiver<Line>, files: &mut Files, open: &Open) {
 
 /// Nothing depends on the history. But the same cause may prevent writes to the journal, and then the operator signs
 /// nothing.
-fn complain(error: &io::Error, dir: &Path) {
+fn log_write_error(error: &io::Error, dir: &Path) {
     let dir = dir.display();
     if matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded) {
         tracing::error!(%error, %dir, "the disk is full: free some space now. The journal is on the same disk, and \
             if it cannot grow, this operator signs nothing");
     } else {
-        tracing::warn!(%error, %dir, "the history cannot be written; `trace` will lack current events");
+        tracing::warn!(%error, %dir, "the history cannot be written; `trace` will miss current events");
     }
 }
 

@@ -20,7 +20,7 @@ fn in_dir(dir: &Path, max_bytes: u64) -> Files {
 }
 
 #[test]
-fn what_was_told_is_found_again_when_the_last_teller_is_gone() {
+fn recorded_events_are_found_after_the_last_handle_is_dropped() {
     let dir = tempfile::tempdir().unwrap();
     let history = History::start(dir.path(), HistoryConfig::default()).unwrap();
     for slot in [10, 11] {
@@ -43,7 +43,7 @@ fn what_was_told_is_found_again_when_the_last_teller_is_gone() {
 }
 
 #[test]
-fn what_is_written_down_is_what_the_chain_will_be_asked_about() {
+fn recorded_hashes_are_queued_for_the_chain_search() {
     let (dir, open) = (tempfile::tempdir().unwrap(), Open::default());
     let (lines, queue) = bounded(1);
     lines.send(line(5, 1, 9)).unwrap();
@@ -53,7 +53,7 @@ fn what_is_written_down_is_what_the_chain_will_be_asked_about() {
 }
 
 #[test]
-fn nobody_is_asked_for_an_end_that_is_written_down() {
+fn a_recorded_outcome_needs_no_chain_search() {
     let (operation, transaction, block) = (B256::repeat_byte(1), B256::repeat_byte(2), 7);
     let reason = "policy".to_owned();
     for end in [
@@ -75,7 +75,7 @@ fn nobody_is_asked_for_an_end_that_is_written_down() {
 }
 
 #[test]
-fn no_more_is_kept_than_may_be_and_the_newest_stays() {
+fn the_size_is_bounded_and_the_newest_lines_stay() {
     let dir = tempfile::tempdir().unwrap();
     let max_bytes = 16_384;
     let mut writing = in_dir(dir.path(), max_bytes);
@@ -90,7 +90,7 @@ fn no_more_is_kept_than_may_be_and_the_newest_stays() {
 }
 
 #[test]
-fn what_is_torn_or_foreign_is_passed_over() {
+fn torn_and_foreign_lines_are_skipped() {
     let dir = tempfile::tempdir().unwrap();
     let mut writing = in_dir(dir.path(), 1 << 20);
     writing.append(&line(5, 1, 9)).unwrap();
@@ -108,7 +108,7 @@ fn what_is_torn_or_foreign_is_passed_over() {
 }
 
 #[test]
-fn what_cannot_be_written_is_counted_and_stops_nobody() {
+fn write_failures_are_counted_and_not_fatal() {
     let dropped = || ditto_core::telemetry::measured("ditto_operator_history_dropped_total", &[]);
     let before = dropped();
     let dir = tempfile::tempdir().unwrap();

@@ -15,9 +15,9 @@ use ditto_protocol::verdict::Reason;
 use ditto_runtime::store::Marks;
 
 /// A small random generator; its whole state is the printed seed.
-struct Chance(u64);
+struct Rng(u64);
 
-impl Chance {
+impl Rng {
     fn next(&mut self) -> u64 {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
@@ -88,9 +88,9 @@ impl Contents {
     }
 
     /// Applies a power cut: any part of the unsynced writes survives, in whole sectors and in any order.
-    fn crash(&mut self, chance: &mut Chance) {
+    fn crash(&mut self, rng: &mut Rng) {
         for change in std::mem::take(&mut self.between) {
-            match (chance.below(3), change) {
+            match (rng.below(3), change) {
                 (0, _) => {}
                 (1, whole) => whole.apply(&mut self.platter),
                 (_, Unsynced::Length(length)) => Unsynced::Length(length).apply(&mut self.platter),
@@ -98,7 +98,7 @@ impl Contents {
                     let mut from = 0;
                     while from < bytes.len() {
                         let until = ((at + from) / SECTOR * SECTOR + SECTOR - at).min(bytes.len());
-                        if chance.below(2) == 0 {
+                        if rng.below(2) == 0 {
                             Unsynced::Write(at + from, bytes[from..until].to_vec()).apply(&mut self.platter);
                         }
                         from = until;
@@ -170,14 +170,14 @@ impl Marks for Disk {
 
 /// Everything signed that ever left the process, across all crashes.
 #[derive(Default)]
-struct Said {
+struct Signed {
     approved: HashMap<(Slot, Occurrence), B256>,
     rejected: HashSet<(Slot, Occurrence, B256)>,
     proposed: HashMap<Slot, B256>,
     statements: u64,
 }
 
-impl Said {
+impl Signed {
     fn verdict(&mut self, slot: Slot, entry: &Entry, signed: Verdict) {
         let at = (slot, entry.occurrence);
         match signed {
@@ -225,11 +225,11 @@ fn thousands_of_crashes_and_no_conflicting_pair_is_ever_signed() {
     let crashes: u64 = std::env::var("DITTO_CRASHES").ok().and_then(|n| n.parse().ok()).unwrap_or(CRASHES);
     let seed = std::env::var("DITTO_SEED").ok().and_then(|n| n.parse().ok()).unwrap_or(SEED);
     println!("DITTO_SEED={seed}");
-    let mut chance = Chance(seed);
+    let mut rng = Rng(seed);
     let power = Power(Arc::new(AtomicU64::new(u64::MAX)));
     let disk = |contents: &Arc<Mutex<Contents>>| Disk { contents: contents.clone(), power: power.clone() };
     let (store, marks) = (Arc::<Mutex<Contents>>::default(), Arc::<Mutex<Contents>>::default());
-    let mut said = Said::default();
+    let mut signed_so_far = Signed::default();
     let (mut crashed, mut lives, mut slot) = (0, 0, 100);
     let (mut snapshot, mut restored) = (None, 0);
     let mut crashed_at = HashSet::new();
@@ -241,10 +241,10 @@ fn thousands_of_crashes_and_no_conflicting_pair_is_ever_signed() {
         power.0.store(write, Ordering::SeqCst);
         let opened = Store::open_witnessed_on(disk(&store), Box::new(disk(&marks)), &identity(), 1 << 20);
         match opened {
-            Ok(opened) => live(opened, &mut chance, &mut said, &mut slot),
+            Ok(opened) => live(opened, &mut rng, &mut signed_so_far, &mut slot),
             // The power cut came during opening; or the journal was never created, and an operator creates it.
             Err(_) if power.is_gone() => {}
-            Err(error) if said.statements == 0 => {
+            Err(error) if signed_so_far.statements == 0 => {
                 let _ = error;
                 *store.lock().unwrap() = Contents::default();
                 *marks.lock().unwrap() = Contents::default();
@@ -254,10 +254,10 @@ fn thousands_of_crashes_and_no_conflicting_pair_is_ever_signed() {
         if power.is_gone() {
             crashed += 1;
             crashed_at.insert(write);
-            store.lock().unwrap().crash(&mut chance);
-            marks.lock().unwrap().crash(&mut chance);
-            match (chance.below(SNAPSHOT_EVERY), &snapshot) {
-                (0, _) if said.statements > 0 => {
+            store.lock().unwrap().crash(&mut rng);
+            marks.lock().unwrap().crash(&mut rng);
+            match (rng.below(SNAPSHOT_EVERY), &snapshot) {
+                (0, _) if signed_so_far.statements > 0 => {
                     let [store, marks] = [&store, &marks].map(|contents| contents.lock().unwrap().platter.clone());
                     snapshot = Some(Snapshot { taken: slot, store, marks });
                 }
@@ -273,19 +273,22 @@ fn thousands_of_crashes_and_no_conflicting_pair_is_ever_signed() {
             }
         }
         // Most slots see several runs.
-        slot += u64::from(chance.below(4) == 0) + if chance.below(500) == 0 { STEP } else { 0 };
+        slot += u64::from(rng.below(4) == 0) + if rng.below(500) == 0 { STEP } else { 0 };
     }
-    println!("{crashed} crashes in {lives} lives; {restored} snapshots put back; {} statements", said.statements);
+    println!(
+        "{crashed} crashes in {lives} lives; {restored} snapshots put back; {} statements",
+        signed_so_far.statements
+    );
     let left_out: Vec<u64> = (1..=LONGEST_LIFE.min(crashes)).filter(|write| !crashed_at.contains(write)).collect();
     assert!(left_out.is_empty(), "no run crashed at the writes {left_out:?}");
-    assert!(said.statements > crashes / 10, "almost nothing was signed");
+    assert!(signed_so_far.statements > crashes / 10, "almost nothing was signed");
     assert!(restored > 0, "no snapshot was put back");
 }
 
 /// One run of the operator: it signs until it is done or the power fails.
-fn live(store: Store, chance: &mut Chance, said: &mut Said, slot: &mut Slot) {
+fn live(store: Store, rng: &mut Rng, signed_so_far: &mut Signed, slot: &mut Slot) {
     let writer = Writer::start("journal", Arc::new(store), &WriterConfig::default()).unwrap();
-    let by_clock = match chance.below(16) {
+    let by_clock = match rng.below(16) {
         0 => *slot + 1_000_000,
         1 => slot.saturating_sub(1_000),
         _ => *slot,
@@ -294,31 +297,31 @@ fn live(store: Store, chance: &mut Chance, said: &mut Said, slot: &mut Slot) {
     let Ok(journal) = Journal::over(writer, by_clock) else { return };
     // The chain's time is known before anything is signed, and then the clock is corrected.
     for clock in [by_clock, *slot] {
-        journal.told(clock, *slot).ok();
+        journal.update_time(clock, *slot).ok();
     }
     // After a pause it signs only from a later slot on, which some runs do not reach.
-    if chance.below(2) == 0 {
+    if rng.below(2) == 0 {
         *slot = (*slot).max(journal.since.first());
     }
     // Half of the runs end only with a power cut, so that every write is reached.
-    let statements = if chance.below(2) == 0 { u64::MAX } else { 1 + chance.below(5) };
+    let statements = if rng.below(2) == 0 { u64::MAX } else { 1 + rng.below(5) };
     for _ in 0..statements {
         // Proposals for the next slot arrive early, and votes on earlier slots still count.
-        let about = (*slot + 1).saturating_sub(chance.below(4));
-        if chance.below(5) == 0 {
-            let digest = B256::repeat_byte(1 + u8::try_from(chance.below(3)).unwrap());
+        let about = (*slot + 1).saturating_sub(rng.below(4));
+        if rng.below(5) == 0 {
+            let digest = B256::repeat_byte(1 + u8::try_from(rng.below(3)).unwrap());
             match futures::executor::block_on(journal.propose(about, digest)) {
-                Ok(true) => said.proposal(about, digest),
+                Ok(true) => signed_so_far.proposal(about, digest),
                 Ok(false) => {}
                 Err(_) => return,
             }
             continue;
         }
-        let entries: Vec<Entry> = (0..1 + chance.below(3))
+        let entries: Vec<Entry> = (0..1 + rng.below(3))
             .map(|workflow| Entry {
                 occurrence: Occurrence { workflow, slot: about },
-                operation: B256::repeat_byte(1 + u8::try_from(chance.below(3)).unwrap()),
-                verdict: match chance.below(5) {
+                operation: B256::repeat_byte(1 + u8::try_from(rng.below(3)).unwrap()),
+                verdict: match rng.below(5) {
                     0 => Verdict::Abstain,
                     1 | 2 => Verdict::Reject(Reason::Policy),
                     _ => Verdict::Approve,
@@ -328,7 +331,7 @@ fn live(store: Store, chance: &mut Chance, said: &mut Said, slot: &mut Slot) {
         match journal.record(about, entries.clone()) {
             Ok(allowed) => {
                 for (entry, verdict) in entries.iter().zip(allowed.0) {
-                    said.verdict(about, entry, verdict);
+                    signed_so_far.verdict(about, entry, verdict);
                 }
             }
             // It may or may not be on the disk, so nothing is signed.

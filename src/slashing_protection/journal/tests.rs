@@ -1,7 +1,7 @@
 #![allow(clippy::unwrap_used)]
 use super::*;
 use crate::slashing_protection::interchange::{self, Elsewhere, Exporting, Interchange, InterchangeError};
-use crate::slashing_protection::rollback_guard::APART;
+use crate::slashing_protection::rollback_guard::MAX_CLOCK_GAP;
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::verdict::Reason;
 use proptest::prelude::*;
@@ -49,7 +49,7 @@ fn say(journal: &Journal, operation: u8, verdict: Verdict) -> Verdict {
 }
 
 #[test]
-fn what_was_said_binds_after_a_restart() {
+fn signed_verdicts_bind_after_a_restart() {
     let avoided = || ditto_core::telemetry::measured("ditto_operator_conflicts_avoided_total", &[]);
     let before = avoided();
     let directory = made();
@@ -70,7 +70,7 @@ fn what_was_said_binds_after_a_restart() {
 }
 
 #[test]
-fn one_proposal_per_slot_and_none_where_memory_ends() {
+fn one_proposal_per_slot_and_none_below_the_floor() {
     let directory = made();
     let journal = open(directory.path());
     assert!(propose(&journal, 5, B256::repeat_byte(1)));
@@ -79,7 +79,7 @@ fn one_proposal_per_slot_and_none_where_memory_ends() {
     assert!(propose(&journal, 5, B256::repeat_byte(1)), "the same proposal is allowed again");
     assert!(!propose(&journal, 5, B256::repeat_byte(2)));
     assert_eq!(say(&journal, 1, Verdict::Approve), Verdict::Approve);
-    assert!(propose(&journal, KEPT + STEP, B256::repeat_byte(3)));
+    assert!(propose(&journal, RETAINED_SLOTS + STEP, B256::repeat_byte(3)));
     assert!(!propose(&journal, 5, B256::repeat_byte(1)), "the journal no longer remembers this slot");
     assert_eq!(say(&journal, 1, Verdict::Approve), Verdict::Abstain);
 }
@@ -145,7 +145,7 @@ fn a_journal_that_is_missing_replaced_or_older_is_noticed_and_nothing_is_signed(
 
 /// Marks and journal have the same age, so the marks detect nothing.
 #[test]
-fn a_whole_directory_that_is_put_back_contradicts_nothing_that_was_signed_since() {
+fn a_restored_directory_contradicts_no_later_signature() {
     let directory = made();
     let files = [Journal::path(directory.path()), directory.path().join("journal.redb.marks")];
     let digest = B256::repeat_byte;
@@ -189,38 +189,38 @@ fn a_clock_that_was_ahead_at_a_start_is_forgotten_with_that_start() {
 }
 
 #[test]
-fn a_clock_that_is_set_right_while_it_runs_silences_nobody_any_longer() {
+fn signing_resumes_when_the_clock_is_corrected() {
     let directory = made();
     let journal = open_in(1_000_000, directory.path());
-    journal.told(7, 6).unwrap();
+    journal.update_time(7, 6).unwrap();
     assert!(!propose(&journal, 9, B256::repeat_byte(1)), "slot 9 may have been signed for before the start");
-    assert!(propose(&journal, 7 + APART, B256::repeat_byte(1)));
+    assert!(propose(&journal, 7 + MAX_CLOCK_GAP, B256::repeat_byte(1)));
     drop(journal);
     assert!(!propose(&open(directory.path()), 9, B256::repeat_byte(1)), "slot 9 stays closed after a restart");
 }
 
 #[test]
-fn a_journal_that_is_put_back_while_the_clock_is_behind_contradicts_nothing_either() {
+fn a_journal_restored_while_the_clock_is_behind_contradicts_nothing() {
     let directory = made();
     assert!(propose(&open(directory.path()), 9, B256::repeat_byte(1)));
     // It is slot 40, and the clock was set back together with the journal: it looks like a restart.
     let journal = open_in(10, directory.path());
-    let error = journal.told(10, 40).unwrap_err();
+    let error = journal.update_time(10, 40).unwrap_err();
     assert!(error.to_string().contains("clock is behind"), "{error}");
     for slot in [10, 40, 41] {
         assert!(!propose(&journal, slot, B256::repeat_byte(2)), "slot {slot} may have been signed for");
     }
-    journal.told(42, 40).unwrap();
+    journal.update_time(42, 40).unwrap();
     assert!(propose(&journal, 42, B256::repeat_byte(2)));
 }
 
 #[test]
-fn a_journal_that_rests_signs_nothing_that_another_may_have_signed_meanwhile() {
+fn a_paused_journal_signs_nothing_that_another_may_have_signed_meanwhile() {
     let directory = made();
     let journal = open(directory.path());
     assert!(propose(&journal, 9, B256::repeat_byte(1)));
-    journal.rest(9);
-    journal.told(9, 8).unwrap();
+    journal.pause(9);
+    journal.update_time(9, 8).unwrap();
     assert!(!propose(&journal, 10, B256::repeat_byte(1)));
     assert!(propose(&journal, 11, B256::repeat_byte(1)));
     drop(journal);
@@ -228,7 +228,7 @@ fn a_journal_that_rests_signs_nothing_that_another_may_have_signed_meanwhile() {
 }
 
 #[test]
-fn a_journal_that_is_signed_with_is_not_taken_away() {
+fn a_journal_in_use_is_not_replaced() {
     let directory = made();
     let journal = open(directory.path());
     let refused = Journal::replace(directory.path(), &identity(), 9, 77).unwrap_err();
@@ -262,18 +262,18 @@ fn a_wrong_key_neither_opens_nor_replaces_the_right_one_s_journal() {
 }
 
 #[test]
-fn a_journal_that_was_made_while_the_clock_was_ahead_says_so_and_what_helps() {
+fn a_journal_created_while_the_clock_was_ahead_reports_the_fix() {
     let directory = tempfile::tempdir().unwrap();
     Journal::init(directory.path(), &identity(), 1_000_000).unwrap();
     let journal = open_in(7, directory.path());
-    let error = journal.told(7, 6).unwrap_err();
+    let error = journal.update_time(7, 6).unwrap_err();
     assert!(matches!(error, JournalError::Ahead { first: 1_000_002, now: 7, .. }), "{error}");
     assert!(error.to_string().contains("journal init --replace"), "{error}");
     assert!(!propose(&journal, 100, B256::repeat_byte(1)), "the first open slot never moves back by itself");
     drop(journal);
     assert_eq!(Journal::replace(directory.path(), &identity(), 7, 77).unwrap().0, 9);
     let journal = open_in(7, directory.path());
-    journal.told(7, 6).unwrap();
+    journal.update_time(7, 6).unwrap();
     assert!(propose(&journal, 9, B256::repeat_byte(1)));
 }
 
@@ -309,7 +309,7 @@ fn no_damaged_header_byte_passes_for_an_older_state() {
 }
 
 #[test]
-fn a_journal_moves_to_another_server_and_marks_never_sink() {
+fn a_journal_moves_to_another_server_and_marks_never_decrease() {
     let (old, new) = (made(), tempfile::tempdir().unwrap());
     let journal = open(old.path());
     assert_eq!(say(&journal, 1, Verdict::Approve), Verdict::Approve);
@@ -329,7 +329,7 @@ fn a_journal_moves_to_another_server_and_marks_never_sink() {
     assert_eq!(say(&journal, 2, Verdict::Approve), Verdict::Abstain);
     assert!(!propose(&journal, 9, B256::repeat_byte(6)));
     // Moves the floor up, then imports the old file again.
-    assert!(propose(&journal, KEPT + 2 * STEP, B256::repeat_byte(7)));
+    assert!(propose(&journal, RETAINED_SLOTS + 2 * STEP, B256::repeat_byte(7)));
     drop(journal);
     let imported = interchange::import(new.path(), &identity(), &read, Elsewhere::Possible).unwrap();
     assert_eq!((imported.verdicts, imported.proposals), (0, 0), "entries below the floor are not imported");
@@ -349,7 +349,7 @@ fn a_journal_moves_to_another_server_and_marks_never_sink() {
 }
 
 #[test]
-fn journals_that_contradict_each_other_say_nothing_more() {
+fn contradictory_journals_seal_the_occurrence() {
     let (one, two) = (made(), made());
     let (a, b) = (open(one.path()), open(two.path()));
     assert_eq!(say(&a, 1, Verdict::Approve), Verdict::Approve);
@@ -374,7 +374,7 @@ proptest! {
             let verdict = [Verdict::Approve, Verdict::Reject(Reason::Threw), Verdict::Abstain][usize::from(verdict)];
             let mut reread = Record::read(&record.bytes());
             prop_assert_eq!(&reread, &record);
-            match reread.say(operation, verdict) {
+            match reread.admit(operation, verdict) {
                 Verdict::Approve => approved.push(operation),
                 Verdict::Reject(_) => rejected.push(operation),
                 Verdict::Abstain => {}
@@ -396,7 +396,7 @@ fn export(from: &Path, retire: bool) -> Interchange {
 }
 
 #[test]
-fn a_retired_journal_signs_again_only_when_it_learns_what_was_signed_since() {
+fn a_retired_journal_signs_again_only_after_importing_later_signatures() {
     let (old, new) = (made(), tempfile::tempdir().unwrap());
     drop(open(old.path()));
     let first = export(old.path(), true);

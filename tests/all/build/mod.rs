@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 const OPERATIONS: u64 = 64;
 
 #[tokio::test]
-async fn a_slot_s_operations_are_tried_in_a_few_calls_and_a_policy_is_read_once() {
+async fn a_slot_s_dry_runs_take_few_calls_and_a_policy_is_read_once() {
     let fixture = Fixture::start().await;
     let stage = fixture.stage(Batcher::start(fixture.rpc.clone(), 100));
     let mut runs = Vec::new();

@@ -38,7 +38,7 @@ fn announced(more: &str) -> String {
 }
 
 #[test]
-fn every_value_says_where_it_came_from_and_none_is_a_credential() {
+fn every_value_shows_its_origin_and_no_credential() {
     let file = announced("[telemetry]\nlisten = \"127.0.0.1:9500\"\n");
     let variables = [("DITTO_P2P__MAX_PEERS", "7"), ("EXECUTOR_PRIVATE_KEY", "5ec4e7")];
     let output = config(&file, &variables, &["show", "--set", "reads.prefetch=9"]);
@@ -72,7 +72,7 @@ fn every_value_says_where_it_came_from_and_none_is_a_credential() {
 }
 
 #[test]
-fn a_preset_may_come_from_anywhere_and_leaves_required_what_is_not_public() {
+fn a_preset_may_come_from_any_source_and_non_public_keys_stay_required() {
     let file = announced("").replace("preset = \"base\"\n", "");
     for (variables, flags) in [(vec![("DITTO_PRESET", "base")], vec![]), (vec![], vec!["--preset", "base"])] {
         let output = config(&file, &variables, &[vec!["show"], flags].concat());
@@ -96,7 +96,7 @@ fn a_preset_may_come_from_anywhere_and_leaves_required_what_is_not_public() {
 }
 
 #[test]
-fn the_nearest_key_is_named_wherever_the_unknown_one_stands() {
+fn the_nearest_key_is_suggested_for_any_unknown_key() {
     for (more, variables, named) in [
         ("[chains.8453.limits]\nbatch_byte = 1\n", vec![], ["`chains.8453.limits.batch_byte`", "`batch_bytes`"]),
         (
@@ -117,7 +117,7 @@ fn the_nearest_key_is_named_wherever_the_unknown_one_stands() {
 }
 
 #[test]
-fn a_file_that_is_not_toml_is_told_without_its_password() {
+fn invalid_toml_is_reported_without_its_password() {
     for (from, to) in [
         ("SECRET\"]", "SECRET]"),
         ("[\"https://user", "https://user"),

@@ -36,7 +36,7 @@ fn find<'a>(findings: &'a [Value], section: &str, what: &str) -> &'a Value {
 }
 
 #[test]
-fn every_fault_is_found_and_comes_with_what_to_do() {
+fn every_fault_is_found_and_comes_with_a_fix() {
     let directory = tempfile::tempdir().unwrap();
     let taken = TcpListener::bind("127.0.0.1:0").unwrap();
     let config = prepare(directory.path(), taken.local_addr().unwrap().port());
@@ -60,7 +60,7 @@ fn every_fault_is_found_and_comes_with_what_to_do() {
 }
 
 #[test]
-fn without_a_configuration_the_machine_is_looked_at_all_the_same() {
+fn the_machine_is_checked_even_without_a_configuration() {
     let (good, findings) = examine(Path::new("/nonexistent/operator.toml"));
     assert!(!good);
     assert_eq!(findings[0]["status"], "fail");
@@ -80,7 +80,7 @@ fn a_key_that_others_may_read_is_a_fault() {
 }
 
 #[test]
-fn a_journal_with_which_nothing_starts_is_a_fault() {
+fn a_journal_that_prevents_the_start_is_a_fault() {
     let directory = tempfile::tempdir().unwrap();
     let config = prepare(directory.path(), 0);
     let state = directory.path().join("state");
@@ -134,7 +134,7 @@ fn not_of(user: u32, directory: &Path) -> Vec<PathBuf> {
 }
 
 #[test]
-fn what_root_writes_into_the_state_directory_belongs_to_the_service() {
+fn files_that_root_writes_into_the_state_directory_belong_to_the_service() {
     let directory = tempfile::tempdir().unwrap();
     if directory.path().metadata().unwrap().uid() != 0 {
         return;
@@ -211,7 +211,7 @@ fn a_node_that_answers_and_has_no_new_block_is_a_fault() {
 }
 
 #[test]
-fn a_value_that_cannot_be_meant_is_a_fault() {
+fn an_implausible_value_is_a_fault() {
     let directory = tempfile::tempdir().unwrap();
     let config = prepare(directory.path(), 0);
     let text = fs::read_to_string(&config).unwrap();

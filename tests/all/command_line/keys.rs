@@ -68,7 +68,7 @@ fn keystores(keys: &Path, password: &str) -> String {
 }
 
 #[test]
-fn generated_keystores_are_what_an_operator_runs_with() {
+fn an_operator_runs_with_generated_keystores() {
     let (directory, password, keys) = generated();
     for name in ["controller.json", "signer.json", "consensus.json"] {
         assert_eq!(fs::metadata(keys.join(name)).unwrap().permissions().mode() & 0o777, 0o600);
@@ -106,7 +106,7 @@ fn exchanged_keystores_are_noticed() {
 }
 
 #[test]
-fn a_key_goes_in_comes_out_and_changes_its_password() {
+fn a_key_is_imported_exported_and_gets_a_new_password() {
     let directory = tempfile::tempdir().unwrap();
     let at = |name: &str| directory.path().join(name).to_str().unwrap().to_owned();
     let (bare, password) = (private(Path::new(&at("bare")), KEY), private(Path::new(&at("password")), PASSWORD));
@@ -152,7 +152,7 @@ fn a_key_goes_in_comes_out_and_changes_its_password() {
 }
 
 #[test]
-fn nobody_is_asked_where_nobody_sits() {
+fn no_password_prompt_appears_without_a_terminal() {
     let output = run(&["generate", "--out", "/nonexistent/keys"]);
     let told = said(&output);
     assert!(
@@ -225,7 +225,7 @@ fn dumps(mut process: std::process::Child) -> bool {
 }
 
 #[test]
-fn a_core_dump_holds_no_key_for_there_is_none() {
+fn the_operator_leaves_no_core_dump() {
     let (directory, password, keys) = generated();
     let config = config(directory.path(), &keystores(&keys, &password));
     let made = command(&["journal", "--config", &config, "init"]).output().unwrap();

@@ -83,7 +83,7 @@ fn no_option_shows_a_key_that_was_typed_into_it() {
 }
 
 #[test]
-fn no_message_shows_a_key_that_stands_in_the_configuration() {
+fn no_message_shows_a_key_from_the_configuration() {
     let directory = prepare();
     let shown = run(directory.path(), &["config", "show", "--json"]);
     let all: Value = serde_json::from_slice(&shown.stdout).unwrap();
@@ -116,7 +116,7 @@ fn no_message_shows_a_key_that_stands_in_the_configuration() {
 }
 
 #[test]
-fn a_key_in_the_place_of_its_name_is_told_to_be_exposed() {
+fn a_key_in_place_of_its_name_is_reported_as_exposed() {
     let directory = prepare();
     let file = directory.path().join("operator.toml");
     let good = fs::read_to_string(&file).unwrap();
@@ -135,7 +135,7 @@ fn a_key_in_the_place_of_its_name_is_told_to_be_exposed() {
 }
 
 #[test]
-fn what_people_write_is_taken_or_told_with_what_to_write() {
+fn common_mistakes_are_accepted_or_refused_with_a_correction() {
     let directory = prepare();
     let file = directory.path().join("operator.toml");
     let good = fs::read_to_string(&file).unwrap();
@@ -146,8 +146,8 @@ fn what_people_write_is_taken_or_told_with_what_to_write() {
         (format!("\u{feff}{good}").into_bytes(), "the configuration is good"),
         (good.replace('\n', "\r\n").into_bytes(), "the configuration is good"),
         (good.replace("\"test\"", "\u{201c}test\u{201d}").into_bytes(), "column 8 is a typographic one: write \""),
-        (good.replace("name = ", "name =\u{a0}").into_bytes(), "column 7 is no plain one"),
-        (vec![0xff, 0x00, 0x80], "save it as that"),
+        (good.replace("name = ", "name =\u{a0}").into_bytes(), "column 7 is not a plain space"),
+        (vec![0xff, 0x00, 0x80], "not UTF-8 text: save it as UTF-8"),
         (format!("```toml\n{good}```\n").into_bytes(), "copied from: leave it out"),
         (Vec::new(), "or an empty one"),
     ] {
@@ -194,7 +194,7 @@ fn what_people_write_is_taken_or_told_with_what_to_write() {
 }
 
 #[test]
-fn what_names_the_configuration_may_stand_before_or_after_every_command() {
+fn configuration_options_may_precede_or_follow_every_command() {
     let directory = prepare();
     fs::rename(directory.path().join("operator.toml"), directory.path().join("mine.toml")).unwrap();
     for line in [
@@ -213,7 +213,7 @@ fn what_names_the_configuration_may_stand_before_or_after_every_command() {
 }
 
 #[test]
-fn a_full_or_closed_output_ends_a_command_with_a_sentence() {
+fn a_full_or_closed_output_ends_a_command_cleanly() {
     let directory = prepare();
     assert!(run(directory.path(), &["journal", "init"]).status.success());
     for line in [
@@ -273,9 +273,9 @@ fn a_journal_is_in_its_file_before_it_retires_and_there_is_no_way_back_by_mistak
     assert!(journal("import journal.json --signs-nowhere-else").0 && journal("check").0);
 }
 
-/// It asks the chain, so it says what to do when that does not answer.
+/// `status` reads the chain, so it gives advice when no endpoint answers.
 #[test]
-fn status_needs_no_entry_point_and_says_what_is_missing() {
+fn status_needs_no_entry_point_and_reports_a_missing_endpoint() {
     let directory = prepare();
     let output = run(directory.path(), &["status"]);
     let told = said(&output);

@@ -126,7 +126,7 @@ async fn send<C: SolCall>(anvil: &Anvil, from: Address, to: Address, call: C) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_operator_sees_what_it_earned_and_claims_it() {
+async fn an_operator_sees_and_claims_its_earnings() {
     let chain = Chain::start().await;
     let nobody = chain.operator(&["rewards"]).await;
     assert!(!nobody.status.success() && said(&nobody).contains("--rewards ADDRESS"), "{}", said(&nobody));
@@ -154,7 +154,7 @@ async fn an_operator_sees_what_it_earned_and_claims_it() {
     let others = chain.printed(&["rewards", "--json", "--account", &other.account.to_string()]).await;
     assert_eq!(others["claimable_wei"], "5");
 
-    // Without `--send`, only a look.
+    // Without `--send`, the transaction is only shown.
     let before = chain.balance(CONTROLLER).await;
     let seen = said(&chain.operator(&["rewards", "claim"]).await);
     assert!(seen.contains("nothing was sent") && seen.contains(&rewards.to_string()), "{seen}");

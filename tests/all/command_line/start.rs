@@ -1,4 +1,4 @@
-//! What `config check` and `run` say about a configuration, and what a hangup puts in force.
+//! How `config check` and `run` report configuration problems, and which settings SIGHUP reloads.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -36,7 +36,7 @@ fn a_good_configuration_is_good_and_shows_no_secret() {
 }
 
 #[test]
-fn what_is_wrong_is_named_with_its_field() {
+fn an_error_names_its_field() {
     for (from, to, named) in [
         ("slot_seconds = 2", "slot_seconds = \"two\"", "network.slot_seconds"),
         ("name = \"test\"", "nmae = \"test\"", "name"),
@@ -53,9 +53,9 @@ fn what_is_wrong_is_named_with_its_field() {
     }
 }
 
-/// A released configuration with such a value goes on starting.
+/// A configuration of an earlier release with such a value must still start.
 #[test]
-fn a_value_with_which_nothing_works_is_refused_by_the_check_and_told_at_the_start() {
+fn an_unusable_value_is_refused_by_the_check_and_reported_at_the_start() {
     let (_directory, config) = prepare(|good| {
         let fee = "[standby.submission]\nmin_priority_fee_wei = 1\nmax_fee_wei = 500\n[telemetry]";
         good.replace("[telemetry]", fee).replace("rpc = [", "timeout_ms = 3\nrpc = [")
@@ -77,7 +77,7 @@ fn a_value_with_which_nothing_works_is_refused_by_the_check_and_told_at_the_star
 }
 
 #[test]
-fn a_cause_is_told_once() {
+fn a_cause_is_printed_once() {
     let output = check(&PathBuf::from("/nonexistent/operator.toml"));
     let told = String::from_utf8_lossy(&output.stderr).into_owned();
     assert_eq!(told.matches("No such file").count(), 1, "{told}");
@@ -157,7 +157,7 @@ fn node(runtime: &tokio::runtime::Runtime) -> String {
 }
 
 #[test]
-fn a_hangup_puts_filter_and_endpoints_in_force_and_tells_what_needs_a_restart() {
+fn sighup_reloads_filter_and_endpoints_and_names_keys_that_need_a_restart() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let (_directory, config) = prepare(|good| good.replace("http://127.0.0.1:1", "http://127.0.0.1:1/v2/OLD"));
     let mut operator = Command::new(BINARY)

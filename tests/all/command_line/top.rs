@@ -42,7 +42,7 @@ fn ok(body: &str) -> String {
 }
 
 #[test]
-fn nothing_there_and_somebody_else_are_told_apart_without_credentials() {
+fn a_closed_port_and_a_foreign_server_are_distinguished_without_credentials() {
     // Nothing listens on port 1 of a loopback address.
     let output = top("http://user:SECRET@127.0.0.1:1/?SECRET", &["--once"]);
     let told = said(&output);
@@ -64,7 +64,7 @@ fn nothing_there_and_somebody_else_are_told_apart_without_credentials() {
 }
 
 #[test]
-fn in_a_terminal_it_is_live_until_q_and_the_terminal_is_given_back() {
+fn top_is_live_until_q_and_restores_the_terminal() {
     let status = json!({ "binary": "ditto-operator", "version": "1", "network": "net\u{7}work" }).to_string();
     let command = format!("{BINARY} top --every 100 --url {}", answering(ok(&status)));
     // script(1), which every Debian system has, provides a terminal.
@@ -110,7 +110,7 @@ fn get(address: &str, path: &str) -> String {
 }
 
 #[test]
-fn an_operator_that_waits_for_its_chain_says_so_and_shows_no_secret() {
+fn an_operator_reports_waiting_for_its_chain_and_shows_no_secret() {
     let directory = tempfile::tempdir().unwrap();
     let at = |name: &str| directory.path().join(name);
     support::private(&at("consensus"), KEY);
@@ -198,7 +198,7 @@ fn an_operator_that_waits_for_its_chain_says_so_and_shows_no_secret() {
 }
 
 #[test]
-fn without_a_url_it_looks_where_the_configuration_has_the_operator_listen() {
+fn top_uses_the_configured_address_without_a_url() {
     let status = json!({ "binary": "ditto-operator", "version": "1", "network": "of the file" }).to_string();
     let url = answering(ok(&status));
     let directory = tempfile::tempdir().unwrap();
@@ -216,11 +216,11 @@ fn without_a_url_it_looks_where_the_configuration_has_the_operator_listen() {
     let shown = || Command::new(BINARY).args(["top", "--once", "--config"]).arg(&file).env_clear().output().unwrap();
     let output = shown();
     assert!(output.status.success() && said(&output).contains("of the file"), "{}", said(&output));
-    // Other keys may be wrong: whoever corrects them wants to see what runs.
+    // Other keys may be invalid: a user who is fixing them still wants to see the running operator.
     let text = fs::read_to_string(&file).unwrap();
     fs::write(&file, text.replace("slot_seconds", "slot_second")).unwrap();
     assert!(said(&shown()).contains("of the file"), "{}", said(&shown()));
-    // Somebody's operator may run at the usual address. The file's mistake is told if none does.
+    // Another operator may run at the default address. If none does, the file's error is reported.
     fs::write(&file, text.replace("telemetry.listen = ", "telemetry.listen = = ")).unwrap();
     let output = shown();
     assert!(output.status.success() || said(&output).contains("operator.toml"), "{}", said(&output));

@@ -50,7 +50,7 @@ fn change(path: &Path, from: &str, to: &str) {
 }
 
 #[test]
-fn what_new_makes_is_good_as_it_is() {
+fn a_new_workflow_passes_the_check() {
     let (_directory, path) = fresh(None);
     let (good, report) = check(&path);
     assert!(good, "{report:#}");
@@ -116,7 +116,7 @@ fn a_network_is_taken_over_from_a_node_s_configuration() {
 }
 
 #[test]
-fn check_names_place_and_fix_of_what_is_wrong_in_the_code() {
+fn check_names_the_location_and_fix_of_code_errors() {
     let define = "import { defineWorkflow } from \"@ditto/workflow\";\n";
     for (code, what, line, words) in [
         (format!("{define}export default defineWorkflow({{ run: ( => 5 }});\n"), "code", Some(2), "does not compile"),
@@ -173,7 +173,7 @@ fn check_shows_the_line_with_a_caret() {
 }
 
 #[test]
-fn check_names_the_key_of_what_is_wrong_in_the_manifest() {
+fn check_names_the_key_of_manifest_errors() {
     for (from, to, words) in [
         ("cron = \"*/5 * * * *\"", "cron = \"*/5 * * * 9\"", "triggers[0]"),
         ("max_fee_per_gas = \"100 gwei\"", "max_fee_per_gas = \"100 euro\"", "policy.max_fee_per_gas"),
@@ -197,7 +197,7 @@ fn check_names_the_key_of_what_is_wrong_in_the_manifest() {
 }
 
 #[test]
-fn check_tells_what_the_chain_will_hold_the_session_to() {
+fn check_shows_the_session_s_on_chain_policy() {
     let (_directory, path) = fresh(None);
     let token = "# The chains it reads";
     let entry = "[[policy.allow]]\ntarget = \"0x0000000000000000000000000000000000000002\"\ncall = \"transfer(address to, uint256 \
@@ -227,7 +227,7 @@ fn a_type_checker_s_complaints_are_passed_on() {
 }
 
 #[test]
-fn build_writes_what_is_published_and_its_hash() {
+fn build_writes_the_published_code_and_its_hash() {
     let (_directory, path) = fresh(None);
     let build = |extra: &[&str]| {
         let output = workflow(&[&["build", path.to_str().unwrap(), "--json"], extra].concat());
@@ -245,7 +245,7 @@ fn build_writes_what_is_published_and_its_hash() {
 }
 
 #[test]
-fn run_says_which_node_is_missing_and_needs_none_for_code_that_does_not_compile() {
+fn run_names_the_missing_node_and_needs_none_for_code_that_does_not_compile() {
     let (_directory, path) = fresh(None);
     let output = workflow(&["run", path.to_str().unwrap(), "--rpc", "http://127.0.0.1:1"]);
     let told = said(&output);
@@ -259,7 +259,7 @@ fn run_says_which_node_is_missing_and_needs_none_for_code_that_does_not_compile(
 }
 
 #[test]
-fn publish_says_what_it_needs_before_it_does_anything() {
+fn publish_reports_missing_settings_before_it_acts() {
     let (directory, path) = fresh(None);
     let publish = |extra: &[&str]| {
         let output = workflow(&[&["publish", path.to_str().unwrap()], extra].concat());
@@ -396,7 +396,7 @@ fn a_document_s_jobs_become_workflows_that_check_and_build() {
 }
 
 #[test]
-fn a_directory_of_documents_is_imported_and_what_is_refused_is_named_by_its_path() {
+fn a_directory_of_documents_is_imported_and_refusals_name_their_path() {
     let directory = tempfile::tempdir().unwrap();
     let from = directory.path().join("documents");
     fs::create_dir(&from).unwrap();
@@ -503,7 +503,7 @@ fn steps_are_checked_like_a_script_is() {
 }
 
 #[test]
-fn mistakes_are_told_with_their_places_and_not_published() {
+fn mistakes_are_reported_with_their_locations_and_not_published() {
     let code = "import { defineWorkflow } from \"@ditto/workflow\";\nimport { pay } from \"./lib\";\nexport default defineWorkflow({ \
                 run: () => pay });\n";
     let (_directory, path) = fresh(Some(code));
@@ -529,7 +529,7 @@ fn mistakes_are_told_with_their_places_and_not_published() {
 }
 
 #[test]
-fn schedules_are_shown_with_their_dates_and_doubts() {
+fn schedules_are_shown_with_their_dates_and_warnings() {
     let (_directory, path) = fresh(None);
     let (_, report) = check(&path);
     let dates = finding(&report, "triggers")["detail"].as_str().unwrap();
@@ -588,7 +588,7 @@ fn a_document_that_leaves_something_open_runs_as_it_did() {
 }
 
 #[test]
-fn what_is_published_is_looked_for_where_somebody_says() {
+fn published_workflows_are_looked_up_at_the_given_location() {
     let directory = tempfile::tempdir().unwrap();
     let look = |words: &[&str]| {
         let mut command = Command::new(BINARY);

@@ -150,7 +150,7 @@ async fn the_next_slots_block_is_read_when_it_arrives() {
 }
 
 #[tokio::test]
-async fn a_clock_that_was_ahead_is_followed_back_by_what_reads_ahead() {
+async fn prefetching_follows_a_clock_that_is_set_back() {
     reads_ahead(SetRight(AtomicU64::new(1_000_000))).await;
 }
 

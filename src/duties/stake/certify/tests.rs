@@ -1,4 +1,4 @@
-//! Operators that hear each other only through what the test delivers.
+//! Tests with operators that receive only the messages that the test delivers.
 #![allow(clippy::unwrap_used)]
 use std::sync::Mutex;
 
@@ -18,7 +18,7 @@ const ROUND: Duration = Duration::from_secs(300);
 const STEP: Duration = Duration::from_secs(30);
 const DOMAIN: Domain = Domain { chain_id: 1, handler: Address::ZERO };
 
-/// Keeps what an operator gossips and what it says of others' gossip.
+/// Records an operator's gossip, and its verdicts on received gossip.
 #[derive(Default)]
 struct Wire {
     sent: Mutex<Vec<Vec<u8>>>,
@@ -43,7 +43,7 @@ impl Transport for Wire {
     fn ban(&self, _: PeerId, _: Duration, _: &'static str) {}
 }
 
-/// Keeps what is to be sent to the chain.
+/// Records the messages to be sent to the chain.
 struct Keep(Arc<Mutex<Vec<Due>>>);
 
 impl Actor for Keep {
@@ -111,7 +111,7 @@ impl Operator {
         std::mem::take(&mut self.wire.sent.lock().unwrap())
     }
 
-    /// What it passed on to be sent, after the pipeline has drained.
+    /// The messages that it passed on to be sent, after the pipeline has drained.
     async fn due(self) -> Vec<Due> {
         drop(self.stage);
         self.pipeline.shutdown().await;
@@ -168,7 +168,7 @@ async fn votes_for_a_message_that_comes_later_are_kept_within_bounds() {
         }
         assert_eq!(ours.hears(&votes[8]).await, ("too_many", Acceptance::Ignore));
     }
-    // Now it comes to the same message, and with its own vote there is a quorum.
+    // Now it computes the same message, and with its own vote there is a quorum.
     let refusal = Message::Refuse(RescueRefusal { rescue: B256::ZERO, from: 3 });
     ours.takes(planned(2, vec![refusal.clone()])).await;
     let due = ours.due().await;
@@ -176,7 +176,7 @@ async fn votes_for_a_message_that_comes_later_are_kept_within_bounds() {
 }
 
 #[tokio::test]
-async fn who_forges_a_vote_is_to_blame_and_who_sees_another_set_is_not() {
+async fn a_forged_vote_is_rejected_and_a_vote_of_another_set_is_ignored() {
     let (mut ours, mut theirs) = (Operator::new(1), Operator::new(2));
     for operator in [&mut ours, &mut theirs] {
         operator.takes(planned(1, vec![message(1)])).await;
@@ -211,7 +211,7 @@ async fn votes_are_sent_again_until_there_is_a_quorum_and_then_no_more() {
     }
     assert_eq!(operator.stage.next_tick(), None, "not for ever");
 
-    // A message that stays the same in the next round is gossiped anew.
+    // A message that stays the same in the next round is gossiped again.
     let mut patient = Operator::new(1);
     let refusal = || vec![Message::Refuse(RescueRefusal { rescue: B256::ZERO, from: 1 })];
     patient.takes(planned(1, refusal())).await;
@@ -219,7 +219,7 @@ async fn votes_are_sent_again_until_there_is_a_quorum_and_then_no_more() {
     patient.takes(planned(2, refusal())).await;
     assert_ne!(before, patient.sent());
 
-    // Nobody else came to this message. That is seen when the round can no longer succeed.
+    // No other operator computed this message. That shows when the round can no longer succeed.
     let before = no_quorum();
     operator.takes(planned(2, vec![])).await;
     assert_eq!(operator.stage.next_tick(), None, "there is nothing to certify");
@@ -235,7 +235,7 @@ async fn votes_are_sent_again_until_there_is_a_quorum_and_then_no_more() {
 }
 
 #[tokio::test]
-async fn the_same_members_certify_for_l1_and_what_needs_no_signature_has_its_turn() {
+async fn the_same_members_certify_for_l1_and_unsigned_messages_get_a_turn() {
     let l1 = Domain { chain_id: 7, handler: Address::repeat_byte(7) };
     let call = L1Message { id: B256::ZERO, to: Address::ZERO, data: Bytes::new() };
     let slashing = Message::OnL1 { call, set: 9 };
@@ -257,7 +257,7 @@ async fn the_same_members_certify_for_l1_and_what_needs_no_signature_has_its_tur
     assert_eq!(sent, [(&Message::Sync, l1), (&slashing, l1)]);
 }
 
-/// Honest operators may judge an executor differently, so nobody has to look after that.
+/// Honest operators may judge an executor differently, so a missing quorum needs no attention.
 #[tokio::test]
 async fn an_opinion_without_a_quorum_is_no_fault() {
     let idle = |epoch| {

@@ -1,4 +1,4 @@
-//! On a chain that answers by a script: whether the jail list is there already, and whether it takes the transaction.
+//! Tests on a scripted chain, which may already have the jail list, and may refuse the transaction.
 #![allow(clippy::unwrap_used)]
 use std::sync::Mutex;
 use std::time::Duration;
@@ -64,7 +64,7 @@ fn due(l1_block: u64, at: Instant) -> Due {
 }
 
 #[tokio::test]
-async fn what_the_chain_has_is_not_sent_again() {
+async fn a_message_already_on_chain_is_not_sent_again() {
     let counted = |outcome| measured("ditto_operator_stake_transactions_total", &[("outcome", outcome)]);
     let (mut commit, chain) = start(Chain::default()).await;
     let (mined, others) = (counted("mined"), counted("sent_by_others"));
@@ -84,7 +84,7 @@ async fn what_the_chain_has_is_not_sent_again() {
 }
 
 #[tokio::test]
-async fn nobody_pays_for_what_the_contract_would_refuse() {
+async fn a_message_that_the_contract_would_refuse_is_not_sent() {
     let counted = |outcome| measured("ditto_operator_stake_transactions_total", &[("outcome", outcome)]);
     let (mut commit, chain) = start(Chain { refuses: true, ..Chain::default() }).await;
     let failed = counted("failed");
@@ -95,7 +95,7 @@ async fn nobody_pays_for_what_the_contract_would_refuse() {
 }
 
 #[tokio::test]
-async fn what_l1_takes_is_sent_there() {
+async fn messages_for_l1_are_sent_to_l1() {
     let (target, on_target) = node(CHAIN, Chain::default()).await;
     let (l1, on_l1) = node(1, Chain::default()).await;
     let signer = PrivateKeySigner::from_bytes(&B256::repeat_byte(7)).unwrap();

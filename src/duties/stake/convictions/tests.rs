@@ -1,4 +1,4 @@
-//! Two chains that answer by a script: three convictions, of which L1 has slashed for the first one.
+//! Tests on two scripted chains: three convictions, of which L1 has slashed for the first one.
 #![allow(clippy::unwrap_used)]
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Bytes, U256};
@@ -93,7 +93,7 @@ impl Script for Chain {
 }
 
 #[tokio::test]
-async fn l1_is_asked_to_slash_for_what_is_final_and_not_done() {
+async fn l1_is_asked_to_slash_for_final_unslashed_convictions() {
     let told = |state| measured("ditto_operator_convictions", &[("state", state)]);
     assert!(told("final") >= 0.0, "the recorder begins here");
     let (l1, _) = node(1, Chain::default()).await;
@@ -120,7 +120,7 @@ async fn l1_is_asked_to_slash_for_what_is_final_and_not_done() {
     assert!(told("final") >= 1.0);
     assert!(measured("ditto_operator_convicted", &[]) >= 1.0);
 
-    // What is done is not read again.
+    // Completed convictions are not read again.
     on_target.lock().unwrap().read.clear();
     convictions.look(Address::repeat_byte(7), B256::ZERO, &state, FINAL - 1).await.unwrap();
     let mut read = std::mem::take(&mut on_target.lock().unwrap().read);
@@ -129,7 +129,7 @@ async fn l1_is_asked_to_slash_for_what_is_final_and_not_done() {
     assert_eq!(report.show(0).refusable_convictions, 2, "nothing is final yet");
 }
 
-/// A set that would count weeks after a conviction helps nobody.
+/// A set that takes effect weeks after a conviction is useless.
 #[tokio::test]
 async fn powers_on_l1_follow_in_good_time() {
     for (settles, ready) in [(3_600, None), (18 * 86_400, Some(Message::Sync))] {

@@ -1,4 +1,4 @@
-//! On two chains that answer by a script, where nobody has stake.
+//! Tests on two scripted chains without any stake.
 #![allow(clippy::unwrap_used)]
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Bytes, U64};
@@ -58,7 +58,7 @@ impl Script for Chain {
 }
 
 #[tokio::test]
-async fn who_cannot_read_a_round_says_why() {
+async fn an_operator_that_cannot_read_a_round_reports_why() {
     let (l1, on_l1) = node(1, Chain { newest: 10_000, finalized: 9_000, has_governance: true }).await;
     let (target, _) = node(2, Chain { newest: 9_930, finalized: 9_000, has_governance: false }).await;
     let stop = CancellationToken::new();
@@ -81,7 +81,7 @@ async fn who_cannot_read_a_round_says_why() {
         heads,
         pin_lag: 3,
         obls: Address::repeat_byte(7),
-        rests: crate::duties::stake::Rests { performances: Arc::default(), slot_seconds: 2 },
+        rests: crate::duties::stake::Suspensions { performances: Arc::default(), slot_seconds: 2 },
         earnings: Earnings::new(
             Batcher::start(target.clone(), 1),
             Address::repeat_byte(7),

@@ -1,4 +1,4 @@
-//! Two chains that answer by a script: on one of them, operators have certified what they earned in three epochs.
+//! Tests on two scripted chains: on one of them, operators have certified their earnings of three epochs.
 #![allow(clippy::unwrap_used)]
 use std::sync::Mutex;
 
@@ -39,7 +39,7 @@ fn earned() -> Vec<Earned> {
 
 #[derive(Clone, Copy)]
 struct Chains {
-    /// What L1 answers; 0: stakers are not paid.
+    /// L1's answer; 0: stakers are not paid.
     due: u64,
     cost: u64,
 }

@@ -25,7 +25,7 @@ fn shape(events: &[Event]) -> Vec<(Topic, Vec<u8>)> {
 }
 
 #[test]
-fn nothing_is_handed_on_before_somebody_else_votes_and_then_everything_once() {
+fn a_batch_is_passed_on_once_and_only_after_another_operator_votes() {
     let mut intake = Intake::new(PeerId::random());
     let (first, part) = (ballot(7, vec![1]), ballot(7, vec![2]));
     assert!(intake.hear(Heard::Own(first.clone(), soon())).is_empty());
@@ -53,7 +53,7 @@ fn a_vote_that_is_faster_than_our_judgement_goes_ahead_and_the_batch_follows() {
 }
 
 #[test]
-fn what_is_over_is_forgotten_and_nobody_makes_us_remember_much() {
+fn expired_batches_are_forgotten_and_memory_is_bounded() {
     let mut intake = Intake::new(PeerId::random());
     let mut batches = HashSet::new();
     for slot in 0..=255 {
@@ -71,7 +71,7 @@ fn what_is_over_is_forgotten_and_nobody_makes_us_remember_much() {
 }
 
 #[test]
-fn an_operator_that_does_not_stand_by_wants_no_votes_and_one_that_is_busy_says_so() {
+fn votes_are_refused_without_a_standby_and_a_full_queue_answers_busy() {
     let (reply, mut answer) = VoteReply::detached();
     Feed::none().direct(vec![1], PeerId::random(), Role::Operator([1; 20]), reply);
     assert_eq!(answer.try_recv().unwrap(), Err(VoteRefusal::Unwanted));

@@ -1,5 +1,5 @@
-//! Reports what the next operator sets change for a member: another signer, or its leaving. Sets are frozen, so
-//! changes at OBLS apply from the next set on, and only this check tells an operator when that is.
+//! Reports how the next operator sets affect a member: a new signer, or its exit. Sets are frozen, so changes at OBLS
+//! apply from the next set on, and only this check reports when that is.
 
 use alloy::primitives::Address;
 use ditto_chain::bindings::obls::OBLS;
@@ -7,7 +7,7 @@ use ditto_core::doctor::Findings;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::{Member, OperatorSet};
 
-use crate::commands::leaving::{Leaving, Place};
+use crate::commands::leaving::{Leaving, OblsView};
 
 const SECTION: &str = "operator";
 const WHAT: &str = "delegated signer";
@@ -16,7 +16,7 @@ const WHAT: &str = "delegated signer";
 /// configured one is neither this set's nor the next one's.
 pub async fn examine(
     findings: &mut Findings,
-    place: &Place<'_>,
+    place: &OblsView<'_>,
     set: &OperatorSet,
     member: &Member,
     signer: Address,
@@ -24,7 +24,7 @@ pub async fn examine(
     let asked =
         place.rpc.call(place.obls, &OBLS::operatorOfCall { controller: member.controller }, place.head.hash).await;
     let Ok(now) = asked else {
-        findings.skip(SECTION, "next operator set", "OBLS does not say what it will have");
+        findings.skip(SECTION, "next operator set", "cannot read it from OBLS");
         return member.signer != signer;
     };
     let registered = !now.member.key.is_empty();
@@ -77,9 +77,8 @@ fn signers(findings: &mut Findings, set: u32, of_set: Address, of_next: Option<A
     }
 }
 
-/// Reports that the set before the one in force had this key, and what to do now. `back` is the command that returns it to the
-/// next sets.
-pub async fn left(findings: &mut Findings, place: &Place<'_>, own: &PublicKey, current: u32, back: &str) -> bool {
+/// Reports that this key was in the previous set, with advice. `back` is the command that rejoins the next sets.
+pub async fn left(findings: &mut Findings, place: &OblsView<'_>, own: &PublicKey, current: u32, back: &str) -> bool {
     let Some((_, leaving)) = place.left(|member| member.key == *own, current).await else { return false };
     let back = match leaving {
         Leaving::Over { .. } => format!(" To come back, `ditto-operator {back}`."),

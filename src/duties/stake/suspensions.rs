@@ -1,4 +1,4 @@
-//! Which performers are to rest, in this operator's opinion, as messages of a round.
+//! Computes the performer suspensions that this operator votes for, as messages of a round.
 
 use std::sync::Arc;
 
@@ -12,22 +12,22 @@ use crate::observe::performances::Performances;
 
 /// Turns that a performer loses on average, whatever the network's size: several times as many as it takes to notice.
 const TURNS: u64 = 16;
-/// The longest rest after its message has expired, in seconds: a day less than the contract allows from its begin.
+/// The longest suspension after its message expires, in seconds: a day less than the contract allows from its start.
 const LONGEST: u64 = 6 * 24 * 3_600;
-/// Most rests that are certified in a round. Each is a transaction.
+/// Most suspensions that are certified in a round. Each is a transaction.
 const MOST: usize = 4;
 
-/// Judges the performers by what this operator thought of their proposals.
+/// Judges the performers by this operator's verdicts on their proposals.
 #[derive(Clone, Debug)]
-pub struct Rests {
+pub struct Suspensions {
     pub performances: Arc<Performances>,
     /// Length of a slot.
     pub slot_seconds: u64,
 }
 
-impl Rests {
-    /// The rests that the contract does not have at `block`, for members of the set in force there. So whoever wants one
-    /// in the same round comes to the same bytes.
+impl Suspensions {
+    /// The suspensions that the contract does not have at `block`, for members of the set in force there. All operators
+    /// that want one in the same round compute the same bytes.
     ///
     /// # Errors
     /// When there is no answer, or the contract is of an earlier release.
@@ -46,14 +46,14 @@ impl Rests {
             let until = valid_until.saturating_add(self.length(set, member));
             let message = Message::Rest(PerformerRest { operator, until, validUntil: valid_until });
             if !message.is_done(chain, domain, block).await? {
-                tracing::info!(%operator, until, "most of what this performer proposed is wrong: it should rest");
+                tracing::info!(%operator, until, "voting to suspend performer: most proposals rejected");
                 messages.push(message);
             }
         }
         Ok(messages)
     }
 
-    /// A member is the first performer in as many slots as its share of the power says.
+    /// A member is the first performer in a share of the slots equal to its share of the power.
     fn length(&self, set: &OperatorSet, member: &Member) -> u64 {
         let slots = u128::from(TURNS).saturating_mul(set.total_power) / member.power.max(1);
         u64::try_from(slots).unwrap_or(u64::MAX).saturating_mul(self.slot_seconds).min(LONGEST)
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
     use crate::duties::stake::scripted::{Script, node};
 
-    /// An `InternalTaskHandler` with these operators at rest; without a list, one of an earlier release.
+    /// An `InternalTaskHandler` with these operators suspended; without a list, one of an earlier release.
     struct Handler(Option<Vec<(Address, u64)>>);
 
     impl Script for Handler {
@@ -83,8 +83,8 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn whose_turns_were_bad_shall_lose_as_many_as_everybody_else_would() {
-        let rests = Rests { performances: Arc::default(), slot_seconds: 12 };
+    async fn a_suspension_costs_every_bad_performer_the_same_number_of_turns() {
+        let rests = Suspensions { performances: Arc::default(), slot_seconds: 12 };
         let set = operator_set(&[1, 1, 2, 1_000_000, 0]);
         for slot in 0..5 {
             // The fifth is jailed, the sixth no member.
@@ -103,7 +103,7 @@ mod tests {
             };
             Ok::<_, RpcError>(messages.iter().map(rest).collect::<Vec<_>>())
         };
-        // The first rests already. The others: a turn in nearly each slot, and in one of half a million.
+        // The first is already suspended. The others: a turn in nearly each slot, and in one of half a million.
         let (often, seldom) = ((controller(3), 1_000 + 16 * 12), (controller(2), 1_000 + LONGEST));
         assert_eq!(wanted(&set).await.unwrap(), [seldom, often]);
         let four = operator_set(&[1; 4]);

@@ -1,4 +1,4 @@
-//! Shows on the chain who signs without running.
+//! Reports operators that sign without simulating to the chain.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,19 +24,19 @@ use super::{Attention, Rule};
 use crate::transactions as sending;
 use ditto_tx::sender::Intent;
 
-/// Pause between two looks at the chain. Runs are remembered for longer.
-const LOOK: Duration = Duration::from_secs(20);
-/// Blocks behind the head that are looked at: a certificate in a replaced block proves nothing.
+/// Interval between two checks of the chain. Runs are remembered for longer.
+const CHECK_INTERVAL: Duration = Duration::from_secs(20);
+/// Distance from the head at which blocks are checked: a certificate in a replaced block proves nothing.
 const BEHIND: u64 = 3;
-/// Most blocks of one look. After a pause, the older ones are left to the others.
+/// Most blocks per check. After a pause, older blocks are left to other operators.
 const BLOCKS: u64 = 256;
-/// Delay between one witness and the next. The first one's transaction is mined by then.
+/// Delay between consecutive reporters. The first one's transaction is mined by then.
 const STEP: Duration = Duration::from_secs(30);
-/// Operators that are witnesses of a slot's certificates, in the order of its standbys.
-const WITNESSES: usize = 4;
+/// Number of reporters for a slot's certificates, in the order of its standbys.
+const REPORTERS: usize = 4;
 
-/// Looks for certificates that somebody signed who had to stay silent.
-pub struct Witness {
+/// Searches for certificates with a signer that had to stay silent.
+pub struct Reporter {
     pub attention: Arc<Attention>,
     pub chain: Batcher,
     pub heads: Heads,
@@ -52,7 +52,7 @@ pub struct Witness {
     pub account: Option<Arc<Account>>,
 }
 
-/// A certificate, and who should not have signed it.
+/// A certificate, and the operators that should not have signed it.
 struct Case {
     proposal: B256,
     index: u16,
@@ -63,8 +63,8 @@ struct Case {
     block: u64,
 }
 
-impl Witness {
-    /// Reads the test that is in force, and looks at certificates, until `stop`.
+impl Reporter {
+    /// Reads the test in force, and checks certificates, until `stop`.
     pub async fn follow(self, stop: CancellationToken) {
         tokio::select! {
             () = stop.cancelled() => {}
@@ -82,8 +82,8 @@ impl Witness {
                     Err(error) => tracing::debug!(%error, "cannot read the attention test; trying again"),
                 }
             }
-            let known_for = self.attention.rule().map_or(LOOK, |rule| rule.known_for() / 2);
-            tokio::time::sleep(known_for.min(LOOK)).await;
+            let known_for = self.attention.rule().map_or(CHECK_INTERVAL, |rule| rule.known_for() / 2);
+            tokio::time::sleep(known_for.min(CHECK_INTERVAL)).await;
         }
     }
 
@@ -92,14 +92,14 @@ impl Witness {
         // One exposure is enough for a whole epoch.
         let mut shown = BTreeMap::new();
         loop {
-            if let Err(error) = self.look(&mut last, &mut shown).await {
-                tracing::debug!(%error, "cannot look at certificates for the attention test; trying again");
+            if let Err(error) = self.poll(&mut last, &mut shown).await {
+                tracing::debug!(%error, "cannot check certificates for the attention test; trying again");
             }
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(CHECK_INTERVAL).await;
         }
     }
 
-    async fn look(&self, last: &mut Option<u64>, shown: &mut BTreeMap<Address, u64>) -> Result<(), ReadError> {
+    async fn poll(&self, last: &mut Option<u64>, shown: &mut BTreeMap<Address, u64>) -> Result<(), ReadError> {
         let Some(head) = self.heads.followed_by(BEHIND) else { return Ok(()) };
         let from = last.replace(head.number).unwrap_or(head.number).max(head.number.saturating_sub(BLOCKS)) + 1;
         let Some(rule) = self.attention.rule().filter(|rule| rule.is_on() && from <= head.number) else {
@@ -115,13 +115,13 @@ impl Witness {
             }
             shown.extend(case.lazy.iter().map(|operator| (*operator, epoch)));
             if let Err(error) = self.show(&case, &rule).await {
-                tracing::warn!("cannot show who signs without running: {error:#}");
+                tracing::warn!("cannot report operators that sign without simulating: {error:#}");
             }
         }
         Ok(())
     }
 
-    /// The certificates of these blocks that somebody signed who had to stay silent.
+    /// The certificates in these blocks with a signer that had to stay silent.
     async fn cases(&self, rule: &Rule, from: u64, to: BlockNumHash) -> Result<Vec<Case>, ReadError> {
         let filter = LogFilter {
             address: vec![self.domain.attestation_center],
@@ -153,9 +153,9 @@ impl Witness {
     /// Sends the exposure, unless another operator did.
     async fn show(&self, case: &Case, rule: &Rule) -> anyhow::Result<()> {
         let rank = case.set.standby_rank(case.slot, self.signer.address());
-        let Some(rank) = rank.filter(|rank| *rank < WITNESSES) else { return Ok(()) };
+        let Some(rank) = rank.filter(|rank| *rank < REPORTERS) else { return Ok(()) };
         tokio::time::sleep(STEP.saturating_mul(rank.try_into().unwrap_or(u32::MAX))).await;
-        let place = sending::Place::of(self.chain.rpc().clone(), rule.rewards, "Rewards").await?;
+        let place = sending::ContractView::of(self.chain.rpc().clone(), rule.rewards, "Rewards").await?;
         let Some(head) = self.heads.latest() else { return Ok(()) };
         let filter = LogFilter {
             address: vec![rule.rewards],
@@ -168,7 +168,7 @@ impl Witness {
         }
         let data = exposeCall { proposal: case.proposal, index: case.index, runs: case.runs.clone().into() };
         let intent = Intent {
-            what: "show who signs without running".to_owned(),
+            what: "report operators that sign without simulating".to_owned(),
             to: rule.rewards,
             value: U256::ZERO,
             data: data.abi_encode().into(),

@@ -1,5 +1,5 @@
-//! Warns while this operator rests from performing, because a quorum rejected most of what it proposed. It still votes, so
-//! nothing else shows that it loses turns.
+//! Warns while this operator is suspended as a performer, because a quorum rejected most of its proposals. It still
+//! votes, so nothing else shows that it loses turns.
 
 use std::time::Duration;
 
@@ -9,8 +9,8 @@ use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
 use tokio_util::sync::CancellationToken;
 
-/// Pause between two checks: a rest lasts for many slots.
-const LOOK: Duration = Duration::from_secs(1);
+/// Interval between two checks: a suspension lasts for many slots.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Reports to `check`, until `stop`.
 pub async fn watch(sets: AcceptedSets, key: PublicKey, check: Check, stop: CancellationToken) {
@@ -21,19 +21,19 @@ pub async fn watch(sets: AcceptedSets, key: PublicKey, check: Check, stop: Cance
         }
         tokio::select! {
             () = stop.cancelled() => return,
-            () = tokio::time::sleep(LOOK) => {}
+            () = tokio::time::sleep(CHECK_INTERVAL) => {}
         }
     }
 }
 
-/// Why others perform in this operator's place, if they do.
+/// The warning, if this operator is suspended.
 fn resting(sets: &AcceptedSets, key: &PublicKey) -> Option<String> {
     let accepted = sets.get();
     let set = accepted.current()?;
     let until = *set.resting().get(&set.by_key(key)?.0)?;
     let until = DateTime::from_timestamp(i64::try_from(until).ok()?, 0)?.format("%Y-%m-%d %H:%M:%S UTC");
     Some(format!(
-        "others perform in this operator's place until {until}, because a quorum rejected most of what it proposed. Its votes \
+        "this operator is suspended as a performer until {until}, because a quorum rejected most of its proposals. Its votes \
          count. Its endpoints may have lied to it, or its release differ from others'"
     ))
 }
@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_rests_is_told_until_when_and_nobody_else_is() {
+    fn only_a_suspended_operator_is_warned_with_the_end_time() {
         let (sets, own) = (AcceptedSets::new(), secret(1).public());
         assert_eq!(resting(&sets, &own), None, "no set is known yet");
         let set = operator_set(&[1; 3]);
