@@ -1,4 +1,4 @@
-//! For authors of workflows: commands, imported documents, and a web page. No stage of the operator uses them.
+//! Tools for workflow authors: commands, document import, and a web page. No pipeline stage uses them.
 
 pub mod author_api;
 pub mod document;

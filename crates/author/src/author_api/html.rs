@@ -36,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn markup_of_others_is_shown_and_not_obeyed() {
+    fn untrusted_markup_is_escaped() {
         let shown = Text(r#"<script>alert("1")</script> & 'so on'"#).to_string();
         assert_eq!(shown, "&lt;script&gt;alert(&quot;1&quot;)&lt;/script&gt; &amp; &#39;so on&#39;");
         assert_eq!(Text("a\u{202e}b\u{1b}c\nd").to_string(), "a\u{fffd}b c d");

@@ -31,20 +31,20 @@ use crate::workflow::watch::executions::{Ended, Execution};
 use crate::workflow::watch::list::{self, Line};
 use crate::workflow::watch::nearby::Nearby;
 use crate::workflow::watch::network::Network;
-use crate::workflow::watch::state::State as Standing;
+use crate::workflow::watch::state::State as WorkflowState;
 use crate::workflow::watch::status::{self, Status};
 use ditto_core::terminal::with_causes;
 use ditto_workflow::history::recent::Run;
 
-/// The most visitors for whom the chain is queried at the same time.
-const AT_ONCE: usize = 2;
+/// Maximum number of visitors for whom the chain is queried at the same time.
+const MAX_CONCURRENT: usize = 2;
 /// The time for which an answer is cached.
-const FRESH: Duration = Duration::from_secs(10);
-/// The most cached answers.
-const KEPT: usize = 256;
-/// The longest waiting time of a visitor.
-const PATIENCE: Duration = Duration::from_secs(20);
-/// The most executions on a page.
+const CACHE_TTL: Duration = Duration::from_secs(10);
+/// Maximum number of cached answers.
+const MAX_CACHED: usize = 256;
+/// How long a visitor waits at most.
+const MAX_WAIT: Duration = Duration::from_secs(20);
+/// Maximum number of executions on a page.
 const EXECUTIONS: usize = 10;
 /// The page may only load its style sheet and send its form.
 const POLICY: &str =
@@ -60,13 +60,13 @@ pub struct Pages {
     /// Seconds between the target chain's pin and its slot.
     pin_lag: u64,
     at_once: Semaphore,
-    made: Mutex<HashMap<String, Made>>,
+    made: Mutex<HashMap<String, CachedPage>>,
 }
 
 /// A cached page.
-struct Made {
+struct CachedPage {
     page: String,
-    /// When it is outdated.
+    /// Expiry time.
     until: Instant,
 }
 
@@ -80,7 +80,7 @@ impl Pages {
         first_block: u64,
         pin_lag: u64,
     ) -> Self {
-        let (at_once, made) = (Semaphore::new(AT_ONCE), Mutex::default());
+        let (at_once, made) = (Semaphore::new(MAX_CONCURRENT), Mutex::default());
         Self { network, rpc, contracts, first_block, pin_lag, at_once, made }
     }
 
@@ -112,7 +112,7 @@ impl Pages {
         if let Some(made) = self.lock().get(&key).filter(|made| Instant::now() < made.until) {
             return answer(StatusCode::OK, made.page.clone());
         }
-        let made = tokio::time::timeout(PATIENCE, async {
+        let made = tokio::time::timeout(MAX_WAIT, async {
             let _permit = self.at_once.acquire().await?;
             make().await
         });
@@ -120,7 +120,7 @@ impl Pages {
             Ok(Ok(made)) => made,
             Ok(Err(error)) => {
                 // An error may contain the URL of the operator's endpoint, which is private.
-                tracing::debug!(error = with_causes(&error), "a page for authors cannot be created");
+                tracing::debug!(error = with_causes(&error), "cannot render a page for authors");
                 let body =
                     "<h1>Nothing to show</h1><p>This workflow does not exist, or the chain is not available now.</p>";
                 return answer(StatusCode::NOT_FOUND, whole("Nothing to show", body));
@@ -131,25 +131,25 @@ impl Pages {
             }
         };
         let mut kept = self.lock();
-        if kept.len() >= KEPT {
+        if kept.len() >= MAX_CACHED {
             kept.retain(|_, made| Instant::now() < made.until);
         }
-        if kept.len() < KEPT {
+        if kept.len() < MAX_CACHED {
             let until = Instant::now() + fresh_for(next, SystemClock.now_ms());
-            kept.insert(key, Made { page: page.clone(), until });
+            kept.insert(key, CachedPage { page: page.clone(), until });
         }
         answer(StatusCode::OK, page)
     }
 
-    fn lock(&self) -> parking_lot::MutexGuard<'_, HashMap<String, Made>> {
+    fn lock(&self) -> parking_lot::MutexGuard<'_, HashMap<String, CachedPage>> {
         self.made.lock()
     }
 }
 
-/// How long a page with this first due time stays true.
+/// How long a page with this first due time may be cached.
 fn fresh_for(next: Option<i64>, now_ms: u64) -> Duration {
     let left = next.map(|next| Duration::from_millis(next.unsigned_abs().saturating_mul(1_000).saturating_sub(now_ms)));
-    left.map_or(FRESH, |left| left.min(FRESH))
+    left.map_or(CACHE_TTL, |left| left.min(CACHE_TTL))
 }
 
 /// The form's input.
@@ -233,10 +233,10 @@ fn whole(title: &str, body: &str) -> String {
     )
 }
 
-fn style_of(state: Standing) -> &'static str {
+fn style_of(state: WorkflowState) -> &'static str {
     match state {
-        Standing::Active | Standing::Waiting => "good",
-        Standing::Done => "quiet",
+        WorkflowState::Active | WorkflowState::Waiting => "good",
+        WorkflowState::Done => "quiet",
         _ => "warn",
     }
 }
@@ -271,7 +271,7 @@ fn of_workflow(status: &Status, runs: &[Run]) -> String {
     let (id, class, word) = (status.workflow, style_of(status.state), status.state.word());
     let mut body = format!("{FORM}<h1>{id}{name} <span class={class}>{word}</span></h1>");
     for hindrance in &status.hindrances {
-        let class = if status.state == Standing::Done { "quiet" } else { "bad" };
+        let class = if status.state == WorkflowState::Done { "quiet" } else { "bad" };
         let _written = write!(body, "<p class={class}>{}</p>", Text(hindrance));
     }
     let next: Vec<String> = status.next.iter().map(|next| date(next.at.unsigned_abs())).collect();
@@ -353,7 +353,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_typed_is_read() {
+    fn form_input_is_parsed() {
         assert_eq!(typed(Some("x=1&q=+%3Cb%3E+5")), "<b> 5");
         assert_eq!((typed(None), typed(Some("q"))), (String::new(), String::new()));
     }
@@ -362,16 +362,16 @@ mod tests {
     fn a_page_is_kept_until_its_first_due_time() {
         assert_eq!(fresh_for(Some(1_000), 997_500), Duration::from_millis(2_500));
         assert_eq!(fresh_for(Some(1_000), 1_000_500), Duration::ZERO);
-        assert_eq!((fresh_for(Some(9_000), 997_500), fresh_for(None, 0)), (FRESH, FRESH));
+        assert_eq!((fresh_for(Some(9_000), 997_500), fresh_for(None, 0)), (CACHE_TTL, CACHE_TTL));
     }
 
     #[test]
-    fn what_others_wrote_stays_text() {
+    fn untrusted_text_is_escaped_in_pages() {
         let evil = "<img src=x onerror=alert(1)>".to_owned();
         let line = Line {
             workflow: 5,
             name: Some(evil.clone()),
-            state: Standing::Active,
+            state: WorkflowState::Active,
             code_hash: B256::ZERO,
             triggers: vec![evil.clone()],
             next: Some(1_700_000_000),

@@ -44,7 +44,7 @@ pub async fn serve(listen: SocketAddr, shown: Shown, stop: CancellationToken) ->
     tracing::info!(%address, "serving reports for authors");
     tokio::spawn(async move {
         if let Err(error) = axum::serve(listener, router).with_graceful_shutdown(stop.cancelled_owned()).await {
-            tracing::error!(%error, "the reports for authors have stopped");
+            tracing::error!(%error, "the server for authors has stopped");
         }
     });
     Ok(address)

@@ -1,5 +1,5 @@
 //! Signatures in documents and manifests: `transfer(address,uint256)`, with or without `function`, names and
-//! `returns`, or an item of a JSON ABI.
+//! `returns`, or a JSON ABI item.
 
 use std::borrow::Cow;
 

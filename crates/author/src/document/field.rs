@@ -3,7 +3,7 @@
 use alloy::primitives::Address;
 use serde_json::Value;
 
-/// Most characters of the document that an error shows.
+/// Maximum number of characters of the document that an error shows.
 const SHOWN: usize = 80;
 
 /// Why a document cannot be imported.
@@ -12,7 +12,7 @@ const SHOWN: usize = 80;
 pub struct ImportError {
     /// Path of the value, such as `workflow.triggers[1].params.schedule`; empty for the document as a whole.
     pub path: String,
-    /// What is wrong, and what to write instead.
+    /// The problem and its fix.
     pub problem: String,
 }
 

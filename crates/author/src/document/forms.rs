@@ -64,7 +64,7 @@ pub(super) fn named(schedule: &str) -> Option<&'static str> {
     NAMED.iter().find(|(name, _)| *name == schedule.trim()).map(|(_, fields)| *fields)
 }
 
-/// Converts a schedule that is a name, has a field for seconds that is always zero, or lacks its first fields.
+/// Normalizes a schedule that is a name, has a seconds field that is always zero, or is missing its first fields.
 fn five_fields(schedule: &str) -> Option<String> {
     if let Some(fields) = named(schedule) {
         return Some(fields.to_owned());
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn any_of_several_schedules_is_one_where_one_can_say_it() {
+    fn schedules_are_merged_where_possible() {
         assert_eq!(schedules(&["0 9 * * *", "0 18 * * *", "0 21 * * *"]), ["0 9,18,21 * * *"]);
         assert_eq!(schedules(&["0 9 * * *", "30 18 * * *"]), ["0 9 * * *", "30 18 * * *"]);
         assert_eq!(schedules(&["0 9 1 * *", "0 9 * * MON"]).len(), 2);

@@ -89,7 +89,7 @@ fn call(step: &Field<'_>) -> Result<Call, ImportError> {
     let to = target.address()?;
     if to.is_zero() {
         return Err(target
-            .wrong("nobody has the key of the zero address, and no contract is there: write whom to call or to pay"));
+            .wrong("nobody has the key of the zero address, and no contract is there: write the target's or recipient's address"));
     }
     let value = match step.optional("value") {
         None => U256::ZERO,

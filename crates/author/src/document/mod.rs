@@ -2,8 +2,8 @@
 //!
 //! A document contains triggers and jobs; a job is a list of contract calls on one chain. [`import`] converts each
 //! job of the target chain into a workflow for the registry: its triggers, and its calls, encoded once. No
-//! JavaScript is involved: operators execute the [encoded calls](ditto_workflow::registry::declared_calls) unchanged, so exactly the bytes
-//! behind the content hash are executed.
+//! JavaScript is involved: operators execute the [encoded calls](ditto_workflow::registry::declared_calls) unchanged,
+//! so exactly the bytes behind the content hash are executed.
 //!
 //! A document may come from anywhere. Its size and depth are limited, and every error names the field, by its path,
 //! and what to write instead.
@@ -37,7 +37,7 @@ use field::Field;
 /// A value as the word that represents it in call data; `None` for types without such a word.
 ///
 /// # Errors
-/// Says what was expected instead.
+/// Describes the expected value.
 pub fn word(of: &DynSolType, value: &Value) -> Result<Option<B256>, String> {
     values::word(of, value)
 }
@@ -100,9 +100,9 @@ pub struct ImportedJob {
     pub code_hash: B256,
     /// The document's triggers and limits.
     pub triggers: Vec<PublishedTrigger>,
-    /// Most executions; zero: unlimited.
+    /// Maximum number of executions; zero: unlimited.
     pub count: u64,
-    /// Least seconds between two executions; zero: none.
+    /// Minimum seconds between two executions; zero: none.
     pub interval: u64,
     /// Whether one of its events is enough.
     pub any_event: bool,
@@ -269,7 +269,7 @@ fn triggers(workflow: &Field<'_>, options: &Options) -> Result<Limited, ImportEr
         // Such documents run as soon as they are valid, and only once unless they contain a count.
         if count == 0 {
             count = 1;
-            added.push("count = 1: the document has no trigger, and such ones run once".to_owned());
+            added.push("count = 1: the document has no trigger, and such documents run once".to_owned());
         }
         triggers.push(PublishedTrigger { kind: KIND_INTERVAL, data: (1u64, 0u64).abi_encode() });
     }
@@ -277,7 +277,7 @@ fn triggers(workflow: &Field<'_>, options: &Options) -> Result<Limited, ImportEr
     if !scheduled && interval == 0 && count != 1 {
         interval = PAUSE;
         added.push(format!(
-            "interval = {PAUSE}: the document has no schedule, and such ones pause a minute after each run"
+            "interval = {PAUSE}: the document has no schedule, and such documents pause a minute after each run"
         ));
     }
     if count | interval != 0 {
@@ -300,7 +300,9 @@ fn trigger(field: &Field<'_>, options: &Options) -> Result<PublishedTrigger, Imp
         "event" => TriggerKind::Event,
         "onchain" => TriggerKind::Onchain,
         "time" => {
-            return Err(kind.wrong("an instant is no trigger here: write it as workflow.validAfter, with a count of 1"));
+            return Err(
+                kind.wrong("an instant is not a trigger here: write it as workflow.validAfter, with a count of 1")
+            );
         }
         other => return Err(kind.wrong(format!("{other:?} is not known: cron, event and onchain are"))),
     };
@@ -335,8 +337,8 @@ fn cron(params: &Field<'_>) -> Result<PublishedTrigger, ImportError> {
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     Trigger::parse(KIND_CRON, text.as_bytes()).map_err(|error| {
         let example = "write minute, hour, day of month, month and day of week, in UTC: \"*/5 * * * *\"";
-        field.wrong(match schedule::slip(&text) {
-            Some(slip) => format!("{text:?}: {slip}"),
+        field.wrong(match schedule::mistake(&text) {
+            Some(mistake) => format!("{text:?}: {mistake}"),
             None => format!("{error}; {example}"),
         })
     })?;

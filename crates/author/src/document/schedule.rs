@@ -10,7 +10,7 @@ const FIELDS: [(&str, u64, u64, &[&str]); 5] = [
 ];
 
 /// The first mistake that has a known correction.
-pub(super) fn slip(schedule: &str) -> Option<String> {
+pub(super) fn mistake(schedule: &str) -> Option<String> {
     // With another number of fields, each could be mistaken for the next.
     let fields: Vec<&str> = schedule.split_whitespace().collect();
     if fields.len() != FIELDS.len() {
@@ -25,7 +25,7 @@ pub(super) fn slip(schedule: &str) -> Option<String> {
             let range = part.split('/').next().unwrap_or_default();
             let ends: Vec<u64> = range.split('-').filter_map(value).collect();
             if let Some(outside) = ends.iter().find(|end| !(first..=last).contains(end)) {
-                return Some(format!("{outside} is no {name}: they go from {first} to {last}"));
+                return Some(format!("{outside} is not a valid {name}: the range is {first} to {last}"));
             }
             match ends.as_slice() {
                 [from, to] if from > to => {
@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn days_that_are_read_in_two_ways_are_told() {
+    fn ambiguous_day_fields_are_reported() {
         for schedule in ["0 9 */2 * MON", "0 9 1 * */2", "0 12 */1 * MON"] {
             assert!(read_in_two_ways(schedule).is_some(), "{schedule}");
         }
@@ -67,11 +67,11 @@ mod tests {
     }
 
     #[test]
-    fn slips_are_told_with_what_to_write() {
-        let told = |schedule| slip(schedule).unwrap_or_default();
+    fn mistakes_are_reported_with_a_fix() {
+        let told = |schedule| mistake(schedule).unwrap_or_default();
         assert_eq!(told("0 22-4 * * *"), "22-4 goes over the end of the field: write 22-23,0-4");
         assert_eq!(told("0 9 * * FRI-MON"), "FRI-MON goes over the end of the field: write 5-6,0-1");
-        assert_eq!(told("60 * * * *"), "60 is no minute: they go from 0 to 59");
+        assert_eq!(told("60 * * * *"), "60 is not a valid minute: the range is 0 to 59");
         assert_eq!(told("0 0 1 nov-2 *"), "nov-2 goes over the end of the field: write 11-12,1-2");
         assert_eq!(told("*/5 8-18/2 1,15 * MON-FRI"), "");
         assert_eq!(told("0 30 9 * * *"), "", "a field for seconds is a different mistake");

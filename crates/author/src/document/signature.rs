@@ -1,5 +1,4 @@
-//! Reads signatures in the forms that people have: text, as viem's `parseAbi` reads it with named structs, or an
-//! item of a JSON ABI.
+//! Parses signatures: human-readable text, as viem's `parseAbi` accepts it with named structs, or a JSON ABI item.
 //!
 //! An unknown type is refused: a misspelled one would give another selector, and so another call.
 
@@ -14,7 +13,7 @@ use serde_json::Value;
 const MAX_SIGNATURE: usize = 2_048;
 /// Longest JSON, in bytes. Compilers write much besides the signature.
 const MAX_JSON: usize = 64 * 1_024;
-/// Most brackets in one signature, because the reader recurses.
+/// Maximum number of brackets in one signature, because the reader recurses.
 const MAX_BRACKETS: usize = 64;
 /// Words that describe a function and do not change its selector.
 const MODIFIERS: [&str; 10] =
@@ -113,7 +112,7 @@ pub fn event(text: &str, structs: &Structs) -> Result<Event, String> {
 /// Reads an error: `Paused(uint256 since)`, with or without `error`, or its JSON.
 ///
 /// # Errors
-/// Says why it is none.
+/// When the text is not a valid signature.
 pub fn error(text: &str, structs: &Structs) -> Result<Error, String> {
     if let Some(mut error) = json::<Error>(text, "error")? {
         error.inputs.iter_mut().try_for_each(plain)?;
@@ -126,7 +125,7 @@ pub fn error(text: &str, structs: &Structs) -> Result<Error, String> {
     Ok(Error { name, inputs })
 }
 
-/// An item of a JSON ABI, or of a list that holds one such item; nothing when the text is no JSON.
+/// Parses a JSON ABI item, or a list with one such item; `None` if the text is not JSON.
 fn json<T: DeserializeOwned>(text: &str, kind: &str) -> Result<Option<T>, String> {
     if !text.trim_start().starts_with(['{', '[']) {
         return Ok(None);
@@ -343,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_none_is_refused_with_the_cause() {
+    fn invalid_signatures_are_rejected_with_the_cause() {
         for (text, cause) in [
             ("transfer", "'(' is missing at its end"),
             ("transfer(adress to)", "\"adress\" is not a type"),
@@ -362,7 +361,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_the_library_reads_is_read_alike(text in "[a-c]{1,3}\\((address|uint8|bytes32\\[\\]|\\(bool,int\\)|string)( [x-z]{1,2})?\\)") {
+        fn the_parser_agrees_with_the_library(text in "[a-c]{1,3}\\((address|uint8|bytes32\\[\\]|\\(bool,int\\)|string)( [x-z]{1,2})?\\)") {
             let theirs = Function::parse(&text).unwrap();
             prop_assert_eq!(function(&text, &Structs::default()).unwrap().selector(), theirs.selector());
         }

@@ -95,7 +95,7 @@ fn triggers_and_limits_are_those_that_operators_read() {
 }
 
 #[test]
-fn what_documents_may_leave_out() {
+fn optional_fields_have_defaults() {
     let mut little = document();
     little["workflow"] = json!({
         "owner": BOB, "triggers": [], "count": 1,
@@ -151,7 +151,7 @@ fn conditions_by_every_name_and_type() {
 }
 
 #[test]
-fn what_is_wrong_is_named_by_path_with_the_fix() {
+fn errors_name_the_path_and_the_fix() {
     for (pointer, value, path, fix) in [
         ("/workflow", json!([]), "workflow", "an object"),
         ("/extra", json!(1), "extra", "workflow, metadata"),
@@ -324,7 +324,7 @@ fn what_is_wrong_is_named_by_path_with_the_fix() {
 }
 
 #[test]
-fn what_a_document_leaves_open_is_as_its_own_executor_has_it() {
+fn default_limits_match_the_original_executor() {
     let limits = |triggers: Value, count: Value, interval: Value| {
         let mut open = document();
         (open["workflow"]["triggers"], open["workflow"]["count"]) = (triggers, count);
@@ -358,7 +358,7 @@ fn jobs_of_other_chains_are_listed_when_asked_for() {
 }
 
 #[test]
-fn the_same_document_is_the_same_code_whoever_imports_it() {
+fn imported_code_is_deterministic() {
     // A fixed value: operators execute these bytes, so another encoding would be another workflow.
     let job = &read(&document()).unwrap().jobs[0];
     assert_eq!(alloy::hex::encode(job.code_hash), include_str!("golden_job.txt").trim());
@@ -396,14 +396,14 @@ fn hostile_documents_are_refused_quickly() {
 
 proptest! {
     #[test]
-    fn garbage_is_refused_not_survived(bytes in proptest::collection::vec(any::<u8>(), 0..600)) {
+    fn garbage_is_rejected(bytes in proptest::collection::vec(any::<u8>(), 0..600)) {
         prop_assert!(import(&bytes, &options()).is_err());
     }
 
     /// A valid document with one value replaced: the import accepts it, or refuses it with a path to that value or
     /// below it.
     #[test]
-    fn any_place_may_hold_anything(place in 0usize..60, junk in prop_oneof![
+    fn any_field_may_hold_any_value(place in 0usize..60, junk in prop_oneof![
         Just(Value::Null), Just(json!([])), Just(json!({})), Just(json!(-1)), Just(json!(1e300)), Just(json!(u64::MAX)),
         ".{0,12}".prop_map(Value::from),
         "[a-z]{1,8}\\((address|uint256|int8|bytes|,|\\(|\\)|\\[\\]| |indexed|[0-9]){0,9}\\)".prop_map(Value::from),

@@ -5,12 +5,12 @@ use alloy::dyn_abi::{DynSolType, DynSolValue};
 use alloy::primitives::{Address, B256, I256, U256, keccak256};
 use serde_json::Value;
 
-/// Most digits of a number, including the sign and `0x`. Nobody writes 2^256 in binary.
+/// Maximum length of a number, including the sign and `0x`. Binary notation is not supported.
 const MAX_DIGITS: usize = 80;
-/// Most elements of all lists in one value together.
+/// Maximum number of elements of all lists in one value together.
 const MAX_ELEMENTS: usize = 4_096;
 
-/// Converts a value into this type, or says what is wrong with it.
+/// Converts a value into this type, or returns a description of the problem.
 pub(super) fn value(of: &DynSolType, json: &Value) -> Result<DynSolValue, String> {
     let mut left = MAX_ELEMENTS;
     convert(of, json, &mut left)

@@ -76,10 +76,10 @@ impl Amount {
     }
 }
 
-/// An amount with its unit, as flags take it: who types `5` hardly means 5 wei.
+/// Parses an amount for a flag. The unit is required, because a bare `5` is unlikely to mean 5 wei.
 ///
 /// # Errors
-/// Says what to write.
+/// Describes the expected format.
 pub fn with_unit(text: &str) -> Result<Amount, String> {
     let amount: Amount = text.parse().map_err(|error: AmountError| error.to_string())?;
     match text.contains(char::is_alphabetic) {
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_amount_is_refused() {
+    fn invalid_amounts_are_rejected() {
         for text in
             ["", "-1", "+1", "ether", "1 usd", "1.5 wei", "1e18", "0x10", ".5 ether", "1.2.3 ether", "1 ether 2"]
         {
@@ -168,7 +168,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_shown_is_read_again_as_the_same(wei: u128) {
+        fn displayed_amounts_round_trip(wei: u128) {
             let amount = Amount(U256::from(wei));
             prop_assert_eq!(amount.to_string().parse::<Amount>().unwrap(), amount);
         }

@@ -33,8 +33,8 @@ pub struct BuildOptions {
     pub overrides: Vec<(String, String)>,
 }
 
-/// The SDK edition that authors write for: the newest. `run` and `publish` report what a network with an earlier
-/// edition lacks.
+/// The SDK edition that authors target: the newest. `run` and `publish` report the features that are missing on a
+/// network with an earlier edition.
 pub const EDITION: Edition = Edition::Two;
 
 /// The code in its published form.
@@ -51,7 +51,7 @@ pub struct Built {
 /// Compiles the code and converts it into the published form.
 ///
 /// # Errors
-/// When the code does not compile or is too large. The error says what is wrong, where, and what to do.
+/// When the code does not compile or is too large. The error gives the problem, its location and the fix.
 pub fn build(project: &Project) -> anyhow::Result<Built> {
     if let Some(declared) = &project.declared {
         return Ok(Built { code: declared.code.clone(), hash: project.code_hash(), compiled_bytes: 0 });

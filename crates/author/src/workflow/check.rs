@@ -11,9 +11,9 @@ use ditto_sandbox::{Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequ
 use serde::Serialize;
 
 use super::build::{EDITION, build};
+use super::decoder::Decoder;
 use super::explain::{Facts, explain};
 use super::hazards::Severity;
-use super::known::Known;
 use super::project::{Declared, Project};
 use super::typecheck::{self, Types};
 use super::units::{bytes, counted};
@@ -49,10 +49,10 @@ pub enum Status {
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Finding {
-    /// What was checked.
+    /// Name of the check.
     pub what: &'static str,
     pub status: Status,
-    /// What was found, and what to do about it.
+    /// The finding and its fix.
     pub detail: String,
     /// Line in the code, from 1.
     pub line: Option<u32>,
@@ -163,7 +163,7 @@ fn triggers(project: &Project) -> Finding {
     };
     let limits = describe::limits(manifest).map_or_else(String::new, |limits| format!("\n{limits}"));
     let now = due::now();
-    // Another line names a `valid_until` that has passed.
+    // A separate finding reports a `valid_until` in the past.
     let is_over = hazards::written::over(manifest, now).is_some();
     match due::next(manifest, &triggers, now, 3).filter(|_| !is_over) {
         None => {
@@ -212,9 +212,9 @@ fn policy(project: &Project) -> Finding {
     }
 }
 
-/// The declared calls in words, and whether the policy allows them. For a script, only a run shows this.
+/// The declared calls as text, and whether the policy allows them. For a script, only a run shows this.
 fn steps(project: &Project, declared: &Declared) -> Finding {
-    let known = Known::gather(&project.manifest, "");
+    let known = Decoder::gather(&project.manifest, "");
     let calls: Vec<String> = report::of_calls(&declared.calls, &known).iter().map(show::in_words).collect();
     let verdict = publication::policy(&project.manifest)
         .ok()
@@ -260,7 +260,7 @@ fn code(project: &Project) -> Finding {
 
 fn types(project: &Project) -> Finding {
     match typecheck::check(&project.dir) {
-        Types::Fit => Finding::new("types", Status::Ok, "tsc has nothing to say"),
+        Types::Fit => Finding::new("types", Status::Ok, "tsc found no errors"),
         Types::Wrong(lines) => Finding::new("types", Status::Failed, lines.join("\n")),
         Types::Skipped(why) => Finding::new("types", Status::Skipped, why),
     }
@@ -321,7 +321,7 @@ fn start(project: &Project) -> Finding {
             let detail = format!(
                 "with an event that `check` invented from the trigger's signature, it fails: {}\nIf no real event has such values, this does \
                  not matter: `workflow run` takes the last real one. If values are missing, compare the signature with the contract's: \
-                 `indexed` must stand at the same parameters",
+                 `indexed` must mark the same parameters",
                 ended.detail
             );
             Finding { status: Status::Warning, detail, ..ended }

@@ -14,9 +14,9 @@ use serde_json::{Value, json};
 
 use super::nodes::Block;
 
-/// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for its
-/// validation, nonce and payment, and 17,100 for noting the run, if it is the first one in 256 slots. The limit for it
-/// is several times as high, because a session's limits may need that.
+/// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for
+/// validation, nonce and payment, and 17,100 for recording the run if it is the first in 256 slots. The gas limit for
+/// this is several times higher, because session limits may need it.
 const AROUND: u64 = 52_000;
 /// Data of a script's calls, if it is not known, in bytes: several calls with a few arguments.
 const USUAL_DATA: usize = 1_024;
@@ -30,7 +30,7 @@ pub const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da
 /// The account's deposit at the EntryPoint, and its own balance, in wei.
 ///
 /// # Errors
-/// When the endpoint does not answer, or there is no EntryPoint.
+/// When the endpoint does not respond, or there is no EntryPoint.
 pub async fn funds(rpc: &Rpc, entry_point: Address, block: B256, account: Address) -> Result<(U256, U256), RpcError> {
     let asked = EntryPoint::balanceOfCall { account };
     let balance = Request::new("eth_getBalance", &json!([account, at(block)]));
@@ -67,8 +67,7 @@ impl Rules {
             })
     }
 
-    /// The rules of a network in a slot. If it is unknown when slots begin, an announced edition is taken for the one
-    /// that applies.
+    /// The rules of a network in a slot. If slot times are unknown, an announced edition is assumed to be in force.
     #[must_use]
     pub fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
         let second = network.later().edition_2_from.is_some_and(|from| slot.is_none_or(|slot| slot >= from));
@@ -76,8 +75,7 @@ impl Rules {
         Self { edition, terms: network.terms(edition), attempt_every: network.attempt_every(), pin_lag }
     }
 
-    /// The rules at this block of the network with these contracts: the announced ones, and before them those in a
-    /// file's `[network]` table.
+    /// The network's rules at this block. A file's `[network]` table takes precedence over the announced rules.
     pub async fn of(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> Self {
         let Some(contracts) = chain.contracts else { return Self::usual(rpc.chain()) };
         let asked = AttestationCenter::announcementCall {};
@@ -121,14 +119,13 @@ impl Rules {
     }
 }
 
-/// The least fee per unit of gas that an operation must offer.
+/// The minimum fee per unit of gas that an operation must offer.
 #[must_use]
 pub fn least_fee(block: &Block) -> u128 {
     block.rules.terms.least_fee(block.base_fee_per_gas.unwrap_or_default())
 }
 
-/// The usual cost of one run at the present fee, in wei: the measured gas of its calls, and what an operation really
-/// uses around them.
+/// The typical cost of one run at the current fee, in wei: the measured gas of its calls plus the operation's overhead.
 #[must_use]
 pub fn of_run(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
     let built = operation(block, call_gas, call_data, paymaster);
@@ -136,7 +133,7 @@ pub fn of_run(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<
     U256::from(built.gas().saturating_sub(unused)).saturating_mul(U256::from(least_fee(block)))
 }
 
-/// The most that one run can cost under a policy, in wei: all gas limits, at the highest fee that the policy allows.
+/// The maximum that one run can cost under a policy, in wei: all gas limits, at the highest fee that the policy allows.
 #[must_use]
 pub fn most_of_run(
     block: &Block,
@@ -194,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn an_operation_costs_its_calls_and_what_surrounds_them() {
+    fn an_operation_costs_its_calls_plus_overhead() {
         let (block, data) = (block(Rules::default()), [7; 100]);
         assert!(least_fee(&block) > 1_000_000_000);
         let more = of_run(&block, 40_000, &data, None) - of_run(&block, 0, &[], None);
@@ -207,8 +204,8 @@ mod tests {
     }
 
     #[test]
-    fn the_usual_cost_is_what_receipts_show_and_the_most_is_the_policy_s() {
-        // A transfer of a token to somebody who has some: its operation used 140,456 gas, and 22,596 of that in its call.
+    fn typical_cost_matches_receipts_and_maximum_cost_follows_the_policy() {
+        // A token transfer to an existing holder: the operation used 140,456 gas, 22,596 of it in the call.
         let (block, transfer) = (block(Rules::default()), [7; 228]);
         let usual = of_run(&block, 22_596, &transfer, None) / U256::from(least_fee(&block));
         assert!((140_456..165_000).contains(&usual.to::<u64>()), "{usual}");
@@ -242,7 +239,7 @@ mod tests {
         assert_eq!(at(2_000).edition, Edition::Two);
         assert!(at(2_000).terms.verification_gas > first.terms.verification_gas);
         assert_eq!(Rules::told(1, &later, &Value::Null, 1, 0).terms, at(2_000).terms, "it is unknown when slots begin");
-        // A node's file comes first.
+        // A node's configuration file takes precedence.
         let own = json!({ "genesis_seconds": 1_000, "slot_seconds": 10, "edition_2_from": 50, "validity_slots": 7 });
         let told = Rules::told(1, announced, &own, 1, 1_500);
         assert_eq!((told.edition, told.attempt_every), (Edition::Two, 9));

@@ -1,9 +1,9 @@
-//! Describes triggers and limits in words.
+//! Describes triggers and limits as text.
 
 use alloy::primitives::{I256, U256};
 use serde_json::Value;
 
-use super::known::{Known, bytes};
+use super::decoder::{Decoder, bytes};
 use super::manifest::{Manifest, TriggerTable};
 use super::publication;
 use super::rehearsal::Unit;
@@ -11,9 +11,9 @@ use super::tokens::counts_token;
 use super::units::{counted, date};
 use ditto_workflow::registry::triggers::{Comparison, Condition, PublishedTrigger, Reading, Trigger};
 
-/// Most characters of a value that are shown.
+/// Maximum number of characters of a value that are shown.
 const SHOWN: usize = 80;
-/// Most values of a list that are shown.
+/// Maximum number of values of a list that are shown.
 const LISTED: usize = 6;
 
 /// When the workflow is due, one line for each trigger. Leaves out triggers that cannot be published.
@@ -47,7 +47,7 @@ pub fn window((after, until): (u64, u64)) -> Option<String> {
 
 fn trigger(table: &TriggerTable, published: &PublishedTrigger) -> String {
     match (table, Trigger::parse(published.kind, &published.data)) {
-        (TriggerTable { published: Some(one), .. }, _) => self::published(one.kind, &one.data, &Known::standard()),
+        (TriggerTable { published: Some(one), .. }, _) => self::published(one.kind, &one.data, &Decoder::standard()),
         (TriggerTable { cron: Some(schedule), .. }, _) => format!("by the clock: {schedule} (UTC)"),
         (TriggerTable { every: Some(every), phase, .. }, _) => match phase {
             None | Some(0) if *every == 1 => "in every slot".to_owned(),
@@ -64,7 +64,7 @@ fn trigger(table: &TriggerTable, published: &PublishedTrigger) -> String {
 
 /// Describes a published trigger, in hexadecimal if its signature is unknown.
 #[must_use]
-pub fn published(kind: u8, data: &[u8], known: &Known) -> String {
+pub fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
     match Trigger::parse(kind, data) {
         Ok(Trigger::Cron(_)) => format!("by the clock: {} (UTC)", String::from_utf8_lossy(data)),
         Ok(Trigger::Interval { every: 1, .. }) => "in every slot".to_owned(),
@@ -97,7 +97,7 @@ pub fn published(kind: u8, data: &[u8], known: &Known) -> String {
 
 /// The unit of the amounts that a condition compares, if it is a token's.
 #[must_use]
-pub fn unit<'a>(condition: &Condition, known: &'a Known) -> Option<&'a Unit> {
+pub fn unit<'a>(condition: &Condition, known: &'a Decoder) -> Option<&'a Unit> {
     let of_token = known.name(*condition.data.first_chunk::<4>()?).is_some_and(counts_token);
     known.units.of(condition.chain_id, condition.target).filter(|_| of_token)
 }
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn every_kind_is_told_in_words() {
+    fn every_trigger_kind_is_described() {
         assert_eq!(told("cron = \"0 * * * *\""), ["by the clock: 0 * * * * (UTC)"]);
         assert_eq!(told("every = 1"), ["in every slot"]);
         assert_eq!(told("every = 30\nphase = 4"), ["every 30 slots, phase 4"]);
@@ -237,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_are_told_in_one_line() {
+    fn limits_are_described_in_one_line() {
         assert_eq!(limits(&load(GOOD).unwrap()).unwrap(), "until 2030-01-31 12:00:00 UTC");
         let limited = GOOD.replace("target_chain = 31337", "target_chain = 31337\ncount = 1\ninterval = 60");
         let told = limits(&load(&limited).unwrap()).unwrap();

@@ -26,14 +26,14 @@ const DAY: u64 = 86_400;
 /// A slot, and the time at which it begins.
 pub type DueSlot = (Slot, DateTime<Utc>);
 
-/// The present time in Unix seconds, rounded up: a time that is shown as the next one must not have passed.
+/// The current time in Unix seconds, rounded up: a time that is shown as the next one must not have passed.
 #[must_use]
 pub fn now() -> u64 {
     SystemClock.now_ms().div_ceil(1_000)
 }
 
-/// The next slots that a manifest's schedule names, at most `count`. `None` when the time alone does not decide:
-/// because a chain does, or a trigger counts slots whose times are unknown.
+/// The next due slots of a manifest's schedule, at most `count`. `None` if they depend on chain state, or if a trigger
+/// counts slots whose times are unknown.
 #[must_use]
 pub fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64, count: usize) -> Option<Vec<DueSlot>> {
     let (after, until) = (manifest.valid_after, manifest.valid_until);
@@ -66,7 +66,7 @@ pub fn not_within_a_year(manifest: &Manifest, triggers: &[PublishedTrigger], now
     Some(format!("{told}. {}", instead.as_deref().unwrap_or("Is that as it is meant?")))
 }
 
-/// The same for triggers with this validity: first and last second, zero if there is none.
+/// Like [`next`], for triggers with this validity window (first and last second; zero if unbounded).
 #[must_use]
 pub fn named(
     triggers: &[PublishedTrigger],
@@ -119,8 +119,8 @@ pub fn next_of(
     slots.into_iter().map(dated).collect()
 }
 
-/// The most runs within a day, as if chains always made the workflow due, and no run waited for the one before. `None` if the
-/// network's slots are unknown, but needed.
+/// The maximum runs per day, assuming that on-chain triggers always hold and no run waits for the previous one. `None`
+/// if the network's slot times are needed but unknown.
 #[must_use]
 pub fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     let mut clocks = publication::triggers(manifest).ok()?;

@@ -1,12 +1,12 @@
-//! Shows a place in the author's file, with a caret under it.
+//! Renders an excerpt of the author's file, with carets under the location.
 
 use std::ops::Range;
 
-/// Most columns of source that are shown; longer lines are cut.
+/// Maximum number of columns of source that are shown; longer lines are cut.
 const WIDTH: usize = 110;
 /// The columns that are shown before the mark, if the beginning of a long line is cut off.
 const BEFORE: usize = 30;
-/// Replacement for a tab, so that the caret stands in the right column.
+/// Replacement for a tab, so that the caret appears in the right column.
 const TAB: &str = "    ";
 
 /// The lines around `line` (from 1), with `columns` underlined (in characters, from 0), or the whole line from its

@@ -6,10 +6,10 @@ use std::time::Duration;
 use ditto_sandbox::{LOG_RANGE_BLOCKS, Limits, Outcome, ReadAnswer, compile_module_of};
 
 use super::build::EDITION;
-use super::recorder::Noted;
+use super::recorder::RecordedRead;
 use super::units::{bytes, counted, grouped, millis};
 use super::unread::{self, Unread};
-use super::{habits, hazards, no_address, place, returned};
+use super::{foreign_packages, hazards, location, no_address, returned};
 
 /// Facts about a run besides its outcome.
 pub struct Facts<'a> {
@@ -21,7 +21,7 @@ pub struct Facts<'a> {
     /// Duration of the run.
     pub wall: Duration,
     /// The run's reads.
-    pub reads: &'a [Noted],
+    pub reads: &'a [RecordedRead],
     /// Errors outside the run, such as an endpoint that did not answer.
     pub notes: &'a [String],
 }
@@ -29,7 +29,7 @@ pub struct Facts<'a> {
 /// An explanation of how a run ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
-    /// What happened, in one sentence.
+    /// A one-sentence summary.
     pub headline: String,
     /// The line in the author's file.
     pub line: Option<u32>,
@@ -74,7 +74,7 @@ pub fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanation> {
         Outcome::TooManyReads => (
             format!("The run asked for more than {} reads.", limits.reads),
             None,
-            "Have one read answer more: a view function that returns several values, or a contract that gathers them. \
+            "Fetch more with each read: a view function that returns several values, or a contract that gathers them. \
              Reads in a loop should end at a fixed number."
                 .into(),
         ),
@@ -87,7 +87,7 @@ pub fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanation> {
         Outcome::ForbiddenImport { specifier } => (
             format!("{specifier:?} cannot be imported."),
             line_with(facts.code, specifier),
-            habits::instead_of(specifier)
+            foreign_packages::instead_of(specifier)
                 .unwrap_or(
                     "What is published is one file. It imports \"@ditto/workflow\" and \"viem\", and `build` puts into it what it \
                      imports of yours (`./lib`), by `import` at the top. Copy what you need of another package into a file of your own.",
@@ -104,7 +104,7 @@ pub fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanation> {
         ),
         Outcome::ReadFailed => of_read(facts),
         Outcome::BadOutput { message } => (
-            format!("What `run` returned is not a list of calls: {message}"),
+            format!("The value that `run` returned is not a list of calls: {message}"),
             None,
             "Return `[{ to, value, data }]` with `to` an address, `value` a bigint of wei and `data` 0x-hexadecimal \
              (both may be left out), or return nothing."
@@ -121,12 +121,12 @@ pub fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanation> {
     if let Outcome::BadOutput { message } = outcome
         && let Some(span) = returned::place(facts.code, message)
     {
-        let (line, columns) = place::of_span(facts.code, span);
+        let (line, columns) = location::of_span(facts.code, span);
         return Some(Explanation { headline, line, columns: Some(columns), advice });
     }
     let columns = match unread {
         Some(unread) => unread.call,
-        None => line.and_then(|line| place::columns(outcome, text_of(facts.code, line)?)),
+        None => line.and_then(|line| location::columns(outcome, text_of(facts.code, line)?)),
     };
     Some(Explanation { headline, line, columns, advice })
 }
@@ -155,7 +155,7 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
     }
     // The engine's message for `undefined` and `null`.
     if message.ends_with("cannot convert to BigInt") {
-        return "BigInt(…) was given `undefined` or `null`: is the name right, and does it stand under [args] in workflow.toml?"
+        return "BigInt(…) was given `undefined` or `null`: is the name right, and is it set under [args] in workflow.toml?"
             .into();
     }
     if said.contains("bigint") && message.starts_with("TypeError") {
@@ -183,11 +183,11 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
             .into();
     }
     if message.ends_with("is not a function") {
-        return "Is the name right, and is it there in this place? The types in sdk/ list what `ctx`, a chain and viem have."
+        return "Is the name right, and is it in scope here? The types in sdk/ list what `ctx`, a chain and viem have."
             .into();
     }
     if message.starts_with("SyntaxError") && said.contains("'return' statement") {
-        return "What one run does stands in a function: `export default defineWorkflow({ async run(ctx) { … } })`."
+        return "The code of a run belongs in a function: `export default defineWorkflow({ async run(ctx) { … } })`."
             .into();
     }
     if message.starts_with("SyntaxError") {
@@ -204,7 +204,7 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
             .into();
     }
     if message.contains("never finished") {
-        return "Await only what comes to an end: reads do; there are no timers and no network.".into();
+        return "Await only promises that settle, such as reads; there are no timers and no network.".into();
     }
     if message.contains("is not defined") {
         return "A run has JavaScript, @ditto/workflow and viem, and nothing of a browser or Node: no fetch, process, \
@@ -224,7 +224,7 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
         return "Is each value on this line what the code takes it for? `ctx.log(typeof value, value)` shows one."
             .into();
     }
-    "Nobody caught it. Operators refuse an occurrence whose run throws, so return nothing when there is nothing to do."
+    "The exception was not caught. Operators refuse an occurrence whose run throws, so return nothing when there is nothing to do."
         .into()
 }
 
@@ -268,7 +268,7 @@ fn of_read(facts: &Facts<'_>) -> (String, Option<u32>, String) {
     });
     let headline = format!("A read of chain {} failed:{what}", failed.map_or(0, |read| read.request.chain_id));
     let said = facts.notes.join("; ");
-    // What Ethereum clients say about a block whose state they no longer keep.
+    // Messages of Ethereum clients for a block whose state was pruned.
     let pruned = ["missing trie node", "header not found", "state not available", "pruned", "historical state"];
     let advice = if pruned.iter().any(|words| said.contains(words)) {
         format!(
@@ -298,19 +298,19 @@ mod tests {
 
     const CODE: &str = "import { a } from \"./a.ts\";\nexport default {};\n";
 
-    fn told(outcome: &Outcome, reads: &[Noted], notes: &[String]) -> Explanation {
+    fn told(outcome: &Outcome, reads: &[RecordedRead], notes: &[String]) -> Explanation {
         let (limits, wall) = (Limits::default(), Duration::from_millis(100));
         let args = serde_json::Map::new();
         explain(outcome, &Facts { code: CODE, args: &args, limits: &limits, wall, reads, notes }).unwrap()
     }
 
-    fn read(answer: Option<ReadAnswer>, ms: u64) -> Noted {
+    fn read(answer: Option<ReadAnswer>, ms: u64) -> RecordedRead {
         let request = ReadRequest { chain_id: 7, method: "eth_getCode".into(), params: "[\"0x01\"]".into() };
-        Noted { request, answer, took: Duration::from_millis(ms) }
+        RecordedRead { request, answer, took: Duration::from_millis(ms) }
     }
 
     #[test]
-    fn every_ending_says_what_happened_and_what_to_do() {
+    fn every_outcome_has_a_summary_and_advice() {
         let all = [
             Outcome::TimedOut,
             Outcome::OutOfMemory,
@@ -330,13 +330,13 @@ mod tests {
     }
 
     #[test]
-    fn the_place_is_found_where_the_engine_names_none() {
+    fn the_location_is_found_if_the_engine_reports_none() {
         let told = told(&Outcome::ForbiddenImport { specifier: "./a.ts".into() }, &[], &[]);
         assert_eq!((told.line, told.columns), (Some(1), Some(18..26)));
     }
 
     #[test]
-    fn what_a_run_cannot_read_is_no_mistake_of_its_syntax() {
+    fn a_runtime_parse_error_is_not_reported_as_a_syntax_error() {
         let advice = |message: &str, code: &str| {
             let (limits, wall) = (Limits::default(), Duration::ZERO);
             let outcome = Outcome::Threw { message: message.into(), line: Some(1) };
@@ -349,7 +349,8 @@ mod tests {
         assert!(advice("SyntaxError: invalid BigInt literal", good).contains("whole numbers"));
         let known = good.replace("args.a", "args.floor");
         assert!(
-            advice("SyntaxError: invalid BigInt literal", &known).starts_with("`floor = \"much\"` is no whole number")
+            advice("SyntaxError: invalid BigInt literal", &known)
+                .starts_with("`floor = \"much\"` is not a whole number")
         );
         assert!(advice("SyntaxError: Unexpected token", "export default {").contains("does not compile"));
         let script = "SyntaxError: A 'return' statement can only be used within a function body.";
@@ -367,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn time_is_blamed_on_whom_it_was_spent() {
+    fn a_timeout_is_attributed_to_its_cause() {
         assert!(told(&Outcome::TimedOut, &[], &[]).advice.contains("code itself"));
         assert!(
             told(&Outcome::TimedOut, &[read(Some(ReadAnswer::Ok("1".into())), 90)], &[]).advice.contains("Reads took")
@@ -376,7 +377,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_read_says_which_and_what_the_node_said() {
+    fn a_failed_read_reports_the_request_and_the_node_error() {
         let reads = [read(Some(ReadAnswer::Failed), 1)];
         let told_down = told(&Outcome::ReadFailed, &reads, &["no endpoint of chain 7 answered".into()]);
         assert!(told_down.headline.contains("chain 7") && told_down.headline.contains("eth_getCode"), "{told_down:?}");

@@ -1,28 +1,28 @@
-//! Shows where a trial fails: the contracts on the way to the one that refuses.
+//! Locates the failure of a dry run: the call path to the contract that reverts.
 
 use alloy::primitives::{Address, U256};
 use ditto_evm::{End, Step};
 use serde::Serialize;
 
-use super::known::{Known, bytes};
+use super::decoder::{Decoder, bytes};
 
-/// A call on the way to the failure.
+/// A call on the path to the failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Failed {
     /// The called contract.
     pub to: Address,
     pub value: U256,
-    /// The call in words if the function is known, else its data.
+    /// The call as text if the function is known, else its data.
     pub call: String,
     /// Why it failed.
     pub reason: String,
-    /// Whether the reason is its own: it gave one, and not the one of the next call.
+    /// Whether the reason originates in this call, instead of being bubbled up from the next one.
     #[serde(skip)]
     pub is_own: bool,
 }
 
-/// The calls on the way to the failure, the outermost first. Empty if the traced call works.
-pub fn way(steps: &[Step], known: &Known) -> Vec<Failed> {
+/// The call path to the failure, outermost first. Empty if the traced call succeeds.
+pub fn way(steps: &[Step], known: &Decoder) -> Vec<Failed> {
     let mut way: Vec<Failed> = Vec::new();
     let mut rest = steps;
     while let Some((step, inner)) = rest.split_first() {
@@ -31,7 +31,7 @@ pub fn way(steps: &[Step], known: &Known) -> Vec<Failed> {
             End::Reverted(data) => known.revert(data),
             End::Halted(why) => (*why).to_owned(),
         };
-        // A proxy passes the call on to its code, which is no news.
+        // Skip a proxy's call to its implementation: it adds no information.
         if step.code.is_none_or(|code| code == step.to) {
             let call = known.call(&step.data).unwrap_or_else(|| bytes(&step.data));
             if let Some(caller) = way.last_mut().filter(|caller| caller.reason == reason) {
@@ -40,10 +40,10 @@ pub fn way(steps: &[Step], known: &Known) -> Vec<Failed> {
             let is_own = !is_silent(step);
             way.push(Failed { to: step.to, value: step.value, call, reason, is_own });
         } else if let Some(proxy) = way.last_mut().filter(|proxy| !proxy.is_own && !is_silent(step)) {
-            // But it cannot pass on that its code halted.
+            // But a proxy cannot bubble up that its implementation halted.
             (proxy.reason, proxy.is_own) = (reason, true);
         }
-        // A contract that goes on after a failed call makes others, or does not fail for it: the last one counts.
+        // Only the last call counts: a contract that survives a failed call makes others, or fails for another reason.
         let own = inner.iter().take_while(|next| next.depth > step.depth).count();
         let last = inner[..own].iter().rposition(|next| next.depth == step.depth + 1);
         rest = last.map_or(&[][..], |last| &inner[last..own]);
@@ -51,7 +51,7 @@ pub fn way(steps: &[Step], known: &Known) -> Vec<Failed> {
     way
 }
 
-/// The outermost reason on a way. A caller learns none when its callee halts, as without gas.
+/// The outermost reason on a call path. A caller gets none when its callee halts, for example out of gas.
 pub fn cause(way: &[Failed]) -> Option<&str> {
     way.iter().find(|failed| failed.is_own).map(|failed| failed.reason.as_str())
 }
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn the_way_leads_to_the_contract_that_refuses() {
+    fn the_call_path_leads_to_the_reverting_contract() {
         let no = || End::Reverted(Revert::from("no").abi_encode().into());
         let steps = [
             step(0, 1, 1, no()),
@@ -83,10 +83,10 @@ mod tests {
             step(3, 5, 5, End::Returned),
             step(3, 6, 6, no()),
         ];
-        let way = way(&steps, &Known::standard());
+        let way = way(&steps, &Decoder::standard());
         assert_eq!(way.iter().map(|failed| failed.to[0]).collect::<Vec<_>>(), [1, 3, 6]);
         assert_eq!((way[2].call.as_str(), way[2].reason.as_str()), ("0x06", "\"no\""));
-        assert_eq!(super::way(&[step(0, 1, 1, End::Returned)], &Known::standard()), []);
+        assert_eq!(super::way(&[step(0, 1, 1, End::Returned)], &Decoder::standard()), []);
     }
 
     #[test]
@@ -100,7 +100,7 @@ mod tests {
             ([(1, 1, silent()), (2, 2, silent()), (3, 3, silent())], &[], None),
         ] {
             let steps = steps.into_iter().enumerate().map(|(depth, (to, code, end))| step(depth, to, code, end));
-            let way = way(&steps.collect::<Vec<_>>(), &Known::standard());
+            let way = way(&steps.collect::<Vec<_>>(), &Decoder::standard());
             assert_eq!(way.iter().filter(|failed| failed.is_own).map(|failed| failed.to[0]).collect::<Vec<_>>(), own);
             assert_eq!(cause(&way), outermost);
         }

@@ -10,7 +10,7 @@ use ditto_sandbox::{Event, first_events};
 use serde::Serialize;
 use serde_json::json;
 
-use super::known::Known;
+use super::decoder::Decoder;
 use super::manifest::Manifest;
 use super::nodes::Block;
 use super::rehearsal::Unit;
@@ -19,7 +19,7 @@ use super::watch::logs::logs;
 use super::{describe, due, publication};
 use ditto_workflow::registry::triggers::{Condition, EventFilter, Trigger};
 
-/// A trigger and its present state.
+/// A trigger and its current state.
 #[derive(Clone, Debug, Serialize)]
 pub struct Holding {
     pub trigger: String,
@@ -35,14 +35,14 @@ pub async fn triggers(
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
     slot: u64,
-    known: &Known,
+    known: &Decoder,
 ) -> Vec<Holding> {
-    // `check` and `publish` report what is wrong with triggers.
+    // `check` and `publish` report invalid triggers.
     let Ok(published) = publication::triggers(manifest) else { return Vec::new() };
     let now = blocks.get(&manifest.target_chain).map_or(0, |block| block.timestamp);
-    let mut written = Known::default();
+    let mut written = Decoder::default();
     written.learn_triggers(manifest);
-    // A published trigger has no signature that somebody could have copied wrongly.
+    // A published trigger has no signature text that could be wrong.
     let said = |signature| written.event(signature).map(|_| written.indexed(signature).len());
     let mut told = Vec::new();
     for (mut words, one) in describe::triggers(manifest).into_iter().zip(&published) {
@@ -66,7 +66,8 @@ pub async fn triggers(
             },
             trigger => {
                 let holds = manifest.network.map(|schedule| trigger.fires(slot, &schedule));
-                // The limits and the validity are the workflow's. With several triggers, each one's own dates help more.
+                // The limits and the validity are the workflow's. With several triggers, each one's own dates help
+                // more.
                 let next = match manifest.triggers.len() {
                     1 => due::next(manifest, &published, now, 3),
                     _ => due::named(std::slice::from_ref(one), (0, 0), manifest.network, now, 3),
@@ -80,7 +81,7 @@ pub async fn triggers(
     told
 }
 
-/// `ctx.events` in a trial: the last events that would have triggered the workflow, as if they had just happened.
+/// `ctx.events` in a dry run: the last events that would have triggered the workflow, as if they had just happened.
 pub async fn events(
     manifest: &Manifest,
     chains: &BTreeMap<u64, Arc<Rpc>>,
@@ -116,8 +117,8 @@ pub(super) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Resul
     logs(rpc, &filter, (from, block.number), 1).await.map(|found| found.logs)
 }
 
-/// An event triggers a workflow only in the slot that contains it, so the last event's time is what an author
-/// needs. `said`: how many indexed parameters the signature in the manifest has.
+/// An event triggers a workflow only in the slot that contains it, so this reports when the last one occurred. `said`
+/// is the number of indexed parameters in the manifest's signature.
 async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, said: Option<usize>) -> (Option<bool>, String) {
     match last(rpc, block, event).await {
         Ok(logs) => match logs.last() {
@@ -138,8 +139,8 @@ async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, said: Option<usi
     }
 }
 
-/// Why no event matches the filter, although there are events: the contract indexes other parameters than the signature in
-/// the manifest says. `None` if its latest event does not show that.
+/// Explains why existing events do not match the filter: the contract indexes different parameters than the manifest's
+/// signature. `None` if the latest event does not show this.
 async fn misread(rpc: &Rpc, block: &Block, event: &EventFilter, said: Option<usize>) -> Option<String> {
     let said = said.filter(|_| !event.topics.is_empty())?;
     let of_any = EventFilter { topics: Vec::new(), ..event.clone() };
@@ -183,7 +184,8 @@ mod tests {
     #[tokio::test]
     async fn the_dates_of_a_schedule_keep_to_the_limits() {
         let dates = async |text: &str| {
-            let told = triggers(&load(text).unwrap(), &BTreeMap::new(), &BTreeMap::new(), 0, &Known::standard()).await;
+            let told =
+                triggers(&load(text).unwrap(), &BTreeMap::new(), &BTreeMap::new(), 0, &Decoder::standard()).await;
             told[0].detail.matches("00:00").count()
         };
         let daily = GOOD.replace("0 * * * *", "0 0 * * *");

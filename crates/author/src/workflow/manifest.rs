@@ -49,10 +49,10 @@ pub struct Manifest {
     /// The triggers, which must all hold.
     #[serde(default)]
     pub triggers: Vec<TriggerTable>,
-    /// Most executions. Default: unlimited.
+    /// Maximum number of executions. Default: unlimited.
     #[serde(default)]
     pub count: Option<u64>,
-    /// Least seconds between two executions.
+    /// Minimum seconds between two executions.
     #[serde(default)]
     pub interval: Option<u64>,
     /// Whether several of its operations may be in flight at once, and every missed time is made up for. Default:
@@ -71,7 +71,7 @@ pub struct Manifest {
     /// The value of `ctx.args`.
     #[serde(default)]
     pub args: serde_json::Map<String, serde_json::Value>,
-    /// What the workflow may do. Needed to publish; `run` says what it needs.
+    /// The workflow's permissions. Needed to publish; `run` reports the required rules.
     #[serde(default)]
     pub policy: PolicyTable,
     /// The curator whose code and policy it follows, instead of code of its own.
@@ -107,10 +107,10 @@ pub struct EarlierTable {
 pub struct FollowTable {
     /// The address that announces versions.
     pub curator: Address,
-    /// The name under which it does.
+    /// The name under which the versions are announced.
     pub name: String,
-    /// Seconds between an announcement and the time from which the account runs the new version. The owner can leave until
-    /// then.
+    /// Seconds between an announcement and the time from which the account runs the new version. The owner can leave
+    /// until then.
     pub notice: u64,
     /// The version that the account runs at once, without waiting. Default: the newest one when the account begins to
     /// follow, and afterwards the one that it runs.
@@ -154,16 +154,16 @@ pub struct TriggerTable {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PolicyTable {
-    /// Most wei that one operation may send in all.
+    /// Maximum wei that one operation may send in all.
     #[serde(default)]
     pub max_value: Amount,
-    /// Most gas of one operation's calls.
+    /// Maximum gas of one operation's calls.
     #[serde(default = "PolicyTable::default_call_gas")]
     pub max_call_gas: u64,
     /// Highest price of a unit of gas. Needed to publish.
     #[serde(default)]
     pub max_fee_per_gas: Amount,
-    /// Most ether that operations may offer for gas in a day (UTC). The chain itself enforces it.
+    /// Maximum ether that operations may offer for gas in a day (UTC). The chain itself enforces it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_fees_per_day: Option<Amount>,
     /// The calls that are allowed.
@@ -181,14 +181,14 @@ pub struct AllowTable {
     /// Without it, only plain transfers are allowed.
     #[serde(default, deserialize_with = "signature")]
     pub call: Option<String>,
-    /// Most wei that one call may send.
+    /// Maximum wei that one call may send.
     #[serde(default)]
     pub max_value: Amount,
     /// Limits on its arguments, by name or index: a value, a list of values, or `{ max = … }`. The chain enforces
     /// them.
     #[serde(default, rename = "where", skip_serializing_if = "serde_json::Map::is_empty")]
     pub bounds: serde_json::Map<String, serde_json::Value>,
-    /// Most that all such calls may spend. The chain enforces it.
+    /// Maximum amount that all such calls may spend. The chain enforces it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub budget: Option<BudgetTable>,
 }
@@ -201,10 +201,10 @@ pub struct BudgetTable {
     /// that it sends.
     #[serde(default, deserialize_with = "argument", skip_serializing_if = "Option::is_none")]
     pub amount: Option<String>,
-    /// Most that one run may spend.
+    /// Maximum amount that one run may spend.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_run: Option<Amount>,
-    /// Most that the runs of one day (UTC) may spend.
+    /// Maximum amount that the runs of one day (UTC) may spend.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_day: Option<Amount>,
 }
@@ -216,11 +216,11 @@ fn argument<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<
         serde_json::Value::Null => Ok(None),
         serde_json::Value::String(name) => Ok(Some(name)),
         serde_json::Value::Number(place) if place.is_u64() => Ok(Some(place.to_string())),
-        other => Err(D::Error::custom(format!("{other} names no argument: write its name, or its place from 0"))),
+        other => Err(D::Error::custom(format!("{other} names no argument: write its name, or its index from 0"))),
     }
 }
 
-/// A signature as text, or an item of a JSON ABI as a table, which is stored as JSON.
+/// A signature as text, or a JSON ABI item as a table, which is stored as JSON.
 fn signature<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
     use serde::de::Error;
     Ok(match serde_json::Value::deserialize(deserializer)? {
@@ -306,7 +306,7 @@ impl Manifest {
     }
 
     /// The session's identifier: the configured one, or one derived from the account and the workflow's name, so
-    /// that publishing again finds the same session. Nobody has a key for it, and nothing is signed with it.
+    /// that publishing again finds the same session. No private key exists for it, and nothing is signed with it.
     #[must_use]
     pub fn session_key(&self, account: Address) -> Address {
         self.session_key.unwrap_or_else(|| session_of(account, &self.name))
@@ -381,7 +381,7 @@ pub(in crate::workflow) mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_named_with_its_key() {
+    fn errors_name_their_key() {
         for (from, to, named) in [
             ("name =", "nmae =", "did you mean `name`"),
             ("cron =", "corn =", "cron"),

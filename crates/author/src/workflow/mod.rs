@@ -3,8 +3,8 @@
 //!
 //! A workflow is a directory with `workflow.ts` and `workflow.toml` ([`manifest`]), or only the latter if it
 //! declares its calls. [`check`] needs no chain, [`run`] makes one run in the real sandbox with any endpoint,
-//! [`publish`] adds the workflow to the registry, and [`watch`] shows it there and stops it. All of them say what
-//! is wrong, where, and what to do about it.
+//! [`publish`] adds the workflow to the registry, and [`watch`] monitors and stops it. Their errors give the problem,
+//! its location and the fix.
 
 pub mod amount;
 pub mod build;
@@ -12,22 +12,22 @@ mod bundle;
 pub mod check;
 pub(crate) mod cost;
 pub mod curators;
+mod decoder;
 mod describe;
 mod due;
 mod excerpt;
 mod explain;
 mod failure;
-mod habits;
+mod foreign_packages;
 mod hazards;
 mod holding;
 pub mod import;
-mod known;
 mod limits;
+mod location;
 pub mod manifest;
 mod no_address;
 pub mod nodes;
 mod notes;
-mod place;
 pub mod project;
 pub mod publication;
 pub mod publish;
@@ -55,7 +55,8 @@ use clap::Subcommand;
 pub enum WorkflowCommand {
     /// Create a directory with a workflow to start from
     New(scaffold::NewOptions),
-    /// Create workflows from Ditto workflow documents, or from an Automation-compatible contract (`import upkeep ADDRESS`)
+    /// Create workflows from Ditto workflow documents, or from an Automation-compatible contract (`import upkeep
+    /// ADDRESS`)
     Import(import::ImportOptions),
     /// Compile the code, and check triggers, policy and types. Needs no chain
     Check(check::CheckOptions),
@@ -69,11 +70,12 @@ pub enum WorkflowCommand {
     Curate(curators::announce::CurateOptions),
     /// Show the versions that a curator has announced, and what they do
     Curated(curators::show::CuratedOptions),
-    /// List what an account has published
+    /// List an account's published workflows
     List(watch::list::ListOptions),
     /// Show when a workflow is due, how its last executions ended, and what prevents it from running
     Status(watch::status::StatusOptions),
-    /// Keep checking workflows, and notify a webhook when a run fails or is missed, when gas money runs low, and on recovery
+    /// Keep checking workflows, and notify a webhook when a run fails or is missed, when gas money runs low, and on
+    /// recovery
     Watch(watch::follow::WatchOptions),
     /// Pause a workflow: from the next block on nothing executes for it
     Pause(watch::pause::PauseOptions),

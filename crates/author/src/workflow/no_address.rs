@@ -1,14 +1,14 @@
-//! Finds the value under `[args]` that a run refused because it is no address. The engine names the line of the code that used
-//! it, but the mistake is in the value.
+//! Finds the value under `[args]` that a run rejected as an invalid address. The engine reports the line that used it,
+//! but the mistake is in the value.
 
 use serde_json::{Map, Value};
 
 use super::hazards::written::walk;
 
-/// How the sandbox refuses a value.
+/// The sandbox's error text for such a value.
 const REFUSED: &str = " is not an address";
 
-/// What to correct, if the message is about such a value.
+/// Advice on the fix, if the message is about such a value.
 #[must_use]
 pub fn advice(message: &str, args: &Map<String, Value>) -> Option<String> {
     let mut found = None;

@@ -131,7 +131,7 @@ pub fn apply(manifest: &mut Manifest, flags: &[RpcFlag]) -> anyhow::Result<()> {
 /// Ditto's contracts on the target chain, for commands that need them.
 ///
 /// # Errors
-/// When they are not set: says who names them.
+/// When they are not set. The error explains where to find them.
 pub fn contracts(manifest: &Manifest) -> anyhow::Result<ContractsConfig> {
     let target = manifest.target_chain;
     manifest.contracts().with_context(|| {
@@ -242,7 +242,7 @@ mod tests {
     use crate::workflow::manifest::tests::{GOOD, load};
 
     #[test]
-    fn missing_contracts_are_told_with_where_they_are() {
+    fn the_error_for_missing_contracts_names_their_source() {
         let told = |text: &str| contracts(&load(text).unwrap()).unwrap_err().to_string();
         let devnet = told(GOOD);
         assert!(devnet.contains("[chains.31337.contracts]") && devnet.contains("`network.toml`"), "{devnet}");

@@ -1,5 +1,5 @@
-//! Keeps the warnings that the operator's parts would log during a run, so that the author sees them: they say, for
-//! example, why a read failed.
+//! Captures the warnings that the operator's components log during a run, so that the author sees them. They explain,
+//! for example, why a read failed.
 
 use std::sync::Arc;
 
@@ -8,15 +8,15 @@ use tracing::field::{Field, Visit};
 use tracing::{Event, Level, Subscriber};
 use tracing_subscriber::layer::{Context, Layer};
 
-/// Most warnings that are kept.
-const KEPT: usize = 32;
+/// Maximum number of warnings that are kept.
+const MAX_NOTES: usize = 32;
 
 /// Keeps warnings and errors. Clones share them.
 #[derive(Clone, Debug, Default)]
 pub struct Notes(Arc<Mutex<Vec<String>>>);
 
 impl Notes {
-    /// Returns what was kept, without repetitions.
+    /// Returns the captured messages, without duplicates.
     #[must_use]
     pub fn take(&self) -> Vec<String> {
         std::mem::take(&mut *self.0.lock())
@@ -32,7 +32,7 @@ impl<S: Subscriber> Layer<S> for Notes {
         event.record(&mut text);
         let mut kept = self.0.lock();
         let text = text.error.unwrap_or(text.message);
-        if kept.len() < KEPT && !kept.contains(&text) {
+        if kept.len() < MAX_NOTES && !kept.contains(&text) {
             kept.push(text);
         }
     }

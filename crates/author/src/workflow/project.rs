@@ -16,7 +16,8 @@ use super::schedule;
 
 /// File name of the manifest in a workflow's directory.
 pub const MANIFEST: &str = "workflow.toml";
-/// Most bytes that are read: more than any code that can be published, but little enough in case the path is wrong.
+/// Maximum number of bytes that are read: more than any code that can be published, but little enough in case the path
+/// is wrong.
 const MAX_READ: u64 = 4 << 20;
 
 /// A workflow on its author's disk.
@@ -54,7 +55,7 @@ impl Project {
     /// Opens the workflow in a directory, or the one with this manifest or script.
     ///
     /// # Errors
-    /// Says what is missing or wrong, and what to do.
+    /// Describes the problem and its fix.
     pub fn open(path: &Path, overrides: &[(String, String)]) -> anyhow::Result<Self> {
         let script = path.extension().filter(|ending| *ending == "ts" || *ending == "js").and(path.file_name());
         let manifest_path = match script {
@@ -98,10 +99,10 @@ impl Project {
         Ok(Self { dir, manifest_path, manifest, code_path, code, as_written, pieces, unjoined, declared })
     }
 
-    /// Refuses a workflow that follows a curator, for commands that do not ask a chain.
+    /// Rejects a workflow that follows a curator. For offline commands.
     ///
     /// # Errors
-    /// Says where its code is.
+    /// Explains where its code is.
     pub fn has_own_code(&self) -> anyhow::Result<()> {
         let Some(follow) = &self.manifest.follow else { return Ok(()) };
         bail!(
@@ -158,14 +159,14 @@ impl Project {
     }
 }
 
-/// Removes what has no meaning in a script but would change its hash: Windows line ends, and a byte order mark.
+/// Removes Windows line endings and a byte order mark, which change a script's hash but not its meaning.
 fn plain(text: &str) -> String {
     text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n")
 }
 
 /// Adds advice to an error in the manifest, for the most common mistakes.
 fn advised(error: &str) -> String {
-    /// Keys of the file's top level, which must stand before the first table in TOML.
+    /// Top-level keys, which must precede the first table in TOML.
     const TOP: [&str; 11] = [
         "count",
         "interval",
@@ -182,7 +183,7 @@ fn advised(error: &str) -> String {
     let unknown = |key: &&&str| error.contains(&format!(".{key}`"));
     if let Some(key) = TOP.iter().find(unknown) {
         return format!(
-            "{error}\n`{key}` stands at the top of the file, before the first [table]: in TOML what follows a table's name \
+            "{error}\n`{key}` belongs at the top of the file, before the first [table]: in TOML what follows a table's name \
              belongs to it"
         );
     }
@@ -249,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_in_the_wrong_place_are_told_where_they_belong() {
+    fn misplaced_keys_get_advice() {
         let directory = tempfile::tempdir().unwrap();
         let told = |from: &str, to: &str| {
             assert!(GOOD.contains(from));
@@ -257,7 +258,7 @@ mod tests {
             Project::open(directory.path(), &[]).unwrap_err().to_string()
         };
         let interval = told("cron = \"0 * * * *\"", "cron = \"0 * * * *\"\ninterval = 60");
-        assert!(interval.contains("`interval` stands at the top"), "{interval}");
+        assert!(interval.contains("`interval` belongs at the top"), "{interval}");
         let brackets = told("[[triggers]]", "[triggers]");
         assert!(brackets.contains("[[triggers]], with two brackets"), "{brackets}");
     }

@@ -22,7 +22,7 @@ pub const MAX_CODE: usize = 128 * 1024;
 pub const MAX_POLICY: usize = 24 * 1024;
 /// See [`MAX_CODE`].
 pub const MAX_ARGS: usize = 8 * 1024;
-/// A larger number cannot be meant: in seconds it is the year 5138.
+/// Upper bound for timestamps: in seconds, it is the year 5138.
 const LATEST: u64 = 100_000_000_000;
 
 /// An error in a manifest with the right structure.
@@ -30,7 +30,7 @@ const LATEST: u64 = 100_000_000_000;
 #[error("`{key}`: {problem}")]
 pub struct ManifestError {
     pub key: String,
-    /// What is wrong, and what to write instead.
+    /// The problem and its fix.
     pub problem: String,
 }
 
@@ -85,7 +85,7 @@ fn known_chain(index: usize, published: &PublishedTrigger, manifest: &Manifest) 
         return Ok(());
     }
     let problem = format!(
-        "there is no table [chains.{chain}], so chain {chain} is taken for a slip: add the table, with `rpc`, if the network's \
+        "there is no table [chains.{chain}], so chain {chain} is assumed to be a mistake: add the table, with `rpc`, if the network's \
          operators read that chain"
     );
     Err(ManifestError::new(format!("triggers[{index}].{kind}.chainId"), problem))
@@ -147,7 +147,7 @@ pub fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> 
     Ok(Some(Declared { calls, code }))
 }
 
-/// The published policy. Who follows a curator may leave the calls to the curator's.
+/// The published policy. A workflow that follows a curator may leave the allowed calls to the curator's policy.
 ///
 /// # Errors
 /// Names the rule.
@@ -193,7 +193,7 @@ pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
         }
     }
     if table.max_call_gas == 0 {
-        return Err(ManifestError::new("policy.max_call_gas", "no call can do with no gas"));
+        return Err(ManifestError::new("policy.max_call_gas", "every call needs gas"));
     }
     let max_fee = u128::try_from(table.max_fee_per_gas.0).ok().filter(|fee| *fee > 0);
     let max_fee = max_fee.ok_or_else(|| {
@@ -267,7 +267,7 @@ pub fn function(signature: &str) -> Option<Function> {
 /// When the registry would refuse them.
 pub fn args(manifest: &Manifest) -> Result<String, ManifestError> {
     if manifest.args.contains_key(options::KEY) {
-        let problem = "this key is the operators': `overlap` and `late_hours` stand at the top of the file";
+        let problem = "this key is the operators': `overlap` and `late_hours` belong at the top of the file";
         return Err(ManifestError::new(format!("args.{}", options::KEY), problem));
     }
     within(manifest.args_json())
@@ -323,10 +323,7 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
         return Ok(written);
     }
     let written = asked.write(&args);
-    within(
-        written
-            .ok_or_else(|| ManifestError::new("args", "they are no JSON object, so nothing can be said beside them"))?,
-    )
+    within(written.ok_or_else(|| ManifestError::new("args", "they are not a JSON object, so no options can be added"))?)
 }
 
 fn within(json: String) -> Result<String, ManifestError> {
@@ -399,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn options_travel_with_the_arguments_and_only_where_there_are_some() {
+    fn options_are_added_to_the_arguments_only_if_set() {
         let manifest = load(GOOD).unwrap();
         assert_eq!(published_args(&manifest, Beside::default()).unwrap(), args(&manifest).unwrap());
         let asked =
@@ -412,7 +409,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_travels_where_it_is_hidden_from_scripts_and_has_room() {
+    fn a_name_is_published_if_it_fits_and_is_hidden_from_scripts() {
         let named = |text: &str, named| {
             let args = published_args(&load(text).unwrap(), Beside { named, ..Beside::default() }).unwrap();
             options::Options::read(&args).unwrap().name
@@ -423,7 +420,7 @@ mod tests {
     }
 
     #[test]
-    fn what_an_earlier_deployment_counted_is_published() {
+    fn counts_of_an_earlier_deployment_are_published() {
         let handed_on = options::Successes { count: 9, last: 5 };
         let published = |text: &str| {
             let args =
@@ -441,7 +438,7 @@ mod tests {
     }
 
     #[test]
-    fn what_would_never_run_is_refused_with_the_fix() {
+    fn a_workflow_that_would_never_run_is_rejected_with_the_fix() {
         for (from, to, key, fix) in [
             ("cron = \"0 * * * *\"", "cron = \"61 * * * *\"", "triggers[0].cron", "61"),
             ("cron = \"0 * * * *\"", "every = 0", "triggers[0]", "`count = 1`"),

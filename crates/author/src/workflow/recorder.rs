@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 
 /// A read that a run requested.
 #[derive(Clone, Debug)]
-pub struct Noted {
+pub struct RecordedRead {
     pub request: ReadRequest,
     /// The answer; `None` when the run ended before it.
     pub answer: Option<ReadAnswer>,
@@ -18,11 +18,11 @@ pub struct Noted {
 /// Passes reads on to `inner`, and records them.
 pub struct Recorder {
     inner: Arc<dyn Reads>,
-    noted: Arc<Mutex<Vec<Noted>>>,
+    noted: Arc<Mutex<Vec<RecordedRead>>>,
 }
 
 impl Recorder {
-    /// Records what `inner` answers.
+    /// Records the answers of `inner`.
     #[must_use]
     pub fn new(inner: Arc<dyn Reads>) -> Self {
         Self { inner, noted: Arc::default() }
@@ -30,7 +30,7 @@ impl Recorder {
 
     /// The reads in the order of the requests; the sandbox limits their number.
     #[must_use]
-    pub fn noted(&self) -> Vec<Noted> {
+    pub fn noted(&self) -> Vec<RecordedRead> {
         self.noted.lock().clone()
     }
 }
@@ -40,7 +40,7 @@ impl Reads for Recorder {
         let began = Instant::now();
         let index = {
             let mut noted = self.noted.lock();
-            noted.push(Noted { request: request.clone(), answer: None, took: Duration::ZERO });
+            noted.push(RecordedRead { request: request.clone(), answer: None, took: Duration::ZERO });
             noted.len() - 1
         };
         let shared = self.noted.clone();

@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use super::amount::Amount;
 use super::units::digits;
 
-/// Most tokens that are looked at, and most characters of a token's symbol.
+/// Maximum number of tokens that are inspected, and of characters of a token's symbol.
 const TOKENS: usize = 24;
 const SYMBOL: usize = 16;
 /// `Transfer(address,address,uint256)`, which endpoints also use for transfers of ether.
@@ -33,7 +33,7 @@ sol! {
 
 /// A call and its sender.
 #[derive(Clone, Debug)]
-pub struct Made {
+pub struct SentCall {
     pub from: Address,
     pub call: Call,
 }
@@ -77,7 +77,7 @@ pub struct Change {
     pub change: I256,
 }
 
-/// How people write amounts of a token.
+/// A token's display unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unit {
     decimals: u8,
@@ -91,7 +91,7 @@ impl Unit {
         Self { decimals, symbol: Some(symbol.into()) }
     }
 
-    /// `1.5 WETH`. The highest number stands for an allowance without a limit.
+    /// Formats an amount, such as `1.5 WETH`. The maximum value means an unlimited allowance.
     #[must_use]
     pub fn in_words(&self, amount: U256) -> String {
         if amount == U256::MAX {
@@ -165,12 +165,12 @@ impl Change {
 ///
 /// # Errors
 /// When the endpoint does not support this.
-pub async fn simulate(rpc: &Rpc, block: B256, seconds: u64, calls: &[Made]) -> Result<Vec<Simulated>, RpcError> {
+pub async fn simulate(rpc: &Rpc, block: B256, seconds: u64, calls: &[SentCall]) -> Result<Vec<Simulated>, RpcError> {
     #[derive(Deserialize)]
     struct Block {
         calls: Vec<Simulated>,
     }
-    let call = |made: &Made| {
+    let call = |made: &SentCall| {
         let (to, value) = (Address::from(made.call.to), U256::from_be_bytes(made.call.value));
         json!({ "from": made.from, "to": to, "value": value, "input": alloy::hex::encode_prefixed(&made.call.data) })
     };
@@ -186,16 +186,16 @@ pub async fn simulate(rpc: &Rpc, block: B256, seconds: u64, calls: &[Made]) -> R
     Err(RpcError::shape(rpc.chain(), format!("eth_simulateV1 gave {} results for {count} calls", results.len())))
 }
 
-/// The account's gains and losses from calls that emitted these logs: every token that emitted a transfer is asked
-/// for the balance before and after.
+/// The account's balance changes from calls that emitted these logs. Queries the balance before and after for every
+/// token that emitted a transfer.
 ///
 /// # Errors
-/// When the endpoint does not answer.
+/// When the endpoint does not respond.
 pub async fn changes(
     rpc: &Rpc,
     (block, seconds): (B256, u64),
     account: Address,
-    calls: &[Made],
+    calls: &[SentCall],
     logs: &[Log],
 ) -> Result<Vec<Change>, RpcError> {
     let mut changes = Vec::new();
@@ -210,14 +210,14 @@ pub async fn changes(
     if tokens.is_empty() {
         return Ok(changes);
     }
-    let ask = |token: &Address, data: Vec<u8>| Made {
+    let ask = |token: &Address, data: Vec<u8>| SentCall {
         from: Address::ZERO,
         call: Call { to: (*token).into(), value: [0; 32], data },
     };
     let balance = |token: &Address| ask(token, balanceOfCall { account }.abi_encode());
     let about = |token: &Address| [ask(token, decimalsCall {}.abi_encode()), ask(token, symbolCall {}.abi_encode())];
     let before = tokens.iter().map(balance).chain(tokens.iter().flat_map(about));
-    let all: Vec<Made> = before.chain(calls.iter().cloned()).chain(tokens.iter().map(balance)).collect();
+    let all: Vec<SentCall> = before.chain(calls.iter().cloned()).chain(tokens.iter().map(balance)).collect();
     let results = simulate(rpc, block, seconds, &all).await?;
     let amount = |at: usize| {
         let result = results.get(at).filter(|result| result.works())?;
@@ -261,7 +261,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn gains_and_losses_are_told_in_the_token_s_own_units() {
+    fn balance_changes_use_the_token_s_unit() {
         let change = |token, symbol: Option<&str>, decimals, change: i64| {
             let change = I256::try_from(change).unwrap();
             Change { token, symbol: symbol.map(str::to_owned), decimals, change }.in_words()
@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_transfer_counts_for_who_sends_and_who_receives() {
+    fn a_transfer_counts_for_sender_and_recipient() {
         let (mine, other) = (Address::with_last_byte(1), Address::with_last_byte(2));
         let log = |from: Address, to: Address| Log {
             address: ETHER,

@@ -7,11 +7,11 @@ use ditto_sandbox::{Event, Limits, Outcome, ReadAnswer};
 use serde::Serialize;
 use serde_json::Value;
 
+use super::decoder::Decoder;
 use super::failure::Failed;
 use super::holding::Holding;
-use super::known::Known;
 use super::nodes::Block;
-use super::recorder::Noted;
+use super::recorder::RecordedRead;
 use super::rehearsal::{Change, Log};
 use super::sponsor::Sponsor;
 use super::units::digits;
@@ -34,7 +34,7 @@ pub struct RunReport {
     pub timestamp_ms: u64,
     /// Name of the outcome, such as `calls`, `nothing_to_do`, `timed_out`.
     pub outcome: &'static str,
-    /// What went wrong and what to do, when the run failed.
+    /// The problem and its fix, if the run failed.
     pub problem: Option<Problem>,
     /// The calls that the run returned.
     pub calls: Vec<CallReport>,
@@ -46,24 +46,24 @@ pub struct RunReport {
     pub used: Used,
     /// Limits on these resources.
     pub limits: Limits,
-    /// The limits that the chain enforces for the workflow's session, in words.
+    /// The limits that the chain enforces for the workflow's session, as text.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub session_limits: Vec<String>,
     /// Whether the policy and the session's limits allow the calls.
     pub policy: Option<Verdict>,
     /// Whether the calls succeed on the chain.
     pub trial: Option<Trial>,
-    /// Logs that the calls emitted in the trial.
+    /// Logs that the calls emitted in the dry run.
     pub events: Vec<EventReport>,
-    /// What the account gains and loses.
+    /// The account's balance changes.
     pub changes: Vec<Change>,
-    /// What a run costs, and who pays.
+    /// The cost of a run, and its payer.
     pub cost: Option<Cost>,
     /// Whether each trigger holds now.
     pub triggers: Vec<Holding>,
-    /// What operators would execute although the author probably did not mean it.
+    /// Warnings: behaviour that operators would execute but that is probably unintended.
     pub warnings: Vec<String>,
-    /// Those of them that are certainly mistakes: `publish` refuses the workflow.
+    /// The subset that are definite mistakes: `publish` rejects the workflow.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub mistakes: Vec<String>,
 }
@@ -94,7 +94,7 @@ pub struct CallReport {
     pub to: Address,
     pub value: U256,
     pub data: Bytes,
-    /// The call in words, if the function is known.
+    /// The call as text, if the function is known.
     pub decoded: Option<String>,
 }
 
@@ -107,13 +107,13 @@ pub struct ReadReport {
     pub method: String,
     /// Its parameters.
     pub params: Value,
-    /// The call in words, if the function is known.
+    /// The call as text, if the function is known.
     pub decoded: Option<String>,
     /// `ok`, `reverted`, `failed`, or `unanswered` when the run ended before the answer.
     pub status: &'static str,
     /// The result, or revert data.
     pub answer: Value,
-    /// The answer in words.
+    /// The answer as text.
     pub answer_decoded: Option<String>,
     pub milliseconds: f64,
 }
@@ -125,7 +125,7 @@ pub struct EventReport {
     pub topics: Vec<B256>,
     /// The parameters that are not indexed.
     pub data: Bytes,
-    /// The log in words, if the event is known.
+    /// The log as text, if the event is known.
     pub decoded: Option<String>,
 }
 
@@ -146,13 +146,13 @@ impl EventReport {
     }
 }
 
-/// What runs cost at the present fee.
+/// Run costs at the current fee.
 #[derive(Debug, Serialize)]
 pub struct Cost {
-    /// Gas cost of one run, in wei: what it usually costs.
+    /// Typical gas cost of one run, in wei.
     #[serde(serialize_with = "digits")]
     pub run_wei: U256,
-    /// The most that one run can cost under the policy; 0 while the policy has no `max_fee_per_gas`.
+    /// The maximum that one run can cost under the policy; 0 while the policy has no `max_fee_per_gas`.
     #[serde(serialize_with = "digits")]
     pub most_wei: U256,
     /// The account's deposit at the EntryPoint, in wei.
@@ -208,7 +208,7 @@ pub struct Trial {
     pub gas: Option<u64>,
     /// How they were tried, and why they fail or could not be tried.
     pub explanation: String,
-    /// The calls on the way to the contract that refuses, if it can be told.
+    /// The call path to the reverting contract, if known.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub failure: Vec<Failed>,
 }
@@ -225,14 +225,14 @@ impl RunReport {
 
 /// The calls of an outcome.
 #[must_use]
-pub fn calls(outcome: &Outcome, known: &Known) -> Vec<CallReport> {
+pub fn calls(outcome: &Outcome, known: &Decoder) -> Vec<CallReport> {
     let Outcome::Calls(calls) = outcome else { return Vec::new() };
     of_calls(calls, known)
 }
 
-/// Describes calls, in words if the functions are known.
+/// Describes calls, as text if the functions are known.
 #[must_use]
-pub fn of_calls(calls: &[ditto_sandbox::Call], known: &Known) -> Vec<CallReport> {
+pub fn of_calls(calls: &[ditto_sandbox::Call], known: &Decoder) -> Vec<CallReport> {
     let report = |call: &ditto_sandbox::Call| CallReport {
         to: call.to.into(),
         value: U256::from_be_bytes(call.value),
@@ -242,9 +242,9 @@ pub fn of_calls(calls: &[ditto_sandbox::Call], known: &Known) -> Vec<CallReport>
     calls.iter().map(report).collect()
 }
 
-/// Describes logs, in words if the events are known.
+/// Describes logs, as text if the events are known.
 #[must_use]
-pub fn events(logs: &[Log], known: &Known) -> Vec<EventReport> {
+pub fn events(logs: &[Log], known: &Decoder) -> Vec<EventReport> {
     let report = |log: &Log| EventReport {
         address: log.address,
         topics: log.topics.clone(),
@@ -256,14 +256,14 @@ pub fn events(logs: &[Log], known: &Known) -> Vec<EventReport> {
 
 /// The contract that a read calls.
 #[must_use]
-pub fn target(noted: &Noted) -> Option<Address> {
+pub fn target(noted: &RecordedRead) -> Option<Address> {
     let params: Value = serde_json::from_str(&noted.request.params).ok()?;
     params.get(0)?.get("to")?.as_str()?.parse().ok()
 }
 
-/// Describes a read, in words if the function is known.
+/// Describes a read, as text if the function is known.
 #[must_use]
-pub fn read(noted: &Noted, known: &Known) -> ReadReport {
+pub fn read(noted: &RecordedRead, known: &Decoder) -> ReadReport {
     let params: Value = serde_json::from_str(&noted.request.params).unwrap_or(Value::Null);
     let called = params.get(0).and_then(|call| call.get("data")).and_then(Value::as_str);
     let called: Option<Bytes> = called.and_then(|data| data.parse().ok());
@@ -290,7 +290,7 @@ pub fn read(noted: &Noted, known: &Known) -> ReadReport {
 }
 
 /// Describes the logs of an answer; `None` when it holds no logs, or an unknown one.
-fn logs_in_words(chain: u64, answer: &Value, known: &Known) -> Option<String> {
+fn logs_in_words(chain: u64, answer: &Value, known: &Decoder) -> Option<String> {
     /// Of many logs, a workflow usually looks for the last ones.
     const SHOWN: usize = 5;
     let logs = answer.as_array().filter(|logs| !logs.is_empty())?;

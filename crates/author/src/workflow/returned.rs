@@ -10,13 +10,13 @@ use oxc::span::{GetSpan, SourceType, Span};
 
 /// How likely a returned value is the one that was refused.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Guilt {
+enum Likelihood {
     /// The code alone does not show it.
     Possible,
     Certain,
 }
 
-/// The place in the code; `None` when several are possible.
+/// The location in the code; `None` if it is ambiguous.
 #[must_use]
 pub fn place(code: &str, message: &str) -> Option<Span> {
     let allocator = Allocator::default();
@@ -25,7 +25,7 @@ pub fn place(code: &str, message: &str) -> Option<Span> {
         return None;
     }
     let semantic = SemanticBuilder::new().with_build_nodes(true).build(&parsed.program).semantic;
-    let suspects: Vec<(Guilt, Span)> = semantic
+    let suspects: Vec<(Likelihood, Span)> = semantic
         .nodes()
         .iter()
         .filter_map(|node| {
@@ -40,8 +40,8 @@ pub fn place(code: &str, message: &str) -> Option<Span> {
             is_of_run(&semantic, node.id()).then(|| judge(value, whole, message)).flatten()
         })
         .collect();
-    let most = suspects.iter().map(|(guilt, _)| *guilt).max()?;
-    let mut likely = suspects.into_iter().filter(|(guilt, _)| *guilt == most);
+    let most = suspects.iter().map(|(likelihood, _)| *likelihood).max()?;
+    let mut likely = suspects.into_iter().filter(|(likelihood, _)| *likelihood == most);
     likely.next().map(|(_, span)| span).filter(|_| likely.next().is_none())
 }
 
@@ -67,32 +67,32 @@ fn is_of_run(semantic: &Semantic<'_>, id: NodeId) -> bool {
 }
 
 /// Whether the message can be about this value, and the part of it that is wrong.
-fn judge(value: &Expression<'_>, whole: Span, message: &str) -> Option<(Guilt, Span)> {
+fn judge(value: &Expression<'_>, whole: Span, message: &str) -> Option<(Likelihood, Span)> {
     let value = value.get_inner_expression();
     let Some((index, field)) = call(message) else {
         // Not a list at all.
         return match value {
             Expression::ArrayExpression(_) | Expression::NullLiteral(_) => None,
             Expression::ObjectExpression(_) | Expression::StringLiteral(_) | Expression::BooleanLiteral(_) => {
-                Some((Guilt::Certain, whole))
+                Some((Likelihood::Certain, whole))
             }
-            _ => Some((Guilt::Possible, whole)),
+            _ => Some((Likelihood::Possible, whole)),
         };
     };
     let Expression::ArrayExpression(list) = value else {
         let is_nothing = value.is_null_or_undefined();
-        return (!is_nothing).then_some((Guilt::Possible, whole));
+        return (!is_nothing).then_some((Likelihood::Possible, whole));
     };
     let is_spread = |element: &ArrayExpressionElement<'_>| matches!(element, ArrayExpressionElement::SpreadElement(_));
     if list.elements.iter().take(index + 1).any(is_spread) {
-        return Some((Guilt::Possible, whole));
+        return Some((Likelihood::Possible, whole));
     }
     let element = list.elements.get(index)?.as_expression()?.get_inner_expression();
-    let Expression::ObjectExpression(object) = element else { return Some((Guilt::Possible, element.span())) };
+    let Expression::ObjectExpression(object) = element else { return Some((Likelihood::Possible, element.span())) };
     let mut named = None;
     for property in &object.properties {
         match property {
-            ObjectPropertyKind::SpreadProperty(_) => return Some((Guilt::Possible, object.span)),
+            ObjectPropertyKind::SpreadProperty(_) => return Some((Likelihood::Possible, object.span)),
             ObjectPropertyKind::ObjectProperty(property) => {
                 if property.key.static_name().is_some_and(|name| name == field) {
                     named = Some(property);
@@ -101,21 +101,21 @@ fn judge(value: &Expression<'_>, whole: Span, message: &str) -> Option<(Guilt, S
         }
     }
     match named {
-        Some(property) => guilt(field, &property.value).map(|guilt| (guilt, property.span)),
+        Some(property) => likelihood(field, &property.value).map(|likelihood| (likelihood, property.span)),
         // Only `to` is required.
-        None => (field == "to").then_some((Guilt::Certain, object.span)),
+        None => (field == "to").then_some((Likelihood::Certain, object.span)),
     }
 }
 
 /// Whether a field's value can be the refused one; `None` if it is right.
-fn guilt(field: &str, value: &Expression<'_>) -> Option<Guilt> {
+fn likelihood(field: &str, value: &Expression<'_>) -> Option<Likelihood> {
     match (field, value.get_inner_expression()) {
         ("value", Expression::BigIntLiteral(_)) => None,
         ("to" | "data", Expression::StringLiteral(_)) | ("value", Expression::UnaryExpression(_)) => {
-            Some(Guilt::Possible)
+            Some(Likelihood::Possible)
         }
-        (_, value) if value.is_literal() => Some(Guilt::Certain),
-        _ => Some(Guilt::Possible),
+        (_, value) if value.is_literal() => Some(Likelihood::Certain),
+        _ => Some(Likelihood::Possible),
     }
 }
 

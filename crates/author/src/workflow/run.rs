@@ -22,9 +22,9 @@ use tracing_subscriber::util::SubscriberInitExt;
 
 use super::build::EDITION;
 use super::curators::following;
+use super::decoder::Decoder;
 use super::explain::{Facts, explain};
 use super::hazards::Severity;
-use super::known::Known;
 use super::manifest::Manifest;
 use super::nodes::{self, At, Block, BlockFlag, RpcFlag};
 use super::notes::Notes;
@@ -106,7 +106,7 @@ pub async fn run(options: RunOptions) -> anyhow::Result<bool> {
 /// When there was no run.
 pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &Notes) -> anyhow::Result<RunReport> {
     let manifest = &project.manifest;
-    let mut known = Known::gather(manifest, &project.code);
+    let mut known = Decoder::gather(manifest, &project.code);
     let policy = publication::policy_so_far(manifest)?;
     let config = SandboxConfig { workers: 1, ..SandboxConfig::default() };
     let limits = config.limits.clone();
@@ -116,7 +116,7 @@ pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &No
         && project.code.len() <= limits.code_bytes as usize
         && let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting)
     {
-        return Ok(described(project, &Made::without_run(outcome), &Pinned::default(), &known, notes, &limits));
+        return Ok(described(project, &RecordedRun::without_run(outcome), &Pinned::default(), &known, notes, &limits));
     }
     let chains = nodes::connect(manifest).await?;
     let target = target(manifest.network, manifest, options.slot)?;
@@ -133,7 +133,7 @@ pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &No
         chains.iter().map(|(id, rpc)| (*id, Batcher::start(rpc.clone(), manifest.chains[id].batch))).collect();
     let reads = Arc::new(SlotReads::new(Arc::new(batchers), &pins));
     let made = match &project.declared {
-        Some(declared) => Made::without_run(Outcome::Calls(declared.calls.clone())),
+        Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
         None => {
             let events = holding::events(manifest, &chains, &blocks).await;
             sandboxed(project, options, (&pinned, &pins), events, reads.clone(), config.clone()).await?
@@ -160,12 +160,12 @@ pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &No
         described.warnings.extend(hazards::chain::of_account(rpc, block, account).await);
     }
     if let Outcome::Calls(calls) = &made.report.outcome {
-        judge(project, &mut described, calls, &policy, &mut known, &Place { rpc, block, pinned: &pinned }).await;
+        judge(project, &mut described, calls, &policy, &mut known, &RunContext { rpc, block, pinned: &pinned }).await;
         let own = hazards::echo::own(manifest, &described.events);
         let goes_on = match &project.declared {
             _ if own.is_empty() => false,
             Some(_) => true,
-            // The code may leave its own events out.
+            // The code may filter out its own events.
             None => {
                 let events =
                     own.iter().zip(0..).map(|(event, index)| event.as_event(manifest.target_chain, block, index));
@@ -188,11 +188,11 @@ pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &No
     Ok(described)
 }
 
-/// Asks the tokens that are called, read, compared or limited for their units.
+/// Fetches the units of the tokens that are called, read, compared or limited.
 async fn learn_units(
     manifest: &Manifest,
     units: &mut Units,
-    made: &Made,
+    made: &RecordedRun,
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
 ) {
@@ -218,7 +218,7 @@ async fn learn_units(
 }
 
 /// Where and when the calls are made.
-struct Place<'a> {
+struct RunContext<'a> {
     rpc: &'a Arc<Rpc>,
     block: &'a Block,
     pinned: &'a Pinned,
@@ -230,14 +230,14 @@ async fn judge(
     report: &mut RunReport,
     calls: &[Call],
     policy: &Policy,
-    known: &mut Known,
-    place: &Place<'_>,
+    known: &mut Decoder,
+    place: &RunContext<'_>,
 ) {
     let (manifest, block) = (&project.manifest, place.block);
     let mut verdict = verdict::policy(manifest, policy, calls, known);
     let mut needed = None;
     if let Some(account) = manifest.account {
-        let at = trial::Place {
+        let at = trial::TrialContext {
             rpc: place.rpc,
             block: block.hash,
             time: block.timestamp,
@@ -267,7 +267,13 @@ async fn judge(
 }
 
 /// The cost of a run, and how many runs the account or its paymaster can pay for.
-async fn costs(manifest: &Manifest, place: &Place<'_>, account: Address, gas: u64, calls: &[Call]) -> Option<Cost> {
+async fn costs(
+    manifest: &Manifest,
+    place: &RunContext<'_>,
+    account: Address,
+    gas: u64,
+    calls: &[Call],
+) -> Option<Cost> {
     let named = manifest.paymaster.as_ref();
     let data = ditto_workflow::policy::account::execute(calls);
     let for_limits = limits::of(manifest).ok().flatten().map_or(0, |limits| limits.gas());
@@ -290,11 +296,11 @@ async fn costs(manifest: &Manifest, place: &Place<'_>, account: Address, gas: u6
 /// Why the paymaster would not pay for the run's operation; `None` if it would, or if the account pays.
 async fn unpaid(
     manifest: &Manifest,
-    place: &Place<'_>,
+    place: &RunContext<'_>,
     account: Address,
     gas: u64,
     calls: &[Call],
-    known: &Known,
+    known: &Decoder,
 ) -> Option<String> {
     let paymaster = manifest.paymaster.as_ref()?;
     let data = ditto_workflow::policy::account::execute(calls);
@@ -317,7 +323,7 @@ async fn sandboxed(
     events: (Vec<Event>, bool),
     reads: Arc<SlotReads>,
     config: SandboxConfig,
-) -> anyhow::Result<Made> {
+) -> anyhow::Result<RecordedRun> {
     let manifest = &project.manifest;
     let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
     let job = Job {
@@ -351,7 +357,7 @@ async fn sandboxed(
     .await
     .context("the sandbox was interrupted")??;
 
-    Ok(Made { report, reads: recorder.noted() })
+    Ok(RecordedRun { report, reads: recorder.noted() })
 }
 
 /// The target chain's block if no flag names one.
@@ -406,12 +412,12 @@ fn first_slot_at(schedule: SlotSchedule, seconds: u64) -> u64 {
 }
 
 /// A run and its reads.
-struct Made {
+struct RecordedRun {
     report: Report,
-    reads: Vec<super::recorder::Noted>,
+    reads: Vec<super::recorder::RecordedRead>,
 }
 
-impl Made {
+impl RecordedRun {
     fn without_run(outcome: Outcome) -> Self {
         let (wall, cpu) = (std::time::Duration::ZERO, std::time::Duration::ZERO);
         let report = Report { outcome, reads: Vec::new(), logs: Vec::new(), wall, cpu, peak_memory_bytes: 0 };
@@ -421,13 +427,13 @@ impl Made {
 
 fn described(
     project: &Project,
-    made: &Made,
+    made: &RecordedRun,
     pinned: &Pinned,
-    known: &Known,
+    known: &Decoder,
     notes: &Notes,
     limits: &ditto_sandbox::Limits,
 ) -> RunReport {
-    let Made { report, reads } = made;
+    let RecordedRun { report, reads } = made;
     let notes = notes.take();
     let facts =
         Facts { code: &project.code, args: &project.manifest.args, limits, wall: report.wall, reads, notes: &notes };
@@ -473,8 +479,8 @@ fn described(
     }
 }
 
-/// The limits that the chain enforces, in words.
-fn session_limits(manifest: &Manifest, known: &Known) -> Vec<String> {
+/// The limits that the chain enforces, as text.
+fn session_limits(manifest: &Manifest, known: &Decoder) -> Vec<String> {
     let held = limits::of(manifest).ok().flatten();
     held.map(|held| held.in_units(&known.units.all_here()).in_words()).unwrap_or_default()
 }

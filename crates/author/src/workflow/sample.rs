@@ -1,4 +1,4 @@
-//! Invents events that fit a workflow's triggers, so that `check` can run the code without a chain.
+//! Generates sample events that match a workflow's triggers, so that `check` can run the code without a chain.
 
 use alloy::dyn_abi::{DynSolType, DynSolValue};
 use alloy::json_abi::EventParam;
@@ -11,7 +11,7 @@ use super::publication;
 use crate::document::signature::{self, Structs};
 use ditto_workflow::registry::triggers::{EventFilter, PublishedTrigger, Trigger};
 
-/// The amount in an invented event: one whole unit of most tokens.
+/// The amount in a sample event: one whole unit of most tokens.
 const AMOUNT: u64 = 1_000_000_000_000_000_000;
 
 /// One event for each event trigger; none if the workflow's runs get none.
@@ -51,7 +51,7 @@ fn of(input: &EventParam) -> Option<DynSolType> {
     DynSolType::parse(&input.selector_type()).ok()
 }
 
-/// An accepted value of the indexed parameter at this place.
+/// An accepted value of the indexed parameter at this index.
 fn topic(filter: &EventFilter, at: usize, of: &DynSolType) -> Option<B256> {
     let accepted = filter.topics.get(at).and_then(|values| values.first()).copied();
     // A long value is indexed by its hash.
@@ -80,7 +80,7 @@ fn value(of: &DynSolType) -> DynSolValue {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use super::super::known::Known;
+    use super::super::decoder::Decoder;
     use super::super::manifest::tests::{GOOD, load};
     use super::*;
 
@@ -95,7 +95,7 @@ mod tests {
         let published = publication::triggers(&manifest).unwrap();
         let Ok(Trigger::Event(filter)) = Trigger::parse(published[0].kind, &published[0].data) else { panic!() };
         assert!(filter.matches(events[0].address, &events[0].topics));
-        let told = Known::gather(&manifest, "").log(&events[0].topics, &events[0].data).unwrap();
+        let told = Decoder::gather(&manifest, "").log(&events[0].topics, &events[0].data).unwrap();
         assert!(told.contains("why: \"text\"") && told.ends_with("price: 1000000000000000000)"), "{told}");
         assert!(super::events(&Manifest { overlap: true, ..manifest }).is_empty());
         assert!(super::events(&load(GOOD).unwrap()).is_empty());

@@ -46,7 +46,7 @@ pub struct NewOptions {
 /// Creates the directory.
 ///
 /// # Errors
-/// When there already is something, or it cannot be written.
+/// When the directory is not empty or cannot be written.
 pub fn new(options: &NewOptions) -> anyhow::Result<()> {
     let path = &options.path;
     let network = options.network.as_deref().map(network).transpose()?.unwrap_or_else(Network::local);

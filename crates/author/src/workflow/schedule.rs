@@ -77,7 +77,7 @@ fn meet((every, phase): (u64, u64), (other, other_phase): (u64, u64)) -> bool {
 #[must_use]
 pub fn doubts(manifest: &Manifest) -> Vec<String> {
     let schedules = manifest.triggers.iter().filter_map(|table| table.cron.as_deref());
-    // What is no schedule is refused elsewhere.
+    // Invalid schedules are rejected elsewhere.
     schedules.filter(|schedule| Trigger::parse(KIND_CRON, schedule.as_bytes()).is_ok()).flat_map(of).collect()
 }
 
@@ -90,14 +90,14 @@ fn of(schedule: &str) -> Vec<String> {
             let step = part.split_once('/').and_then(|(_, step)| step.parse::<u64>().ok());
             if let Some(step) = step.filter(|step| *step >= size) {
                 found.push(format!(
-                    "{part} names the first {name} and no other, as a step of {step} leads out of the field: a step begins anew \
+                    "{part} names the first {name} and no other, as a step of {step} leads out of the field: a step restarts \
                      with each larger unit. For longer pauses write `interval`, in seconds"
                 ));
             } else if let Some(step) =
                 step.filter(|step| part.starts_with('*') && size > 7 && !size.is_multiple_of(*step))
             {
                 found.push(format!(
-                    "{part} is not every {step} of them: the {name} begins anew, so the last pause of each round is shorter"
+                    "{part} is not every {step} of them: the {name} restarts, so the last pause of each round is shorter"
                 ));
             }
         }
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn schedules_that_never_meet_are_told_with_one_for_both() {
+    fn disjoint_schedules_are_reported_with_a_merged_one() {
         let cases: [(&[&str], &str); 5] = [
             (&["0 9 * * *", "0 18 * * *"], "cron = \"0 9,18 * * *\""),
             (&["0 9 * * MON", "0 9 * * FRI"], "cron = \"0 9 * * MON,FRI\""),
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn intervals_that_never_meet_are_told() {
+    fn disjoint_intervals_are_reported() {
         let apart = |intervals: [(u64, u64); 2]| {
             let data = intervals.map(|interval| interval.abi_encode());
             never_together(data.iter().map(|data| (KIND_INTERVAL, data.as_slice())))
@@ -196,14 +196,14 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_said_about_what_is_no_schedule() {
+    fn invalid_schedules_get_no_warning() {
         let told = |cron: &str| doubts(&load(&GOOD.replace("0 * * * *", cron)).unwrap());
         assert_eq!(told("every 5 minutes"), Vec::<String>::new());
         assert_eq!(told("*/25 * * * *").len(), 1);
     }
 
     #[test]
-    fn what_is_hardly_meant_is_told() {
+    fn surprising_schedules_get_a_warning() {
         for (schedule, words) in [
             ("*/90 * * * *", "first minute"),
             ("0 */48 * * *", "first hour"),

@@ -6,8 +6,8 @@ use chrono::DateTime;
 use serde_json::Value;
 
 use super::amount::Amount;
+use super::decoder::bytes as hex;
 use super::holding::Holding;
-use super::known::bytes as hex;
 use super::project::Project;
 use super::report::{CallReport, Cost, ReadReport, RunReport, Trial, Verdict};
 use super::sponsor::Sponsor;
@@ -16,12 +16,12 @@ use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
 /// Columns before the text of an entry: two spaces, the entry's name, one space.
 const INDENT: usize = 10;
-/// Most reads and logs that are displayed; `--json` has all of them.
+/// Maximum number of reads and logs that are displayed; `--json` has all of them.
 const READS: usize = 24;
 const LOGS: usize = 24;
-/// Most levels of calls that are indented.
+/// Maximum number of levels of calls that are indented.
 const DEEPEST: usize = 8;
-/// Emits transfers of ether in a trial. They are left out, because the account's gains and losses show them.
+/// Emits transfers of ether in a dry run. They are left out, because the account's gains and losses show them.
 const ETHER: Address = Address::repeat_byte(0xee);
 
 /// Displays a run.
@@ -148,7 +148,7 @@ fn headline(report: &RunReport) {
     }
 }
 
-/// How the run ended, and whether that is good news. What comes from a mistake is not, also if operators would accept it.
+/// How the run ended, and whether that is a success. A run with a definite mistake is not, even if operators accept it.
 fn ended(report: &RunReport) -> (bool, String) {
     let (name, calls) = (&report.workflow, || counted(report.calls.len(), "call"));
     let (good, ended) = match (report.outcome, report.good()) {

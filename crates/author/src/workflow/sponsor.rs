@@ -10,10 +10,10 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::amount::Amount;
-use super::known::Known;
+use super::decoder::Decoder;
 use super::units::digits;
 
-/// A paymaster and what it can pay.
+/// A paymaster and its deposit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Sponsor {
     /// The contract.
@@ -27,7 +27,7 @@ impl Sponsor {
     /// Reads a paymaster's deposit.
     ///
     /// # Errors
-    /// When the endpoint does not answer, or there is no EntryPoint.
+    /// When the endpoint does not respond, or there is no EntryPoint.
     pub async fn read(rpc: &Rpc, entry_point: Address, block: B256, address: Address) -> Result<Self, RpcError> {
         let deposit_wei = rpc.call(entry_point, &EntryPoint::balanceOfCall { account: address }, block).await?;
         Ok(Self { address, deposit_wei })
@@ -40,7 +40,7 @@ pub async fn refusal(
     entry_point: Address,
     block: B256,
     operation: &UserOperation,
-    known: &Known,
+    known: &Decoder,
 ) -> Option<String> {
     let paymaster = operation.paymaster.as_ref()?;
     let cost = U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee));
@@ -82,7 +82,7 @@ pub async fn refusal(
             Err(_) => Some("it does not answer like a paymaster of EntryPoint v0.7".into()),
         },
         Err(RpcError::Reverted(data)) => Some(known.revert(&data)),
-        // It is not the paymaster that fails.
+        // The failure is not the paymaster's.
         Err(_) => None,
     }
 }

@@ -1,6 +1,6 @@
-//! Amounts of tokens as people write them: `1.5 USDC`, and not `1500000`.
+//! Human-readable token amounts: `1.5 USDC` instead of `1500000`.
 //!
-//! Only functions and events of the token itself are known to count that token. A swap's `amountIn` may be of any other.
+//! Only the token's own functions and events are known to use its unit. A swap's `amountIn` may be in any token.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,29 +23,29 @@ const AMOUNTS: [&str; 10] = [
     "Approval",
 ];
 
-/// Whether the whole numbers of a token's function or event count the token.
+/// Whether the integers of a token's function or event are amounts of the token.
 #[must_use]
 pub fn counts_token(name: &str) -> bool {
     AMOUNTS.contains(&name)
 }
 
-/// The units of the tokens that a run is about. Without a target chain nothing is asked, and amounts stay in the smallest
-/// unit, which programs read.
+/// The units of the tokens involved in a run. Without a target chain, none are fetched and amounts stay in the smallest
+/// unit, for machine-readable output.
 #[derive(Clone, Debug, Default)]
 pub struct Units {
     target: Option<u64>,
-    /// By chain and contract; `None` for what is no token.
+    /// By chain and contract; `None` for a contract that is not a token.
     asked: BTreeMap<(u64, Address), Option<Unit>>,
 }
 
 impl Units {
-    /// For people who read about calls on this chain.
+    /// Units for human-readable output about calls on this chain.
     #[must_use]
     pub fn on(target: u64) -> Self {
         Self { target: Some(target), asked: BTreeMap::new() }
     }
 
-    /// Asks those contracts that were not asked yet.
+    /// Fetches the units of the contracts that are not cached yet.
     pub async fn learn(&mut self, rpc: &Rpc, block: B256, contracts: impl IntoIterator<Item = Address>) {
         if self.target.is_none() {
             return;

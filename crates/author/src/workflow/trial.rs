@@ -1,5 +1,5 @@
-//! Tries a run's calls on the chain: together, as the account will execute them, and at the latest time at which it
-//! may.
+//! Dry-runs a run's calls on the chain: as one batch, as the account will execute them, and at the latest permitted
+//! time.
 
 use std::sync::Arc;
 
@@ -9,19 +9,19 @@ use ditto_sandbox::Call;
 use serde_json::{Value, json};
 
 use super::amount::Amount;
+use super::decoder::Decoder;
 use super::failure::{Failed, cause, way};
-use super::known::Known;
-use super::rehearsal::{self, Change, Log, Made};
+use super::rehearsal::{self, Change, Log, SentCall};
 use super::report::Trial;
 use super::units::grouped;
 use ditto_workflow::dry_run::{DryRuns, Trial as Metered};
 use ditto_workflow::policy::account;
 
-/// Most gas that calls are tried with: a transaction has little more (EIP-7825).
+/// Maximum gas that calls are tried with: a transaction has little more (EIP-7825).
 const GAS: u64 = 16_000_000;
 
-/// Where and when calls are tried.
-pub struct Place<'a> {
+/// The context of a dry run.
+pub struct TrialContext<'a> {
     pub rpc: &'a Arc<Rpc>,
     /// The block whose state is used.
     pub block: B256,
@@ -35,13 +35,13 @@ pub struct Place<'a> {
     pub account: Address,
 }
 
-/// Result of the trial.
+/// Result of the dry run.
 pub struct Tried {
     /// Whether the calls succeed.
     pub trial: Trial,
     /// Logs that the calls emitted.
     pub logs: Vec<Log>,
-    /// What the account gains and loses.
+    /// The account's balance changes.
     pub changes: Vec<Change>,
 }
 
@@ -52,8 +52,8 @@ impl Tried {
     }
 }
 
-pub async fn trial(place: &Place<'_>, calls: &[Call], known: &Known) -> Tried {
-    let Place { rpc, block, account, .. } = place;
+pub async fn trial(place: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
+    let TrialContext { rpc, block, account, .. } = place;
     let sum = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
     let has: Result<U256, RpcError> = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(*block)]))).await;
     if let Ok(has) = has
@@ -87,8 +87,8 @@ fn reverts(reason: &str) -> String {
     format!("the account's calls revert: {reason}")
 }
 
-/// The way to the contract that makes this call fail.
-async fn failure(place: &Place<'_>, call: &Value, known: &Known) -> Vec<Failed> {
+/// The call path to the contract that makes this call fail.
+async fn failure(place: &TrialContext<'_>, call: &Value, known: &Decoder) -> Vec<Failed> {
     let traced = Request::new("eth_call", &json!([call, at(place.block)])).anchored(Anchor::Hash(place.block));
     let steps = place.rpc.trace(&traced).await.unwrap_or_default();
     let mut way = way(&steps, known);
@@ -100,7 +100,7 @@ async fn failure(place: &Place<'_>, call: &Value, known: &Known) -> Vec<Failed> 
 }
 
 /// Tries the calls as operators do: the account executes them, and their gas is measured.
-async fn meter(place: &Place<'_>, contracts: ContractsConfig, calls: &[Call], known: &Known) -> Trial {
+async fn meter(place: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], known: &Decoder) -> Trial {
     let node = Batcher::start(place.rpc.clone(), 1);
     let dry_runs = DryRuns::start(&node, contracts, Address::ZERO);
     match dry_runs.meter(place.account, &account::execute(calls), GAS, place.block).await {
@@ -120,8 +120,8 @@ async fn meter(place: &Place<'_>, contracts: ContractsConfig, calls: &[Call], kn
 }
 
 /// Tries the calls in order, each on the state that the previous one left.
-async fn together(place: &Place<'_>, calls: &[Call], known: &Known, metered: Option<Trial>) -> Tried {
-    let made: Vec<Made> = calls.iter().map(|call| Made { from: place.account, call: call.clone() }).collect();
+async fn together(place: &TrialContext<'_>, calls: &[Call], known: &Decoder, metered: Option<Trial>) -> Tried {
+    let made: Vec<SentCall> = calls.iter().map(|call| SentCall { from: place.account, call: call.clone() }).collect();
     let latest = place.latest.max(place.time + 1);
     let late = match rehearsal::simulate(place.rpc, place.block, latest, &made).await {
         Ok(results) => results,
@@ -156,9 +156,9 @@ async fn together(place: &Place<'_>, calls: &[Call], known: &Known, metered: Opt
 
 /// For endpoints that cannot simulate several calls: a later call is tried without the effects of the earlier ones.
 async fn without_simulation(
-    place: &Place<'_>,
+    place: &TrialContext<'_>,
     calls: &[Call],
-    known: &Known,
+    known: &Decoder,
     metered: Option<Trial>,
     why: &RpcError,
 ) -> Tried {

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Most lines of errors that are displayed.
+/// Maximum number of lines of errors that are displayed.
 const SHOWN: usize = 20;
 
 /// Result of the type check.

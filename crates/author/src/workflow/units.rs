@@ -1,4 +1,4 @@
-//! Writes sizes and times for people.
+//! Formats sizes and times.
 
 use std::time::Duration;
 

@@ -5,28 +5,28 @@ use std::ops::Range;
 
 use serde_json::{Map, Value};
 
-use super::place;
+use super::location;
 
 const CALL: &str = "BigInt(";
-/// Most characters of a value that are quoted.
+/// Maximum number of characters of a value that are quoted.
 const SHOWN: usize = 60;
 
-/// What is known of a value that `BigInt` refused.
+/// A value that `BigInt` rejected.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Unread {
     /// Columns of the call, in characters from 0; `None` when it may be any of several.
     pub call: Option<Range<usize>>,
-    /// The value as it stands under `[args]`: `amount = "0.1"`.
+    /// The value as written under `[args]`: `amount = "0.1"`.
     pub argument: Option<String>,
 }
 
 impl Unread {
-    /// What to do about it, if the value is known.
+    /// Advice on the fix, if the value is known.
     #[must_use]
     pub fn advice(&self) -> Option<String> {
         let argument = self.argument.as_ref()?;
         Some(format!(
-            "`{argument}` is no whole number, and BigInt(…) takes nothing else. Write it in the smallest unit, such as \
+            "`{argument}` is not a whole number, and BigInt(…) takes nothing else. Write it in the smallest unit, such as \
              \"100000000000000000\" for 0.1 ether, or keep it as a text and read it with parseEther or parseUnits of viem."
         ))
     }
@@ -50,7 +50,7 @@ pub fn find(message: &str, line: &str, code: &str, args: &Map<String, Value>) ->
     for (columns, given) in calls(line) {
         match name(code, given).and_then(|name| Some((name, args.get(name)?))) {
             Some((name, value)) if is_refused(value) => {
-                let call = place::in_characters(line, &columns);
+                let call = location::in_characters(line, &columns);
                 return Some(Unread { call, argument: Some(quoted(name, value)) });
             }
             Some(_) => {}
@@ -60,17 +60,17 @@ pub fn find(message: &str, line: &str, code: &str, args: &Map<String, Value>) ->
         }
     }
     let call = match possible.as_slice() {
-        [only] => place::in_characters(line, only),
+        [only] => location::in_characters(line, only),
         _ => None,
     };
     Some(Unread { call, argument: if of_text { suspect(code, args) } else { None } })
 }
 
-/// The calls of a line, in bytes, and what stands in their brackets.
+/// The calls in a line: their byte ranges and argument texts.
 fn calls(line: &str) -> Vec<(Range<usize>, &str)> {
     let mut calls = Vec::new();
     for (at, _) in line.match_indices(CALL) {
-        if line[..at].ends_with(place::is_of_word) {
+        if line[..at].ends_with(location::is_of_word) {
             continue;
         }
         let from = at + CALL.len();
@@ -108,7 +108,7 @@ fn name<'a>(code: &str, given: &'a str) -> Option<&'a str> {
 fn is_unchanged(code: &str, name: &str) -> bool {
     let differs = |rest: &str| {
         let value = rest.split([';', '\n']).next().unwrap_or_default();
-        !rest.starts_with(place::is_of_word) && (!value.contains("args") || value.contains('('))
+        !rest.starts_with(location::is_of_word) && (!value.contains("args") || value.contains('('))
     };
     !["const", "let", "var"].iter().any(|keyword| {
         let declaration = format!("{keyword} {name}");
@@ -181,7 +181,7 @@ mod tests {
                 "who = \"me\"",
             ),
             (FRACTION, "BigInt(amount) + BigInt(share)", "BigInt(share)", "share = 0.5"),
-            // The value is known, but not who took it.
+            // The value is known, but not the call that received it.
             (TEXT, "f(BigInt(a), BigInt(b))", "", "amount = \"0.1\""),
             (TEXT, "f(BigInt(floor), BigInt(g(a)))", "BigInt(g(a))", "amount = \"0.1\""),
             (TEXT, "BigInt(floor) + asBigInt(amount) + BigInt(\"7\")", "", "amount = \"0.1\""),
@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_read_and_what_is_a_number() {
+    fn bigint_literals_and_numeric_text_are_recognized() {
         for text in ["", " 12 ", "-5", "0xdEaD", "0b101"] {
             assert!(is_read(text), "{text}");
         }
@@ -217,7 +217,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_marked_lies_in_the_line(before: String, given: String) {
+        fn marked_columns_are_within_the_line(before: String, given: String) {
             let line = format!("{before} BigInt({given}");
             let unread = find(TEXT, &line, &line, &Map::new());
             if let Some(columns) = unread.and_then(|unread| unread.call) {

@@ -6,7 +6,7 @@ use alloy::primitives::{Address, FixedBytes, U256};
 use ditto_sandbox::Call;
 
 use super::amount::Amount;
-use super::known::Known;
+use super::decoder::Decoder;
 use super::manifest::Manifest;
 use super::report::Verdict;
 use super::{limits, publication};
@@ -16,7 +16,7 @@ const GWEI: u128 = 1_000_000_000;
 
 /// Checks every call, and all of them together.
 #[must_use]
-pub fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known: &Known) -> Verdict {
+pub fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known: &Decoder) -> Verdict {
     let privileged = publication::privileged(manifest);
     let alone = Policy { maxValuePerOp: U256::MAX, ..policy.clone() };
     let (mut breaches, mut missing, mut raised) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
@@ -78,7 +78,7 @@ pub fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, least_fee:
         let joined = |old: Option<String>, new: String| Some(old.map_or(new.clone(), |old| format!("{old}\n{new}")));
         verdict.allowed = false;
         verdict.breach = joined(verdict.breach.take(), breach);
-        // Keys of a table must stand before the tables that follow it.
+        // A table's keys must precede the tables that follow it.
         verdict.fix = Some(verdict.fix.take().map_or(fix.clone(), |old| format!("{fix}\n{old}")));
     };
     if let Some(gas) = gas.filter(|gas| u128::from(*gas) > policy.maxCallGas) {
@@ -102,7 +102,7 @@ fn selector(call: &Call) -> FixedBytes<4> {
     call.data.first_chunk::<4>().map_or(FixedBytes::ZERO, FixedBytes::from)
 }
 
-fn named(selector: FixedBytes<4>, known: &Known) -> String {
+fn named(selector: FixedBytes<4>, known: &Decoder) -> String {
     known.signature(selector.0).unwrap_or_else(|| selector.to_string())
 }
 
@@ -127,10 +127,10 @@ mod tests {
     }
 
     #[test]
-    fn everything_that_is_missing_is_said_at_once() {
+    fn all_missing_rules_are_reported_at_once() {
         let manifest = load(GOOD).unwrap();
         let allowed = publication::policy(&manifest).unwrap();
-        let known = Known::gather(&manifest, "");
+        let known = Decoder::gather(&manifest, "");
         let transfer = [0xa9, 0x05, 0x9c, 0xbb];
         let approve = [0x09, 0x5e, 0xa7, 0xb3];
         let calls =
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn caps_below_what_a_run_needs_are_refused_with_ones_that_do() {
+    fn insufficient_caps_are_rejected_with_suggested_values() {
         let manifest = load(GOOD).unwrap();
         let allowed = publication::policy(&manifest).unwrap();
         let good = || Verdict { allowed: true, breach: None, fix: None };

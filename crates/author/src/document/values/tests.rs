@@ -49,7 +49,7 @@ fn numbers_keep_to_their_type() {
 }
 
 #[test]
-fn what_is_no_value_is_said_with_what_is_wanted() {
+fn invalid_values_report_the_expected_format() {
     for (of, json, cause) in [
         ("uint256", json!(1.5), "not whole"),
         ("uint256", json!(1e30), "write it as text"),
@@ -105,7 +105,7 @@ fn any_json() -> impl Strategy<Value = Value> {
 
 proptest! {
     #[test]
-    fn whatever_is_written_is_read_or_refused(json in any_json(), of in 0usize..11) {
+    fn arbitrary_json_is_parsed_or_rejected(json in any_json(), of in 0usize..11) {
         let types = ["uint8", "int16", "uint256", "bool", "address", "bytes", "bytes32", "string", "int256[]", "(bool,uint8)[2]", "bytes3[][]"];
         if let Ok(value) = read(types[of], json) {
             prop_assert!(value.matches(&types[of].parse().unwrap()));
@@ -113,7 +113,7 @@ proptest! {
     }
 
     #[test]
-    fn numbers_mean_themselves(number: i128) {
+    fn numbers_keep_their_value(number: i128) {
         let Ok(DynSolValue::Int(found, 256)) = read("int256", json!(number.to_string())) else { panic!("{number}") };
         prop_assert_eq!(found.to_string(), number.to_string());
     }

@@ -16,7 +16,7 @@ use anyhow::{Context, bail};
 use module::{Edit, Module};
 use names::{Key, Names};
 
-/// Most files of one workflow: far more than fit the size limit of published code.
+/// Maximum number of files of one workflow: far more than fit the size limit of published code.
 const MAX_FILES: usize = 128;
 
 /// The joined file, and the origin of its lines.
@@ -40,7 +40,7 @@ pub struct Piece {
 /// # Errors
 /// When a file is missing, or contains something that a single file cannot express.
 pub fn bundle(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<String>) -> anyhow::Result<Bundle> {
-    // The later compilation reports code that does not compile, with its place.
+    // The later compilation reports syntax errors, with their location.
     let Some(entry) = Module::read(path, text.clone()).filter(|entry| entry.local_sources().next().is_some()) else {
         return Ok(Bundle { code: text, pieces: Vec::new() });
     };
@@ -66,7 +66,7 @@ pub fn bundle(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<
     Ok(bundle)
 }
 
-/// A module's text, with the bundle's names for what it declares and imports.
+/// A module's text, with its declarations and imports renamed for the bundle.
 fn written(index: usize, module: &Module, is_entry: bool, names: &Names) -> String {
     if let Some(json) = &module.json {
         let name = names.of(&Key::Own(index, "default".into()));

@@ -23,14 +23,14 @@ pub(super) struct Edit {
 
 /// An occurrence of a name in the file.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Place {
+pub(super) struct NameUse {
     pub(super) start: usize,
     pub(super) end: usize,
     /// Whether it is both a property's name and its value.
     pub(super) shorthand: bool,
 }
 
-/// What an import takes from another file.
+/// The item that an import takes from another file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Imported {
     /// One of its exports, including `default`.
@@ -45,11 +45,11 @@ pub(super) struct Import {
     pub(super) start: usize,
     pub(super) end: usize,
     pub(super) source: String,
-    /// Local names, what they refer to, and whether they are only types.
+    /// Local names, their targets, and whether they are type-only.
     pub(super) names: Vec<(String, Imported, bool)>,
 }
 
-/// What an exported name refers to.
+/// The target of an exported name.
 #[derive(Clone, Debug)]
 pub(super) enum Export {
     /// A name of this file.
@@ -68,15 +68,15 @@ pub(super) struct Module {
     pub(super) exports: BTreeMap<String, Export>,
     /// Files named in `export * from`.
     pub(super) stars: Vec<String>,
-    /// Places of the names of the file's top level.
-    pub(super) places: BTreeMap<String, Vec<Place>>,
+    /// Occurrences of the file's top-level names.
+    pub(super) places: BTreeMap<String, Vec<NameUse>>,
     /// Those of these names that exist at run time.
     pub(super) values: BTreeSet<String>,
     /// Names declared inside functions and blocks.
     pub(super) inner: BTreeSet<String>,
     /// Names that the file does not declare.
     pub(super) globals: BTreeSet<String>,
-    /// Places of `export`, and how to remove each.
+    /// Positions of `export`, and how to remove each.
     undone: Vec<(usize, usize, Undone)>,
     /// The files that the import sources refer to.
     pub(super) found: BTreeMap<String, usize>,
@@ -86,7 +86,7 @@ pub(super) struct Module {
 enum Undone {
     /// Remove the word and keep the declaration.
     Word,
-    /// Give the expression a name. Holds the end of the expression, for what must follow it.
+    /// Name the expression. Holds the expression's end, where the closing text is inserted.
     Named(usize),
     /// Remove the whole statement.
     All,
@@ -279,7 +279,7 @@ impl Module {
             if scoping.symbol_flags(symbol).is_value() {
                 self.values.insert(name.clone());
             }
-            let place = Place { start: span.start as usize, end: span.end as usize, shorthand };
+            let place = NameUse { start: span.start as usize, end: span.end as usize, shorthand };
             self.places.entry(name).or_default().push(place);
             true
         };

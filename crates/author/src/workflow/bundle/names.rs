@@ -23,7 +23,7 @@ pub(super) enum Key {
 #[derive(Debug, Default)]
 pub(super) struct Names {
     finals: BTreeMap<Key, String>,
-    /// What each name in each file refers to.
+    /// The target of each name in each file.
     locals: Vec<BTreeMap<String, Key>>,
     /// Exports of packages that are used as values, not only as types.
     values: BTreeSet<Key>,
@@ -154,7 +154,7 @@ fn package(source: &str, imported: &Imported) -> Key {
     Key::Package(source.to_owned(), export)
 }
 
-/// What an export refers to, followed through all files that re-export it.
+/// Resolves an export through all files that re-export it.
 fn exported(modules: &[Module], index: usize, imported: &Imported, by: &str) -> anyhow::Result<Key> {
     let module = &modules[index];
     let name = match imported {

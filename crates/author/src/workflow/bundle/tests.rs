@@ -34,7 +34,7 @@ fn a_single_file_is_published_as_it_is() {
 }
 
 #[test]
-fn what_is_imported_comes_first_and_keeps_its_lines() {
+fn imported_files_come_first_and_keep_their_lines() {
     let entry = "import { defineWorkflow, parseEther } from \"viem\";\nimport {\n  rate,\n  type Fee,\n} from \"./lib\";\n\n\
                  export default { run: (fee: Fee) => rate(fee) };\n";
     let lib = "import { parseEther } from \"viem\";\nexport interface Fee { share: number }\nexport const rate = (fee: Fee) => \
@@ -48,7 +48,7 @@ fn what_is_imported_comes_first_and_keeps_its_lines() {
 }
 
 #[test]
-fn names_that_two_files_have_are_told_apart() {
+fn colliding_names_are_renamed() {
     let code = code(&[
         (
             "workflow.ts",
@@ -65,7 +65,7 @@ fn names_that_two_files_have_are_told_apart() {
 }
 
 #[test]
-fn no_name_of_a_function_hides_what_another_file_exports() {
+fn local_names_do_not_shadow_imports() {
     let code = code(&[
         (
             "workflow.ts",
@@ -83,7 +83,7 @@ fn no_name_of_a_function_hides_what_another_file_exports() {
 }
 
 #[test]
-fn json_defaults_namespaces_and_what_is_passed_on_are_followed() {
+fn json_defaults_namespaces_and_reexports_are_resolved() {
     let code = code(&[
         (
             "workflow.ts",
@@ -103,7 +103,7 @@ fn json_defaults_namespaces_and_what_is_passed_on_are_followed() {
 }
 
 #[test]
-fn what_one_file_cannot_hold_is_refused_by_name() {
+fn unsupported_imports_are_rejected_by_name() {
     for (files, words) in [
         (&[("workflow.ts", "import { a } from './lib';\nexport default a;")][..], "there is no such file"),
         (

@@ -1,6 +1,7 @@
-//! `workflow curate`: publishes a workflow's code and policy under a name of the curator's, or announces the next version.
+//! `workflow curate`: publishes a workflow's code and policy under a name of the curator's, or announces the next
+//! version.
 //!
-//! The curator's own address sends everything, so its key is the one that decides what followers run after their notice
+//! The curator's own address sends all transactions, so its key controls the code that followers run after their notice
 //! periods.
 
 use std::path::PathBuf;
@@ -63,7 +64,7 @@ pub struct CurateOptions {
 /// Announces a version, or withdraws one.
 ///
 /// # Errors
-/// What is missing or failed, and what to do about it.
+/// When a setting is missing or a step fails. The error gives the fix.
 pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
     let mut project = Project::open(&options.path, &options.overrides)?;
     project.has_own_code()?;
@@ -95,7 +96,7 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
             None => bail!("there is no version {number} to withdraw"),
         }
         let call = Curators::withdrawCall { registry, name, number: U256::from(number) }.abi_encode();
-        vec![step(format!("withdraw version {number} from those who do not run it yet"), curators::ADDRESS, call)]
+        vec![step(format!("withdraw version {number} from accounts that do not run it yet"), curators::ADDRESS, call)]
     } else {
         let steps = announcing(&project, &rpc, registry, &block, name, &versions).await?;
         if !steps.is_empty() {
@@ -109,7 +110,9 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
             Some(sender) => {
                 println!("{BOLD}{}/{text}{BOLD:#} has {}", sender.address(), counted(versions.len(), "version"));
             }
-            None => println!("{BOLD}{text}{BOLD:#}, as if it were new: only the curator's key tells whose name it is"),
+            None => {
+                println!("{BOLD}{text}{BOLD:#}, as if it were new: the curator's address is unknown without its key")
+            }
         }
         steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}  {}", step.what));
         warnings.iter().for_each(|told| println!("  {WARNING}mind{WARNING:#}  {}", hanging(told, 8)));
@@ -150,7 +153,7 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Versions that a new one does not replace for followers who still wait for them: each has its own notice period.
+/// Earlier versions that followers will still run before a new one, because each has its own notice period.
 fn waiting(versions: &[Curators::Version], now: u64) -> Vec<String> {
     let waits = |version: &Curators::Version| version.withdrawnAt == 0 && version.announcedAt + NOTICE > now;
     let numbered = (1..).zip(versions).skip(1).filter(|(_, version)| waits(version));
@@ -164,7 +167,7 @@ fn waiting(versions: &[Curators::Version], now: u64) -> Vec<String> {
         .collect()
 }
 
-/// The transactions that make the project the name's last version. None if it is.
+/// The transactions that make the project the name's latest version. Empty if it already is.
 async fn announcing(
     project: &Project,
     rpc: &Rpc,

@@ -1,4 +1,4 @@
-//! What an account that follows a curator runs now, what comes next, and until when its owner can leave.
+//! The version that a follower runs now, the upcoming versions, and the owner's deadline for opting out.
 
 use alloy::primitives::{Address, B256, Bytes, keccak256};
 use anyhow::{Context, bail};
@@ -13,13 +13,13 @@ use crate::workflow::project::Project;
 use crate::workflow::units::{counted, date};
 use crate::workflow::watch::attempt::{self, Attempt};
 use crate::workflow::watch::network::Network;
-use crate::workflow::watch::standing::Found;
+use crate::workflow::watch::published::Found;
 use ditto_workflow::curated::{Follow, InForce};
 use ditto_workflow::policy::{self, Policy};
 
 /// Seconds of a day.
 const DAY: u64 = 86_400;
-/// Whoever signs a notice period of a hundred years wants no update.
+/// A notice period of a hundred years disables updates.
 const NEVER: u64 = 36_525 * DAY;
 
 /// A curator's name as an account follows it.
@@ -27,13 +27,14 @@ const NEVER: u64 = 36_525 * DAY;
 pub struct Following {
     /// The address that announces versions.
     pub curator: Address,
-    /// The name under which it does.
+    /// The name under which the versions are announced.
     pub name: String,
     /// Seconds between an announcement and the time from which this account runs the version.
     pub notice_seconds: u64,
     /// The version that the account runs now; 0 if there is none.
     pub version: u64,
-    /// When the curator withdrew that version, in Unix seconds, if it did. The account keeps it until a later one applies.
+    /// When the curator withdrew that version, in Unix seconds, if it did. The account keeps it until a later one
+    /// applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub withdrawn_at: Option<u64>,
     /// Whether the curator alone decides which calls are made, because the owner signed no list of calls.
@@ -50,10 +51,10 @@ pub struct Announced {
     pub from: u64,
     pub code_hash: B256,
     pub policy_hash: B256,
-    /// The result of a trial run of this version; `None` without one.
+    /// The result of a dry run of this version; `None` without one.
     #[serde(rename = "run", skip_serializing_if = "Option::is_none")]
     pub attempt: Option<Attempt>,
-    /// The reason why a trial run was not possible.
+    /// The reason why a dry run was not possible.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_tried: Option<String>,
 }
@@ -62,7 +63,7 @@ impl Following {
     /// Reads the state at a block.
     ///
     /// # Errors
-    /// When the endpoint does not answer.
+    /// When the endpoint does not respond.
     pub async fn read(
         rpc: &Rpc,
         registry: Address,
@@ -99,7 +100,7 @@ impl Following {
         (now, following)
     }
 
-    /// Whom the account follows.
+    /// Describes the curator that the account follows.
     #[must_use]
     pub fn in_words(&self) -> String {
         let Self { curator, name, version, .. } = self;
@@ -110,7 +111,7 @@ impl Following {
         format!("version {version} of {curator}/{name}; {updates}")
     }
 
-    /// That the curator has withdrawn the version that the account runs, and what its owner can do.
+    /// A warning that the curator has withdrawn the running version, with the owner's options.
     #[must_use]
     pub fn withdrawal(&self) -> Option<String> {
         let at = date(self.withdrawn_at?);
@@ -121,7 +122,7 @@ impl Following {
         ))
     }
 
-    /// What will change, and until when the owner can prevent it. `leave` is the command for that.
+    /// The upcoming changes, and the owner's deadline for preventing them. `leave` is the command for that.
     #[must_use]
     pub fn changes(&self, leave: &str) -> Vec<String> {
         let Self { curator, name, .. } = self;
@@ -136,7 +137,7 @@ impl Following {
         self.announced.iter().map(change).collect()
     }
 
-    /// What an owner should think about before following.
+    /// Warnings for an owner who is about to follow the curator.
     #[must_use]
     pub fn doubts(&self) -> Vec<String> {
         let short = format!(
@@ -150,7 +151,8 @@ impl Following {
         self.withdrawal().into_iter().chain(short).chain(any).collect()
     }
 
-    /// Whom a published workflow follows, by its session or its code; `None` if nobody, or if the endpoint does not answer.
+    /// The curator that a published workflow follows, from its session or code; `None` if there is none or the RPC
+    /// request fails.
     pub async fn of_workflow(network: &Network, found: &Found) -> Option<Self> {
         let registry = network.contracts.registry;
         let signed = found.session.iter().map(|session| session.policyHash).chain([found.workflow.codeHash]);
@@ -167,7 +169,7 @@ impl Following {
     }
 }
 
-/// Seconds in words, as whole days if they are.
+/// Seconds as text, as whole days if they are.
 fn period(seconds: u64) -> String {
     if seconds != 0 && seconds.is_multiple_of(DAY) {
         return counted(usize::try_from(seconds / DAY).unwrap_or(usize::MAX), "day");
@@ -175,11 +177,11 @@ fn period(seconds: u64) -> String {
     counted(usize::try_from(seconds).unwrap_or(usize::MAX), "second")
 }
 
-/// Gives a project that follows a curator the code and the policy that are in force, so that it can be tried like any other.
-/// Returns what its owner signs, and what comes next.
+/// Fills a follower's project with the code and policy in force, so that it can be run like any other. Returns the
+/// terms that its owner signs, and the upcoming versions.
 ///
 /// # Errors
-/// When the curator has announced nothing, or the endpoint does not answer.
+/// When the curator has announced nothing, or the endpoint does not respond.
 pub async fn fill(
     project: &mut Project,
     rpc: &Rpc,
@@ -270,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn an_owner_reads_what_changes_and_when() {
+    fn upcoming_versions_are_shown_with_their_dates() {
         let version = |announced_at, withdrawn_at| Version {
             codeHash: B256::repeat_byte(1),
             policyHash: B256::repeat_byte(2),
@@ -293,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn who_never_wants_an_update_is_told_of_none() {
+    fn an_owner_who_disabled_updates_is_shown_none() {
         let version = Version { codeHash: B256::ZERO, policyHash: B256::ZERO, announcedAt: 100, withdrawnAt: 0 };
         let (now, following) = Following::at(&follow(u64::MAX), &[version.clone(), version.clone(), version], 9_000);
         assert_eq!((now.unwrap().number, following.announced.len()), (2, 0));

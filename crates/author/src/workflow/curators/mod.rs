@@ -1,6 +1,6 @@
-//! Workflows that a curator keeps up to date: `workflow curate` announces versions, `workflow curated` shows them,
-//! [`signing`] decides what an owner signs to follow them, and [`following`] tells owners whose version they run and what
-//! comes next.
+//! Workflows that a curator maintains: `workflow curate` announces versions, `workflow curated` shows them, [`signing`]
+//! builds the terms that an owner signs to follow them, and [`following`] reports the current and upcoming versions to
+//! owners.
 
 pub mod announce;
 pub mod following;
@@ -25,7 +25,7 @@ async fn versions(
     Ok(curated::versions(&answer))
 }
 
-/// A name as text. Anybody chose it, so it must not control the terminal.
+/// A name as text. It is untrusted, so control characters are sanitized.
 fn text(name: B256) -> String {
     let end = name.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
     String::from_utf8_lossy(&name[..end]).chars().filter(|c| !c.is_control()).collect()
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_comes_back_unless_it_is_hostile() {
+    fn a_name_round_trips_unless_it_is_hostile() {
         assert_eq!(name("usdc vault").map(text), Some("usdc vault".into()));
         assert_eq!([name(""), name("a\0"), name(&"a".repeat(33))], [None; 3]);
         assert_eq!(text(B256::right_padding_from(b"\x1b[2Jx")), "[2Jx");

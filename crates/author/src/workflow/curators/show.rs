@@ -9,7 +9,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::{following, name, versions};
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::publish::permits;
 use crate::workflow::units::date;
 use crate::workflow::watch::attempt;
@@ -54,7 +54,7 @@ impl FromStr for Publication {
 /// Prints the versions, or one of them.
 ///
 /// # Errors
-/// When there is none, or the endpoint does not answer.
+/// When there is none, or the endpoint does not respond.
 pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
     let Publication { curator, name, text } = &options.publication;
     let network = options.network.open().await?;
@@ -96,7 +96,7 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
         version.with_context(|| format!("there is no version {number}; the last one is {}", versions.len()))?;
     let code = following::content(rpc, registry, block, version.codeHash).await?;
     let allowed = policy::read(&following::content(rpc, registry, block, version.policyHash).await?)?;
-    let mut known = Known::standard();
+    let mut known = Decoder::standard();
     let (script, declared) = attempt::text_or_calls(&code)?;
     known.learn_code(&script);
     let permitted: Vec<String> =
@@ -113,7 +113,7 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
     for call in calls.iter().flatten() {
         println!("  {}", show::in_words(call));
     }
-    // Anybody may have written it.
+    // The text is untrusted.
     print!("{}", script.chars().filter(|c| !c.is_control() || *c == '\n' || *c == '\t').collect::<String>());
     Ok(())
 }

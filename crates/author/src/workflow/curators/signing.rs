@@ -1,4 +1,4 @@
-//! What an owner signs to follow a curator: the name, the version to begin with, and the limits of all versions.
+//! The terms that an owner signs to follow a curator: the name, the initial version, and limits for all versions.
 
 use anyhow::Context;
 use ditto_chain::bindings::curators::Curators::Version;
@@ -13,7 +13,7 @@ use crate::workflow::publication;
 use crate::workflow::watch::session::{ENDS_SOON, Opening};
 use ditto_workflow::curated::Follow;
 
-/// What the manifest says, from version 1 on; `None` if it has code of its own.
+/// The manifest's terms, starting at version 1; `None` if the workflow has its own code.
 ///
 /// # Errors
 /// Names the key that is wrong.
@@ -24,9 +24,10 @@ pub fn terms(manifest: &Manifest) -> anyhow::Result<Option<Follow>> {
     Ok(Some(Follow { curator: table.curator, name, notice: table.notice, version: 1, since: 0, within }))
 }
 
-/// Adds the version to begin with: the wanted one, the one that the account runs already, or the newest.
+/// Adds the initial version: the requested one, the one that the account already runs, or the newest.
 ///
-/// `before` is what the account has signed. It stays if nothing else is wanted, so that publishing again changes nothing.
+/// `before` is the terms that the account has signed. They are kept unless others are requested, so publishing is
+/// idempotent.
 ///
 /// # Errors
 /// When there is no such version.
@@ -59,16 +60,16 @@ pub fn begin(
              {curator}/{name}` lists them"
         )
     })?;
-    // The time of the last change, and not the present one, so that all who begin now share one content.
+    // Use the time of the last change instead of the current time, so that all new followers share one content.
     let changes = versions.iter().map(|version| version.announcedAt.max(version.withdrawnAt));
     let since = changes.max().map_or(0, |last| last.saturating_add(1));
     Ok(Follow { version, since, ..terms })
 }
 
-/// What the account has signed for this workflow, if it follows a curator and goes on.
+/// The terms that the account has signed for this workflow, if it follows a curator and has not ended.
 ///
 /// # Errors
-/// When the endpoint does not answer.
+/// When the endpoint does not respond.
 pub async fn before(
     manifest: &Manifest,
     rpc: &Rpc,
@@ -81,7 +82,7 @@ pub async fn before(
         Ok(session) => session,
         Err(RpcError::Reverted(_)) => return Ok(None),
         Err(error) => {
-            return Err(error).context("the validator module does not say what the account has signed before");
+            return Err(error).context("cannot read the account's signed terms from the validator module");
         }
     };
     if !Opening::of(&session, block.timestamp).outlasts(block.timestamp.saturating_add(ENDS_SOON)) {
@@ -91,7 +92,7 @@ pub async fn before(
     match rpc.call(contracts.registry, &asked, block.hash).await {
         Ok(content) => Ok(Follow::read(&content)),
         Err(RpcError::Reverted(_)) => Ok(None),
-        Err(error) => Err(error).context("the registry does not return what the account has signed before"),
+        Err(error) => Err(error).context("cannot read the account's signed terms from the registry"),
     }
 }
 
@@ -126,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn who_begins_today_gets_today_s_version() {
+    fn a_new_follower_gets_the_current_version() {
         let versions = announced(&[(1_000, 0), (2_000, 0), (3_000, 4_000)]);
         let first = begin(follow(600), None, None, &versions, 9_000).unwrap();
         assert_eq!((first.version, first.since), (2, 4_001), "the third one is withdrawn");
@@ -144,7 +145,7 @@ mod tests {
         let versions = announced(&[(1_000, 0), (2_000, 0), (3_000, 0)]);
         let again = |follow, wanted, now| begin(follow, wanted, Some(before.clone()), &versions, now).unwrap();
         assert_eq!(again(follow(600), None, 3_100), before, "nothing has changed");
-        // Version 2 has waited, and version 3 has not.
+        // The notice period of version 2 has passed; that of version 3 has not.
         let longer = again(follow(9_000), None, 3_100);
         assert_eq!((longer.version, longer.in_force(&versions, 3_100).unwrap().number), (2, 2));
         assert_eq!(

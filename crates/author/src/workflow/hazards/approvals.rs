@@ -1,7 +1,7 @@
-//! Finds approvals that outlive a run. Whoever is approved can take the tokens later, even after the owner has revoked
-//! every session.
+//! Finds approvals that outlive a run. The spender can take the tokens later, even after the owner has revoked every
+//! session.
 //!
-//! What counts is what remains after the calls: a swap that approves the amount it spends leaves nothing.
+//! Only the allowance left after the calls counts: a swap that approves the amount it spends leaves none.
 
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
@@ -9,7 +9,7 @@ use alloy::sol_types::SolCall;
 use ditto_chain::Rpc;
 use ditto_sandbox::Call;
 
-use crate::workflow::rehearsal::{self, Made, Simulated};
+use crate::workflow::rehearsal::{self, SentCall, Simulated};
 
 sol! {
     interface Token {
@@ -47,13 +47,13 @@ struct Approval {
     spender: Address,
     /// In the token's smallest unit; `None` for everything that the account has there.
     amount: Option<U256>,
-    /// The contract that tells how much is left, if one does.
-    kept_by: Option<Keeper>,
+    /// The contract that reports the remaining allowance, if any.
+    kept_by: Option<AllowanceSource>,
 }
 
 /// The contract that keeps an allowance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Keeper {
+enum AllowanceSource {
     Token,
     Permit2(Address),
 }
@@ -65,7 +65,7 @@ fn read(index: usize, call: &Call) -> Option<Approval> {
         let takes_back = amount.is_some_and(|amount| amount.is_zero());
         (!takes_back).then_some(Approval { index, token, spender, amount, kept_by })
     };
-    let some = |spender, amount: U256| of(to, spender, Some(amount), Some(Keeper::Token));
+    let some = |spender, amount: U256| of(to, spender, Some(amount), Some(AllowanceSource::Token));
     if let Ok(call) = Token::approveCall::abi_decode(data) {
         return some(call.spender, call.amount);
     }
@@ -77,7 +77,7 @@ fn read(index: usize, call: &Call) -> Option<Approval> {
     }
     if let Ok(call) = Permit2::approveCall::abi_decode(data) {
         let amount = U256::from(call.amount);
-        return of(call.token, call.spender, Some(amount), Some(Keeper::Permit2(to)));
+        return of(call.token, call.spender, Some(amount), Some(AllowanceSource::Permit2(to)));
     }
     if let Ok(call) = Token::approveDelegationCall::abi_decode(data) {
         return of(to, call.spender, Some(call.amount), None);
@@ -91,33 +91,35 @@ fn read(index: usize, call: &Call) -> Option<Approval> {
 }
 
 impl Approval {
-    /// The call that tells what is left of it.
-    fn question(&self, account: Address) -> Option<Made> {
+    /// The call that returns the remaining allowance.
+    fn question(&self, account: Address) -> Option<SentCall> {
         let (to, data) = match self.kept_by? {
-            Keeper::Token => (self.token, Token::allowanceCall { owner: account, spender: self.spender }.abi_encode()),
-            Keeper::Permit2(permit2) => {
+            AllowanceSource::Token => {
+                (self.token, Token::allowanceCall { owner: account, spender: self.spender }.abi_encode())
+            }
+            AllowanceSource::Permit2(permit2) => {
                 let (token, spender) = (self.token, self.spender);
                 (permit2, Permit2::allowanceCall { owner: account, token, spender }.abi_encode())
             }
         };
-        Some(Made { from: account, call: Call { to: to.into(), value: [0; 32], data } })
+        Some(SentCall { from: account, call: Call { to: to.into(), value: [0; 32], data } })
     }
 
-    /// Reads the answer to the question.
+    /// Decodes the remaining allowance.
     fn left(&self, answer: &Simulated) -> Option<U256> {
         if !answer.works() {
             return None;
         }
         match self.kept_by? {
-            Keeper::Token => Token::allowanceCall::abi_decode_returns(&answer.return_data).ok(),
-            Keeper::Permit2(_) => {
+            AllowanceSource::Token => Token::allowanceCall::abi_decode_returns(&answer.return_data).ok(),
+            AllowanceSource::Permit2(_) => {
                 let left = Permit2::allowanceCall::abi_decode_returns(&answer.return_data).ok()?;
                 Some(U256::from(left.amount))
             }
         }
     }
 
-    /// Without a trial, only approvals without a limit are certain to outlive the run.
+    /// Without a dry run, only approvals without a limit are certain to outlive the run.
     fn is_unlimited(&self) -> bool {
         self.amount.is_none_or(|amount| amount.bit_len() > UNLIMITED_BITS)
     }
@@ -149,11 +151,11 @@ pub async fn remaining(rpc: &Rpc, (block, seconds): (B256, u64), account: Addres
     if approvals.is_empty() {
         return Vec::new();
     }
-    let made = calls.iter().map(|call| Made { from: account, call: call.clone() });
+    let made = calls.iter().map(|call| SentCall { from: account, call: call.clone() });
     let questions = approvals.iter().filter_map(|approval| approval.question(account));
-    let all: Vec<Made> = made.chain(questions).collect();
+    let all: Vec<SentCall> = made.chain(questions).collect();
     let results = rehearsal::simulate(rpc, block, seconds, &all).await.unwrap_or_default();
-    // What reverts approves nothing in the trial, and may succeed later.
+    // A reverting call approves nothing in the dry run, but may succeed later.
     let works = results.len() == all.len() && results.iter().take(calls.len()).all(Simulated::works);
     let mut answers = results.iter().skip(calls.len()).filter(|_| works);
     let mut told = Vec::new();
@@ -183,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn approvals_without_a_limit_are_told_with_who_gets_them() {
+    fn unlimited_approvals_are_reported_with_their_spender() {
         let token = Address::repeat_byte(3);
         let all = [
             Token::approveCall { spender: SPENDER, amount: U256::MAX }.abi_encode(),
@@ -200,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_taken_back_or_is_no_approval_is_not_told() {
+    fn revocations_and_other_calls_are_not_reported() {
         let none = [
             Token::approveCall { spender: SPENDER, amount: U256::ZERO }.abi_encode(),
             Token::approveCall { spender: SPENDER, amount: U256::from(5) }.abi_encode(),

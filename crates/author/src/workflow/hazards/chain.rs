@@ -15,7 +15,7 @@ use crate::workflow::watch::network::announced_for;
 use crate::workflow::{cost, limits, publication};
 use ditto_workflow::registry::triggers::Trigger;
 
-/// A fee cap that is more than so many times what the chain asks now is a mistake.
+/// A fee cap above this multiple of the current fee is a mistake.
 const TOO_HIGH: u128 = 100;
 /// One gwei. Below that, fees vary a thousandfold, and cost little.
 const LEAST_FEE: u128 = 1_000_000_000;
@@ -23,7 +23,7 @@ const LEAST_FEE: u128 = 1_000_000_000;
 /// Precompiled contracts have no code. Their addresses are below this one, on all chains that we know.
 const PRECOMPILED: u32 = 0x1_0000;
 
-/// Finds what the workflow uses and its network does not announce: chains, and the SDK's second edition.
+/// Finds features that the workflow uses but its network does not announce: chains, and the SDK's second edition.
 pub async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> Vec<String> {
     let manifest = &project.manifest;
     let mut told: Vec<String> = fee_cap(&manifest.policy, block).into_iter().collect();
@@ -72,7 +72,7 @@ pub async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Stri
     told
 }
 
-/// Reports a fee cap that protects from nothing, because fees never rise to it.
+/// Reports a fee cap that is too high to be effective.
 fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
     let cap = policy.max_fee_per_gas.0.saturating_to::<u128>();
     let asked = cost::least_fee(block);
@@ -137,7 +137,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_fee_cap_that_protects_from_nothing_is_told_with_what_it_may_cost() {
+    fn an_excessive_fee_cap_is_reported_with_its_maximum_cost() {
         let block = |base_fee: u128| {
             let rules = cost::Rules::default();
             Block { number: 1, hash: B256::ZERO, timestamp: 1, base_fee_per_gas: Some(base_fee), rules }

@@ -11,15 +11,15 @@ use oxc::semantic::SemanticBuilder;
 use oxc::span::{GetSpan, SourceType, Span};
 
 use super::{Hazard, Severity, first_event, mistyped, unawaited};
-use crate::workflow::{habits, place};
+use crate::workflow::{foreign_packages, location};
 
 /// The module that removes everything but the language from a run. It lists the names that stay.
 const LOCKDOWN: &str = include_str!("../../../../sandbox/src/sdk/1/lockdown.js");
-/// What to use instead of the names that authors miss most.
+/// Replacements for commonly used globals that a run does not have.
 const INSTEAD: [(&str, &str); 8] = [
     ("fetch", "a run reads chains and nothing else, so that all operators see the same"),
     ("Intl", "format numbers with formatUnits of viem, and dates by hand"),
-    ("process", "what a workflow is given stands under [args]"),
+    ("process", "a workflow's arguments are set under [args]"),
     ("require", "import at the top of the file"),
     ("setTimeout", "there is nothing to wait for: end, and be due again"),
     ("Buffer", "viem has hexToBytes, bytesToHex and concat"),
@@ -36,7 +36,7 @@ const ELSEWHERE: [(&str, &str); 6] = [
     ),
     ("secrets", "everybody can see a workflow's input, so it has no secrets"),
     ("userArgs", "they are `ctx.args`"),
-    ("gelatoArgs", "the chain's id stands in `ctx.args`, as `workflow new` writes it"),
+    ("gelatoArgs", "the chain's id is in `ctx.args`, as `workflow new` writes it"),
     ("multiChainProvider", "read with `ctx.chain(id)`"),
     ("provider", "read with `ctx.chain(id)`"),
 ];
@@ -67,7 +67,7 @@ pub(super) fn of(code: &str) -> Vec<Hazard> {
             let parent = nodes.parent_kind(reference.node_id());
             matches!(parent, AstKind::UnaryExpression(unary) if unary.operator == UnaryOperator::Typeof)
         });
-        // Code that asks whether the name exists can work without it.
+        // Code that tests whether the name exists can work without it.
         let Some(first) = values.first().filter(|_| !is_asked_for) else { continue };
         // `require("node-cron")`
         let package = match nodes.parent_kind(first.node_id()) {
@@ -75,7 +75,7 @@ pub(super) fn of(code: &str) -> Vec<Hazard> {
             _ => None,
         };
         let habit = package.and_then(|package| match package {
-            Argument::StringLiteral(package) => habits::instead_of(package.value.as_str()),
+            Argument::StringLiteral(package) => foreign_packages::instead_of(package.value.as_str()),
             _ => None,
         });
         let usual = INSTEAD.iter().find(|(known, _)| *known == name).map(|(_, instead)| *instead);
@@ -150,7 +150,7 @@ fn milliseconds(code: &str) -> Vec<Hazard> {
 }
 
 fn at(code: &str, span: Span, severity: Severity, problem: String) -> Hazard {
-    let (line, columns) = place::of_span(code, span);
+    let (line, columns) = location::of_span(code, span);
     Hazard { severity, problem, line, columns: Some(columns) }
 }
 
@@ -159,12 +159,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_list_of_what_stays_is_found() {
+    fn the_list_of_allowed_globals_is_found() {
         assert!(GLOBALS.contains("BigInt") && GLOBALS.contains("console") && !GLOBALS.contains("Intl"));
     }
 
     #[test]
-    fn names_that_runs_lack_are_told_where_they_stand() {
+    fn missing_globals_are_reported_with_their_location() {
         let code = "import { x } from 'viem';\nconst now = new Date();\nexport default { run() {\n  return x(Intl.NumberFormat, now);\n} };";
         let found = of(code);
         assert_eq!(found.len(), 1, "{found:?}");
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn what_other_services_give_is_told_with_what_there_is_instead() {
+    fn apis_of_other_services_are_reported_with_replacements() {
         let told = |code: &str| of(code).into_iter().map(|hazard| hazard.problem).collect::<Vec<_>>().join(" ");
         let storage = told("export default { async run(ctx) { await ctx.storage.get('last'); } };");
         assert!(storage.starts_with("`storage` does not exist") && storage.contains("`interval`"), "{storage}");
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_and_addresses_that_are_others_are_told() {
+    fn imprecise_numbers_and_mistyped_addresses_are_reported() {
         let found =
             of("const id = BigInt(9007199254740993);\nconst to = '0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046';");
         let problems: Vec<&str> = found.iter().map(|hazard| hazard.problem.as_str()).collect();

@@ -3,7 +3,7 @@
 use alloy::dyn_abi::DynSolType;
 use alloy::primitives::Address;
 
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::manifest::Manifest;
 use crate::workflow::publication;
 use crate::workflow::report::EventReport;
@@ -35,7 +35,7 @@ pub fn own<'a>(manifest: &Manifest, emitted: &'a [EventReport]) -> Vec<&'a Event
 
 /// The warning for these events of the workflow's own.
 #[must_use]
-pub fn in_words(manifest: &Manifest, own: &[&EventReport], known: &Known) -> Option<String> {
+pub fn in_words(manifest: &Manifest, own: &[&EventReport], known: &Decoder) -> Option<String> {
     let first = own.first()?;
     let event = first.decoded.clone().unwrap_or_else(|| "an event".to_owned());
     let remedy = receiver(manifest, own, known).map_or_else(
@@ -58,9 +58,9 @@ pub fn in_words(manifest: &Manifest, own: &[&EventReport], known: &Known) -> Opt
     ))
 }
 
-/// The indexed address that is the account in events of others, but not in the workflow's own: a payment's receiver.
-/// `None` if the trigger has a filter already.
-fn receiver(manifest: &Manifest, own: &[&EventReport], known: &Known) -> Option<(String, Address)> {
+/// The indexed address parameter that equals the account in third-party events but not in the workflow's own, such as a
+/// payment's recipient. `None` if the trigger already has a filter.
+fn receiver(manifest: &Manifest, own: &[&EventReport], known: &Decoder) -> Option<(String, Address)> {
     let account = manifest.account?;
     if filters(manifest).any(|filter| !filter.topics.is_empty()) {
         return None;
@@ -101,11 +101,11 @@ mod tests {
     }
 
     fn told(manifest: &Manifest, emitted: &[EventReport]) -> Option<String> {
-        in_words(manifest, &own(manifest, emitted), &Known::gather(manifest, ""))
+        in_words(manifest, &own(manifest, emitted), &Decoder::gather(manifest, ""))
     }
 
     #[test]
-    fn a_payment_that_triggers_the_next_one_is_told_with_the_way_out() {
+    fn a_self_triggering_payment_is_reported_with_the_fix() {
         let paid = [transfer(ACCOUNT, Address::repeat_byte(7))];
         let loops = told(&triggered(&on_transfer("")), &paid).unwrap();
         assert!(loops.contains("triggers itself") && loops.contains(&format!("{{ to = \"{ACCOUNT}\" }}")), "{loops}");

@@ -1,5 +1,5 @@
-//! Finds code that reads only the first event of a run. A run gets all events since the last one, and no later run gets
-//! them again, so the others would be lost without a word.
+//! Finds code that reads only the first event of a run. A run receives all events since the previous run, and they are
+//! not delivered again, so the remaining ones would be silently lost.
 
 use std::collections::HashSet;
 
@@ -8,11 +8,11 @@ use oxc::ast::ast::{Argument, BindingPattern, Expression};
 use oxc::semantic::{NodeId, Semantic};
 use oxc::span::{GetSpan, Span};
 
-/// What to write instead.
+/// The problem and its fix.
 pub(super) const PROBLEM: &str = "only the first event is read, and the others are lost: a run gets all events since the last one. Write \
                                   `for (const event of ctx.events) { … }`, and return the calls for all of them";
 
-/// The place where the code reads the first event, if it never reads the others.
+/// The location where the code reads the first event, if it never reads the remaining ones.
 pub(super) fn alone(semantic: &Semantic<'_>) -> Option<Span> {
     let mut uses = Uses { semantic, seen: HashSet::new(), first: None, others: false };
     for node in semantic.nodes().iter() {
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn reading_only_the_first_event_is_told() {
+    fn reading_only_the_first_event_is_reported() {
         for (body, place) in [
             ("return pay(ctx.events[0]);", "ctx.events[0]"),
             ("if (ctx.events.length === 0) return; const { data } = ctx.events[0]!;", "ctx.events[0]"),
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn code_that_reads_the_others_too_is_fine() {
+    fn code_that_reads_all_events_is_fine() {
         for body in [
             "for (const event of ctx.events) pay(event);",
             "const newest = ctx.events[0]; return ctx.events.map(pay);",

@@ -1,9 +1,9 @@
-//! Finds what operators would execute as written, although the author probably did not mean it: a mistyped address,
-//! a number that loses digits, a swap at any price.
+//! Finds probable mistakes that operators would execute as written: a mistyped address, a number that loses digits, a
+//! swap at any price.
 //!
-//! [`written`] and [`code`] look at files alone, [`chain`] asks the chain and the network's contracts, and
-//! [`swaps`], [`approvals`] and [`echo`] look at a run's calls and their events. A certain mistake is [`Severity::Wrong`] and is not published; others are
-//! warnings.
+//! [`written`] and [`code`] check only the files, [`chain`] queries the chain and the network's contracts, and
+//! [`swaps`], [`approvals`] and [`echo`] check a run's calls and their events. A definite mistake is
+//! [`Severity::Wrong`] and blocks publishing; the rest are warnings.
 
 pub mod approvals;
 pub mod chain;
@@ -32,7 +32,7 @@ pub enum Severity {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hazard {
     pub severity: Severity,
-    /// What is wrong, and what to write instead.
+    /// The problem and its fix.
     pub problem: String,
     /// Line in the code, from 1.
     pub line: Option<u32>,
@@ -45,7 +45,7 @@ impl Hazard {
         Self { severity, problem: problem.into(), line: None, columns: None }
     }
 
-    /// The problem with its place, for output that does not show the code.
+    /// The problem with its location, for output that does not show the code.
     #[must_use]
     pub fn in_words(&self, project: &Project) -> String {
         match self.line {
@@ -55,7 +55,7 @@ impl Hazard {
     }
 }
 
-/// Finds what can be seen without a chain.
+/// Finds the hazards that can be detected offline.
 #[must_use]
 pub fn of(project: &Project) -> Vec<Hazard> {
     let mut found = written::of(&project.manifest, &project.manifest_path);
@@ -67,7 +67,7 @@ pub fn of(project: &Project) -> Vec<Hazard> {
     found
 }
 
-/// Reports an address whose capitals show a typing error (EIP-55), with the correct capitals in case it is right.
+/// Reports an address with an invalid EIP-55 checksum.
 pub(super) fn mistyped(text: &str) -> Option<String> {
     let digits = text.strip_prefix("0x").filter(|digits| digits.len() == 40)?;
     let mixed = digits.contains(|c: char| c.is_ascii_lowercase()) && digits.contains(|c: char| c.is_ascii_uppercase());

@@ -27,7 +27,7 @@ mod tests {
     use crate::workflow::manifest::tests::{GOOD, load};
 
     #[test]
-    fn a_condition_without_a_limit_is_told() {
+    fn a_condition_without_a_limit_is_reported() {
         const CONDITION: &str = "onchain = { target = \"0x0000000000000000000000000000000000000002\", abi = \"price() returns (uint256)\", \
                                  args = [], chainId = 31337, onchainCondition = { condition = \"LESS_THAN\", value = \"5\" } }";
         let told = |text: &str| of(&load(text).unwrap()).map(|hazard| hazard.problem);

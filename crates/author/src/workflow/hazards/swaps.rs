@@ -1,4 +1,4 @@
-//! Finds swaps without a minimum: whoever sees the operation coming moves the price first and takes the difference.
+//! Finds swaps without a minimum output, which a front-runner can exploit.
 
 use alloy::dyn_abi::DynSolValue;
 use alloy::json_abi::Param;
@@ -6,11 +6,11 @@ use ditto_sandbox::Call;
 use serde_json::Value;
 
 use super::{Hazard, Severity};
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::manifest::Manifest;
-use crate::workflow::recorder::Noted;
+use crate::workflow::recorder::RecordedRead;
 
-/// Functions that return the present price of a pool, by the beginning of their names.
+/// Functions that return the current price of a pool, by the beginning of their names.
 const OF_POOLS: [&str; 8] =
     ["quoteExact", "getAmountsOut", "getAmountOut", "getReserves", "slot0", "get_dy", "getQuote", "previewSwap"];
 /// Functions that return a price from elsewhere, or an average over time.
@@ -19,13 +19,13 @@ const OF_PRICES: [&str; 7] =
 
 /// Checks declared calls.
 pub(super) fn of_steps(manifest: &Manifest, calls: &[Call]) -> Vec<Hazard> {
-    let known = Known::gather(manifest, "");
+    let known = Decoder::gather(manifest, "");
     of_calls(calls, &[], &known).into_iter().map(|problem| Hazard::new(Severity::Doubtful, problem)).collect()
 }
 
-/// Checks the calls of a run against what it read before.
+/// Checks the calls of a run against its earlier reads.
 #[must_use]
-pub fn of_calls(calls: &[Call], reads: &[Noted], known: &Known) -> Vec<String> {
+pub fn of_calls(calls: &[Call], reads: &[RecordedRead], known: &Decoder) -> Vec<String> {
     let asked: Vec<&str> = reads.iter().filter_map(|read| asked(read, known)).collect();
     let any = |names: &[&str]| asked.iter().copied().find(|asked| names.iter().any(|name| asked.starts_with(name)));
     let from_pool = any(&OF_POOLS).filter(|_| any(&OF_PRICES).is_none());
@@ -51,7 +51,7 @@ pub fn of_calls(calls: &[Call], reads: &[Noted], known: &Known) -> Vec<String> {
 }
 
 /// The function that a read called.
-fn asked<'k>(read: &Noted, known: &'k Known) -> Option<&'k str> {
+fn asked<'k>(read: &RecordedRead, known: &'k Decoder) -> Option<&'k str> {
     let params: Value = serde_json::from_str(&read.request.params).ok()?;
     let data = alloy::hex::decode(params.get(0)?.get("data")?.as_str()?).ok()?;
     known.name(*data.first_chunk()?)
@@ -87,7 +87,7 @@ mod tests {
 
     fn told(minimum: u64, read: &str) -> Vec<String> {
         let code = format!("parseAbi([\"{SWAP}\", \"function {read}() view returns (uint256)\"])");
-        let known = Known::gather(&load(GOOD).unwrap(), &code);
+        let known = Decoder::gather(&load(GOOD).unwrap(), &code);
         let structs = crate::document::signature::Structs::default();
         let function = |text: &str| crate::document::signature::function(text, &structs).unwrap();
         let number = |number: u64| DynSolValue::Uint(U256::from(number), 256);
@@ -95,12 +95,12 @@ mod tests {
         let asked = alloy::hex::encode_prefixed(function(&format!("{read}()")).selector());
         let request =
             ReadRequest { chain_id: 1, method: "eth_call".into(), params: format!("[{{\"data\":\"{asked}\"}}]") };
-        let reads = [Noted { request, answer: None, took: std::time::Duration::ZERO }];
+        let reads = [RecordedRead { request, answer: None, took: std::time::Duration::ZERO }];
         of_calls(&[Call { to: [1; 20], value: [0; 32], data }], &reads, &known)
     }
 
     #[test]
-    fn a_swap_for_any_price_is_told() {
+    fn a_swap_at_any_price_is_reported() {
         assert!(told(0, "latestRoundData")[0].contains("`amountOutMinimum` of swap is 0"));
         assert!(told(4, "slot0")[0].contains("made of what slot0 said"));
         assert!(told(4, "latestRoundData").is_empty() && told(4, "owner").is_empty());

@@ -1,5 +1,5 @@
 //! Finds promises that are used as if they were their values, because an `await` is missing. JavaScript compares a
-//! promise without a word, so `if (price > limit) return []` never returns, and the run pays.
+//! promise without an error, so `if (price > limit) return []` never returns, and the run pays.
 
 use std::collections::HashSet;
 
@@ -31,7 +31,7 @@ const READS: [&str; 12] = [
 const PRICES: [&str; 2] = ["minimumFromFeeds", "minimumFromPool"];
 /// Properties that a promise has.
 const OWN: [&str; 3] = ["then", "catch", "finally"];
-/// Functions that make something useless of a promise, or throw.
+/// Conversions that return a useless value for a promise, or throw.
 const CONVERSIONS: [&str; 6] = ["BigInt", "Number", "String", "Boolean", "parseInt", "parseFloat"];
 
 /// The first wrong use of each promise.
@@ -53,7 +53,7 @@ pub(super) fn of(semantic: &Semantic<'_>) -> Vec<(Span, Severity, String)> {
     found
 }
 
-/// What a call of this function returns, if that is certainly a promise.
+/// Describes the result of a call of this function, if it is certainly a promise.
 fn promised(semantic: &Semantic<'_>, callee: &Expression<'_>) -> Option<String> {
     match callee.get_inner_expression() {
         Expression::StaticMemberExpression(member) => {
@@ -128,7 +128,7 @@ impl<'a> Uses<'_, 'a> {
             AstKind::VariableDeclarator(declarator) => return self.of_binding(&declarator.id),
             AstKind::BinaryExpression(binary) => {
                 let other = if binary.left.span() == span { &binary.right } else { &binary.left };
-                // Code may ask whether it has a promise.
+                // Code may test whether a value is a promise.
                 !binary.operator.is_keyword() && !other.is_null_or_undefined()
             }
             AstKind::UnaryExpression(unary) => !unary.operator.is_keyword(),
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_promise_that_is_used_as_a_value_is_told() {
+    fn a_promise_that_is_used_as_a_value_is_reported() {
         for (body, place) in [
             ("const price = ctx.chain(31337).readContract({ abi });\nif (price > 250000000000n) return [];", "price"),
             ("const price = chain.readContract<bigint>({ abi });\nreturn price! / 10n;", "price!"),

@@ -42,7 +42,7 @@ pub(super) fn of(manifest: &Manifest, path: &Path) -> Vec<Hazard> {
     found
 }
 
-/// Reports a fee without its unit: a bare number is of wei, and no chain asks for so little.
+/// Reports a fee without a unit: a bare number means wei, and no chain's fee is that low.
 fn cheap(manifest: &Manifest) -> Option<String> {
     let fee = manifest.policy.max_fee_per_gas;
     let number = fee.0;
@@ -96,7 +96,7 @@ pub fn arguments(args: &Value) -> Vec<Hazard> {
     found
 }
 
-/// Reports an address with a digit too few or too many. An odd number of digits is no data either.
+/// Reports an address with a digit too few or too many. An odd number of digits is not valid data either.
 fn miscounted(text: &str) -> Option<String> {
     let digits = text.strip_prefix("0x").filter(|digits| digits.bytes().all(|byte| byte.is_ascii_hexdigit()))?;
     matches!(digits.len(), 39 | 41)
@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_fine_is_not_spoken_of() {
+    fn valid_values_get_no_warning() {
         assert!(problems(GOOD).is_empty());
         // Lower case, upper case, and correct checksums.
         for right in [
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn slips_are_named_with_their_keys() {
+    fn mistakes_are_named_with_their_keys() {
         for (from, to, key) in [
             (
                 "0x0000000000000000000000000000000000000002",

@@ -18,7 +18,7 @@ use clap::Args;
 use serde::Serialize;
 use serde_json::Value;
 
-use super::known::Known;
+use super::decoder::Decoder;
 use super::project::{MANIFEST, Project};
 use super::report::{self, CallReport};
 use super::scaffold::{self, Network};
@@ -27,9 +27,9 @@ use super::{describe, publication, show};
 use crate::document::{self, Import, ImportError, ImportedJob, MAX_DOCUMENT, Options};
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
-/// Most documents in one directory.
+/// Maximum number of documents in one directory.
 const MAX_DOCUMENTS: usize = 1_000;
-/// Most characters of a job's id in its directory's name.
+/// Maximum number of characters of a job's id in its directory's name.
 const MAX_NAME: usize = 64;
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
@@ -60,11 +60,11 @@ pub struct ImportOptions {
 
 /// A document and its result.
 #[derive(Debug, Serialize)]
-struct Told {
+struct DocumentReport {
     file: PathBuf,
     /// The document's owner: the owner of the account, not the account itself.
     owner: Option<Address>,
-    workflows: Vec<Made>,
+    workflows: Vec<JobReport>,
     left_out: Vec<LeftOut>,
     /// Why it was not imported.
     refused: Option<Refusal>,
@@ -72,11 +72,11 @@ struct Told {
 
 /// A job that became a workflow.
 #[derive(Debug, Serialize)]
-struct Made {
+struct JobReport {
     job: String,
     directory: PathBuf,
     chain: u64,
-    /// When it is due, in words. All must hold.
+    /// When it is due, as text. All must hold.
     due: Vec<String>,
     /// Limits on how often and when it runs.
     limits: Option<String>,
@@ -101,7 +101,7 @@ struct LeftOut {
 struct Refusal {
     /// Path of the field; empty for the document as a whole.
     path: String,
-    /// What is wrong, and what to do.
+    /// The problem and its fix.
     problem: String,
 }
 
@@ -127,17 +127,17 @@ pub async fn run(options: &ImportOptions) -> anyhow::Result<bool> {
     }
     let network = options.network.as_deref().map(scaffold::network).transpose()?;
     let mut taken = BTreeSet::new();
-    let mut told = Vec::new();
+    let mut report = Vec::new();
     for file in documents(&options.from)? {
-        told.push(one(&file, options, network.as_ref(), &mut taken)?);
+        report.push(one(&file, options, network.as_ref(), &mut taken)?);
     }
-    let good = told.iter().all(|told| told.refused.is_none());
+    let good = report.iter().all(|report| report.refused.is_none());
     if options.json {
-        println!("{}", serde_json::to_string_pretty(&serde_json::json!({ "ok": good, "documents": told }))?);
+        println!("{}", serde_json::to_string_pretty(&serde_json::json!({ "ok": good, "documents": report }))?);
         return Ok(good);
     }
-    told.iter().for_each(print);
-    let made: Vec<&Made> = told.iter().flat_map(|told| &told.workflows).collect();
+    report.iter().for_each(print);
+    let made: Vec<&JobReport> = report.iter().flat_map(|report| &report.workflows).collect();
     if let Some(first) = made.first() {
         println!("{}, next:", counted(made.len(), "workflow"));
         let directory = first.directory.display();
@@ -188,18 +188,23 @@ fn one(
     options: &ImportOptions,
     network: Option<&Network>,
     taken: &mut BTreeSet<String>,
-) -> anyhow::Result<Told> {
-    let mut told =
-        Told { file: file.to_owned(), owner: None, workflows: Vec::new(), left_out: Vec::new(), refused: None };
+) -> anyhow::Result<DocumentReport> {
+    let mut report = DocumentReport {
+        file: file.to_owned(),
+        owner: None,
+        workflows: Vec::new(),
+        left_out: Vec::new(),
+        refused: None,
+    };
     let document = read(file)?;
     let (imports, parsed) = match understand(&document, network) {
         Ok(understood) => understood,
         Err(error) => {
-            told.refused = Some(error.into());
-            return Ok(told);
+            report.refused = Some(error.into());
+            return Ok(report);
         }
     };
-    told.owner = imports.first().map(|(_, import)| import.owner);
+    report.owner = imports.first().map(|(_, import)| import.owner);
     let jobs = parsed["workflow"]["jobs"].as_array().map(Vec::as_slice).unwrap_or_default();
     let at = |id: &str| jobs.iter().position(|job| job["id"] == id).unwrap_or_default();
     let stem = file.file_stem().and_then(|stem| stem.to_str()).unwrap_or("workflow");
@@ -221,17 +226,17 @@ fn one(
             let here = options.out.as_os_str() == ".";
             let directory = if here { PathBuf::from(&name) } else { options.out.join(&name) };
             match write(&directory, &text, job)? {
-                Ok(made) => told.workflows.push(Made { chain: *chain, added: import.added.clone(), ..made }),
+                Ok(made) => report.workflows.push(JobReport { chain: *chain, added: import.added.clone(), ..made }),
                 Err(problem) => {
-                    told.refused = Some(Refusal { path: format!("workflow.jobs[{index}]"), problem });
-                    return Ok(told);
+                    report.refused = Some(Refusal { path: format!("workflow.jobs[{index}]"), problem });
+                    return Ok(report);
                 }
             }
         }
     }
     if network.is_some() {
         for left in imports.iter().flat_map(|(_, import)| &import.elsewhere) {
-            told.left_out.push(LeftOut {
+            report.left_out.push(LeftOut {
                 job: left.id.clone(),
                 chain: left.chain_id,
                 path: format!("workflow.jobs[{}].chainId", at(&left.id)),
@@ -239,7 +244,7 @@ fn one(
             });
         }
     }
-    Ok(told)
+    Ok(report)
 }
 
 /// The document for each chain for which it is imported, and as JSON.
@@ -259,9 +264,9 @@ fn understand(document: &[u8], network: Option<&Network>) -> Result<(Vec<(u64, I
     Ok((imports, document::parse(document)?))
 }
 
-/// Writes the workflow and opens it again. `Ok(Err(…))` says why it cannot be published, or differs from the
-/// document. Then its files are removed.
-fn write(directory: &Path, text: &str, job: &ImportedJob) -> anyhow::Result<Result<Made, String>> {
+/// Writes the workflow and reopens it. `Ok(Err(…))` is the reason why it cannot be published or differs from the
+/// document; its files are then removed.
+fn write(directory: &Path, text: &str, job: &ImportedJob) -> anyhow::Result<Result<JobReport, String>> {
     let shown = directory.display();
     if directory.exists() && fs::read_dir(directory).map_or(true, |mut entries| entries.next().is_some()) {
         let problem =
@@ -272,7 +277,7 @@ fn write(directory: &Path, text: &str, job: &ImportedJob) -> anyhow::Result<Resu
     let manifest = directory.join(MANIFEST);
     fs::write(&manifest, text).with_context(|| format!("cannot write {}", manifest.display()))?;
     let opened = Project::open(directory, &[]).map_err(|error| format!("{error:#}"));
-    let made = opened.and_then(|project| same(&project, job).map(|()| told(&project, job, directory)));
+    let made = opened.and_then(|project| same(&project, job).map(|()| report(&project, job, directory)));
     if made.is_err() {
         fs::remove_file(&manifest).with_context(|| format!("cannot remove {}", manifest.display()))?;
         fs::remove_dir(directory).with_context(|| format!("cannot remove {shown}"))?;
@@ -302,9 +307,9 @@ fn same(project: &Project, job: &ImportedJob) -> Result<(), String> {
     }
 }
 
-fn told(project: &Project, job: &ImportedJob, directory: &Path) -> Made {
-    let known = Known::gather(&project.manifest, "");
-    Made {
+fn report(project: &Project, job: &ImportedJob, directory: &Path) -> JobReport {
+    let known = Decoder::gather(&project.manifest, "");
+    JobReport {
         job: job.id.clone(),
         directory: directory.to_owned(),
         chain: project.manifest.target_chain,
@@ -333,12 +338,12 @@ fn unique(name: String, taken: &mut BTreeSet<String>) -> String {
     free
 }
 
-fn print(told: &Told) {
-    let file = told.file.display();
-    if let Some(owner) = told.owner.filter(|_| !told.workflows.is_empty()) {
+fn print(report: &DocumentReport) {
+    let file = report.file.display();
+    if let Some(owner) = report.owner.filter(|_| !report.workflows.is_empty()) {
         println!("{GOOD}imported{GOOD:#} {file} {DIM}of {owner}{DIM:#}");
     }
-    for made in &told.workflows {
+    for made in &report.workflows {
         println!("  {BOLD}{}{BOLD:#} {DIM}job {:?}, chain {}{DIM:#}", made.directory.display(), made.job, made.chain);
         for (index, due) in made.due.iter().enumerate() {
             entry(if index == 0 { "due" } else { "and" }, due);
@@ -354,11 +359,11 @@ fn print(told: &Told) {
         }
         entry("code", &format!("{}, hash {}", bytes(made.code_bytes as u64), made.code_hash));
     }
-    for left in &told.left_out {
+    for left in &report.left_out {
         let text = format!("`{}`: job {:?} executes on chain {}: {}", left.path, left.job, left.chain, left.advice);
         println!("  {WARNING}{:<9}{WARNING:#} {}", "left out", hanging(&text, INDENT));
     }
-    if let Some(refused) = &told.refused {
+    if let Some(refused) = &report.refused {
         println!("{BAD}refused{BAD:#} {file}");
         let path = if refused.path.is_empty() { String::new() } else { format!("`{}`: ", refused.path) };
         println!("  {}", hanging(&format!("{path}{}", refused.problem), 2));
@@ -388,7 +393,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn any_id_gives_a_name_that_leads_nowhere_else(id: String) {
+        fn any_id_gives_a_safe_directory_name(id: String) {
             let name = name(&id);
             prop_assert!(!name.is_empty() && name.len() <= MAX_NAME);
             prop_assert!(name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_'));

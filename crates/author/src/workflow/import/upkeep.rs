@@ -35,7 +35,8 @@ pub struct UpkeepFlags {
     /// With `upkeep` and a log trigger: the contract that emits the logs. Default: the upkeep itself
     #[arg(long, value_name = "ADDRESS", requires = "event")]
     pub log_of: Option<Address>,
-    /// With `upkeep` and a log trigger: the event, such as "Transfer(address indexed from, address indexed to, uint256 value)"
+    /// With `upkeep` and a log trigger: the event, such as "Transfer(address indexed from, address indexed to, uint256
+    /// value)"
     #[arg(long, value_name = "SIGNATURE")]
     pub event: Option<String>,
     /// With `upkeep`: node of the contract's chain, to check the contract
@@ -93,7 +94,7 @@ pub async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<b
             log_of.unwrap_or(contract),
             network.target
         ),
-        // Automation checked in about every block, so this does too.
+        // Chainlink Automation checks about once per block, so the workflow does too.
         None => {
             "# In every slot the contract is asked. A larger number is enough for most.\n[[triggers]]\nevery = 1".into()
         }
@@ -124,8 +125,8 @@ pub async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<b
     println!("\nNext:");
     println!("  {BOLD}ditto-operator workflow run {shown}{BOLD:#}   asks it now, and tries the call as your account");
     println!(
-        "{DIM}A contract that lets only Automation's forwarder or registry perform has to be told of your account: {DIM:#}\n\
-         {DIM}`run` says so by its revert.{DIM:#}"
+        "{DIM}A contract that lets only Automation's forwarder or registry perform has to authorize your account: {DIM:#}\n\
+         {DIM}otherwise `run` shows its revert.{DIM:#}"
     );
     Ok(true)
 }
@@ -162,7 +163,7 @@ mod tests {
     use crate::workflow::publication::function;
 
     #[test]
-    fn a_contract_is_told_by_the_functions_that_its_code_names() {
+    fn a_contract_is_classified_by_its_selectors() {
         let selector = |signature: &str| function(signature).map(|function| function.selector().0);
         assert_eq!(selector("performUpkeep(bytes)"), Some(PERFORM));
         assert_eq!(selector("checkUpkeep(bytes)"), Some(CHECK));

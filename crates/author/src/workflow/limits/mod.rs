@@ -4,9 +4,9 @@
 //! checks arguments and refuses whatever exceeds the limits, even when all operators approved it. It compares
 //! single words of a call's data, so it cannot bound an argument without a fixed position.
 
+mod describe;
 mod encoded;
 pub mod onchain;
-mod told;
 
 use std::collections::BTreeMap;
 
@@ -30,7 +30,7 @@ const ETHER: u16 = u16::MAX;
 pub struct SessionLimits {
     /// The limits in the contract's encoding.
     pub encoded: Limits,
-    /// The most for gas in a day.
+    /// The daily limit on gas fees.
     fees: Option<U256>,
     entries: Vec<Entry>,
 }
@@ -45,7 +45,7 @@ struct Entry {
     max_value: U256,
     bounds: Vec<Bound>,
     budget: Option<Budget>,
-    /// The unit of its amounts, if it is a token's function and the token was asked.
+    /// The unit of its amounts, if it is a token's function and the unit was fetched.
     unit: Option<Unit>,
 }
 
@@ -71,7 +71,7 @@ enum Allowed {
     AtMost(U256),
 }
 
-/// What the calls may spend together.
+/// The total that the calls may spend.
 #[derive(Clone, Debug)]
 struct Budget {
     /// The argument that holds the amount; `None` for the ether that is sent.
@@ -81,7 +81,8 @@ struct Budget {
 }
 
 impl SessionLimits {
-    /// The tokens whose amounts are limited. Other contracts' functions may count another token than the contract itself.
+    /// The tokens whose amounts are limited. Other contracts' functions may count another token than the contract
+    /// itself.
     #[must_use]
     pub fn tokens(&self) -> Vec<Address> {
         let is_limited = |entry: &&Entry| entry.budget.is_some() || !entry.bounds.is_empty();

@@ -5,7 +5,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{CallRule, Li
 
 use super::ETHER;
 
-/// The call that the module would refuse; `None` if it accepts all calls. `today` has what each budget has spent since
+/// The call that the module would reject; `None` if it accepts all calls. `today` is each budget's spending since
 /// midnight (UTC).
 #[must_use]
 pub fn refused<'a>(
@@ -36,7 +36,7 @@ pub fn refused<'a>(
             if !limit.maxPerDay.is_zero() && spent.saturating_add(before) > limit.maxPerDay {
                 return Some(format!(
                     "call {index}: the session's budget of {} a day is used up: {before} were spent since 00:00 UTC, and this run \
-                     spends {spent}. The budget begins anew at 00:00 UTC",
+                     spends {spent}. The budget restarts at 00:00 UTC",
                     limit.maxPerDay
                 ));
             }
@@ -77,7 +77,7 @@ mod tests {
     use crate::workflow::manifest::tests::{GOOD, load};
 
     #[test]
-    fn calls_are_held_against_what_the_chain_has() {
+    fn calls_are_checked_against_the_on_chain_limits() {
         let budget = "where.to = \"0x00000000000000000000000000000000000000b0\"\nbudget = { amount = \"amount\", per_run = 9 }\n[network]";
         let limits = limits::of(&load(&GOOD.replace("[network]", budget)).unwrap()).unwrap().unwrap().encoded;
         let token = Address::with_last_byte(2);

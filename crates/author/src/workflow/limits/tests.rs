@@ -43,14 +43,14 @@ fn limits_are_encoded_as_another_library_encodes_them() {
 }
 
 #[test]
-fn without_the_keys_there_are_none() {
+fn a_manifest_without_the_keys_has_no_limits() {
     assert!(of(&load(GOOD).unwrap()).unwrap().is_none());
     let written = serde_json::to_string(&load(GOOD).unwrap()).unwrap();
     assert!(!written.contains("where") && !written.contains("budget") && !written.contains("earlier"), "{written}");
 }
 
 #[test]
-fn arguments_are_found_by_name_and_by_place() {
+fn arguments_are_found_by_name_and_by_index() {
     let word = |function: &str, keys: &str| calling(function, keys).unwrap().encoded.rules[1].arguments.clone();
     let rule =
         |number, least: u64, most: u64| ArgumentRule { number, least: U256::from(least), most: U256::from(most) };
@@ -93,7 +93,7 @@ fn the_fees_of_a_day_have_a_rule_and_a_budget_of_their_own() {
 }
 
 #[test]
-fn gas_that_the_network_does_not_leave_is_spoken_of() {
+fn insufficient_verification_gas_gets_a_warning() {
     let daily = of(&with(PAYMENTS)).unwrap().unwrap();
     assert!(daily.doubt(100_000).unwrap().contains("`verification_gas` is 100,000"));
     assert_eq!(daily.doubt(150_000), None);
@@ -101,7 +101,7 @@ fn gas_that_the_network_does_not_leave_is_spoken_of() {
 }
 
 #[test]
-fn what_the_contract_cannot_express_is_refused_by_name() {
+fn unsupported_limits_are_rejected_by_name() {
     let many = format!("where.amount = {:?}", (1..33).collect::<Vec<u64>>());
     for (function, keys, key, why) in [
         ("say(string text)", "where.text = \"a\"", "where.text", "no fixed length"),
@@ -130,7 +130,7 @@ fn what_the_contract_cannot_express_is_refused_by_name() {
 }
 
 #[test]
-fn a_run_is_told_what_it_breaks() {
+fn exceeded_limits_are_reported() {
     let manifest = with(PAYMENTS);
     let limits = of(&manifest).unwrap().unwrap();
     let words = limits.in_words();
@@ -151,7 +151,7 @@ fn a_run_is_told_what_it_breaks() {
     let broken = in_units.breaches(&[transfer(0x11, 100_000_001)]);
     assert!(broken[0].contains("`amount` is 100.000001 USDC"), "{broken:?}");
 
-    let known = crate::workflow::known::Known::gather(&manifest, "");
+    let known = crate::workflow::decoder::Decoder::gather(&manifest, "");
     let policy = publication::policy(&manifest).unwrap();
     let verdict = crate::workflow::verdict::policy(&manifest, &policy, &[transfer(0x13, 1)], &known);
     assert!(!verdict.allowed && verdict.breach.unwrap().contains("session's limits"));

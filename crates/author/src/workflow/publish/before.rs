@@ -21,13 +21,13 @@ use crate::workflow::nodes::Block;
 use ditto_workflow::registry::options::Successes;
 
 /// The number of transactions that are read at the same time.
-const TOGETHER: usize = 64;
+const CONCURRENCY: usize = 64;
 
 /// The number of the workflow's successes before this deployment, and the time of the last one. One request covers
 /// all blocks: an endpoint that refuses this would need hours.
 ///
 /// # Errors
-/// When the endpoint does not answer.
+/// When the endpoint does not respond.
 pub async fn successes(
     rpc: &Rpc,
     contracts: &ContractsConfig,
@@ -57,7 +57,7 @@ pub async fn successes(
     }
     let mut found = Successes::default();
     let all: Vec<(B256, Vec<Log>)> = by_transaction.into_iter().collect();
-    for some in all.chunks(TOGETHER) {
+    for some in all.chunks(CONCURRENCY) {
         let asked = some.iter().map(|(hash, _)| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
         for ((_, events), answer) in some.iter().zip(rpc.ask_all(asked).await) {
             let transaction: Transaction =

@@ -14,7 +14,7 @@ use crate::workflow::watch::network::NetworkFlags;
 /// Replaces the manifest's network by the one in a file, which the other commands read in the same way.
 ///
 /// # Errors
-/// What is missing in the file, or when its network executes on another chain.
+/// When the file is incomplete, or its network executes on another chain.
 pub async fn apply(manifest: &mut Manifest, file: &Path, rpc: &[RpcFlag]) -> anyhow::Result<()> {
     let target = manifest.target_chain;
     let node_url = rpc.iter().rev().find_map(|flag| flag.url_of(target, target)).map(str::to_owned);

@@ -1,4 +1,4 @@
-//! Makes a trial run before publishing. It shows what only a run shows: the calls' probable mistakes, and their cost.
+//! Makes a dry run before publishing, to find the calls' probable mistakes and their cost.
 
 use std::collections::BTreeMap;
 
@@ -14,17 +14,17 @@ use crate::workflow::{cost, hazards};
 use ditto_core::terminal::with_causes;
 use ditto_workflow::policy::account;
 
-/// What a run is expected to do.
+/// The expected result of a run.
 pub struct Expected {
-    /// What it usually costs the account, in wei.
+    /// Its typical cost for the account, in wei.
     pub run_wei: U256,
-    /// The most that it can cost under the policy, in wei.
+    /// The maximum that it can cost under the policy, in wei.
     pub most_wei: U256,
     /// The paymaster that pays for it instead of the account, if its deposit could be read.
     pub sponsor: Option<Sponsor>,
-    /// What the account would gain and lose by a run now.
+    /// The account's balance changes from a run now.
     pub changes: Vec<Change>,
-    /// The units of tokens whose spending is limited, if somebody asked for them.
+    /// The units of tokens whose spending is limited, if they were fetched.
     pub units: BTreeMap<Address, Unit>,
     /// Its probable mistakes.
     pub warnings: Vec<String>,
@@ -47,7 +47,7 @@ pub async fn of(project: &Project, block: &Block) -> Expected {
         }
         Err(error) => {
             let mut warnings = vec![format!(
-                "nobody knows what a run would do now, because none was possible: {}",
+                "the result of a run is unknown, because no dry run was possible: {}",
                 with_causes(&error)
             )];
             let declared = project.declared.as_ref().map(|declared| hazards::approvals::unlimited(&declared.calls));

@@ -8,6 +8,7 @@
 mod before;
 mod elsewhere;
 pub(super) mod expected;
+mod in_flight;
 mod onchain;
 pub(super) mod operation;
 pub(super) mod owner;
@@ -15,12 +16,11 @@ pub(super) mod permits;
 pub(super) mod plan;
 mod purpose;
 mod replaced;
-mod resting;
 mod session;
 mod similar;
-mod told;
+mod summary;
+mod suspended;
 mod twins;
-mod under_way;
 mod wallet;
 
 use std::io::{IsTerminal, Write};
@@ -39,17 +39,17 @@ use serde_json::json;
 
 use super::amount::{Amount, with_unit};
 use super::curators::following;
+use super::decoder::Decoder;
 use super::hazards::{self, Severity};
-use super::known::Known;
 use super::manifest::{Form, Manifest};
 use super::nodes::{self, At, Block, RpcFlag};
 use super::project::Project;
 use super::tokens::Units;
 use super::units::grouped;
-use super::watch::look::{self, Next};
+use super::watch::inspect::{self, Next};
 use super::watch::nearby::Nearby;
 use super::watch::network::Network;
-use super::watch::standing::Found;
+use super::watch::published::Found;
 use super::watch::state::State;
 use super::{cost, describe, due, limits, publication, rehearsal, schedule};
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
@@ -84,8 +84,8 @@ pub struct PublishOptions {
     /// Keep earlier versions of the workflow next to the new one
     #[arg(long)]
     pub keep_earlier: bool,
-    /// Publish it although a workflow under another name does the same, so that both act. With `--yes`, a network of the
-    /// second edition needs this
+    /// Publish it although a workflow under another name does the same, so that both act. With `--yes`, a network of
+    /// the second edition needs this
     #[arg(long)]
     pub beside: bool,
     /// Send without asking
@@ -102,7 +102,7 @@ pub struct PublishOptions {
 /// Publishes the workflow.
 ///
 /// # Errors
-/// What is missing or failed, and what to do about it.
+/// When a setting is missing or a step fails. The error gives the fix.
 pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let mut project = Project::open(&options.path, &options.overrides)?;
     if let Some(file) = &options.network {
@@ -159,7 +159,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
             )),
         }
     }
-    let mut known = Known::gather(&project.manifest, &project.code);
+    let mut known = Decoder::gather(&project.manifest, &project.code);
     if let Some(declared) = project.declared.as_ref().filter(|_| !options.json) {
         known.units = Units::on(rpc.chain());
         known.units.learn(&rpc, block.hash, declared.calls.iter().map(|call| call.to.into())).await;
@@ -177,9 +177,9 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     if wanted.follows.is_some() && !network.is_in_second_edition() {
         bail!("`follow`: this network follows the first edition of the protocol, in which operators know no curators");
     }
-    let resting = resting::among(&network, &found, &wanted, &known).await;
+    let resting = suspended::among(&network, &found, &wanted, &known).await;
     found.resting = resting.iter().map(|resting| resting.id).collect();
-    warnings.extend(resting.iter().map(resting::Resting::in_words));
+    warnings.extend(resting.iter().map(suspended::Suspended::in_words));
     let (deposit, how) = (options.deposit, (options.keep_earlier, network.is_in_second_edition()));
     let plan = Plan::make(&contracts, &project.manifest, wanted, &found, deposit, how, &payer, &rpc, &known).await?;
     let nearby = Nearby::around(&project.dir);
@@ -190,14 +190,14 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         warnings.extend(similar::told(&network, &plan.wanted, &found.others, &nearby, &alike).await);
         warnings.extend(replaced::told(&network, &plan, &known).await);
     }
-    warnings.extend(under_way::told(&network, &plan, &known).await);
+    warnings.extend(in_flight::told(&network, &plan, &known).await);
     warnings.extend(used_up(&network, &plan, &found, &known).await);
     if let Some(follows) = &plan.wanted.follows {
         warnings.extend(follows.changes("do not publish this, or run `ditto-operator workflow cancel`"));
         warnings.extend(follows.doubts());
     }
     if signing.is_none() && plan.steps.iter().any(|step| matches!(step, Step::Operation { .. })) {
-        warnings.push("without the owner's key, nobody can try whether the account accepts its operation".into());
+        warnings.push("without the owner's key, it cannot be checked whether the account accepts its operation".into());
     }
 
     let permits = if plan.steps.is_empty() {
@@ -208,23 +208,23 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
             expected.units = rehearsal::units(&rpc, block.hash, &limits.tokens()).await;
         }
         let manifest = &project.manifest;
-        // In the second edition, a missed run is made up for, and one that reverted counts as missed.
+        // In the second edition, a missed run is retried, and a reverted run counts as missed.
         let repeats = network.is_in_second_edition() && !manifest.overlap && manifest.late_hours != Some(0);
         let session = (plan.wanted.account, plan.session_until);
         let permits = Permits::of(manifest, session, &found, &expected, (&block, repeats), &known);
-        // Both look for some of the same mistakes.
+        // The two checks overlap.
         let more: Vec<String> = expected.warnings.into_iter().filter(|warning| !warnings.contains(warning)).collect();
         warnings.extend(permits.warning().into_iter().chain(more));
         Some(permits)
     };
 
-    // An account that does not name its owner gives no address with a balance.
+    // If the account does not expose its owner, there is no balance to read.
     let balance = match payer.address() == plan.wanted.account {
         true => None,
         false => Some(payer.balance().await?),
     };
     if !options.json {
-        told::show(&project, &plan, permits.as_ref(), &payer, balance);
+        summary::show(&project, &plan, permits.as_ref(), &payer, balance);
         for warning in &warnings {
             println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8));
         }
@@ -247,7 +247,13 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         if options.json {
             println!(
                 "{}",
-                serde_json::to_string_pretty(&told::report(&plan, permits.as_ref(), &warnings, &[], plan.published))?
+                serde_json::to_string_pretty(&summary::report(
+                    &plan,
+                    permits.as_ref(),
+                    &warnings,
+                    &[],
+                    plan.published
+                ))?
             );
         } else if options.dry_run && !plan.steps.is_empty() {
             println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
@@ -257,7 +263,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         return Ok(());
     }
     let asks = !options.yes && !options.json;
-    if !asks && !options.beside && pays_anew(&network, &plan, &found) && !twins.is_empty() {
+    if !asks && !options.beside && adds_workflow(&network, &plan, &found) && !twins.is_empty() {
         bail!(
             "{}\nNothing was sent: `--yes` does not stand for a second workflow that does the same. To have both, add `--beside`",
             twins.join("\n")
@@ -271,7 +277,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     if options.json {
         println!(
             "{}",
-            serde_json::to_string_pretty(&told::report(
+            serde_json::to_string_pretty(&summary::report(
                 &plan,
                 permits.as_ref(),
                 &warnings,
@@ -280,7 +286,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
             ))?
         );
     } else if !plan.wanted.wallet.signs_here() {
-        told::calls_for_the_wallet(&plan);
+        summary::calls_for_the_wallet(&plan);
     } else if let Some(id) = outcome.id {
         println!("\n{GOOD}{} is workflow {id}{GOOD:#} of account {}", project.manifest.name, plan.wanted.account);
         afterwards(&project, &options, network, id).await;
@@ -288,9 +294,9 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Whether the plan adds a workflow, and does not only edit one. In the first edition, scripts publish as they did with
-/// the first release.
-fn pays_anew(network: &Network, plan: &Plan, found: &OnChain) -> bool {
+/// Whether the plan adds a workflow instead of only editing one. Always false in the first edition, for compatibility
+/// with existing scripts.
+fn adds_workflow(network: &Network, plan: &Plan, found: &OnChain) -> bool {
     network.is_in_second_edition() && plan.publishes.is_some() && found.earlier.is_empty()
 }
 
@@ -311,13 +317,13 @@ fn network(project: &Project, rpc: &Arc<Rpc>, contracts: ContractsConfig, block:
 }
 
 /// Reports that earlier versions have already executed `count` times.
-async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Known) -> Option<String> {
+async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decoder) -> Option<String> {
     let workflow = plan.publishes.clone()?;
     // The workflow has no id yet, and no workflow has id 0.
     let (id, cancelled, policy, session) = (0, false, None, None);
     let (deposit, balance) = (found.deposit, found.balance);
     let new = Found { id, workflow, cancelled, published_at: 0, session, policy, deposit, balance, paymaster: None };
-    let standing = look::at(network, new, 0, known).await.ok()?;
+    let standing = inspect::at(network, new, 0, known).await.ok()?;
     (standing.state == State::Done).then(|| {
         let told = standing.hindrances.join(", ");
         let next = standing.counted().saturating_add(1);
@@ -334,13 +340,13 @@ async fn afterwards(project: &Project, options: &PublishOptions, mut network: Ne
     if let Ok(blocks) = nodes::blocks(&[(chain, rpc)].into(), chain, At::Latest, &[]).await {
         network.block = Block { rules: network.block.rules, ..blocks[&chain] };
     }
-    let standing = look::one(&network, id, 0, &Known::standard()).await.ok();
+    let standing = inspect::one(&network, id, 0, &Decoder::standard()).await.ok();
     match standing {
         None => println!("  {DIM}due{DIM:#}    {}", hanging(&describe::triggers(&project.manifest).join(", and "), 9)),
         Some(standing) if standing.state.goes_on() => {
             let next = standing.next(&network, 3);
             let by_clock = publication::triggers(&project.manifest).ok().and_then(|triggers| {
-                // Whether a chain decides, too.
+                // Whether it also depends on chain state.
                 due::next(&project.manifest, &triggers, due::now(), 0)
             });
             let told = match by_clock {
@@ -359,14 +365,14 @@ async fn afterwards(project: &Project, options: &PublishOptions, mut network: Ne
     println!("  {DIM}stop{DIM:#}   ditto-operator workflow cancel {id}{place}{key}");
 }
 
-/// Refuses certain mistakes, and returns possible ones.
+/// Rejects definite mistakes, and returns possible ones.
 async fn warnings(
     project: &mut Project,
     rpc: &Rpc,
     contracts: &ContractsConfig,
     block: &Block,
 ) -> anyhow::Result<Vec<String>> {
-    // Files from Windows were once published unchanged. A workflow with that hash keeps it.
+    // A workflow that was published with Windows line endings keeps its hash.
     if let Some(written) = project.as_written.take() {
         let asked = WorkflowRegistry::codeOfCall { codeHash: keccak256(&written) };
         if project.manifest.publish == Form::Source && rpc.call(contracts.registry, &asked, block.hash).await.is_ok() {
@@ -401,7 +407,7 @@ async fn warnings(
 /// Asks on the terminal whether to continue.
 pub(super) fn confirmed() -> anyhow::Result<bool> {
     if !std::io::stdin().is_terminal() {
-        bail!("say `--yes` to send: nobody can be asked, as the input is no terminal");
+        bail!("say `--yes` to send: cannot prompt, as the input is not a terminal");
     }
     std::print!("\nSend? [y/N] ");
     std::io::stdout().flush()?;
@@ -422,7 +428,7 @@ async fn carry_out(
     owner: &alloy::signers::local::PrivateKeySigner,
     rpc: &Arc<Rpc>,
     contracts: &ContractsConfig,
-    known: &Known,
+    known: &Decoder,
     quiet: bool,
 ) -> anyhow::Result<Published> {
     let mut published = Published { transactions: Vec::new(), id: plan.published };

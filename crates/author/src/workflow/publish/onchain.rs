@@ -1,4 +1,4 @@
-//! Reads what the chain already has: code, policy, session, earlier publications.
+//! Reads the existing on-chain state: code, policy, session, earlier publications.
 
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::SolCall;
@@ -21,7 +21,7 @@ pub struct Earlier {
     pub workflow: WorkflowRegistry::Workflow,
 }
 
-/// What exists on the chain.
+/// The existing on-chain state.
 #[derive(Debug)]
 pub struct OnChain {
     /// The Unix time of the block at which this was read.
@@ -47,11 +47,11 @@ pub struct OnChain {
     pub cancelled: Option<Earlier>,
     /// Its successes in an earlier deployment of the contracts.
     pub before: Successes,
-    /// Those of the publications that are the same as the wanted one, and rest because their operations reverted.
+    /// The publications that equal the wanted one and are suspended because their operations reverted.
     pub resting: Vec<WorkflowId>,
 }
 
-/// What to look for.
+/// The items to look up.
 #[derive(Clone, Copy, Debug)]
 pub struct Wanted {
     /// keccak256 of the code.
@@ -69,7 +69,7 @@ pub struct Wanted {
 /// Reads the chain.
 ///
 /// # Errors
-/// When the endpoint does not answer, or the contracts or the account are not as expected.
+/// When the endpoint does not respond, or the contracts or the account are not as expected.
 pub async fn look(rpc: &Rpc, contracts: &ContractsConfig, block: &Block, wanted: &Wanted) -> anyhow::Result<OnChain> {
     let Wanted { account, session_key, .. } = *wanted;
     for (what, address) in [

@@ -18,7 +18,7 @@ use ditto_protocol::userop::{UserOperation, handleOpsCall};
 use ditto_sandbox::Call;
 use serde_json::json;
 
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use ditto_tx::sender::{Fees, Intent};
 use ditto_workflow::policy::account;
 
@@ -84,7 +84,7 @@ pub async fn estimate(rpc: &Rpc, contracts: &ContractsConfig, account: Address, 
 /// Signs an operation of these calls.
 ///
 /// # Errors
-/// When the endpoint does not answer.
+/// When the endpoint does not respond.
 #[allow(clippy::too_many_arguments, reason = "each is another part of an operation")]
 pub async fn sign(
     rpc: &Rpc,
@@ -100,7 +100,8 @@ pub async fn sign(
     // Lane 0 without a module belongs to the owner.
     let lane = EntryPointReads::getNonceCall { sender: account, key: alloy::primitives::Uint::ZERO };
     let asked = json!([{ "to": entry_point, "data": Bytes::from(lane.abi_encode()) }, "latest"]);
-    let nonce: U256 = rpc.ask_for(Request::new("eth_call", &asked)).await.context("the EntryPoint gives no nonce")?;
+    let nonce: U256 =
+        rpc.ask_for(Request::new("eth_call", &asked)).await.context("cannot fetch the nonce from the EntryPoint")?;
     let pre_verification_gas = PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(&data);
     let operation = UserOperation {
         sender: account,
@@ -126,7 +127,7 @@ impl Signed {
     /// Tries the submission with `eth_call`, which changes nothing.
     ///
     /// # Errors
-    /// Why the EntryPoint would refuse the operation, and what to do.
+    /// When the EntryPoint would reject the operation. The error gives the reason and the fix.
     pub async fn rehearse(&self, rpc: &Rpc, from: Address) -> anyhow::Result<()> {
         let asked = json!([{ "from": from, "to": self.intent.to, "data": self.intent.data }, "latest"]);
         match rpc.ask(Request::new("eth_call", &asked)).await {
@@ -139,8 +140,8 @@ impl Signed {
     /// Checks that the account's calls succeeded: a transaction succeeds even when the operation in it reverts.
     ///
     /// # Errors
-    /// What the account's calls reverted with.
-    pub fn succeeded(&self, receipt: &TransactionReceipt, known: &Known) -> anyhow::Result<()> {
+    /// When the calls reverted. The error gives the reason.
+    pub fn succeeded(&self, receipt: &TransactionReceipt, known: &Decoder) -> anyhow::Result<()> {
         let logs = || receipt.logs().iter().filter(|log| log.address() == self.entry_point);
         let event = logs()
             .filter_map(|log| EntryPointReads::UserOperationEvent::decode_log(&log.inner).ok())
@@ -163,7 +164,7 @@ fn refusal(data: &[u8]) -> String {
         match (EntryPointReads::FailedOp::abi_decode(data), EntryPointReads::FailedOpWithRevert::abi_decode(data)) {
             (Ok(failed), _) => (failed.reason, Bytes::new()),
             (_, Ok(failed)) => (failed.reason, failed.inner),
-            _ => return format!("the EntryPoint refuses the operation: {}", Known::default().revert(data)),
+            _ => return format!("the EntryPoint refuses the operation: {}", Decoder::default().revert(data)),
         };
     let meaning = match reason.get(..4) {
         Some("AA20") => "there is no account at that address; is it deployed on this chain?",
@@ -176,7 +177,7 @@ fn refusal(data: &[u8]) -> String {
         Some("AA25") => "another operation of the account used the nonce; try again",
         _ => "see EIP-4337 for what the code means",
     };
-    let inner = if inner.is_empty() { String::new() } else { format!(" ({})", Known::default().revert(&inner)) };
+    let inner = if inner.is_empty() { String::new() } else { format!(" ({})", Decoder::default().revert(&inner)) };
     format!("the EntryPoint says {reason:?}{inner}: {meaning}")
 }
 
@@ -185,7 +186,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_entry_point_s_codes_are_told_in_words() {
+    fn entry_point_error_codes_are_explained() {
         let failed =
             |reason: &str| EntryPointReads::FailedOp { opIndex: U256::ZERO, reason: reason.into() }.abi_encode();
         assert!(refusal(&failed("AA24 signature error")).contains("owner"));

@@ -27,16 +27,16 @@ pub fn load_unless(dry_run: bool, file: Option<&PathBuf>) -> anyhow::Result<Opti
     load(file).map(Some)
 }
 
-/// The address of an account's owner. OpenZeppelin's accounts with an ECDSA signer tell it, and so does DittoAccount.
+/// The address of an account's owner. DittoAccount and OpenZeppelin's accounts with an ECDSA signer expose it.
 pub async fn of(rpc: &Rpc, account: Address, block: B256) -> Option<Address> {
     rpc.call(account, &signerCall {}, block).await.ok().filter(|owner| !owner.is_zero())
 }
 
-/// Checks that a key is the owner's, before anything else is asked of its holder. Some accounts do not name their owner:
-/// they refuse the operation later.
+/// Checks that a key is the owner's, before prompting the user. Accounts that do not expose their owner reject the
+/// operation later instead.
 ///
 /// # Errors
-/// When it is another one's.
+/// When the key is not the owner's.
 pub async fn confirm(rpc: &Rpc, account: Address, block: B256, key: Address) -> anyhow::Result<()> {
     match of(rpc, account, block).await {
         Some(owner) if owner != key => {
@@ -49,7 +49,7 @@ pub async fn confirm(rpc: &Rpc, account: Address, block: B256, key: Address) -> 
 /// Loads the owner's key.
 ///
 /// # Errors
-/// Says where the key was looked for, never its content.
+/// Names the key's expected source, never its content.
 pub fn load(file: Option<&PathBuf>) -> anyhow::Result<PrivateKeySigner> {
     let source = match file {
         Some(file) => SecretSource::file(file),

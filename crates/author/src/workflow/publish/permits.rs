@@ -1,5 +1,5 @@
-//! What the owner signs, in plain words: the calls that the session permits, until when, and who pays how much for the
-//! runs.
+//! Summarizes the permissions that the owner signs: the permitted calls, the session's end, and the cost and payer of
+//! the runs.
 
 use alloy::primitives::{Address, U256};
 use serde_json::{Value, json};
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::expected::Expected;
 use super::onchain::OnChain;
 use crate::workflow::amount::Amount;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::manifest::{AllowTable, Manifest};
 use crate::workflow::nodes::Block;
 use crate::workflow::rehearsal::Change;
@@ -18,13 +18,13 @@ use ditto_workflow::registry::REVERTS;
 /// The permissions and costs of a session.
 pub struct Permits {
     account: Address,
-    /// The allowed calls, in words.
+    /// The allowed calls, as text.
     calls: Vec<String>,
-    /// The most ether that one run may send.
+    /// The maximum ether that one run may send.
     value: Amount,
-    /// What the account would gain and lose by a run now.
+    /// The account's balance changes from a run now.
     changes: Vec<Change>,
-    /// The limits that the chain enforces, in words; `None` if it enforces none.
+    /// The limits that the chain enforces, as text; `None` if it enforces none.
     limits: Option<Vec<String>>,
     /// Whether the network's validator module can enforce any.
     can_limit: bool,
@@ -32,11 +32,11 @@ pub struct Permits {
     until: Option<u64>,
     run_wei: U256,
     most_wei: U256,
-    /// How often a run whose calls revert on the chain is made, with the first time.
+    /// The number of attempts, including the first, for a run whose calls revert on the chain.
     attempts: u64,
-    /// The most runs in a day; `None` if that is unknown.
+    /// Maximum number of runs in a day; `None` if that is unknown.
     in_a_day: Option<u64>,
-    /// The most for gas in a day that the chain allows.
+    /// The daily limit on gas fees that the chain enforces.
     fees_in_a_day: Option<Amount>,
     deposit: U256,
     balance: U256,
@@ -55,7 +55,7 @@ impl Permits {
         found: &OnChain,
         expected: &Expected,
         (block, repeats): (&Block, bool),
-        known: &Known,
+        known: &Decoder,
     ) -> Self {
         let held = limits::of(manifest).ok().flatten();
         let in_words = held.map(|limits| limits.in_units(&expected.units).in_words());
@@ -129,7 +129,7 @@ impl Permits {
                 "",
                 format!(
                     "if its calls revert on the chain, it costs gas, too, and is repeated: {} times at most, for {} at most. Then the \
-                     workflow rests",
+                     workflow is suspended",
                     self.attempts,
                     Amount(self.at_worst()).rounded()
                 ),
@@ -161,7 +161,7 @@ impl Permits {
         lines
     }
 
-    /// What a day's runs cost.
+    /// The cost of a day's runs.
     fn day(&self) -> Option<String> {
         let runs = self.in_a_day?;
         let cost = |run: U256| Amount(run.saturating_mul(U256::from(runs))).rounded();
@@ -176,12 +176,12 @@ impl Permits {
         })
     }
 
-    /// The most that a run costs whose calls always revert.
+    /// The maximum cost of a run whose calls always revert.
     fn at_worst(&self) -> U256 {
         self.most_wei.saturating_mul(U256::from(self.attempts))
     }
 
-    /// Adds the same to a report.
+    /// Adds the same information to a JSON report.
     pub fn tell(&self, report: &mut Value) {
         report["permits"] = json!({
             "calls": self.calls, "max_value_wei": self.value, "limited_by_chain": self.limits.is_some(), "until": self.until,
@@ -211,7 +211,7 @@ fn ether(amount: Amount) -> String {
 
 /// An entry of the policy.
 #[must_use]
-pub fn allowed(allow: &AllowTable, known: &Known) -> String {
+pub fn allowed(allow: &AllowTable, known: &Decoder) -> String {
     let value = ether(allow.max_value);
     let Some(call) = &allow.call else {
         return format!("transfers of ether to {}, {value} each at most", allow.target);
@@ -268,7 +268,7 @@ mod tests {
         let rules = cost::Rules::default();
         let block = Block { number: 1, hash: B256::ZERO, timestamp: 1_700_000_000, base_fee_per_gas: Some(5), rules };
         let account = Address::repeat_byte(0xaa);
-        Permits::of(&manifest, (account, until), &found, &expected, (&block, true), &Known::standard())
+        Permits::of(&manifest, (account, until), &found, &expected, (&block, true), &Decoder::standard())
     }
 
     fn told(permits: &Permits) -> String {
@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn an_owner_reads_what_is_signed() {
+    fn the_summary_shows_the_signed_permissions() {
         let permits = permits(GOOD, 0);
         let told = told(&permits);
         for part in [
@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_and_an_end_are_told_and_need_no_warning() {
+    fn limits_and_an_end_are_shown_and_need_no_warning() {
         let permits = permits(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]"), 1_900_000_000);
         let told = told(&permits);
         assert!(told.contains("limits by the chain: transfer") && told.contains("until 2030-03-17"), "{told}");

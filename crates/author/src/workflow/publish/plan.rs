@@ -16,7 +16,7 @@ use super::wallet::Wallet;
 use crate::workflow::amount::Amount;
 use crate::workflow::build::build;
 use crate::workflow::curators::following::Following;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::limits;
 use crate::workflow::manifest::Manifest;
 use crate::workflow::project::Project;
@@ -45,7 +45,7 @@ pub struct Target {
     pub policy_hash: B256,
     /// Identifies the session.
     pub session_key: Address,
-    /// The limits that the chain enforces for the session, in words.
+    /// The limits that the chain enforces for the session, as text.
     pub limits: Vec<String>,
     /// The workflow to publish.
     pub workflow: WorkflowRegistry::Workflow,
@@ -77,7 +77,7 @@ impl Target {
         }
     }
 
-    /// What to look for on the chain.
+    /// The items to look up on the chain.
     #[must_use]
     pub fn look_for(&self) -> Wanted {
         Wanted {
@@ -90,8 +90,8 @@ impl Target {
     }
 }
 
-/// The state that the project describes. If it follows a curator, the project has the curator's code, and its owner signs
-/// whom it follows instead.
+/// The state that the project describes. A follower's project has the curator's code, and its owner signs the terms of
+/// following instead.
 ///
 /// # Errors
 /// When it cannot be published.
@@ -220,7 +220,7 @@ impl Step {
 pub struct Plan {
     /// The wanted state on the chain.
     pub wanted: Target,
-    /// What already exists, in words.
+    /// Descriptions of the items that already exist.
     pub already: Vec<String>,
     /// The steps to send, in order.
     pub steps: Vec<Step>,
@@ -253,7 +253,7 @@ impl Plan {
         (keep_earlier, named): (bool, bool),
         payer: &Payer,
         rpc: &Rpc,
-        known: &Known,
+        known: &Decoder,
     ) -> anyhow::Result<Self> {
         let mut plan = Self {
             already: Vec::new(),
@@ -278,13 +278,13 @@ impl Plan {
         contracts: &ContractsConfig,
         found: &OnChain,
         payer: &Payer,
-        known: &Known,
+        known: &Decoder,
     ) -> anyhow::Result<()> {
         let code = WorkflowRegistry::publishCodeCall { code: self.wanted.code.clone() }.abi_encode();
         let policy = WorkflowRegistry::publishPolicyCall { policy: self.wanted.policy.clone() }.abi_encode();
         let sizes = (bytes(self.wanted.code.len() as u64), bytes(self.wanted.policy.len() as u64));
         let contents = match &self.wanted.follows {
-            Some(_) => vec![(found.code, "whom it follows".to_owned(), code)],
+            Some(_) => vec![(found.code, "the terms for following the curator".to_owned(), code)],
             None => vec![
                 (found.code, format!("the code, {}", sizes.0), code),
                 (found.policy, format!("the policy, {}", sizes.1), policy),
@@ -322,7 +322,7 @@ impl Plan {
         found: &OnChain,
         (manifest, keep_earlier, named): (&Manifest, bool, bool),
         rpc: &Rpc,
-        known: &Known,
+        known: &Decoder,
     ) -> anyhow::Result<()> {
         let wanted = &self.wanted;
         let (mut calls, mut parts) = (Vec::new(), Vec::new());
@@ -337,7 +337,7 @@ impl Plan {
                 parts.push(what.to_owned());
             }
         }
-        // Operators let a version rest for good, so only another one runs again.
+        // Operators suspend a version permanently, so only a new version runs again.
         let rests = |old: &Earlier| found.resting.contains(&old.id);
         let mut running = found.earlier.iter().rev().filter(|earlier| !rests(earlier));
         let same = running.find(|earlier| is_same(&earlier.workflow, &wanted.workflow));
@@ -346,7 +346,7 @@ impl Plan {
         let replaced = found.earlier.iter().filter(|old| (!keep_earlier || rests(old)) && Some(old.id) != published);
         for old in replaced.clone() {
             calls.push(call_to(contracts.registry, WorkflowRegistry::cancelCall { id: old.id }.abi_encode()));
-            let state = if rests(old) { "which rests, and which" } else { "which" };
+            let state = if rests(old) { "which is suspended, and which" } else { "which" };
             parts.push(format!("cancel workflow {}, {state} this replaces", old.id));
         }
         self.replaced = replaced.clone().cloned().collect();
@@ -357,7 +357,10 @@ impl Plan {
                 // an operation in flight.
                 let cancelled = found.cancelled.as_ref().filter(|_| !keep_earlier && found.earlier.is_empty());
                 if let Some(cancelled) = cancelled {
-                    parts.push(format!("go on counting where workflow {}, which was cancelled, stopped", cancelled.id));
+                    parts.push(format!(
+                        "continue counting where workflow {}, which was cancelled, stopped",
+                        cancelled.id
+                    ));
                 }
                 self.resumed = cancelled.cloned();
                 let replaced: Vec<&Earlier> = replaced.chain(cancelled).collect();
@@ -411,7 +414,7 @@ impl Plan {
         let given = deposit.map_or(U256::ZERO, |amount| amount.0);
         let has = found.deposit.saturating_add(found.balance);
         if let Some(needed) = needed.filter(|needed| has.saturating_add(given) < *needed) {
-            // Without a key and an account that names its owner, the address is the account's own.
+            // Without a key, and if the account does not expose its owner, the address is the account's own.
             let from = Some(payer.address()).filter(|address| *address != self.wanted.account);
             bail!(
                 "account {} pays the gas of its operation, at most {}; it has {} and a deposit of {} at the EntryPoint. \
@@ -435,7 +438,7 @@ impl Plan {
         Ok(())
     }
 
-    /// Most wei that the sender needs. It gets the gas of the account's operation back.
+    /// Maximum wei that the sender needs. It gets the gas of the account's operation back.
     #[must_use]
     pub fn cost(&self) -> U256 {
         let gas = self.steps.iter().map(|step| match step {
@@ -446,7 +449,7 @@ impl Plan {
         self.price(gas.fold(0, u64::saturating_add)).saturating_add(self.value)
     }
 
-    /// Most wei that the owner pays in the end: for its own transactions, and the deposit.
+    /// Maximum wei that the owner pays in the end: for its own transactions, and the deposit.
     #[must_use]
     pub fn owner_pays(&self) -> U256 {
         let gas = self.steps.iter().map(|step| match step {
@@ -456,7 +459,7 @@ impl Plan {
         self.price(gas.fold(0, u64::saturating_add)).saturating_add(self.value)
     }
 
-    /// Most wei that the account pays for its operation.
+    /// Maximum wei that the account pays for its operation.
     #[must_use]
     pub fn account_pays(&self) -> U256 {
         let costs = self.steps.iter().map(|step| match step {
@@ -489,7 +492,7 @@ impl Plan {
 }
 
 /// Explains an endpoint's refusal to estimate gas.
-pub fn would_fail(what: &str, error: RpcError, known: &Known) -> anyhow::Error {
+pub fn would_fail(what: &str, error: RpcError, known: &Decoder) -> anyhow::Error {
     match error {
         RpcError::Reverted(data) => anyhow::anyhow!("{what}: it would revert: {}", known.revert(&data)),
         error => anyhow::Error::new(error).context(format!("{what}: the endpoint does not estimate it")),
@@ -525,14 +528,14 @@ mod tests {
     }
 
     #[test]
-    fn an_edit_continues_what_it_replaces() {
+    fn an_edit_continues_the_replaced_versions() {
         let old = [earlier(4, r#"{"$ditto":{"replaces":[2,1]}}"#), earlier(7, r#"{"$ditto":{"replaces":[4,3]}}"#)];
         assert_eq!(continued(old.iter()), [7, 4, 3, 2, 1]);
         assert!(continued([].iter()).is_empty());
     }
 
     #[test]
-    fn the_same_is_published_once_whatever_it_continued() {
+    fn an_identical_workflow_is_published_once_regardless_of_its_history() {
         let wanted = |args| earlier(0, args).workflow;
         let of = |args| earlier(9, args).workflow;
         assert!(is_same(&of(r#"{"a":1}"#), &wanted(r#"{"a":1}"#)));

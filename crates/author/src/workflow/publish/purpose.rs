@@ -1,5 +1,5 @@
-//! What a published workflow is for, as far as its publication shows: whom it names, what it may call, when it is due.
-//! Whether two scripts do the same cannot be decided, but these are the same when one is another version of the other.
+//! A fingerprint of a published workflow: its addresses, allowed calls and triggers. Equivalence of scripts is
+//! undecidable, but versions of one workflow tend to share these.
 
 use std::collections::BTreeSet;
 
@@ -41,7 +41,7 @@ impl Purpose {
         Self { calls, parties, triggers: triggers.map(|trigger| (trigger.kind, trigger.data.to_vec())).collect() }
     }
 
-    /// What two workflows have in common, if that suggests that one is another version of the other.
+    /// The features that two workflows share, if they suggest that one is a version of the other.
     #[must_use]
     pub fn shared(&self, other: &Self) -> Option<Vec<&'static str>> {
         let calls = !self.calls.is_empty() && self.calls == other.calls;
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_script_is_known_by_whom_it_pays_and_how() {
+    fn a_changed_script_is_recognized_by_its_recipients_and_calls() {
         let first = purpose(b"pay(5n)", 1, "0 9 1 * *", TOKEN);
         assert_eq!(first.parties, [Address::repeat_byte(1)].into());
         let all = ["allows the same calls", "names the same addresses", "has the same triggers"];
@@ -113,7 +113,7 @@ mod tests {
         // One more recipient.
         let more = format!("pay(6n, '{}')", Address::repeat_byte(3));
         assert_eq!(first.shared(&purpose(more.as_bytes(), 1, "0 9 1 * *", TOKEN)).unwrap(), all);
-        // The same token, at the same time, for somebody else.
+        // The same token, at the same time, for another recipient.
         assert_eq!(first.shared(&purpose(b"pay(5n)", 2, "0 9 1 * *", TOKEN)), None);
     }
 

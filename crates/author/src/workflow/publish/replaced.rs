@@ -1,5 +1,5 @@
-//! Says what an edit takes away. Who copies a workflow's directory for another recipient and keeps the name replaces the
-//! first workflow, although both were wanted.
+//! Reports the differences to a replaced workflow. An author who copies a workflow's directory for another recipient
+//! and keeps the name replaces the first workflow by accident.
 
 use std::collections::BTreeMap;
 
@@ -9,25 +9,25 @@ use serde_json::Value;
 use super::onchain::Earlier;
 use super::plan::Plan;
 use super::purpose::Purpose;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::watch::network::Network;
-use crate::workflow::watch::{attempt, standing};
+use crate::workflow::watch::{attempt, published};
 use crate::workflow::{report, show};
 use ditto_workflow::policy;
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::options::for_script;
 
-/// Most differences of a kind that are listed, and most characters of a value.
+/// Maximum number of differences of a kind that are listed, and of characters of a value.
 const LISTED: usize = 4;
 const SHOWN: usize = 60;
 
 /// Describes each replaced workflow that had another recipient, target or arguments.
-pub async fn told(network: &Network, plan: &Plan, known: &Known) -> Vec<String> {
+pub async fn told(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
     let own = policy::read(&plan.wanted.policy).ok();
     let wanted = Purpose::of(&plan.wanted.workflow, &plan.wanted.code, own.as_ref());
     let mut told = Vec::new();
     for Earlier { id, workflow } in &plan.replaced {
-        let Ok(found) = standing::surrounded(network, *id, workflow.clone(), false, None).await else { continue };
+        let Ok(found) = published::surrounded(network, *id, workflow.clone(), false, None).await else { continue };
         let code = attempt::code(network, &found).await.unwrap_or_default();
         let before = Purpose::of(workflow, &code, found.policy.as_ref());
         let mut arguments = arguments(&workflow.args, &plan.wanted.workflow.args);
@@ -45,7 +45,7 @@ pub async fn told(network: &Network, plan: &Plan, known: &Known) -> Vec<String> 
 }
 
 fn differences(before: &Purpose, now: &Purpose, arguments: Vec<String>) -> Vec<String> {
-    // The arguments show which address stands for which.
+    // The arguments show which address replaces which.
     let is_told = |address: &Address| {
         let text = address.to_string().to_lowercase();
         arguments.iter().any(|line| line.to_lowercase().contains(&text))
@@ -54,7 +54,7 @@ fn differences(before: &Purpose, now: &Purpose, arguments: Vec<String>) -> Vec<S
         let shown: Vec<String> = addresses.into_iter().take(LISTED).map(Address::to_string).collect();
         shown.join(", ")
     };
-    // What the new version calls was no other contract, also if the earlier one only read it.
+    // A contract that the new version calls is not a difference, even if the earlier version only read it.
     let is_called = |address: &Address| now.calls.iter().any(|(target, _)| target == address);
     let parties = before.parties.difference(&now.parties);
     let parties: Vec<&Address> = parties.filter(|address| !is_told(address) && !is_called(address)).collect();
@@ -92,7 +92,7 @@ fn arguments(before: &[u8], now: &[u8]) -> Vec<String> {
 }
 
 /// The declared calls that differ. They contain the arguments of a workflow without a script.
-fn steps(before: &[u8], now: &[u8], known: &Known) -> Vec<String> {
+fn steps(before: &[u8], now: &[u8], known: &Decoder) -> Vec<String> {
     let read = |code: &[u8]| -> Vec<String> {
         let calls = declared_calls(code).and_then(Result::ok).unwrap_or_default();
         report::of_calls(&calls, known).iter().map(show::in_words).collect()
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn another_step_is_told_in_words() {
+    fn a_changed_step_is_described() {
         let token = Address::repeat_byte(9);
         let pays = |amount: &str| {
             let to = Address::with_last_byte(7);
@@ -151,17 +151,17 @@ mod tests {
                 json!([{ "target": token, "abi": "transfer(address,uint256)", "value": "0", "args": [to, amount] }]);
             declared_steps(&steps, "steps").unwrap().1
         };
-        let told = steps(&pays("5"), &pays("6"), &Known::standard());
+        let told = steps(&pays("5"), &pays("6"), &Decoder::standard());
         assert!(
             told.len() == 1 && told[0].starts_with("`steps[0]` was ") && told[0].ends_with("amount: 5)"),
             "{told:?}"
         );
-        assert!(steps(&pays("5"), &pays("5"), &Known::standard()).is_empty());
-        assert!(steps(&pays("5"), b"export default {}", &Known::standard()).is_empty());
+        assert!(steps(&pays("5"), &pays("5"), &Decoder::standard()).is_empty());
+        assert!(steps(&pays("5"), b"export default {}", &Decoder::standard()).is_empty());
     }
 
     #[test]
-    fn another_target_is_told() {
+    fn a_changed_target_is_reported() {
         let of = |target: u8| Purpose {
             calls: [(Address::repeat_byte(target), FixedBytes::ZERO)].into(),
             ..Purpose::default()

@@ -13,8 +13,8 @@ use crate::workflow::limits;
 use crate::workflow::manifest::Manifest;
 use crate::workflow::watch::session::{NEVER, Opening};
 
-/// Seconds for which a session outlasts its workflow: an operation of the last slot may still be under way then. This is
-/// several times what it takes on any network.
+/// Seconds for which a session outlasts its workflow: an operation of the last slot may still be in flight then. This
+/// is several times what it takes on any network.
 const OUTLASTS: u64 = 3_600;
 
 /// The end of a session for workflows that are valid until these times; zero if one of them has no end.
@@ -33,7 +33,8 @@ fn begin(session: &Session, now: u64, until: u64) -> u64 {
     }
 }
 
-/// The account's call to its module, and its purpose; `None` if the session is already as wanted, with its end at `until`.
+/// The account's call to its module, and its purpose; `None` if the session is already as wanted, with its end at
+/// `until`.
 ///
 /// # Errors
 /// When the module cannot enforce the limits in the manifest.
@@ -184,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_are_given_once_and_only_where_there_can_be_some() {
+    fn limits_are_set_once_and_only_where_supported() {
         let text = GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]");
         let (manifest, plain) = (load(&text).unwrap(), load(GOOD).unwrap());
         let refused = opening(&manifest, &chain(Some(POLICY), None), &target(), 0).unwrap_err().to_string();

@@ -5,17 +5,17 @@
 
 use super::plan::Target;
 use super::purpose::Purpose;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::watch::list::Publication;
 use crate::workflow::watch::nearby::Nearby;
 use crate::workflow::watch::network::Network;
-use crate::workflow::watch::{attempt, look, standing};
+use crate::workflow::watch::{attempt, inspect, published};
 use ditto_workflow::policy;
 
-/// The most candidates that are read, the newest first.
-const LOOKED_AT: usize = 20;
+/// Maximum number of candidates that are read, the newest first.
+const MAX_CANDIDATES: usize = 20;
 
-/// Describes the workflows that resemble the wanted one and go on, without those that are `told` already.
+/// Describes the running workflows that resemble the wanted one, except those already reported.
 pub async fn told(
     network: &Network,
     wanted: &Target,
@@ -25,12 +25,12 @@ pub async fn told(
 ) -> Vec<String> {
     let own = policy::read(&wanted.policy).ok();
     let purpose = Purpose::of(&wanted.workflow, &wanted.code, own.as_ref());
-    // The same code for somebody else was published on purpose.
+    // The same code for another recipient was published on purpose.
     let candidates =
         others.iter().rev().filter(|other| other.workflow.codeHash != wanted.code_hash && !already.contains(&other.id));
     let mut told = Vec::new();
-    for other in candidates.take(LOOKED_AT) {
-        let found = standing::surrounded(network, other.id, other.workflow.clone(), false, None).await;
+    for other in candidates.take(MAX_CANDIDATES) {
+        let found = published::surrounded(network, other.id, other.workflow.clone(), false, None).await;
         // `list` reports workflows that cannot be read.
         let Ok(found) = found else { continue };
         let Ok(code) = attempt::code(network, &found).await else { continue };
@@ -38,7 +38,8 @@ pub async fn told(
             continue;
         };
         let name = nearby.name(&found);
-        let goes_on = look::at(network, found, 0, &Known::standard()).await.is_ok_and(|found| !found.state.is_over());
+        let goes_on =
+            inspect::at(network, found, 0, &Decoder::standard()).await.is_ok_and(|found| !found.state.is_over());
         if goes_on {
             told.push(words(other.id, name.as_deref(), &shared, &network.flags));
         }
@@ -64,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_hint_says_what_is_alike_and_how_to_replace_it() {
+    fn the_hint_names_the_similarities_and_the_fix() {
         let told = words(5, Some("salary"), &["allows the same calls", "names the same addresses"], "");
         assert!(told.contains("workflow 5 (salary)") && told.contains("under the name `salary`"), "{told}");
         assert!(told.contains("it allows the same calls and names the same addresses"), "{told}");

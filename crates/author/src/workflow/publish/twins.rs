@@ -6,15 +6,15 @@ use serde_json::Value;
 
 use super::plan::Target;
 use crate::workflow::watch::attempt;
+use crate::workflow::watch::inspect::{self, WorkflowStatus};
 use crate::workflow::watch::list::Publication;
-use crate::workflow::watch::look::{self, Standing};
 use crate::workflow::watch::nearby::Nearby;
 use crate::workflow::watch::network::Network;
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::options::for_script;
 
-/// The most candidates whose state is read: an account may have hundreds, for example one for each salary.
-const LOOKED_AT: usize = 20;
+/// Maximum number of candidates whose state is read: an account may have hundreds, for example one for each salary.
+const MAX_CANDIDATES: usize = 20;
 
 /// The similarity of two workflows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,9 +35,9 @@ pub async fn told(network: &Network, wanted: &Target, others: &[Publication], ne
         let how = if same_code { alike(&other.workflow.args, &wanted.workflow.args) } else { Some(Alike::InParties) };
         how.filter(|_| same_code || parties.is_some()).map(|how| (other, same_code, how))
     });
-    for (other, same_code, how) in candidates.take(LOOKED_AT) {
+    for (other, same_code, how) in candidates.take(MAX_CANDIDATES) {
         // `list` reports workflows that cannot be read.
-        let looked = look::all(network, wanted.account, vec![other.clone()], 0, &nearby.known).await;
+        let looked = inspect::all(network, wanted.account, vec![other.clone()], 0, &nearby.known).await;
         let Some(standing) = looked.ok().and_then(|mut looked| looked.pop()) else { continue };
         if standing.state.is_over() {
             continue;
@@ -89,7 +89,7 @@ fn parties_of_calls(code: &[u8]) -> Option<Vec<(Address, Vec<u8>)>> {
     Some(reduced.collect())
 }
 
-fn words(network: &Network, nearby: &Nearby, standing: &Standing, how: Alike) -> String {
+fn words(network: &Network, nearby: &Nearby, standing: &WorkflowStatus, how: Alike) -> String {
     let (id, flags) = (standing.found.id, &network.flags);
     let name = nearby.name(&standing.found).map_or_else(String::new, |name| format!(" ({name})"));
     let same = match how {
@@ -111,7 +111,7 @@ mod tests {
     use crate::document::declared_steps;
 
     #[test]
-    fn the_same_for_somebody_else_is_no_twin() {
+    fn the_same_code_for_another_recipient_is_not_a_twin() {
         let args = |to: u8, amount: &str| {
             let args = json!({ "to": Address::repeat_byte(to), "amount": amount, "$ditto": { "name": amount } });
             args.to_string().into_bytes()

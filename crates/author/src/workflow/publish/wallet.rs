@@ -1,4 +1,5 @@
-//! Whose account it is: this command signs operations of some accounts, and names the calls for the wallets of others.
+//! Detects the account type. The command signs operations for some types, and prints the calls for the wallets of the
+//! rest.
 
 use alloy::primitives::{Address, B256};
 use alloy::sol;
@@ -10,16 +11,16 @@ sol! {
     function accountId() external view returns (string id);
 }
 
-/// A kind of account, by its maker.
+/// An account type, by vendor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wallet {
     /// The key of an ECDSA owner signs the operation's hash: DittoAccount, and most built with OpenZeppelin.
     Plain(String),
     /// The account's own wallet signs in its own format.
     Own {
-        /// Its maker's name for it.
+        /// The vendor's name for it.
         name: &'static str,
-        /// What the account says it is.
+        /// The account's `accountId()`.
         id: String,
     },
 }
@@ -31,12 +32,12 @@ impl Default for Wallet {
 }
 
 impl Wallet {
-    /// Asks the account.
+    /// Queries the account's type.
     ///
     /// # Errors
     /// When operators cannot act for accounts of this kind.
     pub async fn of(rpc: &Rpc, account: Address, block: B256) -> anyhow::Result<Self> {
-        // Older accounts do not say what they are.
+        // Older accounts have no `accountId()`.
         let id = rpc.call(account, &accountIdCall {}, block).await.unwrap_or_default();
         Self::known(&id.chars().filter(|c| !c.is_control()).take(64).collect::<String>())
     }
@@ -57,7 +58,7 @@ impl Wallet {
         }
     }
 
-    /// What the account is.
+    /// Describes the account type.
     #[must_use]
     pub fn in_words(&self) -> String {
         match self {
@@ -79,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn accounts_are_told_apart() {
+    fn account_types_are_distinguished() {
         let signs = |id| Wallet::known(id).map(|wallet| wallet.signs_here()).ok();
         assert_eq!(signs("ditto.account.1.1.0"), Some(true));
         assert_eq!(signs(""), Some(true), "an account that does not say what it is");

@@ -14,7 +14,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::network::Network;
-use super::standing::Found;
+use super::published::Found;
 use crate::workflow::amount::Amount;
 use crate::workflow::curators::following::{self, Following};
 use crate::workflow::limits::onchain;
@@ -42,7 +42,7 @@ pub struct Attempt {
     pub block: u64,
     /// How the run ended, such as `calls` or `nothing_to_do`.
     pub outcome: &'static str,
-    /// The calls that it returned, in words.
+    /// The calls that it returned, as text.
     pub calls: Vec<String>,
     /// Whether operators would accept it.
     pub works: bool,
@@ -73,7 +73,7 @@ impl Attempt {
 /// Reads the published code, or the curator's that is in force.
 ///
 /// # Errors
-/// When the node does not give it.
+/// When the node does not return it.
 pub async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
     let Network { rpc, contracts, block, .. } = network;
     let published = following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
@@ -172,7 +172,7 @@ fn told(report: RunReport, tells: bool, chain: u64) -> Attempt {
     }
 }
 
-/// A text without control characters except line breaks: the workflow may be anybody's, and its errors must not control the terminal.
+/// Removes control characters except line breaks: the workflow is untrusted, and its errors are printed to a terminal.
 fn plain(text: &str) -> String {
     text.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect()
 }

@@ -44,7 +44,7 @@ impl Chosen {
     /// The workflow's number. A name is looked for among the workflows of the account in the network's file.
     ///
     /// # Errors
-    /// When the name is nobody's, or that of several workflows.
+    /// When no workflow, or more than one, has the name.
     pub async fn id(&self, network: &Network) -> anyhow::Result<WorkflowId> {
         let name = match self {
             Self::Number(id) => return Ok(*id),
@@ -94,7 +94,7 @@ impl Chosen {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use super::super::standing::tests::twice;
+    use super::super::published::tests::twice;
     use super::*;
 
     #[test]

@@ -1,6 +1,6 @@
 //! Closes the session of a workflow that ends. Otherwise its permissions would outlive it.
 //!
-//! An operation that is under way needs the session, so the session ends some minutes later instead of at once. It
+//! An operation that is in flight needs the session, so the session ends some minutes later instead of at once. It
 //! stays open while another workflow of the account uses it.
 
 use alloy::primitives::Uint;
@@ -10,29 +10,29 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{Session, ena
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 
+use super::inspect;
 use super::list::{Publication, published};
-use super::look;
 use super::network::Network;
+use super::published::Found;
 use super::recent;
 use super::session::Opening;
-use super::standing::Found;
 use super::state::State;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::units::date;
 
 /// Seconds that the owner may take to confirm, and the transaction to be mined.
 const SENDING: u64 = 600;
-/// Seconds for which an operation may be under way, if the network's slots are unknown: more than on any known one.
-const UNDER_WAY: u64 = 120;
+/// Seconds for which an operation may be in flight, if the network's slots are unknown: more than on any known one.
+const IN_FLIGHT_SECONDS: u64 = 120;
 
-/// What happens to the session.
+/// The effect on the session.
 #[derive(Debug)]
 pub enum Closing {
     /// There is none, or it ends by itself soon enough.
     Closed,
     /// These workflows use it, too.
     Used(Vec<WorkflowId>),
-    /// It is unknown whether others use it.
+    /// It is unknown whether other workflows use it.
     Unknown(String),
     /// The account's call that ends it at this time, in Unix seconds; `None`: at once.
     Ends(Call, Option<u64>),
@@ -52,14 +52,14 @@ impl Closing {
         if !others.is_empty() {
             return Self::Used(others);
         }
-        // Nothing is under way in a paused session.
+        // Nothing is in flight in a paused session.
         let paused = matches!(Opening::of(session, now), Opening::Paused(_));
         let cancelled_long_ago =
             found.cancelled && recent::event(network, WorkflowCancelled::SIGNATURE_HASH, found.id).await.is_none();
         let (data, end) = if paused || cancelled_long_ago {
             (revokeSessionCall { sessionKey: session.sessionKey }.abi_encode(), None)
         } else {
-            let end = now + SENDING + network.under_way_seconds().unwrap_or(UNDER_WAY);
+            let end = now + SENDING + network.under_way_seconds().unwrap_or(IN_FLIGHT_SECONDS);
             if !Opening::of(session, now).outlasts(end) {
                 return Self::Closed;
             }
@@ -69,7 +69,7 @@ impl Closing {
         Self::Ends(Call { to: network.contracts.validator_module.into(), value: [0; 32], data }, end)
     }
 
-    /// What is said afterwards.
+    /// The message to print afterwards.
     #[must_use]
     pub fn in_words(&self, flags: &str) -> String {
         match self {
@@ -114,7 +114,7 @@ async fn users(network: &Network, found: &Found) -> anyhow::Result<Vec<WorkflowI
     if others.is_empty() {
         return Ok(Vec::new());
     }
-    let standing = look::all(network, found.workflow.account, others, 0, &Known::standard()).await?;
+    let standing = inspect::all(network, found.workflow.account, others, 0, &Decoder::standard()).await?;
     let going = standing.into_iter().filter(|one| !matches!(one.state, State::Done | State::Expired));
     Ok(going.map(|one| one.found.id).collect())
 }
@@ -124,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_is_said_why_a_session_stays_open() {
+    fn the_message_explains_why_a_session_stays_open() {
         let told = |closing: Closing| closing.in_words(" --network x");
         assert!(told(Closing::Used(vec![7])).contains("workflow 7 uses it"));
         assert!(told(Closing::Used(vec![7, 9])).contains("workflows 7, 9 use it"));

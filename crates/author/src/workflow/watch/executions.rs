@@ -22,15 +22,15 @@ use serde_json::json;
 
 use super::logs::logs;
 use super::network::Network;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::nodes::{self, At, BlockFlag};
 use crate::workflow::units::maybe_digits;
 
 /// Words per call: at 2,100 gas for each (EIP-2929), a sixth of the gas that a call may use.
 const WORDS: u64 = 2_048;
-/// Most parts in which events are requested, if an endpoint does not return them at once.
-const QUESTIONS: usize = 64;
-/// Most transactions that are examined.
+/// Maximum number of requests for events, if an endpoint does not return them at once.
+const MAX_REQUESTS: usize = 64;
+/// Maximum number of transactions that are examined.
 const TRANSACTIONS: usize = 200;
 
 /// Result of an execution.
@@ -60,7 +60,7 @@ pub struct Execution {
     pub transaction: Option<B256>,
     /// Time of its block, in Unix seconds.
     pub at: Option<u64>,
-    /// What the account paid for gas, in wei.
+    /// The account's gas payment, in wei.
     #[serde(serialize_with = "maybe_digits")]
     pub cost_wei: Option<U256>,
 }
@@ -68,7 +68,7 @@ pub struct Execution {
 /// The executed occurrences, oldest first.
 ///
 /// # Errors
-/// When the endpoint does not answer.
+/// When the endpoint does not respond.
 pub async fn occurrences(
     network: &Network,
     account: Address,
@@ -92,7 +92,7 @@ pub async fn occurrences(
         let returned: Bytes = serde_json::from_str(answer?.get()).map_err(|error| shape(error.to_string()))?;
         let words = DittoValidatorModule::spentWordsCall::abi_decode_returns(&returned);
         for (word, bits) in (start..).zip(words.map_err(|error| shape(error.to_string()))?) {
-            // An operation without calls only records events without anything to do.
+            // An operation without calls only records events that needed no action.
             let acted = region.executed(word, bits).filter(|(_, share)| *share != Share::Idle);
             found.extend(acted.map(|(slot, _)| Occurrence { workflow, slot }));
         }
@@ -112,7 +112,7 @@ impl Operations {
     /// Reads the events since a time in Unix seconds.
     ///
     /// # Errors
-    /// When the node does not answer.
+    /// When the node does not respond.
     pub async fn since(network: &Network, account: Address, second: u64) -> anyhow::Result<Self> {
         let chain = network.rpc.chain();
         let at: [BlockFlag; 0] = [];
@@ -123,9 +123,10 @@ impl Operations {
             PostOpRevertReason::SIGNATURE_HASH,
         ];
         let filter = json!({ "address": network.contracts.entry_point, "topics": [topics, null, account.into_word()] });
-        let events = match logs(&network.rpc, &filter, (since[&chain].number, network.block.number), QUESTIONS).await {
+        let events = match logs(&network.rpc, &filter, (since[&chain].number, network.block.number), MAX_REQUESTS).await
+        {
             Ok(found) => found.logs,
-            Err(error) => return Err(error).context("the node does not give the EntryPoint's events"),
+            Err(error) => return Err(error).context("cannot fetch the EntryPoint's events"),
         };
         let inputs = inputs(network, &events).await;
         Ok(Self { account, events, inputs })
@@ -138,7 +139,7 @@ impl Operations {
         schedule: SlotSchedule,
         occurrence: Occurrence,
         session_key: Address,
-        known: &Known,
+        known: &Decoder,
     ) -> Execution {
         let marks = [Share::Whole, Share::Part].map(|share| {
             let terms = ConsentTerms { session_key, valid_after: 0, valid_until: 0, share };
@@ -168,7 +169,7 @@ impl Operations {
     }
 
     /// Why an operation reverted.
-    fn reason(&self, operation: B256, known: &Known) -> String {
+    fn reason(&self, operation: B256, known: &Decoder) -> String {
         let mut of_calls = self.events.iter().filter_map(|log| UserOperationRevertReason::decode_log(&log.inner).ok());
         if let Some(reason) = of_calls.find(|reason| reason.userOpHash == operation) {
             return known.revert(&reason.revertReason);
@@ -248,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn an_operation_is_told_by_the_occurrence_in_its_signature() {
+    fn an_operation_is_identified_by_the_occurrence_in_its_signature() {
         let mark =
             |slot: u64| [KEY.as_slice(), &Occurrence { workflow: 5, slot }.number().to_be_bytes::<32>()].concat();
         let one = |nonce: u64, slot: u64| {

@@ -1,4 +1,4 @@
-//! `workflow watch`: checks repeatedly, and notifies a webhook when something is wrong and when it is well again.
+//! `workflow watch`: checks repeatedly, and notifies a webhook of problems and recoveries.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
@@ -19,18 +19,18 @@ use tracing_subscriber::util::SubscriberInitExt;
 
 use super::chosen::Chosen;
 use super::executions::Ended;
+use super::inspect::{self, WorkflowStatus};
 use super::list::{Publication, published};
-use super::look::{self, Standing};
 use super::nearby::Nearby;
 use super::network::{Network, NetworkFlags};
-use super::overdue::{Look, Memory, patience, time_of};
-use super::owner::Places;
+use super::overdue::{Memory, OverdueCheck, patience, time_of};
+use super::owner::Sources;
 use super::state::State;
 use super::trouble::{Kind, Message, Open};
 use super::vaults::troubles;
 use super::withdraw::address;
 use crate::workflow::curators::following::Following;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::nodes::RpcFlag;
 use crate::workflow::notes::Notes;
 use crate::workflow::units::{counted, date};
@@ -38,13 +38,13 @@ use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, with_causes};
 
 /// The longest time for a webhook to answer.
 const TIMEOUT: Duration = Duration::from_secs(10);
-/// The most messages that wait for an unavailable webhook. The oldest are dropped first.
+/// Maximum number of messages that wait for an unavailable webhook. The oldest are dropped first.
 const WAITING: usize = 200;
-/// The number of failed checks in a row after which the watcher reports that it cannot see anything. Otherwise this
-/// would look like good news.
+/// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
+/// look healthy.
 const BLIND: u32 = 3;
 /// Seconds after which a due run of a vault counts as missed: several turns of executors on every chain.
-const PATIENCE_FOR_VAULTS: u64 = 600;
+const VAULT_GRACE_SECONDS: u64 = 600;
 
 /// Messages about the watcher itself.
 const WATCHER: (&str, &str) = ("the watcher", "can read the chain again");
@@ -57,12 +57,12 @@ pub struct WatchOptions {
     /// Smart account. Default: that of the workflow in the current directory
     #[arg(long)]
     pub account: Option<Address>,
-    /// Watch everything that belongs to this address: the workflows of its accounts, and its vaults. Those that it gets later are
-    /// found after a restart
+    /// Watch everything that belongs to this address: the workflows of its accounts, and its vaults. Those that it gets
+    /// later are found after a restart
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["account", "ids"], value_parser = address)]
     pub owner: Option<Address>,
-    /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file. Or
-    /// name it as `--contract-addr`, to watch vaults only
+    /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file.
+    /// Or name it as `--contract-addr`, to watch vaults only
     #[arg(long, value_name = "ADDRESS")]
     pub entry_point: Option<Address>,
     /// Send messages to this http(s) URL as JSON, with the text in `text` and `content`. Default: print them only
@@ -77,11 +77,11 @@ pub struct WatchOptions {
     /// Seconds after which a due run that is in no block counts as missed. Default: a minute and ten slots
     #[arg(long, value_name = "SECONDS")]
     pub patience: Option<u64>,
-    /// Remember in this file what was reported, so that a restart does not report it again
+    /// Record reported problems in this file, so that a restart does not report them again
     #[arg(long, value_name = "FILE")]
     pub state: Option<PathBuf>,
-    /// Check once and exit, for timers; use it with `--state`. The exit code is 1 when something is wrong. A curator's update
-    /// that waits is only printed
+    /// Check once and exit, for timers; use it with `--state`. The exit code is 1 when something is wrong. A curator's
+    /// update that waits is only printed
     #[arg(long)]
     pub once: bool,
     /// Node of another chain that the workflows read
@@ -93,7 +93,7 @@ pub struct WatchOptions {
 
 /// The state that survives a restart.
 #[derive(Debug, Default, Serialize, Deserialize)]
-struct Kept {
+struct SavedState {
     open: Open,
     /// Messages that are not delivered yet.
     waiting: VecDeque<Message>,
@@ -165,7 +165,7 @@ impl<'a> Watcher<'a> {
     }
 
     async fn look(&mut self, open: &mut Open) -> anyhow::Result<Vec<Message>> {
-        let mut places = Places::find(&self.options.network, self.options.entry_point).await?;
+        let mut places = Sources::find(&self.options.network, self.options.entry_point).await?;
         let whose = match self.whose.take() {
             Some(whose) => whose,
             None => self.find(&places).await?,
@@ -179,21 +179,21 @@ impl<'a> Watcher<'a> {
         let (mut messages, mut watched) = (Vec::new(), Vec::new());
         if let Some(network) = &places.network {
             for account in accounts {
-                messages.extend(self.look_at(network, account, open, &mut watched).await?);
+                messages.extend(self.check_workflows(network, account, open, &mut watched).await?);
             }
             open.keep(&watched);
         }
-        messages.extend(self.look_at_vaults(&places, &vaults, open).await?);
+        messages.extend(self.check_vaults(&places, &vaults, open).await?);
         self.looked = true;
         Ok(messages)
     }
 
     /// The accounts and the vaults to watch.
-    async fn find(&self, places: &Places) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
+    async fn find(&self, places: &Sources) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
         if let Some(owner) = self.options.owner {
             let (accounts, vaults) = places.of(owner).await?;
             if accounts.is_empty() && vaults.is_empty() {
-                // Silence would look like good news.
+                // Silence would look healthy.
                 bail!("--owner: {}", places.nothing_of(owner));
             }
             return Ok((accounts, vaults));
@@ -203,7 +203,7 @@ impl<'a> Watcher<'a> {
             (Some(account), ..) => account,
             (None, Some(chosen), Some(network)) => {
                 let id = chosen.id(network).await?;
-                super::standing::find(network, id).await?.workflow.account
+                super::published::find(network, id).await?.workflow.account
             }
             _ => bail!(
                 "which account? Name it with `--account ADDRESS` or its owner with `--owner`, or name a workflow's id"
@@ -212,23 +212,23 @@ impl<'a> Watcher<'a> {
         Ok((vec![account], vec![account]))
     }
 
-    async fn look_at_vaults(
+    async fn check_vaults(
         &mut self,
-        places: &Places,
+        places: &Sources,
         vaults: &[Address],
         open: &mut Open,
     ) -> anyhow::Result<Vec<Message>> {
         let Some(place) = places.entry_point.as_ref().filter(|_| self.options.ids.is_empty()) else {
             return Ok(Vec::new());
         };
-        let mut known = Known::standard();
+        let mut known = Decoder::standard();
         let found = place.look(vaults, &mut known).await?;
         let all = || found.iter().flat_map(|vault| vault.workflows.iter().map(|workflow| (vault.vault, workflow)));
         if !self.looked && all().next().is_some() {
             println!("watching {} of vaults", counted(all().count(), "workflow"));
         }
-        // A vault's turn to be run comes with the next executor on duty, at the latest with the one after it.
-        let (patience, now) = (self.options.patience.unwrap_or(PATIENCE_FOR_VAULTS), place.block.timestamp);
+        // A vault's workflow is run by the next executor on duty, or at the latest by the one after.
+        let (patience, now) = (self.options.patience.unwrap_or(VAULT_GRACE_SECONDS), place.block.timestamp);
         let mut messages = Vec::new();
         for (vault, workflow) in all() {
             let troubles = troubles(workflow, now, self.options.low, patience);
@@ -238,7 +238,7 @@ impl<'a> Watcher<'a> {
         Ok(messages)
     }
 
-    async fn look_at(
+    async fn check_workflows(
         &mut self,
         network: &Network,
         account: Address,
@@ -259,8 +259,8 @@ impl<'a> Watcher<'a> {
                 vacant.insert(at.context("the endpoint does not return a block's time")?);
             }
         }
-        let standing = look::all(network, account, found, 1, &self.nearby.known).await?;
-        let is_over = |standing: &Standing| matches!(standing.state, State::Cancelled | State::Done);
+        let standing = inspect::all(network, account, found, 1, &self.nearby.known).await?;
+        let is_over = |standing: &WorkflowStatus| matches!(standing.state, State::Cancelled | State::Done);
         if !self.looked {
             let going = standing.iter().filter(|standing| !is_over(standing)).count();
             println!("watching {} of account {account}", counted(going, "workflow"));
@@ -294,7 +294,7 @@ impl<'a> Watcher<'a> {
         Ok(messages)
     }
 
-    async fn troubles(&mut self, network: &Network, standing: &Standing) -> Vec<(Kind, String)> {
+    async fn troubles(&mut self, network: &Network, standing: &WorkflowStatus) -> Vec<(Kind, String)> {
         let mut found = Vec::new();
         if let Some(last) = standing.executions.first().filter(|last| last.ended == Ended::Reverted) {
             let reason = last.reason.as_deref().unwrap_or("without saying why");
@@ -306,7 +306,7 @@ impl<'a> Watcher<'a> {
         }
         // A paused or ended workflow is not expected to run.
         if matches!(standing.state, State::Active | State::Resting) {
-            let look = Look {
+            let look = OverdueCheck {
                 network,
                 nodes: &self.options.rpc,
                 patience: self.options.patience.unwrap_or_else(|| patience(network)),
@@ -379,17 +379,17 @@ impl Webhook {
     }
 }
 
-fn read(path: &Path) -> anyhow::Result<Kept> {
+fn read(path: &Path) -> anyhow::Result<SavedState> {
     match std::fs::read(path) {
         Ok(bytes) => serde_json::from_slice(&bytes)
             .with_context(|| format!("--state: {} is not a file of this command", path.display())),
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(Kept::default()),
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(SavedState::default()),
         Err(error) => Err(error).with_context(|| format!("--state: cannot read {}", path.display())),
     }
 }
 
 /// Replaces the file atomically, so that a crash leaves no partial file.
-fn write(path: &Path, kept: &Kept) -> anyhow::Result<()> {
+fn write(path: &Path, kept: &SavedState) -> anyhow::Result<()> {
     let beside = path.with_extension("new");
     let written = std::fs::write(&beside, serde_json::to_vec(kept)?).and_then(|()| std::fs::rename(&beside, path));
     written.with_context(|| format!("--state: cannot write {}", path.display()))

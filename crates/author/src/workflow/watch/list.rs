@@ -1,4 +1,5 @@
-//! `workflow list`: lists what an account has published, and with `--owner`, everything that an owner pays for ([`owner`]).
+//! `workflow list`: lists an account's published workflows, and with `--owner`, everything that an owner pays for
+//! ([`owner`]).
 
 use std::collections::BTreeSet;
 
@@ -13,13 +14,13 @@ use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::inspect::{self, WorkflowStatus};
 use super::logs::logs;
-use super::look::{self, Standing};
 use super::nearby::Nearby;
 use super::network::{Network, NetworkFlags};
-use super::owner::{self, Places};
+use super::owner::{self, Sources};
+use super::published::{Found, times};
 use super::session::ENDS_SOON;
-use super::standing::{Found, times};
 use super::state::State;
 use super::withdraw::address;
 use crate::workflow::describe;
@@ -27,8 +28,8 @@ use crate::workflow::nodes::Block;
 use crate::workflow::units::{counted, date};
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
-/// Most parts in which the registry's events are requested: enough for a year of Ethereum's blocks.
-const QUESTIONS: usize = 1_000;
+/// Maximum number of requests for the registry's events: enough for a year of Ethereum's blocks.
+const MAX_REQUESTS: usize = 1_000;
 /// For how many seconds a workflow that ended by itself stays in the list: a day.
 const SHOWN_AFTER_END: u64 = 86_400;
 
@@ -40,8 +41,8 @@ pub struct ListOptions {
     /// List everything that belongs to this address: the workflows of its accounts, and its vaults with their money
     #[arg(long, value_name = "ADDRESS", conflicts_with = "account", value_parser = address)]
     pub owner: Option<Address>,
-    /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file. Or
-    /// name it as `--contract-addr`, to see vaults only
+    /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file.
+    /// Or name it as `--contract-addr`, to see vaults only
     #[arg(long, value_name = "ADDRESS")]
     pub entry_point: Option<Address>,
     /// Include workflows that have ended: cancelled, revoked, expired, or executed `count` times. Without it, the last
@@ -77,7 +78,7 @@ pub struct Line {
     pub state: State,
     /// keccak256 of its code.
     pub code_hash: B256,
-    /// Its triggers and limits in words.
+    /// Its triggers and limits as text.
     pub triggers: Vec<String>,
     /// The next due time in Unix seconds; `None` if a chain decides or the workflow has ended.
     pub next: Option<i64>,
@@ -91,7 +92,7 @@ pub struct Line {
     /// When it ended by itself, in Unix seconds, if known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<u64>,
-    /// What prevents it from running, according to the chain.
+    /// The problems that prevent it from running, according to the chain.
     pub hindrances: Vec<String>,
     /// Whether its session is still open, although it has ended and no other workflow uses the session.
     pub session_left_open: bool,
@@ -100,15 +101,15 @@ pub struct Line {
 /// Prints the list.
 ///
 /// # Errors
-/// When the account is unknown, or the endpoint does not answer.
+/// When the account is unknown, or the endpoint does not respond.
 pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
-    let mut places = Places::find(&options.network, options.entry_point).await?;
+    let mut places = Sources::find(&options.network, options.entry_point).await?;
     if let Some(owner) = options.owner {
         return owner::list(&places, owner, options).await;
     }
     let of_file = places.network.as_ref().and_then(|network| network.account);
     let account = options.account.or(of_file).context(
-        "whose? Name the smart account with `--account ADDRESS`, or with `--owner ADDRESS` the owner of accounts and vaults",
+        "no account given. Name the smart account with `--account ADDRESS`, or with `--owner ADDRESS` the owner of accounts and vaults",
     )?;
     let listed = match &places.network {
         Some(network) => Some(Listed::read(network, account, &Nearby::of(&options.network), options.all).await?),
@@ -157,7 +158,7 @@ impl Listed {
     /// Reads them. `all`: also those that have ended.
     ///
     /// # Errors
-    /// When the node does not answer.
+    /// When the node does not respond.
     pub async fn read(network: &Network, account: Address, nearby: &Nearby, all: bool) -> anyhow::Result<Self> {
         let found = lines(network, account, nearby).await?;
         let now = network.block.timestamp;
@@ -200,7 +201,7 @@ impl Listed {
 }
 
 impl Line {
-    /// Whether it goes on, or ended by itself a short while ago, which its author may not know yet.
+    /// Whether it is still running, or ended by itself so recently that its author may not know.
     fn is_of_interest(&self, now: u64) -> bool {
         !self.state.is_over() || self.ended.is_some_and(|ended| now < ended.saturating_add(SHOWN_AFTER_END))
     }
@@ -245,14 +246,14 @@ pub fn executed(own: u64, earlier: u64) -> String {
 /// Reads an account's publications and their states.
 ///
 /// # Errors
-/// When the node does not answer.
+/// When the node does not respond.
 pub async fn lines(network: &Network, account: Address, nearby: &Nearby) -> anyhow::Result<Vec<Line>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let published = published(rpc, contracts.registry, block, *first_block, account).await?;
-    // Five, because a workflow rests after this many reverts in a row.
-    let standing = look::all(network, account, published, 5, &nearby.known).await?;
+    // Five, because a workflow is suspended after this many consecutive reverts.
+    let standing = inspect::all(network, account, published, 5, &nearby.known).await?;
     let left_open = left_open(standing.iter().map(|one| (&one.found, one.state)), block.timestamp);
-    let line = |standing: Standing| {
+    let line = |standing: WorkflowStatus| {
         let open = left_open.contains(&standing.found.id);
         Line { session_left_open: open, ..line(network, standing, nearby) }
     };
@@ -269,14 +270,14 @@ fn left_open<'a>(all: impl DoubleEndedIterator<Item = (&'a Found, State)> + Clon
     of_ended.map(|(found, _)| found.id).collect()
 }
 
-fn line(network: &Network, standing: Standing, nearby: &Nearby) -> Line {
+fn line(network: &Network, standing: WorkflowStatus, nearby: &Nearby) -> Line {
     let next = standing.next(network, 1);
     let ended = match standing.state {
         State::Done => standing.latest().map(|last| last.at.unwrap_or(last.due)),
         State::Expired => Some(standing.found.window().1),
         _ => None,
     };
-    let Standing { found, state, executed, executed_earlier, hindrances, .. } = standing;
+    let WorkflowStatus { found, state, executed, executed_earlier, hindrances, .. } = standing;
     let triggers = found.workflow.triggers.iter();
     Line {
         workflow: found.id,
@@ -307,7 +308,7 @@ pub async fn published(
 ) -> anyhow::Result<Vec<Publication>> {
     let topics: Value = json!([WorkflowRegistry::WorkflowPublished::SIGNATURE_HASH, null, account.into_word()]);
     let filter = json!({ "address": registry, "topics": topics });
-    let found = logs(rpc, &filter, (first_block, block.number), QUESTIONS).await;
+    let found = logs(rpc, &filter, (first_block, block.number), MAX_REQUESTS).await;
     let found = found.context("the endpoint does not return the registry's events")?;
     if found.from > first_block {
         bail!(
@@ -340,7 +341,7 @@ pub async fn published(
 
 #[cfg(test)]
 mod tests {
-    use super::super::standing::tests::twice;
+    use super::super::published::tests::twice;
     use super::*;
 
     fn line(state: State, ended: Option<u64>) -> Line {
@@ -371,7 +372,7 @@ mod tests {
     }
 
     #[test]
-    fn what_ended_by_itself_is_shown_for_a_day() {
+    fn a_workflow_that_ended_by_itself_is_shown_for_a_day() {
         let now = 1_000_000;
         assert!(line(State::Done, Some(now - 60)).is_of_interest(now));
         assert!(!line(State::Done, Some(now - SHOWN_AFTER_END)).is_of_interest(now));
@@ -395,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn executions_of_earlier_versions_are_told_apart() {
+    fn executions_of_earlier_versions_are_shown_separately() {
         assert_eq!(executed(0, 1), "never yet, and once as earlier versions");
         assert_eq!(executed(2, 0), "2 times");
     }

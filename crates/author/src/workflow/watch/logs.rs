@@ -6,7 +6,7 @@ use ditto_chain::{Request, Rpc, RpcError};
 use serde_json::{Value, json};
 
 /// Parts that are requested together.
-const TOGETHER: usize = 8;
+const CONCURRENCY: usize = 8;
 
 /// Logs, and how far back the search reached.
 pub struct Found {
@@ -36,7 +36,7 @@ pub async fn logs(rpc: &Rpc, filter: &Value, (from, to): (u64, u64), questions: 
     while let Some(last) = open.filter(|_| left > 0) {
         let ends = std::iter::successors(Some(last), |end| end.checked_sub(range).filter(|end| *end >= from));
         let ranges: Vec<(u64, u64)> =
-            ends.take(TOGETHER.min(left)).map(|end| (from.max((end + 1).saturating_sub(range)), end)).collect();
+            ends.take(CONCURRENCY.min(left)).map(|end| (from.max((end + 1).saturating_sub(range)), end)).collect();
         let asked = ranges.iter().map(|(from, to)| request(*from, *to)).collect();
         for answer in rpc.ask_all(asked).await {
             let logs: Vec<Log> = serde_json::from_str(answer?.get())

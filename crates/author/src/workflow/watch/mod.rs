@@ -10,22 +10,26 @@ pub mod chosen;
 pub mod closing;
 pub mod executions;
 pub mod follow;
+pub mod inspect;
 pub mod list;
 pub mod logs;
-pub mod look;
 pub mod nearby;
 pub mod network;
 pub mod operator;
 pub mod overdue;
 mod owner;
 pub mod pause;
+pub mod published;
 pub mod recent;
 mod scheduled;
 pub mod session;
-pub mod standing;
 pub mod state;
 pub mod status;
 pub mod stop;
 pub mod trouble;
 mod vaults;
 pub mod withdraw;
+
+// Released names.
+#[doc(hidden)]
+pub use {inspect as look, published as standing};

@@ -10,21 +10,21 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::Address;
 
 use super::network::NetworkFlags;
-use super::standing::Found;
-use crate::workflow::known::Known;
+use super::published::Found;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::manifest::Manifest;
 use crate::workflow::project::MANIFEST;
 
-/// The most manifests that are read.
+/// Maximum number of manifests that are read.
 const MANIFESTS: usize = 200;
-/// The most characters of a name that are shown, because a publisher can write anything.
+/// Maximum number of characters of a name that are shown, because a publisher can write anything.
 const SHOWN: usize = 60;
 
 /// The names.
 #[derive(Clone, Debug, Default)]
 pub struct Nearby {
     /// The signatures, including common ones.
-    pub known: Known,
+    pub known: Decoder,
     names: HashMap<Address, String>,
 }
 
@@ -32,7 +32,7 @@ impl Nearby {
     /// Only the common signatures.
     #[must_use]
     pub fn nothing() -> Self {
-        Self { known: Known::standard(), names: HashMap::new() }
+        Self { known: Decoder::standard(), names: HashMap::new() }
     }
 
     /// Reads the manifests in the given or current directory, in its subdirectories, and in those next to it.
@@ -88,7 +88,7 @@ fn directories(path: &Path) -> Vec<PathBuf> {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use super::super::standing::tests::twice;
+    use super::super::published::tests::twice;
     use super::*;
     use crate::workflow::manifest::tests::{GOOD, load};
 

@@ -38,7 +38,7 @@ pub struct NetworkFlags {
     pub network: Option<PathBuf>,
 }
 
-/// A network and its present state.
+/// A network and its current state.
 #[derive(Clone)]
 pub struct Network {
     /// The chain on which its workflows execute.
@@ -61,7 +61,7 @@ pub struct Network {
 
 /// The parts of a configuration that locate a network; they are the same for nodes and workflows.
 #[derive(Deserialize)]
-struct Told {
+struct NetworkSettings {
     #[serde(default)]
     target_chain: Option<u64>,
     #[serde(default)]
@@ -99,7 +99,7 @@ impl Network {
         self.schedule.map(|schedule| Pace { schedule, attempt_every, pin_lag })
     }
 
-    /// Seconds after which an operation that is under way cannot execute any more, if the slots are known.
+    /// Seconds after which an operation that is in flight cannot execute any more, if the slots are known.
     #[must_use]
     pub fn under_way_seconds(&self) -> Option<u64> {
         let pace = self.pace()?;
@@ -111,21 +111,22 @@ impl NetworkFlags {
     /// Finds the network, and connects to it.
     ///
     /// # Errors
-    /// What is missing, and how to provide it.
+    /// When a setting is missing. The error explains how to provide it.
     pub async fn open(&self) -> anyhow::Result<Network> {
         let (layers, flags) = match (&self.node_url, self.contract_addr) {
             (Some(node), Some(contract)) => announced(node, contract).await?,
             _ => self.file()?,
         };
-        let told: Told = layers.load()?.value;
+        let told: NetworkSettings = layers.load()?.value;
         let chain = told.target_chain.or(told.network.as_ref().and_then(|network| network.target_chain));
-        let chain = chain.context("the file does not say on which chain workflows execute: `network.target_chain`")?;
+        let chain =
+            chain.context("the file does not set the chain on which workflows execute: `network.target_chain`")?;
         let mut table = told.chains.get(&chain).cloned().unwrap_or_else(|| json!({}));
         if let (Some(node), Some(table)) = (&self.node_url, table.as_object_mut()) {
             table.insert("rpc".into(), json!([node]));
         }
         let table: ChainConfig = serde_json::from_value(table).with_context(|| {
-            format!("[chains.{chain}] does not say how the chain is reached, or not where all of Ditto's contracts are")
+            format!("[chains.{chain}] is missing the endpoint, or some of Ditto's contract addresses")
         })?;
         let contracts = table.contracts.with_context(|| {
             format!(
@@ -215,7 +216,7 @@ pub async fn follows_second_edition(
     announced.second_edition_from.is_some_and(|from| slot.is_none_or(|slot| slot >= from))
 }
 
-/// What a network's announcement allows its workflows to use.
+/// The features that a network's announcement makes available to workflows.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Announced {
     /// The announced chains, including the target chain; empty if none are announced.
@@ -248,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_announcement_says_which_chains_and_which_edition() {
+    fn an_announcement_gives_chains_and_edition() {
         let text = "[network]\nname = \"n\"\n#: network.edition_2_from = 77\n[chains.10]\npin_lag_seconds = 2\n[chains.1]\npin_lag_seconds = 16\n";
         assert_eq!(read(text), Some(Announced { chains: vec![1, 10], second_edition_from: Some(77) }));
         assert_eq!(read(""), Some(Announced::default()));

@@ -16,7 +16,7 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 const MOST: usize = 64 * 1024;
 
 #[derive(Deserialize)]
-struct Told {
+struct RunsResponse {
     runs: Vec<Run>,
 }
 
@@ -34,6 +34,6 @@ pub async fn runs(url: &str, workflow: WorkflowId) -> anyhow::Result<Vec<Run>> {
         bail!("--operator: {base} answers {}: are its reports for authors on (`authors.listen`)?", answer.status());
     }
     let body = answer.bytes().await.ok().filter(|body| body.len() <= MOST);
-    let told: Option<Told> = body.and_then(|body| serde_json::from_slice(&body).ok());
+    let told: Option<RunsResponse> = body.and_then(|body| serde_json::from_slice(&body).ok());
     Ok(told.with_context(|| format!("--operator: {base} answers something else: is it an operator?"))?.runs)
 }

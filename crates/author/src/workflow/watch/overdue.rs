@@ -11,7 +11,7 @@ use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
 use super::attempt::{self, Attempt};
-use super::look::Standing;
+use super::inspect::WorkflowStatus;
 use super::network::Network;
 use crate::workflow::nodes::{Block, RpcFlag};
 use crate::workflow::units::date;
@@ -19,13 +19,13 @@ use crate::workflow::{due, holding};
 use ditto_workflow::registry::triggers::{EventFilter, Trigger};
 
 /// The default time from due to executed: this many slots, plus this many seconds.
-const PATIENCE: (u64, u64) = (10, 60);
+const DEFAULT_GRACE: (u64, u64) = (10, 60);
 
 /// Seconds after which a due run counts as missed, unless the author sets others.
 #[must_use]
 pub fn patience(network: &Network) -> u64 {
     let slots = network.schedule.map_or(12, |schedule| schedule.slot_seconds);
-    PATIENCE.0 * slots + PATIENCE.1
+    DEFAULT_GRACE.0 * slots + DEFAULT_GRACE.1
 }
 
 /// The results of earlier checks, by workflow.
@@ -41,7 +41,7 @@ struct Seen {
 }
 
 /// The data for checking an overdue workflow.
-pub struct Look<'a> {
+pub struct OverdueCheck<'a> {
     /// The network.
     pub network: &'a Network,
     /// Endpoints of other chains.
@@ -54,7 +54,7 @@ pub struct Look<'a> {
 
 impl Memory {
     /// The missed run, if there is one.
-    pub async fn missed(&mut self, look: &Look<'_>, standing: &Standing) -> Option<String> {
+    pub async fn missed(&mut self, look: &OverdueCheck<'_>, standing: &WorkflowStatus) -> Option<String> {
         let seen = self.0.entry(standing.found.id).or_default();
         let date = Self::due_at(look, standing, seen).await?;
         if let Some((_, told)) = seen.tried.as_ref().filter(|(tried, _)| *tried == date) {
@@ -66,7 +66,7 @@ impl Memory {
     }
 
     /// The last time at which it was due, long enough ago, without an execution since.
-    async fn due_at(look: &Look<'_>, standing: &Standing, seen: &mut Seen) -> Option<u64> {
+    async fn due_at(look: &OverdueCheck<'_>, standing: &WorkflowStatus, seen: &mut Seen) -> Option<u64> {
         let (network, found) = (look.network, &standing.found);
         let (schedule, now) = (network.schedule?, network.block.timestamp);
         let triggers = found.triggers().ok()?;
@@ -101,7 +101,7 @@ impl Memory {
 }
 
 /// The time of the last matching event, in Unix seconds.
-async fn emitted(look: &Look<'_>, event: &EventFilter) -> Option<u64> {
+async fn emitted(look: &OverdueCheck<'_>, event: &EventFilter) -> Option<u64> {
     let network = look.network;
     let rpc: &Arc<Rpc> = Some(&network.rpc).filter(|rpc| rpc.chain() == event.chain_id)?;
     let logs = holding::last(rpc, &network.block, event).await.ok()?;
@@ -119,8 +119,8 @@ pub async fn time_of(rpc: &Rpc, block: u64) -> Option<u64> {
 }
 
 /// The calls of a run at that time, if it returns any.
-async fn would_act(look: &Look<'_>, standing: &Standing, second: u64) -> Option<String> {
-    let Look { network, nodes, .. } = look;
+async fn would_act(look: &OverdueCheck<'_>, standing: &WorkflowStatus, second: u64) -> Option<String> {
+    let OverdueCheck { network, nodes, .. } = look;
     let found = &standing.found;
     let code = attempt::code(network, found).await.ok()?;
     let slot = network.schedule?.slot_at_ms(second.saturating_mul(1_000));
@@ -139,18 +139,22 @@ fn told(tried: &Attempt, hindrances: &[String], second: u64) -> Option<String> {
     }
     let mut why: Vec<&str> = hindrances.iter().chain(&tried.problems).map(String::as_str).collect();
     if why.is_empty() {
-        why.push("the chain shows no reason; operators may tell it (`workflow status --operator URL`)");
+        why.push("the chain shows no reason; an operator may know it (`workflow status --operator URL`)");
     }
     let why = why.join("; ").replace('\n', "; ");
     Some(format!("was due at {} but did not run: {why}. A later attempt may still make the run", date(second)))
 }
+
+// Released names.
+#[doc(hidden)]
+pub use OverdueCheck as Look;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn what_had_nothing_to_do_was_not_missed() {
+    fn a_run_with_nothing_to_do_is_not_missed() {
         let tried = |outcome, problems: &[&str]| Attempt {
             block: 1,
             outcome,
@@ -164,6 +168,6 @@ mod tests {
         let refused =
             told(&tried("calls", &["the policy refuses it"]), &["its fee cap is low".into()], 0).unwrap_or_default();
         assert!(refused.contains("its fee cap is low; the policy refuses it"), "{refused}");
-        assert!(told(&tried("calls", &[]), &[], 0).is_some_and(|told| told.contains("operators may tell")));
+        assert!(told(&tried("calls", &[]), &[], 0).is_some_and(|told| told.contains("an operator may know")));
     }
 }

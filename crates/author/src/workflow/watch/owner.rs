@@ -1,5 +1,5 @@
-//! `workflow list --owner`: everything that an owner pays for, with one command. These are the workflows that the owner's accounts
-//! have published, and the vaults.
+//! `workflow list --owner`: everything that an owner pays for, with one command. These are the workflows that the
+//! owner's accounts have published, and the vaults.
 
 use alloy::primitives::Address;
 use anstream::println;
@@ -11,36 +11,38 @@ use super::list::{ListOptions, Listed};
 use super::nearby::Nearby;
 use super::network::{Network, NetworkFlags};
 use super::scheduled::entry_point_of;
-use super::vaults::{self, Place, Vaults, owned};
-use crate::workflow::known::Known;
+use super::vaults::{self, VaultRegistry, Vaults, owned};
+use crate::workflow::decoder::Decoder;
 use crate::workflow::tokens::Units;
 use crate::workflow::units::counted;
 use ditto_core::terminal::{BOLD, DIM};
 
-/// Where workflows are: in a network's registry, at a `DittoEntryPoint`, or both.
-pub struct Places {
+/// The sources of workflows: a network's registry, a `DittoEntryPoint`, or both.
+pub struct Sources {
     pub network: Option<Network>,
-    pub entry_point: Option<Place>,
+    pub entry_point: Option<VaultRegistry>,
 }
 
-impl Places {
-    /// Finds what the flags name. The address of a `DittoEntryPoint` may stand in the place of the network's contract.
+impl Sources {
+    /// Opens the sources that the flags name. A `DittoEntryPoint` address may be given instead of the network's
+    /// contract.
     ///
     /// # Errors
-    /// What is missing, and how to provide it.
+    /// When a setting is missing. The error explains how to provide it.
     pub async fn find(flags: &NetworkFlags, entry_point: Option<Address>) -> anyhow::Result<Self> {
         if let Some(entry_point) = alone(flags).await? {
             return Ok(Self { network: None, entry_point: Some(entry_point) });
         }
         let network = flags.open().await?;
         let entry_point = match entry_point.or_else(|| flags.entry_point()) {
-            Some(address) => Some(Place::open(&network.chains[&network.rpc.chain()], address).await?),
+            Some(address) => Some(VaultRegistry::open(&network.chains[&network.rpc.chain()], address).await?),
             None => None,
         };
         Ok(Self { network: Some(network), entry_point })
     }
 
-    /// Whether this address is a vault of these places. If the flags name no `DittoEntryPoint`, the vault's own is taken.
+    /// Whether this address is a vault in these sources. If the flags name no `DittoEntryPoint`, the vault's own is
+    /// used.
     pub async fn has_vault(&mut self, address: Address) -> bool {
         let (rpc, block) = match (&self.entry_point, &self.network) {
             (Some(place), _) => (&place.rpc, place.block.hash),
@@ -53,7 +55,7 @@ impl Places {
             && let Some(endpoints) = network.chains.get(&network.rpc.chain())
         {
             // Any contract may answer something. Only a real entry point opens.
-            self.entry_point = Place::open(endpoints, named).await.ok();
+            self.entry_point = VaultRegistry::open(endpoints, named).await.ok();
         }
         self.entry_point.as_ref().is_some_and(|place| place.entry_point == named)
     }
@@ -61,7 +63,7 @@ impl Places {
     /// The accounts with published workflows that belong to this address, and the vaults.
     ///
     /// # Errors
-    /// When an endpoint does not answer.
+    /// When an endpoint does not respond.
     pub async fn of(&self, owner: Address) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
         let accounts = match &self.network {
             Some(network) => owned::accounts(network, owner).await?,
@@ -74,7 +76,7 @@ impl Places {
         Ok((accounts, vaults))
     }
 
-    /// Says that this address owns nothing here, and where was looked.
+    /// A message that this address owns nothing, naming the sources searched.
     #[must_use]
     pub fn nothing_of(&self, owner: Address) -> String {
         nothing(owner, self.network.is_some(), self.entry_point.as_ref().map(|place| place.entry_point))
@@ -83,10 +85,10 @@ impl Places {
     /// Reads vaults; `None` without a `DittoEntryPoint`. Programs read amounts in the smallest unit.
     ///
     /// # Errors
-    /// When the endpoint does not answer.
+    /// When the endpoint does not respond.
     pub async fn vaults(&self, vaults: &[Address], for_programs: bool) -> anyhow::Result<Option<Vaults>> {
         let Some(place) = &self.entry_point else { return Ok(None) };
-        let mut known = Known::standard();
+        let mut known = Decoder::standard();
         if !for_programs {
             known.units = Units::on(place.rpc.chain());
         }
@@ -94,23 +96,23 @@ impl Places {
     }
 }
 
-/// The `DittoEntryPoint` whose address stands in the place of the network's contract, if it does.
+/// The `DittoEntryPoint`, if its address was given instead of the network's contract.
 ///
 /// # Errors
 /// When the endpoint stops answering.
-pub async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<Place>> {
+pub async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<VaultRegistry>> {
     let (Some(node), Some(contract)) = (&flags.node_url, flags.contract_addr) else { return Ok(None) };
     let node = RpcUrl::from(node.as_str());
-    // If the node does not answer, opening the network says so.
+    // If the node does not respond, opening the network reports it.
     let Ok(Some(_chain)) = entry_point_at(&node, contract).await else { return Ok(None) };
-    Place::open(&ChainConfig::new(vec![node]), contract).await.map(Some)
+    VaultRegistry::open(&ChainConfig::new(vec![node]), contract).await.map(Some)
 }
 
 /// Prints everything that belongs to `owner`.
 ///
 /// # Errors
-/// When an endpoint does not answer.
-pub async fn list(places: &Places, owner: Address, options: &ListOptions) -> anyhow::Result<()> {
+/// When an endpoint does not respond.
+pub async fn list(places: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<()> {
     let (of_registry, of_vaults) = places.of(owner).await?;
     let mut accounts = Vec::new();
     if let Some(network) = &places.network {
@@ -121,7 +123,7 @@ pub async fn list(places: &Places, owner: Address, options: &ListOptions) -> any
     }
     let vaults = places.vaults(&of_vaults, options.json).await?;
     if options.json {
-        // `null` is not known, and an empty list is none.
+        // `null` means unknown; an empty list means none.
         let accounts = places.network.as_ref().map(|_| accounts.iter().map(Listed::as_json).collect::<Vec<Value>>());
         let mut told = json!({ "owner": owner, "accounts": accounts, "vaults": null });
         if let Some(vaults) = vaults {
@@ -147,7 +149,7 @@ pub async fn list(places: &Places, owner: Address, options: &ListOptions) -> any
     Ok(())
 }
 
-/// Says that an address owns nothing in the places where was looked: the registry, and a `DittoEntryPoint`.
+/// A message that an address owns nothing in the sources searched: the registry, and a `DittoEntryPoint`.
 fn nothing(owner: Address, registry: bool, entry_point: Option<Address>) -> String {
     let workflows = "accounts with published workflows in this network";
     match (registry, entry_point) {
@@ -171,7 +173,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_owner_of_nothing_learns_where_was_looked() {
+    fn an_empty_result_names_the_sources_searched() {
         let (owner, entry_point) = (Address::repeat_byte(1), Address::repeat_byte(2));
         let told = nothing(owner, false, Some(entry_point));
         assert!(told.contains(&owner.to_string()) && told.contains(&entry_point.to_string()), "{told}");

@@ -14,8 +14,8 @@ use ditto_sandbox::Call;
 use super::chosen::Chosen;
 use super::closing::sharing;
 use super::network::Network;
+use super::published::{self, Found};
 use super::session::{NEVER, Opening};
-use super::standing::{self, Found};
 use super::stop::{OwnerFlags, nothing, send};
 use crate::workflow::units::date;
 
@@ -24,7 +24,8 @@ use crate::workflow::units::date;
 pub struct PauseOptions {
     /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
     pub id: Chosen,
-    /// Resume it by itself at this time: Unix seconds, or 2027-01-31T12:00:00Z. Default: when `workflow resume` is called
+    /// Resume it by itself at this time: Unix seconds, or 2027-01-31T12:00:00Z. Default: when `workflow resume` is
+    /// called
     #[arg(long, value_name = "TIME", value_parser = time)]
     pub until: Option<u64>,
     #[command(flatten)]
@@ -56,7 +57,7 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
     let id = options.id.id(&network).await?;
-    let found = standing::find(&network, id).await?;
+    let found = published::find(&network, id).await?;
     let now = network.block.timestamp;
     let session = session(&found)?;
     let begin = match options.until {
@@ -93,7 +94,7 @@ pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
     let id = options.id.id(&network).await?;
-    let found = standing::find(&network, id).await?;
+    let found = published::find(&network, id).await?;
     let session = session(&found)?;
     if session.validAfter.to::<u64>() <= network.block.timestamp {
         return nothing(flags, &format!("workflow {id} is not paused"), found.workflow.account);

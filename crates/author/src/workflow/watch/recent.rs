@@ -1,5 +1,5 @@
 //! Finds out when a workflow was published or cancelled, if that was in the last minutes. Earlier times make no
-//! difference: no operation from before can be under way any more.
+//! difference: no operation from before can be in flight any more.
 
 use alloy::primitives::{B256, U256};
 use alloy::sol_types::SolEvent;
@@ -10,19 +10,19 @@ use serde_json::json;
 use super::logs::logs;
 use super::network::Network;
 use super::overdue::time_of;
-use super::standing::Found;
+use super::published::Found;
 
 /// Blocks that are searched: 500 seconds on the fastest chains, several times as long as an operation is valid.
 const BLOCKS: u64 = 2_000;
-/// Most parts in which the blocks are requested.
-const QUESTIONS: usize = 16;
+/// Maximum number of requests for the blocks.
+const MAX_REQUESTS: usize = 16;
 
 /// The time of a workflow's last event of this kind in the registry, in Unix seconds, if it is recent.
 pub async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option<u64> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let from = block.number.saturating_sub(BLOCKS).max(*first_block).min(block.number);
     let filter = json!({ "address": contracts.registry, "topics": [signature, B256::from(U256::from(id))] });
-    let found = logs(rpc, &filter, (from, block.number), QUESTIONS).await.ok()?;
+    let found = logs(rpc, &filter, (from, block.number), MAX_REQUESTS).await.ok()?;
     let last = found.logs.last()?;
     match last.block_timestamp {
         Some(time) if time != 0 => Some(time),
@@ -30,8 +30,8 @@ pub async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option
     }
 }
 
-/// When a workflow was published, in Unix seconds, however long ago. If the endpoint does not return such old events, a later
-/// time.
+/// When a workflow was published, in Unix seconds, however long ago. If the endpoint does not return such old events, a
+/// later time.
 pub async fn published(network: &Network, found: &Found) -> Option<u64> {
     if found.published_at != 0 {
         return Some(found.published_at);
@@ -39,7 +39,7 @@ pub async fn published(network: &Network, found: &Found) -> Option<u64> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let topics = [WorkflowPublished::SIGNATURE_HASH, B256::from(U256::from(found.id))];
     let filter = json!({ "address": contracts.registry, "topics": topics });
-    let events = logs(rpc, &filter, (*first_block, block.number), QUESTIONS).await.ok()?;
+    let events = logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS).await.ok()?;
     let published = events.logs.first().and_then(|log| log.block_number);
     time_of(rpc, published.unwrap_or(events.from)).await
 }

@@ -1,36 +1,38 @@
-//! What a revocation does not end: the workflows that a vault or an account has at a `DittoEntryPoint`. They have no session.
+//! Workflows that a vault or an account has at a `DittoEntryPoint`. They have no session, so a revocation does not end
+//! them.
 
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
 use ditto_chain::Rpc;
 
 use super::network::{Network, NetworkFlags};
-use super::vaults::{Place, VaultWorkflow};
-use crate::workflow::known::Known;
+use super::vaults::{VaultRegistry, VaultWorkflow};
+use crate::workflow::decoder::Decoder;
 
 sol! {
     /// Vaults name their `DittoEntryPoint`.
     function dittoEntryPoint() external view returns (address);
 }
 
-/// The `DittoEntryPoint` that a vault names as its own; `None` if it is no vault. Accounts name none, although they may have
-/// workflows at one.
+/// The `DittoEntryPoint` that a vault names as its own; `None` if it is no vault. Accounts name none, although they may
+/// have workflows at one.
 pub async fn entry_point_of(rpc: &Rpc, vault: Address, block: B256) -> Option<Address> {
     let told = rpc.call(vault, &dittoEntryPointCall {}, block).await.ok();
-    // Some accounts answer zero to every question.
+    // Some accounts return zero for every call.
     told.filter(|address| !address.is_zero())
 }
 
-/// The active ones. `None` if neither the vault nor the network's file names the `DittoEntryPoint`, or it cannot be read.
+/// The active ones. `None` if neither the vault nor the network's file names the `DittoEntryPoint`, or it cannot be
+/// read.
 pub async fn active(network: &Network, flags: &NetworkFlags, account: Address) -> Option<Vec<VaultWorkflow>> {
     let told = entry_point_of(&network.rpc, account, network.block.hash).await;
     let entry_point = told.or_else(|| flags.entry_point())?;
-    let place = Place::open(network.chains.get(&network.rpc.chain())?, entry_point).await.ok()?;
-    let vaults = place.look(&[account], &mut Known::standard()).await.ok()?;
+    let place = VaultRegistry::open(network.chains.get(&network.rpc.chain())?, entry_point).await.ok()?;
+    let vaults = place.look(&[account], &mut Decoder::standard()).await.ok()?;
     Some(vaults.into_iter().flat_map(|vault| vault.workflows).collect())
 }
 
-/// Says that they go on, and how they end; nothing if there are none. `ids`: the active ones, if they are known.
+/// A warning that they keep running, and how to end them; `None` if there are none. `ids`: the active ones, if known.
 #[must_use]
 pub fn warning(ids: Option<&[U256]>) -> Option<String> {
     let Some(ids) = ids else {
@@ -55,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_goes_on_is_named() {
+    fn running_workflows_are_named() {
         assert!(warning(Some(&[U256::ONE, U256::from(7)])).unwrap().contains("pays for them: 1, 7. "));
         assert_eq!(warning(Some(&[])), None);
         assert!(warning(None).unwrap().starts_with("If it is a vault"));

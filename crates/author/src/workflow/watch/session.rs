@@ -9,7 +9,7 @@ use ditto_core::terminal::WARNING;
 
 /// The latest time that a session can contain. A session that begins then is paused without an end.
 pub const NEVER: u64 = (1 << 48) - 1;
-/// A session that ends by itself within so many seconds needs nobody's attention.
+/// A session that expires within this many seconds does not need to be closed.
 pub const ENDS_SOON: u64 = 7_200;
 
 /// A session at some time. All times are in Unix seconds.
@@ -24,7 +24,7 @@ pub enum Opening {
 }
 
 impl Opening {
-    /// What a session allows at this time.
+    /// The session's state at this time.
     #[must_use]
     pub fn of(session: &Session, now: u64) -> Self {
         let (begin, end) = (session.validAfter.to::<u64>(), session.validUntil.to::<u64>());
@@ -38,7 +38,7 @@ impl Opening {
         Self::Open((end != 0).then_some(end))
     }
 
-    /// Whether it is still there at a later time, unless somebody closes it.
+    /// Whether it still exists at a later time, unless it is closed.
     #[must_use]
     pub fn outlasts(self, time: u64) -> bool {
         match self {
@@ -65,7 +65,7 @@ pub fn in_words(state: State, end: Option<u64>, now: u64, (id, flags): (Workflow
         ),
         // `cancel` has given it this end, and does nothing more.
         (true, Some(end)) if state == State::Cancelled && end <= now.saturating_add(ENDS_SOON) => format!(
-            "open until {}, for operations that are under way. `ditto-operator workflow revoke{flags}` ends it at once, with all \
+            "open until {}, for operations that are in flight. `ditto-operator workflow revoke{flags}` ends it at once, with all \
              sessions of the account",
             date(end)
         ),
@@ -82,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pause_without_a_time_is_told_from_one_with_a_time() {
+    fn indefinite_and_timed_pauses_are_distinguished() {
         let at = |begin: u64, end: u64| {
             let (after, until) = (Uint::from(begin), Uint::from(end));
             let key = Address::ZERO;
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn the_command_that_closes_a_session_is_one_that_does() {
+    fn the_suggested_command_closes_the_session() {
         let told = |state, end| in_words(state, end, 1_000, (5, " --network x"));
         let (soon, late) = (Some(1_700), Some(1_001 + ENDS_SOON));
         assert!(told(State::Cancelled, soon).contains("`ditto-operator workflow revoke --network x`"));

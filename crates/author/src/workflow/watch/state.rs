@@ -12,7 +12,7 @@ pub enum State {
     Active,
     /// The account has closed its session for some time.
     Paused,
-    /// Its last operations reverted, so operators let it rest.
+    /// Its last operations reverted, so operators have suspended it.
     Resting,
     /// Its validity has ended.
     Expired,
@@ -46,7 +46,7 @@ impl State {
         matches!(self, Self::Active | Self::Waiting)
     }
 
-    /// Whether it has ended for good: only a new publication or session could change that.
+    /// Whether it has ended permanently: only a new publication or session could change that.
     #[must_use]
     pub fn is_over(self) -> bool {
         matches!(self, Self::Expired | Self::Cancelled | Self::Revoked | Self::Done)

@@ -13,18 +13,18 @@ use tracing_subscriber::util::SubscriberInitExt;
 use super::attempt::{self, Attempt};
 use super::chosen::Chosen;
 use super::executions::{Ended, Execution};
-use super::look::{self, Next, Standing};
+use super::inspect::{self, Next, WorkflowStatus};
 use super::nearby::Nearby;
 use super::network::{Network, NetworkFlags};
-use super::overdue::{Look, Memory, patience};
+use super::overdue::{Memory, OverdueCheck, patience};
+use super::published::{self, Found, times};
 use super::session::{self, Opening};
-use super::standing::{self, Found, times};
 use super::state::State;
 use super::{operator, recent};
 use crate::workflow::amount::Amount;
 use crate::workflow::curators::following::Following;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::describe;
-use crate::workflow::known::Known;
 use crate::workflow::nodes::{Block, RpcFlag};
 use crate::workflow::notes::Notes;
 use crate::workflow::sponsor::Sponsor;
@@ -35,7 +35,7 @@ use ditto_workflow::registry::triggers::Trigger;
 
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
-/// Most announced versions that are tried, the next one first: each takes a second or two.
+/// Maximum number of announced versions that are tried, the next one first: each takes a second or two.
 const TRIED: usize = 3;
 
 #[derive(Args)]
@@ -80,7 +80,7 @@ pub struct Status {
     pub session_open: bool,
     /// When it ends by itself, in Unix seconds, if it does.
     pub session_until: Option<u64>,
-    /// Its triggers and limits, in words.
+    /// Its triggers and limits, as text.
     pub triggers: Vec<String>,
     /// The first and last second of its validity.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -100,15 +100,15 @@ pub struct Status {
     pub executed_earlier: u64,
     /// The last of them, the newest first.
     pub earlier_executions: Vec<Execution>,
-    /// The run that it missed since its last execution, and why; not looked for without a trial run.
+    /// The run that it missed since its last execution, and why; only checked with a dry run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub missed: Option<String>,
-    /// What prevents it from running.
+    /// The problems that prevent it from running.
     pub hindrances: Vec<String>,
-    /// The result of a trial run now; `None` without a trial run.
+    /// The result of a dry run now; `None` without a dry run.
     #[serde(rename = "run")]
     pub attempt: Option<Attempt>,
-    /// The reason why the trial run was not possible.
+    /// The reason why the dry run was not possible.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_tried: Option<String>,
     /// An operator's report on its latest runs, newest first.
@@ -134,7 +134,7 @@ pub struct Status {
 /// Reads and prints the state, and returns whether nothing prevents the workflow from running.
 ///
 /// # Errors
-/// When there is no such workflow, or the endpoint does not answer.
+/// When there is no such workflow, or the endpoint does not respond.
 pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     // The run's own report contains its details.
     tracing_subscriber::registry().with(Notes::default()).try_init().ok();
@@ -148,7 +148,7 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
             None => Ok(None),
         }
     };
-    let (status, runs) = tokio::join!(look_and_learn(&network, id, options.last.into(), &nearby, nodes), runs);
+    let (status, runs) = tokio::join!(inspect_with_names(&network, id, options.last.into(), &nearby, nodes), runs);
     let (mut status, known) = status?;
     if let Some(runs) = runs? {
         status.runs = runs;
@@ -166,10 +166,10 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     Ok(good)
 }
 
-/// Reads a workflow. If endpoints besides the network's own are given, it also makes a trial run.
+/// Reads a workflow. If endpoints besides the network's own are given, it also makes a dry run.
 ///
 /// # Errors
-/// When the workflow does not exist, or the endpoint does not answer.
+/// When the workflow does not exist, or the endpoint does not respond.
 pub async fn look(
     network: &Network,
     id: WorkflowId,
@@ -177,25 +177,25 @@ pub async fn look(
     nearby: &Nearby,
     nodes: Option<&Vec<RpcFlag>>,
 ) -> anyhow::Result<Status> {
-    Ok(look_and_learn(network, id, last, nearby, nodes).await?.0)
+    Ok(inspect_with_names(network, id, last, nearby, nodes).await?.0)
 }
 
 /// Like [`look`], with the names that the workflow's code contains.
-async fn look_and_learn(
+async fn inspect_with_names(
     network: &Network,
     id: WorkflowId,
     last: usize,
     nearby: &Nearby,
     nodes: Option<&Vec<RpcFlag>>,
-) -> anyhow::Result<(Status, Known)> {
-    let found = standing::find(network, id).await?;
+) -> anyhow::Result<(Status, Decoder)> {
+    let found = published::find(network, id).await?;
     let code = attempt::code(network, &found).await;
     let mut known = nearby.known.clone();
     if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
         known.learn_code(text);
     }
     let mut follows = Following::of_workflow(network, &found).await;
-    let standing = look::at(network, found, last, &known).await?;
+    let standing = inspect::at(network, found, last, &known).await?;
     let nodes = nodes.filter(|_| !standing.state.is_over());
     for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
         let Some(nodes) = nodes else { break };
@@ -217,21 +217,21 @@ async fn look_and_learn(
 }
 
 /// The last run that was due and would have acted, if nothing has executed since.
-async fn missed(network: &Network, standing: &Standing, nodes: &[RpcFlag]) -> Option<String> {
+async fn missed(network: &Network, standing: &WorkflowStatus, nodes: &[RpcFlag]) -> Option<String> {
     // A paused or ended workflow is not expected to run.
     if !matches!(standing.state, State::Active | State::Resting) {
         return None;
     }
     let published = recent::published(network, &standing.found).await?;
-    let look = Look { network, nodes, patience: patience(network), published };
+    let look = OverdueCheck { network, nodes, patience: patience(network), published };
     Memory::default().missed(&look, standing).await
 }
 
-/// Tries the version of its curator's that is in force at a later time, so that its owner does not have to wait for that.
+/// Dry-runs the curator's version that is in force at a later time, so that the owner can preview it.
 async fn later(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -> anyhow::Result<Attempt> {
     let network = &Network { block: Block { timestamp: time, ..network.block }, ..network.clone() };
     let policy = match &found.session {
-        Some(session) => standing::policy_of(network, session.policyHash).await?,
+        Some(session) => published::policy_of(network, session.policyHash).await?,
         None => None,
     };
     let found = Found { policy, ..found.clone() };
@@ -241,13 +241,13 @@ async fn later(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -
 
 fn told(
     network: &Network,
-    standing: Standing,
-    known: &Known,
+    standing: WorkflowStatus,
+    known: &Decoder,
     nearby: &Nearby,
     attempt: Option<anyhow::Result<Attempt>>,
 ) -> Status {
     let (runs_left, next) = (standing.runs_left(), standing.next(network, 3));
-    let Standing { found, state, executed, executions, executed_earlier, earlier, mut hindrances, .. } = standing;
+    let WorkflowStatus { found, state, executed, executions, executed_earlier, earlier, mut hindrances, .. } = standing;
     let (attempt, not_tried) = match attempt {
         Some(Ok(attempt)) => (Some(attempt), None),
         Some(Err(error)) => (None, Some(format!("{error:#}"))),
@@ -308,7 +308,7 @@ fn show(network: &Network, status: &Status) {
             entry("next", &format!("{WARNING}not once within a year{WARNING:#}"));
         }
         State::Active | State::Waiting if dates.is_empty() => {
-            entry("next", "when a chain says so: no date follows from the clock alone");
+            entry("next", "depends on chain state: the schedule alone gives no date");
         }
         State::Active | State::Waiting => entry("next", &dates.join(", ")),
         _ => {}
@@ -316,7 +316,7 @@ fn show(network: &Network, status: &Status) {
     match network.schedule {
         Some(_) if status.executed == 0 => entry("executed", "never yet"),
         Some(_) => entry("executed", &times(status.executed)),
-        None => entry("executed", "not known: without the network's slots ([network]) nobody can tell"),
+        None => entry("executed", "not known without the network's slots ([network])"),
     }
     for execution in &status.executions {
         println!("{:INDENT$} {}", "", hanging(&ending(execution), INDENT + 1));
@@ -358,7 +358,7 @@ fn show(network: &Network, status: &Status) {
         for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
             entry("changes", &format!("{WARNING}{change}{WARNING:#}"));
             let tried = next.attempt.as_ref().map(Attempt::in_words);
-            let not = next.not_tried.as_ref().map(|why| format!("a trial run was not possible: {why}"));
+            let not = next.not_tried.as_ref().map(|why| format!("a dry run was not possible: {why}"));
             if let Some(told) = tried.or(not) {
                 entry("", &format!("version {} tried: {told}", next.version));
             }
@@ -369,7 +369,7 @@ fn show(network: &Network, status: &Status) {
     }
     match (&status.attempt, &status.not_tried) {
         (Some(attempt), _) => entry("tried", &attempt.in_words()),
-        (None, Some(why)) => entry("tried", &format!("{WARNING}a trial run was not possible{WARNING:#}: {why}")),
+        (None, Some(why)) => entry("tried", &format!("{WARNING}a dry run was not possible{WARNING:#}: {why}")),
         (None, None) => {}
     }
     for (index, run) in status.runs.iter().enumerate() {
@@ -386,12 +386,11 @@ fn show(network: &Network, status: &Status) {
     for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings) {
         entry("mind", &format!("{WARNING}{warning}{WARNING:#}"));
     }
-    // An operator may know more than the chain and a trial run show.
+    // An operator may know more than the chain and a dry run show.
     let refused = status.runs.first().is_some_and(|run| matches!(run.state.as_str(), "refused" | "reverted"));
     if status.hindrances.is_empty() && refused {
-        let now =
-            if tried.is_some() { "neither the chain nor a trial run shows it now" } else { "no trial run was made" };
-        let said = format!("its last run came to nothing, for the operator's reason above; {now}");
+        let now = if tried.is_some() { "neither the chain nor a dry run shows it now" } else { "no dry run was made" };
+        let said = format!("its last run produced no operation, for the operator's reason above; {now}");
         entry("stands", &format!("{WARNING}{said}{WARNING:#}"));
     } else if status.hindrances.is_empty() {
         let said = match (tried, &status.missed) {
@@ -430,6 +429,6 @@ fn ending(execution: &Execution) -> String {
             let reason = execution.reason.as_deref().unwrap_or("without saying why");
             format!("{due} {BAD}reverted{BAD:#}: {reason}{paid}{place}")
         }
-        Ended::Unknown => format!("{due} executed; how it ended the node does not tell any more"),
+        Ended::Unknown => format!("{due} executed; the node no longer has its result"),
     }
 }

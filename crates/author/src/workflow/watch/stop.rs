@@ -20,9 +20,9 @@ use serde_json::{Value, json};
 use super::chosen::Chosen;
 use super::closing::Closing;
 use super::network::{Network, NetworkFlags};
-use super::{scheduled, standing, withdraw};
+use super::{published, scheduled, withdraw};
 use crate::workflow::amount::Amount;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::publish::{confirmed, operation, owner, plan};
 use crate::workflow::units::{counted, grouped};
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
@@ -72,7 +72,7 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
     let id = options.id.id(&network).await?;
-    let found = standing::find(&network, id).await?;
+    let found = published::find(&network, id).await?;
     let account = found.workflow.account;
     let closing = Closing::of(&network, &found).await;
     let session = closing.in_words(&network.flags);
@@ -97,7 +97,7 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
         (Some(_), _) => {
             let with = if closes.is_some() { ", and close its session" } else { "" };
             let next = format!(
-                "It is not due any more. An operation that is under way may still execute, for a few slots. {session}"
+                "It is not due any more. An operation that is in flight may still execute, for a few slots. {session}"
             );
             (format!("cancel workflow {id}{with}"), next)
         }
@@ -112,12 +112,14 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
 pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
-    let account =
-        options.account.or(network.account).context("whose? Name the smart account with `--account ADDRESS`")?;
+    let account = options
+        .account
+        .or(network.account)
+        .context("no account given. Name the smart account with `--account ADDRESS`")?;
     let module = network.contracts.validator_module;
     let asked = DittoValidatorModule::sessionKeysOfCall { account };
     let keys = network.rpc.call(module, &asked, network.block.hash).await;
-    let keys = keys.context("the validator module does not say which sessions the account has")?;
+    let keys = keys.context("cannot read the account's sessions from the validator module")?;
     let deposit = withdraw::deposit(&network, account).await.unwrap_or_default();
     let remains = if deposit.is_zero() {
         String::new()
@@ -158,7 +160,7 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
          again.{remains} What the account scheduled at a DittoEntryPoint goes on, until it calls `cancel` there. \
          Allowances that its workflows approved stay: only `approve` with 0 ends them."
     );
-    send_and_tell(&network, flags, account, &what, calls, &next, &[("still_active", json!(active))]).await
+    send_and_report(&network, flags, account, &what, calls, &next, &[("still_active", json!(active))]).await
 }
 
 /// Reports that there is nothing to do.
@@ -180,11 +182,11 @@ pub(super) async fn send(
     calls: Vec<Call>,
     next: &str,
 ) -> anyhow::Result<()> {
-    send_and_tell(network, flags, account, what, calls, next, &[]).await
+    send_and_report(network, flags, account, what, calls, next, &[]).await
 }
 
 /// As [`send`], with further fields for the JSON.
-async fn send_and_tell(
+async fn send_and_report(
     network: &Network,
     flags: &OwnerFlags,
     account: Address,
@@ -195,7 +197,7 @@ async fn send_and_tell(
 ) -> anyhow::Result<()> {
     let Network { rpc, contracts, block, .. } = network;
     let owner = owner::load_unless(flags.dry_run, flags.key.as_ref())?;
-    let (known, data) = (Known::standard(), operation::call_data(&calls));
+    let (known, data) = (Decoder::standard(), operation::call_data(&calls));
     let gas = operation::estimate(rpc, contracts, account, &data).await;
     let gas = gas.map_err(|error| plan::would_fail(what, error, &known))?;
     let account_calls: Vec<Value> = calls
@@ -254,7 +256,7 @@ async fn send_and_tell(
     Ok(())
 }
 
-/// Prints what the account would do. Only the owner's key makes a transaction of it.
+/// Prints the account's calls. Building a transaction needs the owner's key.
 fn unsigned(
     flags: &OwnerFlags,
     account: Address,

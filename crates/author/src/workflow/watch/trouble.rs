@@ -7,7 +7,7 @@ use alloy::primitives::{Address, U256};
 use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 
-/// What can be wrong.
+/// The kind of a problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
@@ -17,32 +17,33 @@ pub enum Kind {
     Missed,
     /// Its account can pay for a few runs only.
     Low,
-    /// The chain could not be asked for a while.
+    /// The chain could not be read for a while.
     Blind,
     /// The curator that it follows announced an update, or withdrew the version that it runs.
     Update,
 }
 
-/// What is told.
+/// A notification.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
-    /// Which workflow; nothing when all of them are concerned, or a vault's.
+    /// The workflow; `None` if the message concerns all workflows, or a vault's.
     pub workflow: Option<WorkflowId>,
     /// The vault, if it is about a vault's workflow.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vault: Option<Address>,
-    /// What is wrong; nothing when all is well again.
+    /// The problem; `None` on recovery.
     pub trouble: Option<Kind>,
-    /// The same in words.
+    /// The message text.
     pub text: String,
 }
 
-/// What is wrong and told already.
+/// Open problems that were already reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Open(BTreeMap<String, Vec<Kind>>);
 
 impl Open {
-    /// Takes in how a workflow is now, and gives what is new. `name` is what it is called in words, and `well` what it is without trouble.
+    /// Records a workflow's current problems, and returns the new notifications. `name` is its display name, and `well`
+    /// the text for a recovery.
     pub fn update(
         &mut self,
         workflow: Option<WorkflowId>,
@@ -61,7 +62,7 @@ impl Open {
         told.map(|(trouble, text)| Message { workflow: None, vault: Some(vault), trouble, text }).collect()
     }
 
-    /// What is new under this key, and remembers it.
+    /// Records the problems under this key, and returns the changes.
     fn news(
         &mut self,
         key: String,
@@ -79,7 +80,7 @@ impl Open {
         told
     }
 
-    /// What a curator did, such as `version 3`, which is told once. Each has its own message, because a harmless update may
+    /// Reports a curator's action, such as `version 3`, once. Each has its own message, because a harmless update may
     /// precede another.
     pub fn curated(&mut self, workflow: WorkflowId, what: &str, text: String) -> Option<Message> {
         let before = self.0.insert(format!("{workflow} {what}"), vec![Kind::Update]);
@@ -87,7 +88,7 @@ impl Open {
         before.is_none().then_some(Message { workflow: Some(workflow), vault: None, trouble, text })
     }
 
-    /// Forgets workflows that are not watched any more. Those of vaults stay: only the same owner's are watched again.
+    /// Forgets workflows that are no longer watched. Vault workflows are kept: only the same owner's are watched again.
     pub fn keep(&mut self, watched: &[WorkflowId]) {
         let of = |key: &str| key.split(' ').next().map(str::to_owned);
         let is_watched = |key: &str| watched.iter().any(|id| of(key) == Some(id.to_string()));
@@ -100,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_trouble_is_told_once_and_its_end_once() {
+    fn each_problem_and_its_recovery_are_reported_once() {
         let mut open = Open::default();
         let mut told = |now: &[Kind]| -> Vec<Option<Kind>> {
             let now = now.iter().map(|kind| (*kind, "is in trouble".to_owned())).collect();
@@ -111,7 +112,7 @@ mod tests {
         };
         assert_eq!(told(&[]), []);
         assert_eq!(told(&[Kind::Low]), [Some(Kind::Low)]);
-        assert_eq!(told(&[Kind::Low]), [], "not in every look");
+        assert_eq!(told(&[Kind::Low]), [], "not in every check");
         assert_eq!(told(&[Kind::Failed, Kind::Low]), [Some(Kind::Failed)]);
         assert_eq!(told(&[Kind::Low]), [], "something is still wrong");
         assert_eq!(told(&[]), [None]);
@@ -134,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn every_announced_version_is_told_once() {
+    fn every_announced_version_is_reported_once() {
         let mut open = Open::default();
         let mut told = |version| open.curated(5, version, String::new()).is_some();
         assert_eq!(
@@ -148,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_watches_any_more_is_forgotten() {
+    fn unwatched_workflows_are_forgotten() {
         let mut open = Open::default();
         let low = || vec![(Kind::Low, String::new())];
         open.update(Some(5), ("", ""), low());

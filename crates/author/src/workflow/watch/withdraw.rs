@@ -33,7 +33,7 @@ pub struct WithdrawOptions {
     /// The smart account. Default: the one of the workflow in the current directory
     #[arg(long)]
     pub account: Option<Address>,
-    /// Who receives it. Default: the smart account itself
+    /// The recipient. Default: the smart account itself
     #[arg(long, value_name = "ADDRESS", value_parser = recipient)]
     pub to: Option<Address>,
     /// How much, such as "0.05 ether". Default: the whole deposit
@@ -43,10 +43,10 @@ pub struct WithdrawOptions {
     pub flags: OwnerFlags,
 }
 
-/// An address whose capitals fit.
+/// Parses an address and verifies its checksum.
 ///
 /// # Errors
-/// Says what to write.
+/// Describes the expected format.
 pub(super) fn address(text: &str) -> Result<Address, String> {
     if let Some(problem) = mistyped(text) {
         return Err(problem);
@@ -54,7 +54,7 @@ pub(super) fn address(text: &str) -> Result<Address, String> {
     text.parse().map_err(|_| "write an address: 0x and 40 hexadecimal digits".to_owned())
 }
 
-/// An address that can receive money: what is sent to a mistyped one is lost.
+/// Parses a recipient strictly, because funds sent to a mistyped address are lost.
 fn recipient(text: &str) -> Result<Address, String> {
     let address = address(text)?;
     if address.is_zero() {
@@ -69,8 +69,8 @@ fn recipient(text: &str) -> Result<Address, String> {
 /// When the account is unknown, has less, or the transaction fails.
 pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
-    let whose = "whose? Name the smart account with `--account ADDRESS`";
-    // Who has a vault knows this address, and not the network's.
+    let whose = "no account given. Name the smart account with `--account ADDRESS`";
+    // A vault's owner knows this address, but not the network's.
     if let Some(place) = owner::alone(&flags.network).await? {
         return without_deposit(flags, &place.rpc, &place.block, options.account.context(whose)?).await;
     }
@@ -105,10 +105,10 @@ pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     send(&network, flags, account, &what, calls, &next).await
 }
 
-/// Says that there is no deposit, and how to get the ether that the account or vault has itself.
+/// Reports that there is no deposit, and how to withdraw the account's or vault's own ether.
 async fn without_deposit(flags: &OwnerFlags, rpc: &Rpc, block: &Block, account: Address) -> anyhow::Result<()> {
     let asked = Request::new("eth_getBalance", &json!([account, at(block.hash)]));
-    let balance: U256 = rpc.ask_for(asked).await.context("the endpoint does not tell the account's balance")?;
+    let balance: U256 = rpc.ask_for(asked).await.context("cannot fetch the account's balance")?;
     let is_vault = entry_point_of(rpc, account, block.hash).await.is_some();
     let next = of_its_own(account, balance, is_vault);
     if flags.json {
@@ -125,7 +125,7 @@ async fn without_deposit(flags: &OwnerFlags, rpc: &Rpc, block: &Block, account: 
     Ok(())
 }
 
-/// How an owner gets ether that is no deposit; `None` if there is none.
+/// Explains how an owner withdraws ether that is not a deposit; `None` if there is none.
 fn of_its_own(account: Address, balance: U256, is_vault: bool) -> Option<String> {
     let has = (!balance.is_zero()).then_some(Amount(balance))?;
     Some(if is_vault {
@@ -145,11 +145,11 @@ fn of_its_own(account: Address, balance: U256, is_vault: bool) -> Option<String>
 /// The account's deposit at the EntryPoint, in wei.
 ///
 /// # Errors
-/// When the endpoint does not answer.
+/// When the endpoint does not respond.
 pub(super) async fn deposit(network: &Network, account: Address) -> anyhow::Result<U256> {
     let asked = EntryPoint::balanceOfCall { account };
     let deposit = network.rpc.call(network.contracts.entry_point, &asked, network.block.hash).await;
-    deposit.context("the EntryPoint does not tell the account's deposit")
+    deposit.context("cannot fetch the account's deposit from the EntryPoint")
 }
 
 #[cfg(test)]
@@ -157,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ether_that_is_no_deposit_is_not_passed_over() {
+    fn ether_outside_the_deposit_is_reported() {
         let (account, wei) = (Address::repeat_byte(7), U256::from(500_000_000_000_000_000_u64));
         assert_eq!(of_its_own(account, U256::ZERO, true), None);
         let vault = of_its_own(account, wei, true).unwrap();

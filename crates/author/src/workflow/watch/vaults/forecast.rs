@@ -1,4 +1,4 @@
-//! Tries vaults' workflows as executors will, at the time when each is due: whether it will run, for how much, and if not, why.
+//! Dry-runs vaults' workflows as executors will, at each one's due time, to find the cost or the reason for failure.
 
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
@@ -17,22 +17,22 @@ use ditto_executor::situation::Situation;
 use ditto_executor::trial::{Forecast, forecast};
 use ditto_settlement::tx::Fees;
 
-use super::{Place, State, VaultWorkflow};
+use super::{State, VaultRegistry, VaultWorkflow};
 use crate::workflow::amount::Amount;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::units::{counted, grouped};
 
 sol! {
-    /// The refusals of VaultWorkflows and AccountWorkflows.
+    /// The errors of VaultWorkflows and AccountWorkflows.
     error NotDue(uint256 workflowId);
     error GasPriceTooHigh(uint256 gasPrice, uint256 maxGasPrice);
     error PrefundFailed(uint256 amount);
 }
 
-/// Turns in which somebody on duty is looked for. An executor that has left leaves its own empty.
+/// The number of turns searched for an executor on duty. The turns of an executor that has left are empty.
 const TURNS: u64 = 16;
 
-/// The executors at a block, and what they offer for the next one.
+/// The executors at a block, and their fees for the next one.
 pub struct Executors {
     node: Node,
     now: Situation,
@@ -43,8 +43,8 @@ impl Executors {
     /// Reads them.
     ///
     /// # Errors
-    /// When the endpoint does not answer.
-    pub async fn at(place: &Place) -> anyhow::Result<Self> {
+    /// When the endpoint does not respond.
+    pub async fn at(place: &VaultRegistry) -> anyhow::Result<Self> {
         let block = place.block;
         let chain = Batcher::start(place.rpc.clone(), place.rpc.batch());
         let node = Node::connect(chain, place.entry_point, Address::ZERO).await?;
@@ -55,16 +55,16 @@ impl Executors {
         Ok(Self { node, now, fees })
     }
 
-    /// Finds out what the next run costs, or what prevents it.
+    /// Determines the cost of the next run, or the problem that prevents it.
     ///
     /// # Errors
-    /// When the endpoint does not answer.
+    /// When the endpoint does not respond.
     pub async fn judge(
         &self,
-        place: &Place,
+        place: &VaultRegistry,
         (vault, balance): (Address, U256),
         workflow: &mut VaultWorkflow,
-        known: &Known,
+        known: &Decoder,
     ) -> anyhow::Result<()> {
         let id = workflow.workflow;
         let sent = workflow.next.as_ref().map_or(U256::ZERO, |next| next.value_wei);
@@ -77,7 +77,7 @@ impl Executors {
             workflow.state = State::Resting;
         }
         let Some((block, signer)) = self.on_duty(next_block.max(rests_until)).await? else {
-            workflow.hindrance = Some("nobody is on duty at this DittoEntryPoint, so nothing runs there".into());
+            workflow.hindrance = Some("no executor is on duty at this DittoEntryPoint, so nothing runs there".into());
             return Ok(());
         };
         let mut then = self.now.clone();
@@ -95,8 +95,8 @@ impl Executors {
                 None
             }
             Ok(Forecast::Fails(reason)) => {
-                let told = lacks(&reason).map(|needed| needed.saturating_add(sent));
-                // A call that sends more than there is fails without saying so.
+                let told = missing_prefund(&reason).map(|needed| needed.saturating_add(sent));
+                // A call that sends more than the balance fails without a reason.
                 let is_short = balance < workflow.needs_wei && GasPriceTooHigh::abi_decode(&reason).is_err();
                 if let Some(needed) = told.or(is_short.then_some(workflow.needs_wei)) {
                     workflow.runs_left = Some(U256::ZERO);
@@ -107,7 +107,7 @@ impl Executors {
                 } else {
                     // With a known gas limit, it is known that the vault has enough.
                     let sends = !sent.is_zero() && prefund.is_zero();
-                    let doubt = "Has the vault the ether that the call sends, besides what the run costs?";
+                    let doubt = "Does the vault have the ether that the call sends, besides the run's cost?";
                     let why = explained(&reason, known);
                     if sends && reason.is_empty() { why.map(|why| format!("{why}. {doubt}")) } else { why }
                 }
@@ -119,7 +119,7 @@ impl Executors {
         let rests = (workflow.state == State::Resting).then(|| {
             let failures = noted.failures.saturating_to::<usize>();
             let (failures, until) = (counted(failures, "failure"), grouped(rests_until));
-            format!("after {failures} in a row it rests until block {until}")
+            format!("after {failures} in a row it is suspended until block {until}")
         });
         workflow.hindrance = match (rests, refused) {
             (Some(rests), Some(refused)) => Some(format!("{rests}. Then it would fail again: {refused}")),
@@ -128,7 +128,8 @@ impl Executors {
         Ok(())
     }
 
-    /// What a vault sends the entry point before a run with this gas limit, at the price that executors offer. 0 for an unknown limit.
+    /// The prefund that a vault sends the entry point for this gas limit, at the executors' price. 0 for an unknown
+    /// limit.
     fn prefund(&self, gas_limit: u64) -> U256 {
         if gas_limit == 0 {
             return U256::ZERO;
@@ -138,7 +139,7 @@ impl Executors {
         gas.saturating_mul(U256::from(self.fees.max)).saturating_add(U256::from(terms.fixedFee))
     }
 
-    /// The first block from `first` on for which somebody is on duty, and whose signer that is.
+    /// The first block from `first` on with an executor on duty, and that executor's signer.
     async fn on_duty(&self, first: u64) -> Result<Option<(u64, Address)>, RpcError> {
         let turn = u64::from(self.now.epoch.blockSlotSize).max(1);
         let blocks: Vec<u64> = (0..TURNS).map(|ahead| first + ahead * turn).collect();
@@ -156,14 +157,14 @@ impl Executors {
     }
 }
 
-/// What a run needs at its beginning, if the vault does not have it.
-fn lacks(reason: &[u8]) -> Option<U256> {
+/// The prefund that a run needs, if the vault cannot pay it.
+fn missing_prefund(reason: &[u8]) -> Option<U256> {
     let told = PrefundFailed::abi_decode(reason).map(|refused| refused.amount);
     told.or_else(|_| PrefundTooLow::abi_decode(reason).map(|refused| refused.needed)).ok().filter(|wei| !wei.is_zero())
 }
 
 /// Why a run would not succeed; `None` if the workflow only waits.
-fn explained(reason: &[u8], known: &Known) -> Option<String> {
+fn explained(reason: &[u8], known: &Decoder) -> Option<String> {
     if NotDue::abi_decode(reason).is_ok() {
         return None;
     }
@@ -186,14 +187,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_is_told_with_what_helps() {
-        let told = |reason: Vec<u8>| explained(&reason, &Known::standard()).unwrap_or_default();
+    fn vault_errors_are_explained() {
+        let told = |reason: Vec<u8>| explained(&reason, &Decoder::standard()).unwrap_or_default();
         let wei = U256::from(5);
         assert_eq!(told(NotDue { workflowId: wei }.abi_encode()), "", "it waits");
-        assert_eq!(lacks(&PrefundFailed { amount: wei }.abi_encode()), Some(wei));
-        assert_eq!(lacks(&PrefundTooLow { got: U256::ZERO, needed: wei }.abi_encode()), Some(wei));
+        assert_eq!(missing_prefund(&PrefundFailed { amount: wei }.abi_encode()), Some(wei));
+        assert_eq!(missing_prefund(&PrefundTooLow { got: U256::ZERO, needed: wei }.abi_encode()), Some(wei));
         let silent = PrefundTooLow { got: U256::ZERO, needed: U256::ZERO }.abi_encode();
-        assert!(lacks(&silent).is_none() && told(silent).contains("does not say why"));
+        assert!(missing_prefund(&silent).is_none() && told(silent).contains("does not say why"));
         let gwei = |number: u64| U256::from(number * 1_000_000_000);
         let dear = GasPriceTooHigh { gasPrice: gwei(3), maxGasPrice: gwei(2) }.abi_encode();
         assert_eq!(told(dear), "executors offer up to 3 gwei for a unit of gas now, and its limit is 2 gwei");

@@ -1,17 +1,16 @@
-//! Vaults, which have workflows at a `DittoEntryPoint`: what each one has, what it does next, what its runs cost, and what stops
-//! them.
+//! Vaults, which have workflows at a `DittoEntryPoint`: their balances, next calls, run costs and problems.
 //!
-//! [`owned`] finds an owner's, [`next`] reads the next call of a workflow, [`forecast`] tries it as executors do, [`payments`]
-//! foresees how long the vault's ether and tokens suffice for all of them, [`runs`] adds up what earlier runs cost, and [`troubles`] says what
-//! `workflow watch` reports. Everything is read from the chain, at one block.
+//! [`owned`] finds an owner's vaults, [`next`] reads a workflow's next call, [`forecast`] dry-runs it as executors do,
+//! [`payments`] projects how long the vault's ether and tokens last, [`runs`] sums the cost of earlier runs, and
+//! [`problems`] finds the problems that `workflow watch` reports. Everything is read from the chain, at one block.
 
 mod forecast;
 mod next;
 pub mod owned;
 mod payments;
+mod problems;
 mod runs;
 mod show;
-mod troubles;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,23 +24,23 @@ use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 use serde_json::json;
 
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::nodes::{self, At, Block};
 use crate::workflow::units::{digits, maybe_digits};
 use forecast::Executors;
 use next::Next;
 use next::Token::balanceOfCall;
-use payments::{Foreseen, Funds, Tokens};
+use payments::{Funds, Projection, Tokens};
 use runs::{History, Paid, Runs};
 
+pub use problems::troubles;
 pub use show::show;
-pub use troubles::troubles;
 
-/// Workflows that are looked at together.
-const TOGETHER: usize = 8;
+/// The number of workflows that are read concurrently.
+const CONCURRENCY: usize = 8;
 
 /// A `DittoEntryPoint` at a block.
-pub struct Place {
+pub struct VaultRegistry {
     pub rpc: Arc<Rpc>,
     pub entry_point: Address,
     pub block: Block,
@@ -62,8 +61,8 @@ pub struct Vault {
     /// Its balances of the tokens that its workflows pay.
     pub tokens: Vec<Tokens>,
     #[serde(flatten)]
-    pub foreseen: Foreseen,
-    /// What all its runs cost it.
+    pub foreseen: Projection,
+    /// The total cost of its runs.
     #[serde(flatten)]
     pub paid: Paid,
     pub workflows: Vec<VaultWorkflow>,
@@ -79,30 +78,31 @@ pub struct VaultWorkflow {
     /// Its next call, if the vault makes recurring ones.
     #[serde(flatten)]
     pub next: Option<Next>,
-    /// For one that has ended, its call as it was scheduled, if the chain still tells it.
+    /// For an ended workflow, its call as scheduled, if the chain still has it.
     pub scheduled: Option<Next>,
-    /// What its owner probably did not mean.
+    /// Warnings about probable mistakes.
     pub warnings: Vec<String>,
     #[serde(flatten)]
     pub runs: Runs,
     #[serde(flatten)]
     pub paid: Paid,
-    /// What the next run will cost at the present price, in wei.
+    /// The cost of the next run at the current price, in wei.
     #[serde(serialize_with = "maybe_digits")]
     pub run_wei: Option<U256>,
     /// How many such runs the vault could pay for, with the ether that they send, if it made no other payments.
     #[serde(serialize_with = "maybe_digits")]
     pub runs_left: Option<U256>,
-    /// How many of its next runs the vault can pay for, besides all its other payments. `None` if it does not tell when it pays.
+    /// How many of its next runs the vault can pay for, besides its other payments. `None` if the vault exposes no
+    /// schedule.
     pub payments_left: Option<u64>,
     /// When the first run is due that the vault cannot pay for then, in Unix seconds.
     pub unpaid_from: Option<u64>,
     /// The token that is missing then. `None` if it is ether.
     pub unpaid_token: Option<Address>,
-    /// What the vault must have when its next run begins, with the ether that it sends, in wei.
+    /// The balance that the vault needs at the start of its next run, including the ether sent, in wei.
     #[serde(skip)]
     pub needs_wei: U256,
-    /// What prevents its next run.
+    /// The problem that prevents its next run.
     pub hindrance: Option<String>,
 }
 
@@ -126,7 +126,7 @@ pub struct Vaults {
 }
 
 impl VaultWorkflow {
-    /// Says which tokens the next run lacks. Its trial only says what the token's contract answered.
+    /// Reports the tokens that are missing for the next run. The dry run only returns the token contract's error.
     fn name_missing_tokens(&mut self, tokens: &[Tokens]) {
         let Some(pays) = self.next.as_ref().and_then(|next| next.pays.as_ref()) else { return };
         let has = tokens.iter().find(|has| has.token == pays.token && has.amount < pays.amount);
@@ -137,11 +137,11 @@ impl VaultWorkflow {
     }
 }
 
-impl Place {
+impl VaultRegistry {
     /// The contract at the latest block.
     ///
     /// # Errors
-    /// When the endpoint does not answer, or there is no `DittoEntryPoint` at this address.
+    /// When the endpoint does not respond, or there is no `DittoEntryPoint` at this address.
     pub async fn open(endpoints: &ChainConfig, entry_point: Address) -> anyhow::Result<Self> {
         let asked = Request::new("eth_chainId", &json!([]));
         let chain: u64 =
@@ -160,21 +160,21 @@ impl Place {
     /// Reads these vaults, with all their runs.
     ///
     /// # Errors
-    /// When the endpoint does not answer.
-    pub async fn read(&self, vaults: &[Address], known: &mut Known) -> anyhow::Result<Vaults> {
+    /// When the endpoint does not respond.
+    pub async fn read(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vaults> {
         let history = runs::read(self, vaults).await?;
         self.with_runs(vaults, history, known).await
     }
 
-    /// Reads what these vaults' active workflows do next, and not what they did.
+    /// Reads the next calls of these vaults' active workflows, without their history.
     ///
     /// # Errors
-    /// When the endpoint does not answer.
-    pub async fn look(&self, vaults: &[Address], known: &mut Known) -> anyhow::Result<Vec<Vault>> {
+    /// When the endpoint does not respond.
+    pub async fn look(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vec<Vault>> {
         Ok(self.with_runs(vaults, History::default(), known).await?.vaults)
     }
 
-    async fn with_runs(&self, vaults: &[Address], history: History, known: &mut Known) -> anyhow::Result<Vaults> {
+    async fn with_runs(&self, vaults: &[Address], history: History, known: &mut Decoder) -> anyhow::Result<Vaults> {
         let active = owned::active(self).await?;
         let executors = Executors::at(self).await?;
         let mut found = Vec::with_capacity(vaults.len());
@@ -214,11 +214,11 @@ impl Place {
                 }
             };
             let mut workflows: Vec<VaultWorkflow> =
-                stream::iter(ids).map(look).buffered(TOGETHER).try_collect().await?;
+                stream::iter(ids).map(look).buffered(CONCURRENCY).try_collect().await?;
             let funds = Funds { ether: balance_wei, tokens: self.tokens(*vault, &workflows).await };
             let tokens = funds.tokens.iter().map(|(token, amount)| Tokens::new(*token, *amount)).collect();
             payments::count_tokens(&mut workflows, &funds.tokens);
-            let foreseen = payments::foresee(funds, &mut workflows, self.block.timestamp);
+            let foreseen = payments::project_payments(funds, &mut workflows, self.block.timestamp);
             let paid = workflows.iter().map(|workflow| workflow.paid).sum();
             found.push(Vault { vault: *vault, balance_wei, credit_wei, tokens, foreseen, paid, workflows });
         }
@@ -233,7 +233,7 @@ impl Place {
         Ok(futures::try_join!(self.rpc.ask_for::<U256>(balance), credit)?)
     }
 
-    /// The vault's balances of the tokens that these workflows pay, as far as the tokens tell them.
+    /// The vault's balances of the tokens that these workflows pay, where they can be read.
     async fn tokens(&self, vault: Address, workflows: &[VaultWorkflow]) -> BTreeMap<Address, U256> {
         let pays = workflows.iter().filter_map(|workflow| workflow.next.as_ref()?.pays.as_ref());
         let tokens: BTreeSet<Address> = pays.map(|pays| pays.token).collect();
@@ -244,8 +244,8 @@ impl Place {
         futures::future::join_all(tokens.into_iter().map(balance)).await.into_iter().flatten().collect()
     }
 
-    /// Describes the calls, with tokens' amounts in their units if `known` shall have them.
-    async fn put_into_words(&self, vaults: &mut [Vault], known: &mut Known) {
+    /// Describes the calls, with token amounts in their units if `known` has units enabled.
+    async fn put_into_words(&self, vaults: &mut [Vault], known: &mut Decoder) {
         let all = vaults.iter().flat_map(|vault| &vault.workflows);
         let calls = all.flat_map(|workflow| workflow.next.iter().chain(&workflow.scheduled));
         known.units.learn(&self.rpc, self.block.hash, calls.map(|next| next.target)).await;

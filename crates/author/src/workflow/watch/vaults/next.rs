@@ -1,5 +1,5 @@
-//! What a vault's workflow does next, and when. `RecurringVault` and `AccountWorkflows` tell it; of other vaults only a trial
-//! shows anything.
+//! The next call of a vault's workflow, and its due time. `RecurringVault` and `AccountWorkflows` expose both; other
+//! vaults can only be inspected by a dry run.
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol;
@@ -10,10 +10,10 @@ use ditto_sandbox::Call;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::Place;
+use super::VaultRegistry;
 use super::payments::Tokens;
 use super::runs::Registration;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::units::{digits, grouped};
 use crate::workflow::{report, show};
 
@@ -47,24 +47,24 @@ sol! {
 /// The next of a workflow's recurring calls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Next {
-    /// In words.
+    /// As text.
     pub call: String,
     pub target: Address,
     /// The ether that it sends, in wei.
     #[serde(serialize_with = "digits")]
     pub value_wei: U256,
     pub data: Bytes,
-    /// Who receives the ether or the tokens, if it is a plain payment.
+    /// The recipient of the ether or tokens, if it is a plain payment.
     pub payee: Option<Address>,
     /// The tokens that it pays, if it is a `transfer` of a token.
     pub pays: Option<Tokens>,
-    /// From when on it is due, in Unix seconds.
+    /// Its due time, in Unix seconds.
     pub next: u64,
     /// Seconds between two runs.
     pub every_seconds: u32,
     /// How many runs are left, this one included.
     pub left: u32,
-    /// The most gas of a run; 0 if it is unknown.
+    /// The maximum gas of a run; 0 if it is unknown.
     #[serde(skip)]
     pub gas_limit: u64,
 }
@@ -90,9 +90,9 @@ impl From<RecurringCall> for Next {
 }
 
 impl Next {
-    /// The call in words.
+    /// The call as text.
     #[must_use]
-    pub fn in_words(&self, known: &Known) -> String {
+    pub fn in_words(&self, known: &Decoder) -> String {
         if let Ok(CuratedCalls::runCall { curator, name }) = CuratedCalls::runCall::abi_decode(&self.data) {
             let curated = format!("{curator}/{}", text(name));
             return format!("the calls of {curated}, which `ditto-operator workflow curated {curated}` shows");
@@ -101,7 +101,7 @@ impl Next {
         report::of_calls(&[call], known).iter().map(show::in_words).collect()
     }
 
-    /// What its owner probably did not mean. The contracts accept it.
+    /// Warnings about probable mistakes that the contracts accept.
     #[must_use]
     pub fn doubts(&self) -> Vec<String> {
         let mut found = Vec::new();
@@ -124,14 +124,14 @@ impl Next {
     }
 }
 
-/// A curator's name for something. Anybody can write anything there.
+/// A curator's name as text. It is untrusted.
 fn text(name: B256) -> String {
     let text = String::from_utf8_lossy(name.as_slice()).trim_end_matches('\0').to_owned();
     text.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect()
 }
 
-/// The next call, if the vault tells it.
-pub async fn read(place: &Place, vault: Address, id: U256) -> Option<Next> {
+/// The next call, if the vault exposes it.
+pub async fn read(place: &VaultRegistry, vault: Address, id: U256) -> Option<Next> {
     let (rpc, block) = (&place.rpc, place.block.hash);
     let asked = RecurringVault::callsCall { workflowId: id };
     if let Ok(told) = rpc.call(vault, &asked, block).await {
@@ -147,9 +147,9 @@ pub async fn read(place: &Place, vault: Address, id: U256) -> Option<Next> {
     (item.maxGasLimit != 0).then(|| Next { gas_limit: item.maxGasLimit, ..Next::from(item.call_) })
 }
 
-/// The call as it was scheduled, from the transaction that did that: vaults forget what has ended. `None` if the endpoint does
-/// not have the transaction, or another way led to the workflow.
-pub async fn scheduled(place: &Place, by: &Registration) -> Option<Next> {
+/// The call as scheduled, decoded from the scheduling transaction, because vaults delete ended workflows. `None` if the
+/// endpoint does not have the transaction, or the workflow was created another way.
+pub async fn scheduled(place: &VaultRegistry, by: &Registration) -> Option<Next> {
     #[derive(Deserialize)]
     struct Transaction {
         input: Bytes,
@@ -164,13 +164,13 @@ fn among(input: &[u8], by: &Registration) -> Option<Next> {
     let places = input.windows(4).enumerate().filter(|(_, four)| *four == Schedules::scheduleCall::SELECTOR.as_slice());
     let calls = places.filter_map(|(at, _)| Schedules::scheduleCall::abi_decode(&input[at..]).ok());
     let mut calls: Vec<RecurringCall> = calls.map(|scheduled| scheduled.call_).collect();
-    // With more or fewer calls than workflows, nobody can tell which is whose.
+    // With more or fewer calls than workflows, they cannot be matched.
     (calls.len() == by.of && by.index < by.of).then(|| calls.swap_remove(by.index).into())
 }
 
-/// The module that answers the entry point for an ERC-7579 account. Accounts do not name their fallback handlers, so a call
-/// shows it.
-async fn module(place: &Place, account: Address, id: U256) -> Option<Address> {
+/// The module that answers the entry point for an ERC-7579 account. Accounts do not name their fallback handlers, so a
+/// call shows it.
+async fn module(place: &VaultRegistry, account: Address, id: U256) -> Option<Address> {
     let asked = AccountWorkflows::payPrefundCall { workflowId: id }.abi_encode();
     let steps = place.traced(place.entry_point, account, asked).await;
     let handles =
@@ -196,8 +196,8 @@ mod tests {
     }
 
     #[test]
-    fn the_next_call_is_told_in_words() {
-        let known = Known::standard();
+    fn the_next_call_is_described() {
+        let known = Decoder::standard();
         let target = Address::repeat_byte(7);
         assert_eq!(next(Vec::new()).in_words(&known), format!("{target} receives 0.5 ether"));
         let curator = Address::repeat_byte(9);
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn what_has_ended_is_found_where_it_was_scheduled() {
+    fn an_ended_workflow_is_found_in_its_scheduling_transaction() {
         let scheduled = |payee: u8| {
             let call_ = call(Address::repeat_byte(payee), Vec::new(), (60, 12));
             Schedules::scheduleCall { call_, maxGasLimit: 100_000, maxGasPrice: 9 }.abi_encode()
@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_payment_names_its_payee_and_what_nobody_means() {
+    fn a_payment_reports_its_payee_and_probable_mistakes() {
         let doubts = |target, data, plan| Next::from(call(target, data, plan)).doubts().len();
         let (token, payee) = (Address::repeat_byte(7), Address::repeat_byte(8));
         let transfer = |to| Token::transferCall { to, amount: U256::from(25) }.abi_encode();

@@ -1,4 +1,5 @@
-//! Finds an owner's accounts and vaults. No contract lists them, so those that have workflows are asked whom they belong to.
+//! Finds an owner's accounts and vaults. No contract lists them, so this queries the owner of each one that has
+//! workflows.
 
 use std::collections::BTreeSet;
 
@@ -13,8 +14,8 @@ use ditto_executor::contracts::DittoEntryPoint::{
 };
 use serde_json::json;
 
-use super::Place;
-use super::runs::QUESTIONS;
+use super::VaultRegistry;
+use super::runs::MAX_REQUESTS;
 use crate::workflow::nodes::Block;
 use crate::workflow::watch::logs::logs;
 use crate::workflow::watch::network::Network;
@@ -34,9 +35,9 @@ sol! {
 /// The active workflows of all vaults.
 ///
 /// # Errors
-/// When the endpoint does not answer.
-pub async fn active(place: &Place) -> anyhow::Result<BTreeSet<(Address, U256)>> {
-    let Place { rpc, entry_point, block, .. } = place;
+/// When the endpoint does not respond.
+pub async fn active(place: &VaultRegistry) -> anyhow::Result<BTreeSet<(Address, U256)>> {
+    let VaultRegistry { rpc, entry_point, block, .. } = place;
     let count: u64 = rpc.call(*entry_point, &getAmountActiveWorkflowsCall {}, block.hash).await?.saturating_to();
     let step = usize::try_from(PAGE)?;
     let pages = (0..count).step_by(step).map(|from| {
@@ -55,12 +56,12 @@ pub async fn active(place: &Place) -> anyhow::Result<BTreeSet<(Address, U256)>> 
 /// The vaults that belong to this address, and itself, if it has workflows at the entry point.
 ///
 /// # Errors
-/// When the endpoint does not answer.
-pub async fn vaults(place: &Place, owner: Address) -> anyhow::Result<Vec<Address>> {
+/// When the endpoint does not respond.
+pub async fn vaults(place: &VaultRegistry, owner: Address) -> anyhow::Result<Vec<Address>> {
     let mut all: BTreeSet<Address> = active(place).await?.into_iter().map(|(vault, _)| vault).collect();
     // Vaults whose workflows have ended may still have money.
     let filter = json!({ "address": place.entry_point, "topics": [Registered::SIGNATURE_HASH] });
-    let registered = logs(&place.rpc, &filter, (0, place.block.number), QUESTIONS).await;
+    let registered = logs(&place.rpc, &filter, (0, place.block.number), MAX_REQUESTS).await;
     let registered = registered.context("the endpoint does not return the DittoEntryPoint's events")?;
     all.extend(registered.logs.iter().filter_map(|log| Some(Registered::decode_log(&log.inner).ok()?.vault)));
     Ok(belonging(&place.rpc, &place.block, owner, all).await?)
@@ -69,11 +70,11 @@ pub async fn vaults(place: &Place, owner: Address) -> anyhow::Result<Vec<Address
 /// The accounts with workflows in the registry that belong to this address, and itself, if it has some.
 ///
 /// # Errors
-/// When the endpoint does not answer.
+/// When the endpoint does not respond.
 pub async fn accounts(network: &Network, owner: Address) -> anyhow::Result<Vec<Address>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let filter = json!({ "address": contracts.registry, "topics": [WorkflowPublished::SIGNATURE_HASH] });
-    let published = logs(rpc, &filter, (*first_block, block.number), QUESTIONS).await;
+    let published = logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS).await;
     let published = published.context("the endpoint does not return the registry's events")?;
     let account = |log: &alloy::rpc::types::Log| log.topics().get(2).map(|topic| Address::from_word(*topic));
     let all: BTreeSet<Address> = published.logs.iter().filter_map(account).collect();

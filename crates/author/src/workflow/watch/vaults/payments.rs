@@ -1,5 +1,5 @@
-//! Which of its next payments a vault can make. All its workflows pay from the same ether and tokens, so they are reckoned
-//! together, in the order in which they are due.
+//! Projects which upcoming payments a vault can make. All its workflows pay from the same ether and tokens, so they are
+//! projected together, in order of due time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,10 +7,10 @@ use alloy::primitives::{Address, U256};
 use serde::Serialize;
 
 use super::VaultWorkflow;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::units::digits;
 
-/// Most payments of a vault that are foreseen. If one is due every hour, these are eleven years.
+/// Maximum number of projected payments per vault. At one per hour, this covers eleven years.
 const MOST: u64 = 100_000;
 
 /// An amount of a token.
@@ -20,7 +20,7 @@ pub struct Tokens {
     /// In the token's smallest unit.
     #[serde(serialize_with = "digits")]
     pub amount: U256,
-    /// The same for people.
+    /// The same, human-readable.
     #[serde(skip)]
     pub in_words: String,
 }
@@ -32,19 +32,19 @@ impl Tokens {
     }
 
     /// Writes it in the token's unit, if `known` has that.
-    pub fn put_into_words(&mut self, known: &Known) {
+    pub fn put_into_words(&mut self, known: &Decoder) {
         if let Some(unit) = known.units.here(self.token) {
             self.in_words = unit.in_words(self.amount);
         }
     }
 }
 
-/// What a vault pays from.
+/// A vault's funds.
 #[derive(Clone, Debug, Default)]
 pub struct Funds {
     /// In wei.
     pub ether: U256,
-    /// Its balances of the tokens that its workflows pay. What is not here is not reckoned with.
+    /// Its balances of the tokens that its workflows pay. Tokens that are not listed are ignored.
     pub tokens: BTreeMap<Address, U256>,
 }
 
@@ -54,7 +54,7 @@ impl From<U256> for Funds {
     }
 }
 
-/// The first payment that a vault cannot make, unless somebody sends it money before.
+/// The first payment that a vault cannot make unless it is topped up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Unpaid {
     /// The vault's number for the workflow.
@@ -62,29 +62,29 @@ pub struct Unpaid {
     pub workflow: U256,
     /// When it is due, in Unix seconds.
     pub due: u64,
-    /// What the vault must have then, in wei.
+    /// The balance that the vault needs then, in wei.
     #[serde(serialize_with = "digits")]
     pub needs_wei: U256,
-    /// What it will have, in wei.
+    /// Its projected balance, in wei.
     #[serde(serialize_with = "digits")]
     pub has_wei: U256,
     /// The tokens that it pays, if these are missing and not ether.
     pub needs_tokens: Option<Tokens>,
-    /// What the vault will have of them.
+    /// The vault's projected balance of that token.
     pub has_tokens: Option<Tokens>,
 }
 
-/// What a vault's ether and tokens suffice for.
+/// The payments that a vault's ether and tokens cover.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Foreseen {
-    /// How many of the next payments of all its workflows together the vault can make, one after the other. `None` if it does
-    /// not tell when it pays.
+pub struct Projection {
+    /// How many consecutive upcoming payments the vault can make, across all its workflows. `None` if it exposes no
+    /// schedule.
     pub payments_left: Option<u64>,
     /// The payment after these, if there is one.
     pub first_unpaid: Option<Unpaid>,
 }
 
-/// Notes for each workflow for how many of its payments the vault has the tokens, if it makes no others.
+/// Records for each workflow how many of its payments the vault's tokens cover, ignoring other workflows.
 pub fn count_tokens(workflows: &mut [VaultWorkflow], tokens: &BTreeMap<Address, U256>) {
     for workflow in workflows {
         let pays = workflow.next.as_ref().and_then(|next| next.pays.as_ref());
@@ -98,9 +98,9 @@ pub fn count_tokens(workflows: &mut [VaultWorkflow], tokens: &BTreeMap<Address, 
     }
 }
 
-/// Foresees a vault's payments from a time in Unix seconds on, if nobody sends it money, and gas keeps its price. Notes for each
-/// workflow which of its own runs are paid.
-pub fn foresee(funds: impl Into<Funds>, workflows: &mut [VaultWorkflow], now: u64) -> Foreseen {
+/// Projects a vault's payments from a time in Unix seconds, assuming no top-ups and a constant gas price. Records for
+/// each workflow which of its runs are covered.
+pub fn project_payments(funds: impl Into<Funds>, workflows: &mut [VaultWorkflow], now: u64) -> Projection {
     let Funds { ether, mut tokens } = funds.into();
     let mut queue = BTreeSet::new();
     for (index, workflow) in workflows.iter_mut().enumerate() {
@@ -111,7 +111,7 @@ pub fn foresee(funds: impl Into<Funds>, workflows: &mut [VaultWorkflow], now: u6
         }
     }
     if queue.is_empty() {
-        return Foreseen::default();
+        return Projection::default();
     }
     let (mut has, mut made, mut first_unpaid) = (ether, 0, None);
     while made < MOST {
@@ -122,7 +122,7 @@ pub fn foresee(funds: impl Into<Funds>, workflows: &mut [VaultWorkflow], now: u6
         let left = next.pays.as_ref().and_then(|pays| Some((pays, *tokens.get(&pays.token)?)));
         let missing = left.filter(|(pays, left)| has >= needs && *left < pays.amount);
         if has < needs || missing.is_some() {
-            // It stays due, and takes nothing. Smaller payments go on.
+            // It stays due and spends nothing. Smaller payments continue.
             workflow.unpaid_from = Some(due);
             workflow.unpaid_token = missing.map(|(pays, _)| pays.token);
             let unpaid = Unpaid {
@@ -139,21 +139,21 @@ pub fn foresee(funds: impl Into<Funds>, workflows: &mut [VaultWorkflow], now: u6
         if let Some((pays, left)) = left {
             tokens.insert(pays.token, left - pays.amount);
         }
-        // Where a trial does not tell what a run costs, it may cost all that it needs.
+        // If the dry run gave no cost, assume that a run spends all that it needs.
         has = has.saturating_sub(workflow.run_wei.map_or(needs, |cost| cost.saturating_add(next.value_wei)));
         made += 1;
         let runs = workflow.payments_left.unwrap_or_default() + 1;
         workflow.payments_left = Some(runs);
         if runs < u64::from(next.left) {
-            // As the contract reckons: moments that were missed are not made up for. Without a period, it is due in every block.
+            // As in the contract, missed due times are skipped. Without a period, it is due in every block.
             let every = u64::from(next.every_seconds).max(1);
             let passed = due.saturating_sub(next.next) / every;
             queue.insert((next.next.saturating_add((passed + 1).saturating_mul(every)), index));
         }
     }
     match first_unpaid {
-        Some((before, unpaid)) => Foreseen { payments_left: Some(before), first_unpaid: Some(unpaid) },
-        None => Foreseen { payments_left: Some(made), first_unpaid: None },
+        Some((before, unpaid)) => Projection { payments_left: Some(before), first_unpaid: Some(unpaid) },
+        None => Projection { payments_left: Some(made), first_unpaid: None },
     }
 }
 
@@ -212,17 +212,17 @@ pub(super) mod tests {
         let all = |rent: u64| [payment(1, 300, (rent, 30 * DAY, 12)), payment(2, 200, (day, DAY, 100))];
 
         let mut together = all(2 * day);
-        let foreseen = foresee(balance, &mut together, 0);
+        let foreseen = project_payments(balance, &mut together, 0);
         let unpaid = |id: u64, due, needs: u64, has: u64| {
             let (workflow, needs_wei, has_wei) = (U256::from(id), U256::from(needs), U256::from(has));
             Some(Unpaid { workflow, due, needs_wei, has_wei, needs_tokens: None, has_tokens: None })
         };
-        assert_eq!(foreseen, Foreseen { payments_left: Some(2), first_unpaid: unpaid(2, 2 * day, 203, 48) });
+        assert_eq!(foreseen, Projection { payments_left: Some(2), first_unpaid: unpaid(2, 2 * day, 203, 48) });
         assert_eq!(each(&together), [(Some(1), Some(32 * day)), (Some(1), Some(2 * day))]);
 
         let mut later = all(3 * day);
-        let foreseen = foresee(balance, &mut later, 0);
-        assert_eq!(foreseen, Foreseen { payments_left: Some(2), first_unpaid: unpaid(1, 3 * day, 303, 148) });
+        let foreseen = project_payments(balance, &mut later, 0);
+        assert_eq!(foreseen, Projection { payments_left: Some(2), first_unpaid: unpaid(1, 3 * day, 303, 148) });
         assert_eq!(
             each(&later),
             [(Some(0), Some(3 * day)), (Some(2), Some(3 * day))],
@@ -240,12 +240,12 @@ pub(super) mod tests {
             workflow.next = workflow.next.map(|next| Next { pays, ..next });
             workflow
         };
-        // A salary of 50 and a purchase of 20 from 75 tokens. Nobody knows the balance of the other one.
+        // A salary of 50 and a purchase of 20 from 75 tokens. The other token's balance is unknown.
         let mut all = [pays(1, token, 50, (20, 10, 9)), pays(2, token, 20, (10, 20, 9)), pays(3, other, 5, (5, 5, 2))];
         let funds = Funds { ether: U256::from(1_000), tokens: [(token, U256::from(75))].into() };
         count_tokens(&mut all, &funds.tokens);
         assert_eq!(all.each_ref().map(|one| one.runs_left), [1, 3, 90].map(|left| Some(U256::from(left))));
-        let foreseen = foresee(funds, &mut all, 0);
+        let foreseen = project_payments(funds, &mut all, 0);
         let unpaid = foreseen.first_unpaid.unwrap();
         assert_eq!((foreseen.payments_left, unpaid.due), (Some(4), 30));
         let [needs, has] = [unpaid.needs_tokens, unpaid.has_tokens].map(|tokens| tokens.unwrap().amount);
@@ -265,7 +265,7 @@ pub(super) mod tests {
     #[test]
     fn small_payments_go_on_when_a_large_one_cannot_be_made() {
         let mut all = [payment(1, 1_000, (10, 10, 1)), payment(2, 1, (10, 10, 3))];
-        let foreseen = foresee(U256::from(100), &mut all, 0);
+        let foreseen = project_payments(U256::from(100), &mut all, 0);
         assert_eq!(foreseen.payments_left, Some(0));
         assert_eq!(each(&all), [(Some(0), Some(10)), (Some(3), None)], "three are all that are planned");
     }
@@ -274,15 +274,15 @@ pub(super) mod tests {
     fn missed_payments_are_not_made_up_for() {
         // Due since 10, every 10 seconds: one is made at once, and the next at 110.
         let mut all = [payment(1, 100, (10, 10, 5))];
-        foresee(U256::from(150), &mut all, 105);
+        project_payments(U256::from(150), &mut all, 105);
         assert_eq!(each(&all), [(Some(1), Some(110))]);
     }
 
     #[test]
-    fn without_a_plan_nothing_is_foreseen() {
+    fn no_payments_are_projected_without_a_schedule() {
         let mut all = [VaultWorkflow { next: None, ..payment(1, 0, (0, 0, 1)) }];
-        assert_eq!(foresee(U256::from(9), &mut all, 0), Foreseen::default());
+        assert_eq!(project_payments(U256::from(9), &mut all, 0), Projection::default());
         let mut endless = [payment(1, 0, (0, 0, u32::MAX))];
-        assert_eq!(foresee(U256::MAX, &mut endless, 0).payments_left, Some(MOST));
+        assert_eq!(project_payments(U256::MAX, &mut endless, 0).payments_left, Some(MOST));
     }
 }

@@ -1,7 +1,7 @@
 //! The runs of vaults' workflows, and what they cost.
 //!
-//! The entry point's events tell what a failure cost. For successes they tell only what the executor was paid for the whole
-//! transaction. So the cost is exact where a workflow succeeded alone, and elsewhere an equal part.
+//! The entry point's events give the cost of a failure. For successes they only give the executor's payment for the
+//! whole transaction. So the cost is exact if a workflow succeeded alone, and otherwise an equal share.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::Sum;
@@ -18,17 +18,18 @@ use ditto_executor::contracts::DittoEntryPoint::{
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::Place;
+use super::VaultRegistry;
 use crate::workflow::nodes::Block;
 use crate::workflow::units::digits;
 use crate::workflow::watch::logs::logs;
 
-/// Most parts in which events are requested: two million blocks of an endpoint that returns 10,000 at once.
-pub(super) const QUESTIONS: usize = 200;
-/// Most transactions whose receipts are read, the latest ones. Earlier successes count as much as these on average.
+/// Maximum number of requests for events: two million blocks of an endpoint that returns 10,000 at once.
+pub(super) const MAX_REQUESTS: usize = 200;
+/// Maximum number of transactions whose receipts are read, the latest ones. Earlier successes count as much as these on
+/// average.
 const TRANSACTIONS: usize = 1_000;
-/// Most runs of a workflow that are listed one by one, the latest ones: a month of daily payments. Some endpoints are asked for
-/// the time of each.
+/// Maximum number of runs of a workflow that are listed one by one, the latest ones: a month of daily payments. Some
+/// endpoints are asked for the time of each.
 const LISTED: usize = 31;
 
 /// How often a workflow ran.
@@ -65,7 +66,7 @@ impl Runs {
         self.latest_runs.truncate(LISTED);
     }
 
-    /// Fills in the times of blocks that the events did not tell.
+    /// Fills in the block times that the events did not include.
     fn date(&mut self, times: &BTreeMap<u64, u64>) {
         for run in &mut self.latest_runs {
             run.at = run.at.or_else(|| times.get(&run.block?).copied());
@@ -79,19 +80,19 @@ impl Runs {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Registration {
     pub transaction: B256,
-    /// Its place among the vault's registrations in this transaction, from 0.
+    /// Its index among the vault's registrations in this transaction.
     pub index: usize,
     /// How many of these there are.
     pub of: usize,
 }
 
-/// What runs cost a vault.
+/// The cost of runs for a vault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Paid {
     /// In wei, without the ether that the calls sent.
     #[serde(serialize_with = "digits")]
     pub cost_wei: U256,
-    /// Whether others ran in the same transactions, so that only the sum for all of them is known.
+    /// Whether other workflows ran in the same transactions, so that only their total is known.
     pub cost_is_estimated: bool,
 }
 
@@ -135,7 +136,7 @@ impl History {
     }
 }
 
-/// The places of workflows among the registrations, which are in the order of the chain.
+/// The indices of workflows among the registrations, which are in chain order.
 fn places(registered: &[(Key, B256)]) -> BTreeMap<Key, Registration> {
     let mut counted: BTreeMap<(Address, B256), usize> = BTreeMap::new();
     let mut places = BTreeMap::new();
@@ -153,15 +154,15 @@ fn places(registered: &[(Key, B256)]) -> BTreeMap<Key, Registration> {
 /// Reads the runs of these vaults.
 ///
 /// # Errors
-/// When the endpoint does not answer.
-pub async fn read(place: &Place, vaults: &[Address]) -> anyhow::Result<History> {
+/// When the endpoint does not respond.
+pub async fn read(place: &VaultRegistry, vaults: &[Address]) -> anyhow::Result<History> {
     if vaults.is_empty() {
         return Ok(History::default());
     }
     let events = [Registered::SIGNATURE_HASH, Succeeded::SIGNATURE_HASH, Failed::SIGNATURE_HASH];
     let of: Vec<B256> = vaults.iter().map(|vault| vault.into_word()).collect();
     let filter = json!({ "address": place.entry_point, "topics": [events, of] });
-    let found = logs(&place.rpc, &filter, (0, place.block.number), QUESTIONS).await;
+    let found = logs(&place.rpc, &filter, (0, place.block.number), MAX_REQUESTS).await;
     let found = found.context("the endpoint does not return the DittoEntryPoint's events")?;
     let mut history = History { since: found.from, ..History::default() };
     let mut successes: Vec<(Key, B256)> = Vec::new();
@@ -198,7 +199,7 @@ pub async fn read(place: &Place, vaults: &[Address]) -> anyhow::Result<History> 
     Ok(history)
 }
 
-/// The times of blocks, in Unix seconds, as far as the endpoint tells them.
+/// The times of blocks, in Unix seconds, where the endpoint returns them.
 async fn times(rpc: &Rpc, blocks: &BTreeSet<u64>) -> BTreeMap<u64, u64> {
     let asked = |block: &u64| Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
     let answers = rpc.ask_all(blocks.iter().map(asked).collect()).await;
@@ -214,8 +215,8 @@ struct Receipt {
     logs: Vec<Log>,
 }
 
-/// What one success cost in each of these transactions.
-async fn shares(place: &Place, successes: &[(Key, B256)]) -> anyhow::Result<BTreeMap<B256, Paid>> {
+/// The cost of one success in each of these transactions.
+async fn shares(place: &VaultRegistry, successes: &[(Key, B256)]) -> anyhow::Result<BTreeMap<B256, Paid>> {
     let mut new = BTreeSet::new();
     let latest: Vec<B256> = successes.iter().rev().map(|(_, hash)| *hash).filter(|hash| new.insert(*hash)).collect();
     let latest = &latest[..latest.len().min(TRANSACTIONS)];
@@ -223,14 +224,14 @@ async fn shares(place: &Place, successes: &[(Key, B256)]) -> anyhow::Result<BTre
     let mut shares = BTreeMap::new();
     for (hash, answer) in latest.iter().zip(place.rpc.ask_all(asked).await) {
         let receipt: Option<Receipt> = serde_json::from_str(answer?.get())?;
-        // Endpoints forget old receipts. Those that are left tell the average.
+        // Endpoints prune old receipts. The remaining ones give the average.
         let Some(receipt) = receipt else { continue };
         shares.insert(*hash, share(place.entry_point, &receipt.logs));
     }
     Ok(shares)
 }
 
-/// What a success cost in a transaction with these logs.
+/// The cost of a success in a transaction with these logs.
 fn share(entry_point: Address, logs: &[Log]) -> Paid {
     let (mut all, mut failed, mut successes) = (U256::ZERO, U256::ZERO, 0_u64);
     for log in logs.iter().filter(|log| log.address() == entry_point) {
@@ -293,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn a_success_costs_its_part_of_what_the_executor_was_paid() {
+    fn a_success_costs_its_share_of_the_executor_s_payment() {
         let success = |id: u64| Succeeded { vault: VAULT, workflowId: U256::from(id) }.encode_log_data();
         let paid = |amount: u64| ExecutorPaid { executor: VAULT, amount: U256::from(amount) }.encode_log_data();
         let one = U256::ONE;

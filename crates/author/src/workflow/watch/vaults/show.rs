@@ -1,21 +1,21 @@
-//! Displays vaults for people.
+//! Prints vaults as text.
 
 use alloy::primitives::U256;
 use anstream::println;
 
 use super::next::Next;
-use super::payments::{Foreseen, Tokens, Unpaid};
+use super::payments::{Projection, Tokens, Unpaid};
 use super::runs::{Run, Runs};
 use super::{State, Vault, VaultWorkflow, Vaults};
 use crate::workflow::amount::Amount;
 use crate::workflow::units::{counted, date, grouped};
-use crate::workflow::watch::standing::times;
+use crate::workflow::watch::published::times;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
 /// Runs of a workflow that are shown one by one. The JSON has more.
 const RUNS: usize = 5;
 
-/// Displays vaults, and what each of their workflows does next. Ended ones are counted, unless `all` are wanted.
+/// Prints vaults and each workflow's next call. Ended workflows are only counted, unless `all` is set.
 pub fn show(vaults: &Vaults, all: bool) {
     for vault in &vaults.vaults {
         let Vault { vault: address, balance_wei, credit_wei, tokens, foreseen, paid, workflows } = vault;
@@ -31,7 +31,7 @@ pub fn show(vaults: &Vaults, all: bool) {
                 "  {WARNING}{credit} of it are at the DittoEntryPoint{WARNING:#}: the vault can call withdrawCredit(to)"
             );
         }
-        // For one workflow, its own lines say the same.
+        // With one workflow, its own lines have the same information.
         if workflows.iter().filter(|one| one.payments_left.is_some()).count() > 1
             && let Some(told) = together(foreseen)
         {
@@ -96,9 +96,9 @@ fn workflow(workflow: &VaultWorkflow) {
     }
 }
 
-/// What a vault's ether suffices for, when several workflows pay from it.
-fn together(foreseen: &Foreseen) -> Option<String> {
-    let Foreseen { payments_left, first_unpaid } = foreseen;
+/// Describes the payments that a vault's ether covers, when several workflows share it.
+fn together(foreseen: &Projection) -> Option<String> {
+    let Projection { payments_left, first_unpaid } = foreseen;
     let left = (*payments_left)?;
     let payments = match left {
         1 => "next payment".to_owned(),
@@ -121,7 +121,7 @@ fn together(foreseen: &Foreseen) -> Option<String> {
 
 /// How many of a workflow's runs its vault can pay for, besides its other payments.
 fn affordable(workflow: &VaultWorkflow) -> Option<String> {
-    // The hindrance says what is missing.
+    // The problem line already reports the shortfall.
     let alone = workflow.runs_left.filter(|left| !left.is_zero());
     if workflow.runs_left.is_some() && alone.is_none() {
         return None;
@@ -154,7 +154,7 @@ fn often(left: u32, every: u32) -> String {
     }
 }
 
-/// What an ended workflow was scheduled to do: `… receives 0.01 ether, scheduled 12 times, every hour`.
+/// Describes an ended workflow's schedule: `… receives 0.01 ether, scheduled 12 times, every hour`.
 fn planned(scheduled: &Next) -> String {
     let every = match scheduled.left {
         1 => String::new(),
@@ -225,7 +225,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_the_vault_can_pay_for_is_told_once_for_all() {
+    fn affordable_payments_are_shown_once_for_all_workflows() {
         let ether = |hundredths: u64| U256::from(hundredths) * U256::from(10_u64.pow(16));
         let unpaid = Unpaid {
             workflow: U256::from(2),
@@ -237,7 +237,7 @@ mod tests {
         };
         let tokens = |amount: u64| Some(Tokens::new(Address::repeat_byte(7), U256::from(amount)));
         let without_tokens = Unpaid { needs_tokens: tokens(25), has_tokens: tokens(10), ..unpaid.clone() };
-        let told = |left, first_unpaid| together(&Foreseen { payments_left: left, first_unpaid });
+        let told = |left, first_unpaid| together(&Projection { payments_left: left, first_unpaid });
         assert_eq!(
             told(Some(2), Some(unpaid)).unwrap(),
             "the ether is enough for the next 2 payments of all its workflows, and not for the one after: workflow 2 needs \
@@ -262,11 +262,11 @@ mod tests {
         );
         assert!(of(Some(0), Some(5)).unwrap().contains("too little ether"));
         let broke = VaultWorkflow { runs_left: Some(U256::ZERO), payments_left: Some(0), ..payment(1, 5, (0, 60, 9)) };
-        assert_eq!(affordable(&broke), None, "the hindrance says it");
+        assert_eq!(affordable(&broke), None, "the problem line reports it");
     }
 
     #[test]
-    fn what_has_ended_is_told_with_its_single_payments() {
+    fn an_ended_workflow_is_shown_with_its_payments() {
         let scheduled = |every, left| {
             let next = payment(1, 5, (0, every, left)).next.unwrap();
             planned(&Next { call: "0x07 receives 5 wei".into(), ..next })
@@ -283,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn a_plan_is_told_in_words() {
+    fn a_schedule_is_described() {
         assert_eq!(often(1, 60), "once more");
         assert_eq!(often(365, 86_400), "365 more times, every day");
         assert_eq!([0, 5, 60, 7_200, 5_400].map(period), ["block", "5 seconds", "minute", "2 hours", "90 minutes"]);

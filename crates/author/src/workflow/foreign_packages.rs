@@ -1,6 +1,6 @@
-//! Packages that scripts import on their own servers and at other services, and what stands in their place here.
+//! Packages that scripts commonly import on other platforms, and their replacements in Ditto.
 
-/// Packages, by name or by the scope that ends with a slash, and the replacement.
+/// Packages (by name, or by a scope that ends with a slash), and advice on replacing them.
 const INSTEAD: [(&[&str], &str); 6] = [
     (
         &["@gelatonetwork/"],
@@ -14,7 +14,7 @@ const INSTEAD: [(&[&str], &str); 6] = [
     ),
     (
         &["node-cron", "cron", "node-schedule", "croner"],
-        "When it runs stands in workflow.toml, in UTC: `cron = \"0 9 * * *\"` under [[triggers]]. The code is what one run does.",
+        "The schedule is set in workflow.toml, in UTC: `cron = \"0 9 * * *\"` under [[triggers]]. The code is what one run does.",
     ),
     (
         &["axios", "node-fetch", "got", "ky", "undici", "http", "https", "node:http", "node:https"],
@@ -22,7 +22,7 @@ const INSTEAD: [(&[&str], &str); 6] = [
     ),
     (
         &["dotenv"],
-        "Published code is public, and so is what it is given: values stand under [args] in workflow.toml, and there are no secrets.",
+        "Published code is public, and so are its arguments: values are set under [args] in workflow.toml, and there are no secrets.",
     ),
     (
         &["fs", "node:fs", "path", "node:path"],
@@ -30,7 +30,7 @@ const INSTEAD: [(&[&str], &str); 6] = [
     ),
 ];
 
-/// What to write in place of a package, if many bring it along.
+/// Advice on replacing a package, if it is a commonly used one.
 #[must_use]
 pub fn instead_of(package: &str) -> Option<&'static str> {
     let is = |known: &&str| {

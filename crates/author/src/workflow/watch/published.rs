@@ -56,14 +56,14 @@ pub struct Past {
     pub earlier: u64,
     /// The last of these executions.
     pub last: Option<Slot>,
-    /// Whether so many operations reverted in a row that operators let it rest.
+    /// Whether operators have suspended it after too many consecutive reverts.
     pub rests: bool,
 }
 
 /// Reads a workflow.
 ///
 /// # Errors
-/// When there is no workflow with this number, or the endpoint does not answer.
+/// When there is no workflow with this number, or the endpoint does not respond.
 pub async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
     let Network { rpc, contracts, block, .. } = network;
     let workflow = match rpc.call(contracts.registry, &WorkflowRegistry::workflowOfCall { id }, block.hash).await {
@@ -79,10 +79,10 @@ pub async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
     surrounded(network, id, workflow, cancelled, published_at).await
 }
 
-/// Reads the surroundings of a known workflow.
+/// Reads the session, policy and funds of a loaded workflow.
 ///
 /// # Errors
-/// When the node does not answer.
+/// When the node does not respond.
 pub async fn surrounded(
     network: &Network,
     id: WorkflowId,
@@ -115,7 +115,7 @@ pub async fn surrounded(
 /// Reads the policy that a session's hash stands for at the network's block; `None` if it cannot be read.
 ///
 /// # Errors
-/// When the node does not answer.
+/// When the node does not respond.
 pub(super) async fn policy_of(network: &Network, hash: B256) -> Result<Option<Policy>, RpcError> {
     let Network { rpc, contracts, block, .. } = network;
     let published = async |hash| {
@@ -144,7 +144,7 @@ impl Found {
     /// The triggers, or why it can never be due.
     ///
     /// # Errors
-    /// Names what operators cannot read.
+    /// Names the trigger that operators cannot parse.
     pub fn triggers(&self) -> Result<Vec<Trigger>, String> {
         let published = self.workflow.triggers.iter().map(|trigger| (trigger.kind, &trigger.data[..]));
         Trigger::parse_all(published).map_err(|error| error.to_string())
@@ -163,7 +163,7 @@ impl Found {
         args.and_then(|args| Options::read(args).ok()).unwrap_or_default()
     }
 
-    /// What is there to pay for its operations, in wei.
+    /// The funds available for its operations, in wei.
     #[must_use]
     pub fn funds(&self) -> U256 {
         self.paymaster.map_or(self.deposit.saturating_add(self.balance), |paymaster| paymaster.deposit_wei)
@@ -204,7 +204,7 @@ impl Found {
         }
     }
 
-    /// What prevents it from running, and what to do about each reason.
+    /// The problems that prevent it from running, each with its fix.
     #[must_use]
     pub fn hindrances(&self, network: &Network, past: Past) -> Vec<String> {
         let now = network.block.timestamp;
@@ -237,7 +237,7 @@ impl Found {
             }
             (State::Waiting, _) => found.push(format!("its time begins at {}", date(self.window().0))),
             (State::Resting, _) => found.push(
-                "its last operations reverted, so it rests: correct the cause, and run `workflow publish`, which makes it \
+                "its last operations reverted, so it is suspended: correct the cause, and run `workflow publish`, which makes it \
                  run again even if nothing has changed"
                     .into(),
             ),
@@ -252,12 +252,12 @@ impl Found {
         if let (Some(schedule), Some(last)) = (network.schedule, past.last) {
             let rests = schedule.start_seconds(last).saturating_add(limit.interval_seconds);
             if limit.interval_seconds > 0 && rests > now {
-                found.push(format!("it rests until {}, as its `interval` says", date(rests)));
+                found.push(format!("it waits until {}, because of its `interval`", date(rests)));
             }
         }
         let fee = cost::least_fee(&network.block);
         match &self.policy {
-            None if self.session.is_some() => found.push("what its session allows cannot be read: publish it again".into()),
+            None if self.session.is_some() => found.push("its session's policy cannot be read: publish it again".into()),
             Some(policy) if policy.maxFeePerGas < fee => found.push(format!(
                 "its policy pays at most {} for a unit of gas, and the chain asks for {} now: raise `policy.max_fee_per_gas`",
                 Amount(U256::from(policy.maxFeePerGas)),
@@ -265,12 +265,12 @@ impl Found {
             )),
             _ => {}
         }
-        found.extend(self.lacks_funds(network));
+        found.extend(self.missing_funds(network));
         found
     }
 
-    /// Says who cannot pay for an operation.
-    fn lacks_funds(&self, network: &Network) -> Option<String> {
+    /// Reports that the payer cannot afford an operation.
+    fn missing_funds(&self, network: &Network) -> Option<String> {
         let named = self.options().paymaster.filter(|_| self.paymaster.is_some());
         if let Some((named, policy)) = named.as_ref().zip(self.policy.as_ref())
             && let Err(breach) = policy.check_paymaster(named.address)
@@ -357,7 +357,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn only_what_will_act_is_active() {
+    fn only_a_workflow_that_will_run_is_active() {
         let past = |counted| Past { counted, ..Past::default() };
         assert_eq!(twice().state(past(1), NOW), State::Active);
         assert_eq!(twice().state(past(2), NOW), State::Done, "used up");

@@ -1,4 +1,4 @@
-//! Describes limits in words, and finds those that a run's calls exceed.
+//! Describes limits as text, and finds those that a run's calls exceed.
 
 use alloy::dyn_abi::DynSolType;
 use alloy::primitives::{Address, B256, I256, U256};
@@ -6,7 +6,7 @@ use ditto_sandbox::Call;
 
 use super::{Allowed, Argument, Bound, Budget, Entry, SessionLimits, encoded};
 use crate::workflow::amount::Amount;
-use crate::workflow::known::bytes;
+use crate::workflow::decoder::bytes;
 use crate::workflow::units::grouped;
 
 impl SessionLimits {
@@ -122,7 +122,7 @@ impl Entry {
         }
     }
 
-    /// What calls spend, with its unit, unless a token's is unknown.
+    /// Formats a spent amount, with its unit if known.
     fn amount(&self, budget: &Budget, amount: U256) -> String {
         match &budget.amount {
             None => Amount(amount).to_string(),

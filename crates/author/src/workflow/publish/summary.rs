@@ -1,4 +1,4 @@
-//! What `publish` tells before it asks: the plan and its cost, in words and as JSON.
+//! The output of `publish` before it prompts: the plan and its cost, as text and as JSON.
 
 use alloy::primitives::{B256, U256};
 use anstream::println;
@@ -60,7 +60,7 @@ fn entry(name: &str, text: &str) {
     println!("  {DIM}{name:<8}{DIM:#} {}", hanging(text, INDENT));
 }
 
-/// Who pays how much to publish: the owner for code, policy and deposit, the account for its own operation.
+/// The cost of publishing, by payer: the owner for code, policy and deposit, the account for its own operation.
 fn payments(plan: &Plan, payer: &Payer, balance: Option<U256>) -> Vec<String> {
     let owner = match balance {
         Some(_) => format!("the owner ({})", payer.address()),

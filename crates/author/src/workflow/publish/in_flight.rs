@@ -1,4 +1,4 @@
-//! Finds the earlier versions that may still act once after an edit, because an operation of theirs is under way.
+//! Finds the earlier versions that may still act once after an edit, because an operation of theirs is in flight.
 //! Without a warning, an author who corrects an amount would be surprised by a payment of the old one.
 
 use alloy::sol_types::SolEvent;
@@ -6,20 +6,20 @@ use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
 
 use super::onchain::Earlier;
 use super::plan::Plan;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::units::date;
 use crate::workflow::watch::network::Network;
 use crate::workflow::watch::state::State;
-use crate::workflow::watch::{look, recent, standing};
+use crate::workflow::watch::{inspect, published, recent};
 
 /// Reports the earlier versions that may act once more.
-pub async fn told(network: &Network, plan: &Plan, known: &Known) -> Vec<String> {
+pub async fn told(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
     let mut told = Vec::new();
     for Earlier { id, workflow } in &plan.replaced {
-        let found = standing::surrounded(network, *id, workflow.clone(), false, None).await;
+        let found = published::surrounded(network, *id, workflow.clone(), false, None).await;
         // If its state is unknown, it may be active.
         let state = match found {
-            Ok(found) => look::at(network, found, 0, known).await.map_or(State::Active, |standing| standing.state),
+            Ok(found) => inspect::at(network, found, 0, known).await.map_or(State::Active, |standing| standing.state),
             Err(_) => State::Active,
         };
         if state == State::Active {
@@ -47,7 +47,7 @@ fn words(id: u64, until: &str, waits: bool) -> String {
         "The new version does not wait for it, so both may act"
     };
     format!(
-        "if an operation of workflow {id} is under way, it may still execute once {until}, and pay what that version \
+        "if an operation of workflow {id} is in flight, it may still execute once {until}, and pay what that version \
          says. {then}"
     )
 }
@@ -57,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_edit_says_that_the_old_amount_may_still_be_paid() {
+    fn an_edit_warns_that_the_old_amount_may_still_be_paid() {
         let second = words(4, "for about 14 seconds after this change", true);
         assert!(second.contains("workflow 4") && second.contains("14 seconds") && second.contains("waits"), "{second}");
         assert!(words(4, "until then", false).contains("both may act"), "the first edition's versions do not wait");

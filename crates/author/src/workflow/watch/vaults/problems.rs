@@ -1,4 +1,4 @@
-//! What is wrong with a vault's workflow, for `workflow watch`.
+//! Finds the problems of a vault's workflow, for `workflow watch`.
 
 use alloy::primitives::U256;
 
@@ -6,8 +6,8 @@ use super::{State, VaultWorkflow};
 use crate::workflow::units::date;
 use crate::workflow::watch::trouble::Kind;
 
-/// The problems at a time in Unix seconds. `low`: fewest runs that the vault should be able to pay for. `patience`: seconds after
-/// which a due run counts as missed.
+/// The problems at a time in Unix seconds. `low`: fewest runs that the vault should be able to pay for. `patience`:
+/// seconds after which a due run counts as missed.
 #[must_use]
 pub fn troubles(workflow: &VaultWorkflow, now: u64, low: u64, patience: u64) -> Vec<(Kind, String)> {
     let mut found = Vec::new();
@@ -25,10 +25,11 @@ pub fn troubles(workflow: &VaultWorkflow, now: u64, low: u64, patience: u64) -> 
     found
 }
 
-/// What to tell if the vault can pay for fewer than `low` more runs, besides its other payments, although more are planned.
+/// A warning if the vault can pay for fewer than `low` more runs, besides its other payments, although more are
+/// planned.
 fn shortage(workflow: &VaultWorkflow, low: u64) -> Option<String> {
     let Some(left) = workflow.payments_left else {
-        // The vault does not tell when it pays.
+        // The vault exposes no schedule.
         let left = workflow.runs_left.filter(|left| *left < U256::from(low))?;
         return Some(format!("runs out of money: its vault can pay for about {left} more runs"));
     };
@@ -44,7 +45,7 @@ fn shortage(workflow: &VaultWorkflow, low: u64) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::payments::foresee;
+    use super::super::payments::project_payments;
     use super::super::payments::tests::payment;
     use super::*;
 
@@ -59,7 +60,7 @@ mod tests {
     }
 
     #[test]
-    fn each_trouble_is_told_once_by_its_cause() {
+    fn each_problem_is_reported_once_by_its_cause() {
         let kinds = |workflow: &VaultWorkflow| -> Vec<Kind> {
             troubles(workflow, 1_000, 20, 60).into_iter().map(|(kind, _)| kind).collect()
         };
@@ -67,23 +68,23 @@ mod tests {
         assert_eq!(kinds(&workflow(900, 100, None)), [Kind::Missed], "nobody runs it");
         assert_eq!(kinds(&workflow(2_000, 19, None)), [Kind::Low]);
         assert_eq!(kinds(&workflow(900, 0, Some("send it ether"))), [Kind::Low], "that is why it was missed");
-        assert_eq!(kinds(&workflow(2_000, 100, Some("too dear"))), [Kind::Missed]);
-        let resting = VaultWorkflow { state: State::Resting, ..workflow(900, 100, Some("it rests")) };
+        assert_eq!(kinds(&workflow(2_000, 100, Some("too expensive"))), [Kind::Missed]);
+        let resting = VaultWorkflow { state: State::Resting, ..workflow(900, 100, Some("it is suspended")) };
         assert_eq!(kinds(&resting), [Kind::Failed]);
     }
 
     #[test]
-    fn money_that_other_payments_take_is_not_there() {
+    fn funds_for_other_payments_are_unavailable() {
         // The rent could be paid now, but two purchases come before it.
         let mut all = [payment(1, 300, (3_000, 60, 12)), payment(2, 200, (1_000, 1_000, 100))];
-        foresee(U256::from(550), &mut all, 0);
+        project_payments(U256::from(550), &mut all, 0);
         let told = |workflow: &VaultWorkflow, low: u64| troubles(workflow, 0, low, 60);
         let (kind, text) = told(&all[0], 1).remove(0);
         assert!(kind == Kind::Low && text.contains("after its other payments"), "{text}");
         assert_eq!((told(&all[1], 2).len(), told(&all[1], 3).len()), (0, 1));
 
         let mut last = [payment(1, 300, (3_000, 60, 1))];
-        foresee(U256::from(550), &mut last, 0);
+        project_payments(U256::from(550), &mut last, 0);
         assert!(told(&last[0], 20).is_empty(), "all that is planned is paid");
     }
 }

@@ -1,5 +1,5 @@
-//! The state of published workflows, with their surroundings and executions. `list`, `status`, `watch`, `publish` and
-//! the web page for authors all use it, so that they agree.
+//! The status of published workflows, with their sessions, funds and executions. `list`, `status`, `watch`, `publish`
+//! and the web page for authors all use it, so that they agree.
 
 use alloy::primitives::{Address, U256};
 use ditto_protocol::clock::Slot;
@@ -10,21 +10,21 @@ use serde::Serialize;
 use super::executions::{Ended, Execution, Operations, occurrences};
 use super::list::Publication;
 use super::network::Network;
+use super::published::{self, Found, Past};
 use super::recent;
-use super::standing::{self, Found, Past};
 use super::state::State;
-use crate::workflow::known::Known;
+use crate::workflow::decoder::Decoder;
 use crate::workflow::units::date;
 use crate::workflow::{cost, due};
 use ditto_workflow::registry::due_slots::Done;
 
-/// The number of reverted operations in a row after which a workflow rests in the protocol's second edition.
-const PATIENCE: usize = ditto_workflow::registry::REVERTS;
+/// The number of consecutive reverted operations after which a workflow is suspended in the second edition.
+const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
 /// The number of latest operations that are checked for a workflow with a `count`, because reverted ones do not
 /// count.
 const COUNTED: usize = 100;
 /// The number of an account's workflows that are read at the same time.
-const TOGETHER: usize = 8;
+const CONCURRENCY: usize = 8;
 
 /// A time at which a workflow is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -45,8 +45,8 @@ impl Next {
 }
 
 /// The state of a workflow.
-pub struct Standing {
-    /// The workflow with its surroundings.
+pub struct WorkflowStatus {
+    /// The workflow with its session, policy and funds.
     pub found: Found,
     /// Its state.
     pub state: State,
@@ -68,9 +68,9 @@ pub struct Standing {
     prefund: U256,
 }
 
-impl Standing {
-    /// The next times at which the clock alone makes it due, at most `count`. Ask when they are shown: until then some
-    /// may pass.
+impl WorkflowStatus {
+    /// The next scheduled due times, at most `count`. Call this just before displaying them, because some may pass in
+    /// the meantime.
     #[must_use]
     pub fn next(&self, network: &Network, count: usize) -> Vec<Next> {
         if !self.state.goes_on() {
@@ -104,19 +104,19 @@ impl Standing {
 /// Reads a workflow, with this many of its latest executions.
 ///
 /// # Errors
-/// When no workflow has this id, or the endpoint does not answer.
-pub async fn one(network: &Network, id: WorkflowId, last: usize, known: &Known) -> anyhow::Result<Standing> {
-    let found = standing::find(network, id).await?;
+/// When no workflow has this id, or the endpoint does not respond.
+pub async fn one(network: &Network, id: WorkflowId, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
+    let found = published::find(network, id).await?;
     at(network, found, last, known).await
 }
 
-/// Reads the rest of a workflow that is already known.
+/// Reads the remaining state of a workflow that is already loaded.
 ///
 /// # Errors
-/// When the node does not answer.
-pub async fn at(network: &Network, found: Found, last: usize, known: &Known) -> anyhow::Result<Standing> {
+/// When the node does not respond.
+pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
     let account = found.workflow.account;
-    let acted = Acted::of(network, &found).await?;
+    let acted = ExecutionHistory::of(network, &found).await?;
     let operations = operations(network, account, std::iter::once((&found, &acted)), last).await?;
     Ok(judged(network, found, acted, operations.as_ref(), last, known))
 }
@@ -124,22 +124,23 @@ pub async fn at(network: &Network, found: Found, last: usize, known: &Known) -> 
 /// Reads an account's publications, in order.
 ///
 /// # Errors
-/// When the node does not answer.
+/// When the node does not respond.
 pub async fn all(
     network: &Network,
     account: Address,
     published: Vec<Publication>,
     last: usize,
-    known: &Known,
-) -> anyhow::Result<Vec<Standing>> {
+    known: &Decoder,
+) -> anyhow::Result<Vec<WorkflowStatus>> {
     let look = |publication: Publication| async move {
         let Publication { id, workflow, block, cancelled } = publication;
         let published_at = recent::block(network, block).await;
-        let found = standing::surrounded(network, id, workflow, cancelled, published_at).await?;
-        let acted = Acted::of(network, &found).await?;
+        let found = published::surrounded(network, id, workflow, cancelled, published_at).await?;
+        let acted = ExecutionHistory::of(network, &found).await?;
         anyhow::Ok((found, acted))
     };
-    let looked: Vec<(Found, Acted)> = stream::iter(published).map(look).buffered(TOGETHER).try_collect().await?;
+    let looked: Vec<(Found, ExecutionHistory)> =
+        stream::iter(published).map(look).buffered(CONCURRENCY).try_collect().await?;
     let both = looked.iter().map(|(found, acted)| (found, acted));
     let operations = operations(network, account, both, last).await?;
     let standing =
@@ -149,14 +150,14 @@ pub async fn all(
 
 /// The executions of a workflow, including replaced versions.
 #[derive(Debug, Default)]
-struct Acted {
+struct ExecutionHistory {
     /// Oldest first.
     occurrences: Vec<Occurrence>,
     /// The executions in an earlier deployment of the contracts.
     elsewhere: u64,
 }
 
-impl Acted {
+impl ExecutionHistory {
     async fn of(network: &Network, found: &Found) -> anyhow::Result<Self> {
         let Some(schedule) = network.schedule else { return Ok(Self::default()) };
         let slot_at = |seconds: u64| schedule.slot_at_ms(seconds.saturating_mul(1_000)).unwrap_or_default();
@@ -177,7 +178,7 @@ impl Acted {
     /// The latest executions, whose results are read.
     fn last(&self, network: &Network, found: &Found, shown: usize) -> &[Occurrence] {
         let counts = network.is_in_second_edition() && found.limit().count > 0;
-        let looked_into = shown.max(if counts { COUNTED } else { PATIENCE });
+        let looked_into = shown.max(if counts { COUNTED } else { MAX_REVERTS });
         &self.occurrences[self.occurrences.len().saturating_sub(looked_into)..]
     }
 }
@@ -186,7 +187,7 @@ impl Acted {
 async fn operations<'a>(
     network: &Network,
     account: Address,
-    of: impl Iterator<Item = (&'a Found, &'a Acted)>,
+    of: impl Iterator<Item = (&'a Found, &'a ExecutionHistory)>,
     shown: usize,
 ) -> anyhow::Result<Option<Operations>> {
     let first = of.filter_map(|(found, acted)| acted.last(network, found, shown).first().map(|first| first.slot)).min();
@@ -197,11 +198,11 @@ async fn operations<'a>(
 fn judged(
     network: &Network,
     found: Found,
-    acted: Acted,
+    acted: ExecutionHistory,
     operations: Option<&Operations>,
     shown: usize,
-    known: &Known,
-) -> Standing {
+    known: &Decoder,
+) -> WorkflowStatus {
     let ending = |occurrence: &Occurrence| {
         Some(operations?.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
     };
@@ -220,7 +221,7 @@ fn judged(
     let hindrances = found.hindrances(network, past);
     let done = Done { successes: past.counted, last: past.last };
     let prefund = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref());
-    Standing { found, state, executed, executions, executed_earlier, earlier, hindrances, done, run_wei, prefund }
+    WorkflowStatus { found, state, executed, executions, executed_earlier, earlier, hindrances, done, run_wei, prefund }
 }
 
 /// The executions that decide whether a workflow continues. In the second edition, only successful ones count, and an
@@ -230,14 +231,18 @@ fn past(id: WorkflowId, (own, earlier): (u64, u64), executions: &[Execution], se
     let is_own = |execution: &&Execution| execution.workflow == id;
     let failed = |of: bool| executions.iter().filter(|one| is_own(one) == of).filter(reverted).count() as u64;
     let earlier = earlier.saturating_sub(failed(false));
-    let last_own: Vec<&Execution> = executions.iter().filter(is_own).take(PATIENCE).collect();
+    let last_own: Vec<&Execution> = executions.iter().filter(is_own).take(MAX_REVERTS).collect();
     Past {
         counted: own.saturating_sub(failed(true)).saturating_add(earlier),
         earlier,
         last: executions.iter().find(|execution| !reverted(execution)).map(|execution| execution.slot),
-        rests: last_own.len() >= PATIENCE && last_own.iter().all(reverted),
+        rests: last_own.len() >= MAX_REVERTS && last_own.iter().all(reverted),
     }
 }
+
+// Released names.
+#[doc(hidden)]
+pub use WorkflowStatus as Standing;
 
 #[cfg(test)]
 mod tests {
@@ -249,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn what_reverted_does_not_count_and_is_not_tried_for_ever() {
+    fn reverted_executions_do_not_count_and_retries_are_limited() {
         let mixed =
             [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
         let told = past(4, (10, 2), &mixed, true);

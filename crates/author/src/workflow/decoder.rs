@@ -1,4 +1,4 @@
-//! Describes calls, results, logs and errors in words if their signatures are known: from the policy and steps,
+//! Describes calls, results, logs and errors as text if their signatures are known: from the policy and steps,
 //! from ABI strings in the author's code, and for common token standards.
 
 use std::collections::HashMap;
@@ -16,8 +16,8 @@ use super::rehearsal::Unit;
 use super::tokens::{Units, counts_token};
 use crate::document::signature::{self, Structs};
 
-/// Most elements of an array, and most bytes of a string or data, that are shown. All fields of a struct are shown,
-/// because the last one may be the important one.
+/// Maximum number of elements of an array, and most bytes of a string or data, that are shown. All fields of a struct
+/// are shown, because the last one may be the important one.
 const SHOWN_ELEMENTS: usize = 6;
 const SHOWN_BYTES: usize = 32;
 
@@ -62,7 +62,7 @@ const STANDARD: [&str; 33] = [
 
 /// Known signatures, by selector.
 #[derive(Clone, Debug, Default)]
-pub struct Known {
+pub struct Decoder {
     functions: HashMap<[u8; 4], Function>,
     errors: HashMap<[u8; 4], Error>,
     events: HashMap<B256, Event>,
@@ -70,7 +70,7 @@ pub struct Known {
     pub units: Units,
 }
 
-impl Known {
+impl Decoder {
     /// The common signatures.
     #[must_use]
     pub fn standard() -> Self {
@@ -382,8 +382,8 @@ mod tests {
     "#;
     const OWNER: Address = address!("00000000000000000000000000000000000000aa");
 
-    fn known() -> Known {
-        Known::gather(&load(GOOD).unwrap(), CODE)
+    fn known() -> Decoder {
+        Decoder::gather(&load(GOOD).unwrap(), CODE)
     }
 
     fn data(signature: &str, arguments: &[u8]) -> Vec<u8> {
@@ -429,7 +429,7 @@ mod tests {
     #[test]
     fn structs_are_shown_with_all_their_fields_by_name() {
         let code = r#"parseAbi(["struct Fee { address to; uint24 share; }", "function fill(Fee[] fees, (uint8 a, bool b) flags)"])"#;
-        let known = Known::gather(&load(GOOD).unwrap(), code);
+        let known = Decoder::gather(&load(GOOD).unwrap(), code);
         let call = function("fill((address,uint24)[],(uint8,bool))").unwrap();
         let fee = DynSolValue::Tuple(vec![OWNER.into(), DynSolValue::Uint(U256::from(7), 24)]);
         let flags = DynSolValue::Tuple(vec![DynSolValue::Uint(U256::from(1), 8), true.into()]);
@@ -442,8 +442,8 @@ mod tests {
     }
 
     #[test]
-    fn what_every_token_has_is_known_without_a_string_in_the_code() {
-        let known = Known::gather(&load(GOOD).unwrap(), "import { erc20Abi } from \"viem\";");
+    fn standard_token_signatures_are_built_in() {
+        let known = Decoder::gather(&load(GOOD).unwrap(), "import { erc20Abi } from \"viem\";");
         let transfer = alloy::primitives::keccak256("Transfer(address,address,uint256)");
         let topics = [transfer, OWNER.into_word(), Address::ZERO.into_word()];
         let said = known.log(&topics, &U256::from(5).abi_encode()).unwrap();
@@ -456,7 +456,7 @@ mod tests {
     #[test]
     fn an_abi_that_build_put_into_the_code_is_known() {
         let item = r#"{"type":"function","name":"harvest","stateMutability":"view","inputs":[],"outputs":[{"name":"won","type":"uint256"}]}"#;
-        let known = Known::gather(&load(GOOD).unwrap(), &format!("const abi_json = [{item}];\n"));
+        let known = Decoder::gather(&load(GOOD).unwrap(), &format!("const abi_json = [{item}];\n"));
         assert_eq!(known.call(&data("harvest()", &[])).unwrap(), "harvest()");
         assert_eq!(known.answer(&data("harvest()", &[]), &U256::from(7).abi_encode()).unwrap(), "won: 7");
     }
@@ -476,7 +476,7 @@ mod tests {
     proptest! {
         #[test]
         fn arbitrary_code_and_data_never_panic(code: String, data: Vec<u8>) {
-            let known = Known::gather(&load(GOOD).unwrap(), &code);
+            let known = Decoder::gather(&load(GOOD).unwrap(), &code);
             let topic = [B256::ZERO];
             let _shown = (known.call(&data), known.answer(&data, &data), known.revert(&data), known.log(&topic, &data));
         }

@@ -59,11 +59,11 @@ fn property(message: &str) -> Option<&str> {
     name.split('\'').next().filter(|name| !name.is_empty())
 }
 
-/// Words of a message that may stand in the code: the name that is undefined or not a function, then quoted words,
-/// the last one first.
+/// Words of a message that may occur in the code: the name that is undefined or not a function, then quoted words, last
+/// first.
 fn named(message: &str) -> impl Iterator<Item = &str> {
     let first = message.lines().next().unwrap_or_default();
-    // What to use instead follows a name and a colon, and is not in the code.
+    // A suggested replacement follows the name and a colon, and is not in the code.
     let first = first.split_once("\": ").map_or(first, |(said, _)| said);
     let said = first.strip_suffix(" is not defined").or(first.strip_suffix(" is not a function"));
     let undefined = said.and_then(|said| said.rsplit(' ').next());
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn the_word_that_is_meant_is_found() {
+    fn the_offending_word_is_found() {
         for (message, line, word) in [
             ("ReferenceError: fetch is not defined", "  const prefetch = await fetch(url);", "fetch"),
             ("ReferenceError: 'fetch' is not defined", "  const prefetch = await fetch(url);", "fetch"),
@@ -160,7 +160,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_marked_lies_in_the_line(message: String, line: String) {
+        fn marked_columns_are_within_the_line(message: String, line: String) {
             for outcome in [threw(&message), threw(&format!("{line} is not defined")), Outcome::ForbiddenImport { specifier: message.clone() }] {
                 if let Some(columns) = columns(&outcome, &line) {
                     prop_assert!(columns.start <= columns.end && columns.end <= line.chars().count());
