@@ -45,7 +45,7 @@ use crate::observe::history::{History, Recent};
 use crate::observe::income::{self, Income};
 use crate::observe::slot_stats::{self, SlotStats};
 use crate::observe::status::StatusSource;
-use crate::pipeline::in_flight::Turns;
+use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::plan::Checks;
 use crate::pipeline::{self, Deps};
 use crate::slashing_protection::{Journal, rollback_guard};
@@ -123,7 +123,7 @@ impl Node {
             target_chain: config.network.target_chain,
             ..Status::default()
         };
-        disk::wait_for_room(&config.telemetry, &metrics, known).await?;
+        disk::wait_for_space(&config.telemetry, &metrics, known).await?;
         let stop = CancellationToken::new();
         let readiness = Readiness::new();
         let (chain_ready, set_ready) = (readiness.check("chain"), readiness.check("operator_set"));
@@ -183,7 +183,7 @@ impl Node {
             );
             journal.pause(clock.current().unwrap_or_default());
         }
-        let turns = Arc::new(turns(&config, &keys));
+        let in_flight = Arc::new(in_flight(&config, &keys));
         // All checks that need the owner have passed; the remaining steps only wait.
         supervisor::up(readiness.clone(), stop.clone());
 
@@ -384,7 +384,7 @@ impl Node {
             consensus: keys.consensus,
             signer: keys.signer,
             journal,
-            turns,
+            turns: in_flight,
             transport,
             events,
             attention,
@@ -506,19 +506,19 @@ fn journal(config: &OperatorConfig, keys: &Keys, clock: &SlotClock) -> anyhow::R
 
 /// Opens the record of failed attempts. Without it, an operator follows the majority, so neither a damaged file nor a
 /// full disk stops it.
-fn turns(config: &OperatorConfig, keys: &Keys) -> Turns {
+fn in_flight(config: &OperatorConfig, keys: &Keys) -> InFlight {
     let network = format!("{}/eip155:{}", config.network.name, config.network.target_chain);
     let key = alloy::hex::encode(keys.consensus.public().to_bytes());
-    match Turns::open(&config.state_dir, &network, &key) {
-        Ok(turns) => turns,
+    match InFlight::open(&config.state_dir, &network, &key) {
+        Ok(in_flight) => in_flight,
         Err(error @ StoreError::Damaged { .. }) => {
             tracing::warn!(%error, "the record of failed attempts starts again: this operator follows the majority for \
                 some time");
-            Turns::anew(&config.state_dir, &network, &key).unwrap_or_default()
+            InFlight::recreate(&config.state_dir, &network, &key).unwrap_or_default()
         }
         Err(error) => {
             tracing::error!(%error, "cannot open the record of failed attempts; they are not persisted");
-            Turns::default()
+            InFlight::default()
         }
     }
 }

@@ -3,13 +3,13 @@
 //! They exist for programs that use this library; the operator itself does not use them. `testing/released` names each
 //! of them.
 
+mod methods;
+
 pub use crate::commands::{arguments, check, run, source, top};
 pub use crate::duties::attention;
 pub use crate::duties::challenges;
 pub use crate::duties::stake;
 pub use crate::duties::vaults;
-pub use crate::load::control as load_control;
-pub use crate::load::costs;
 pub use crate::load::offers;
 pub use crate::load::quota;
 pub use crate::observe::agreement;
@@ -21,7 +21,6 @@ pub use crate::observe::performances;
 pub use crate::observe::slot_stats;
 pub use crate::pipeline::gate;
 pub use crate::pipeline::gossip;
-pub use crate::pipeline::in_flight as turns;
 pub use crate::pipeline::messages;
 pub use ditto_author as authors;
 pub use ditto_author::workflow;
@@ -101,6 +100,11 @@ pub mod history {
     pub use crate::observe::history::*;
 }
 pub mod ingest {
+    pub mod due {
+        pub use crate::pipeline::in_flight::InFlight as Turns;
+        pub use crate::pipeline::plan::due::*;
+        pub use crate::pipeline::plan::due::{Checked as Looked, TriggerCheck as Look};
+    }
     pub use crate::pipeline::plan::*;
     pub use ditto_workflow::registry::{
         CodeError, PublishedTrigger, Registry, Trigger, TriggerError, Workflow, options, triggers,
@@ -139,4 +143,13 @@ pub mod status {
 pub mod terminal {
     pub use ditto_core::terminal::with_causes as in_full;
     pub use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging, with_causes, wrap};
+}
+pub mod costs {
+    pub use crate::load::costs::{CostPermit as Leave, Costs};
+}
+pub mod load_control {
+    pub use crate::load::control::{DEFERRED as PUT_OFF, LoadControl, Permit as Place, count_deferred as put_off};
+}
+pub mod turns {
+    pub use crate::pipeline::in_flight::InFlight as Turns;
 }

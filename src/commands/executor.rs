@@ -162,7 +162,7 @@ pub fn run(place: &ExecutorTarget, overrides: &[(String, String)], auto_deactiva
         };
         if let Some(directory) = &settings.state_dir {
             disk::watch(directory);
-            disk::wait_for_room(&settings.telemetry, &metrics, known.clone()).await?;
+            disk::wait_for_space(&settings.telemetry, &metrics, known.clone()).await?;
             disk::follow(readiness.check("disk"), stop.clone());
         }
         // Until here, a signal ends the process at once.

@@ -12,13 +12,13 @@ use std::time::{Duration, Instant};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Deadline;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 
 use crate::load::quota::Quota;
 
 /// The outcome of a deferred occurrence.
-pub const PUT_OFF: &str = "put_off";
+pub const DEFERRED: &str = "put_off";
 
 /// The part of a slot that an occurrence may take from its start to its operation. A longer time would lose more work
 /// at the slot's end, and a shorter one would leave processors and endpoints idle.
@@ -44,7 +44,7 @@ const SERIES_LENGTH: u32 = 64;
 const SLOTS: usize = 4;
 
 /// Counts deferred occurrences.
-pub fn put_off(count: usize) {
+pub fn count_deferred(count: usize) {
     metrics::counter!("ditto_operator_put_off_total").increment(count as u64);
 }
 
@@ -85,7 +85,7 @@ struct Times {
 
 /// The permit of an occurrence in progress. Dropping it releases it.
 #[derive(Debug)]
-pub struct Place {
+pub struct Permit {
     control: Arc<LoadControl>,
     since: Instant,
     is_early: bool,
@@ -118,16 +118,16 @@ impl LoadControl {
 
     /// Acquires a permit; `None` when the occurrence is deferred. `useful` is the time until which a performer may
     /// still propose its operation, and `until` the time until which it could get votes.
-    pub async fn place(
+    pub async fn acquire(
         self: &Arc<Self>,
         (slot, occurrence): (Slot, Occurrence),
         useful: Deadline,
         until: Deadline,
-    ) -> Option<Place> {
+    ) -> Option<Permit> {
         let free = tokio::select! {
             biased;
             () = self.given_up(slot, occurrence, useful, until) => {
-                put_off(1);
+                count_deferred(1);
                 return None;
             }
             free = self.permits.clone().acquire_owned() => free,
@@ -136,7 +136,7 @@ impl LoadControl {
         let permit = free.ok()?;
         let work = self.quota.begin(slot);
         let (usual, falls) = {
-            let state = lock(&self.state);
+            let state = self.state.lock();
             (state.times.usual.unwrap_or(self.slot / SLOW), state.falls)
         };
         let slow = usual.max(self.slot / PART_OF_SLOT) * SLOW;
@@ -148,12 +148,12 @@ impl LoadControl {
             control.free(permit);
             drop(work);
         });
-        Some(Place { control: self.clone(), since: Instant::now(), is_early: false, falls, _held: held })
+        Some(Permit { control: self.clone(), since: Instant::now(), is_early: false, falls, _held: held })
     }
 
     /// Passes a permit to the next occurrence, or discards it when there are more than the limit.
     fn free(&self, permit: OwnedSemaphorePermit) {
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         if state.permits > state.limit as usize {
             state.permits -= 1;
             permit.forget();
@@ -168,14 +168,14 @@ impl LoadControl {
             _ = newest.wait_for(|newest| *newest > slot) => {}
             () = passed(useful) => {}
         }
-        if lock(&self.state).proposed.get(&slot).is_some_and(|proposed| proposed.contains(&occurrence)) {
+        if self.state.lock().proposed.get(&slot).is_some_and(|proposed| proposed.contains(&occurrence)) {
             passed(until).await;
         }
     }
 
     /// Records the occurrences that a performer has proposed.
     pub fn proposed(&self, slot: Slot, occurrences: impl Iterator<Item = Occurrence>) {
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         state.proposed.entry(slot).or_default().extend(occurrences);
         while state.proposed.len() > SLOTS {
             state.proposed.pop_first();
@@ -185,7 +185,7 @@ impl LoadControl {
     /// Adapts the limit to the time that an operation took.
     fn measure(&self, took: Duration, is_early: bool) {
         let idle = self.permits.available_permits() > 0;
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         let Some((usual, shortest)) = state.times.note(took) else { return };
         let part = if is_early { EARLY_PART_OF_SLOT } else { PART_OF_SLOT };
         let wanted = (self.slot / part).max(shortest * WAITING);
@@ -224,7 +224,7 @@ impl Times {
     }
 }
 
-impl Place {
+impl Permit {
     /// Records whether the occurrence begins long before the slot's end.
     #[must_use]
     pub fn early(self, is_early: bool) -> Self {
@@ -234,7 +234,7 @@ impl Place {
     /// Records the time that the occurrence took to produce an operation, or to run out of time.
     pub fn measure(&self) {
         // Occurrences that began under a higher limit were slow because of it, and would lower the limit repeatedly.
-        if lock(&self.control.state).falls == self.falls {
+        if self.control.state.lock().falls == self.falls {
             self.control.measure(self.since.elapsed(), self.is_early);
         }
     }
@@ -245,11 +245,6 @@ async fn passed(deadline: Deadline) {
         Some(at) => tokio::time::sleep_until(at.into()).await,
         None => std::future::pending().await,
     }
-}
-
-fn lock<T>(of: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Every update leaves a usable state, also when it was incomplete because of a panic.
-    of.lock()
 }
 
 #[cfg(test)]
@@ -264,11 +259,11 @@ mod tests {
     }
 
     /// Whether an occurrence gets a permit at once (`Some(true)`), is deferred (`Some(false)`), or waits.
-    async fn try_acquire(load: &Arc<LoadControl>, name: (Slot, Occurrence), held: &mut Vec<Place>) -> Option<bool> {
-        let place = load.place(name, Deadline::none(), Deadline::none());
-        let place = tokio::time::timeout(Duration::from_millis(5), place).await.ok()?;
-        let got = place.is_some();
-        held.extend(place);
+    async fn try_acquire(load: &Arc<LoadControl>, name: (Slot, Occurrence), held: &mut Vec<Permit>) -> Option<bool> {
+        let acquire = load.acquire(name, Deadline::none(), Deadline::none());
+        let acquire = tokio::time::timeout(Duration::from_millis(5), acquire).await.ok()?;
+        let got = acquire.is_some();
+        held.extend(acquire);
         Some(got)
     }
 
@@ -295,7 +290,7 @@ mod tests {
     #[tokio::test]
     async fn the_limit_follows_the_time_of_operations() {
         let load = LoadControl::new(128, SLOT);
-        let limit = || lock(&load.state).limit;
+        let limit = || load.state.lock().limit;
         let note = |times: usize, ms: u64| {
             (0..times * SAMPLE_SIZE).for_each(|_| load.measure(Duration::from_millis(ms), false))
         };
@@ -318,7 +313,7 @@ mod tests {
         for took in [100, 60_000, 60_000, 60_000, 60_000] {
             (0..SAMPLE_SIZE).for_each(|_| load.measure(Duration::from_millis(took), true));
         }
-        assert_eq!(lock(&load.state).limit, 32.0, "each may take a third of a slot");
+        assert_eq!(load.state.lock().limit, 32.0, "each may take a third of a slot");
     }
 
     #[tokio::test]
@@ -329,11 +324,11 @@ mod tests {
         for workflow in 0..16 {
             try_acquire(&load, name(workflow, 7), &mut held).await;
         }
-        for mut place in held {
-            place.since -= SLOT;
-            place.measure();
+        for mut acquire in held {
+            acquire.since -= SLOT;
+            acquire.measure();
         }
-        assert_eq!(lock(&load.state).limit, INITIAL_LIMIT * DOWN);
+        assert_eq!(load.state.lock().limit, INITIAL_LIMIT * DOWN);
     }
 
     #[tokio::test]

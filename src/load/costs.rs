@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::stage::Deadline;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.
@@ -26,7 +26,7 @@ pub struct Costs {
 }
 
 /// Permission to run; holds the permit of an expensive workflow.
-pub type Leave<'a> = Option<SemaphorePermit<'a>>;
+pub type CostPermit<'a> = Option<SemaphorePermit<'a>>;
 
 impl Costs {
     /// For a sandbox with this many workers, one per processor.
@@ -38,7 +38,7 @@ impl Costs {
     /// Records the CPU time of a run. Ignores runs that did not finish: they may have been stopped early, or never
     /// started.
     pub fn note(&self, workflow: WorkflowId, took: Duration, to_its_end: bool) {
-        let mut costly = self.lock();
+        let mut costly = self.costly.lock();
         if took < EXPENSIVE_CPU_TIME {
             if to_its_end {
                 costly.remove(&workflow);
@@ -54,21 +54,17 @@ impl Costs {
     /// Whether a workflow's last run was expensive.
     #[must_use]
     pub fn are_high(&self, workflow: WorkflowId) -> bool {
-        self.lock().contains(&workflow)
+        self.costly.lock().contains(&workflow)
     }
 
     /// Waits until a workflow may run; only expensive ones wait. `None` when that is not before `until`.
-    pub async fn leave(&self, workflow: WorkflowId, until: Deadline) -> Option<Leave<'_>> {
+    pub async fn acquire(&self, workflow: WorkflowId, until: Deadline) -> Option<CostPermit<'_>> {
         if !self.are_high(workflow) {
             return Some(None);
         }
         let permit = until.within(self.permits.acquire()).await?;
         // The semaphore is never closed.
         permit.ok().map(Some)
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashSet<WorkflowId>> {
-        self.costly.lock()
     }
 }
 
@@ -82,15 +78,18 @@ mod tests {
         let costs = Costs::new(2);
         let now = || Deadline::after(Duration::ZERO);
         for spinning in [1, 2] {
-            assert!(costs.leave(spinning, now()).await.unwrap().is_none(), "the cost of the workflow is not known yet");
+            assert!(
+                costs.acquire(spinning, now()).await.unwrap().is_none(),
+                "the cost of the workflow is not known yet"
+            );
             costs.note(spinning, Duration::from_secs(1), false);
         }
-        let first = costs.leave(1, Deadline::none()).await.unwrap();
+        let first = costs.acquire(1, Deadline::none()).await.unwrap();
         assert!(first.is_some());
-        assert!(costs.leave(2, now()).await.is_none(), "one of two processors stays free for other workflows");
-        assert!(costs.leave(3, now()).await.unwrap().is_none());
+        assert!(costs.acquire(2, now()).await.is_none(), "one of two processors stays free for other workflows");
+        assert!(costs.acquire(3, now()).await.unwrap().is_none());
         drop(first);
-        assert!(costs.leave(2, now()).await.unwrap().is_some());
+        assert!(costs.acquire(2, now()).await.unwrap().is_some());
         costs.note(2, Duration::ZERO, false);
         assert!(costs.are_high(2), "the workflow had no time to use much");
         costs.note(2, Duration::from_millis(2), true);

@@ -105,7 +105,7 @@ impl Counts {
 
     /// How many triggers the next slot checks to fill its quota.
     fn triggers_to_check(&self, quota: usize) -> usize {
-        let reserve = if self.has_put_off() { RESERVE } else { FIRST_RESERVE };
+        let reserve = if self.has_deferred() { RESERVE } else { FIRST_RESERVE };
         // Infinite if none was due.
         (quota.saturating_add(MIN_QUOTA) as f64 * reserve * self.checked.max(self.due).max(1) as f64 / self.due as f64)
             as usize
@@ -115,12 +115,12 @@ impl Counts {
         self.begun >= self.admitted
     }
 
-    fn has_put_off(&self) -> bool {
+    fn has_deferred(&self) -> bool {
         self.left_out > 0 || self.admitted < self.due
     }
 
     fn is_overloaded(&self) -> bool {
-        self.has_put_off() || !self.have_all_begun()
+        self.has_deferred() || !self.have_all_begun()
     }
 }
 
@@ -216,13 +216,13 @@ impl Quota {
     }
 
     /// Whether a slot's quota defers work.
-    pub fn has_put_off(&self, slot: Slot) -> bool {
-        self.state().slots.get(&slot).is_some_and(Counts::has_put_off)
+    pub fn has_deferred(&self, slot: Slot) -> bool {
+        self.state().slots.get(&slot).is_some_and(Counts::has_deferred)
     }
 
     /// Whether a recent slot's quota deferred work.
-    pub fn has_lately_put_off(&self) -> bool {
-        self.state().has_lately_put_off()
+    pub fn has_recently_deferred(&self) -> bool {
+        self.state().has_recently_deferred()
     }
 
     /// Whether a slot had more work than time.
@@ -239,7 +239,7 @@ impl Quota {
     pub async fn used_up(&self, slot: Slot) {
         loop {
             let begun = self.begun.notified();
-            if self.state().slots.get(&slot).is_some_and(|of| of.has_put_off() && of.have_all_begun()) {
+            if self.state().slots.get(&slot).is_some_and(|of| of.has_deferred() && of.have_all_begun()) {
                 return;
             }
             begun.await;
@@ -271,7 +271,7 @@ impl State {
         let own = capacity.map(|capacity| match last.is_overloaded() {
             true => with_lead(capacity, spare).max(least),
             // Then the capacity was measured with new work.
-            false if self.has_lately_put_off() => with_lead(capacity, spare),
+            false if self.has_recently_deferred() => with_lead(capacity, spare),
             false => with_lead(capacity * NEW_WORKFLOW_SPEED, spare),
         });
         let room = capacity.map_or(0, |capacity| {
@@ -295,8 +295,8 @@ impl State {
         checked
     }
 
-    fn has_lately_put_off(&self) -> bool {
-        self.slots.values().any(Counts::has_put_off)
+    fn has_recently_deferred(&self) -> bool {
+        self.slots.values().any(Counts::has_deferred)
     }
 
     /// The capacity after the last slot's work.
@@ -313,7 +313,7 @@ impl State {
 
     fn offer(&mut self, slot: Slot) -> Option<usize> {
         let (counts, capacity) =
-            (self.slots.get_mut(&slot).filter(|counts| counts.has_put_off())?, self.meter.capacity?);
+            (self.slots.get_mut(&slot).filter(|counts| counts.has_deferred())?, self.meter.capacity?);
         // The lead that this slot's work will leave.
         let spare = counts.spare.min(MOST_GAINED) + 1.0 - counts.admitted as f64 / capacity.max(1.0);
         counts.offered = Some(with_lead(capacity, spare));

@@ -14,7 +14,7 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
-use crate::load::control::PUT_OFF;
+use crate::load::control::DEFERRED;
 use crate::observe::agreement::Agreement;
 use crate::observe::history::{Event, History};
 use crate::observe::performances::Performances;
@@ -117,8 +117,8 @@ impl SlotStats {
     }
 
     /// Adds an event of an occurrence to the history.
-    pub fn tell(&self, occurrence: Occurrence, attempt: Slot, event: impl FnOnce() -> Event) {
-        self.history.tell(occurrence, attempt, event);
+    pub fn record(&self, occurrence: Occurrence, attempt: Slot, event: impl FnOnce() -> Event) {
+        self.history.record(occurrence, attempt, event);
     }
 
     /// From now on, votes in slots without peers do not count. (A second call changes nothing.)
@@ -162,9 +162,9 @@ impl SlotStats {
     }
 
     /// Counts occurrences that are deferred for lack of time in a slot, and reports them to their authors.
-    pub fn put_off(&self, slot: Slot, occurrences: impl IntoIterator<Item = Occurrence>) {
+    pub fn deferred(&self, slot: Slot, occurrences: impl IntoIterator<Item = Occurrence>) {
         let event = || Event::Simulated {
-            outcome: PUT_OFF.to_owned(),
+            outcome: DEFERRED.to_owned(),
             detail: String::new(),
             wall_ms: 0,
             reads: 0,
@@ -172,7 +172,7 @@ impl SlotStats {
         };
         let mut count = 0;
         for occurrence in occurrences {
-            self.tell(occurrence, slot, event);
+            self.record(occurrence, slot, event);
             count += 1;
         }
         self.change(slot, |noted| noted.late += count);

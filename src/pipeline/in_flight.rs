@@ -34,7 +34,7 @@ const RETENTION_SLOTS: Slot = 512;
 
 /// This operator's local records of workflows.
 #[derive(Default)]
-pub struct Turns {
+pub struct InFlight {
     known: Mutex<Records>,
     writer: Option<Writer>,
 }
@@ -52,7 +52,7 @@ struct Records {
     occurrences: BTreeSet<(Slot, WorkflowId)>,
 }
 
-impl Turns {
+impl InFlight {
     /// Opens the file in this state directory.
     ///
     /// # Errors
@@ -80,7 +80,7 @@ impl Turns {
     ///
     /// # Errors
     /// As [`Self::open`].
-    pub fn anew(state_dir: &Path, network: &str, key: &str) -> Result<Self, StoreError> {
+    pub fn recreate(state_dir: &Path, network: &str, key: &str) -> Result<Self, StoreError> {
         let path = state_dir.join(FILE);
         // If it cannot be renamed, opening reports the error again.
         drop(std::fs::rename(&path, state_dir.join(format!("{FILE}.damaged"))));
@@ -117,7 +117,7 @@ impl Turns {
     }
 
     /// The slot of a workflow's last approved operation, unless the chain shows one with its nonce.
-    pub(super) fn under_way(&self, workflow: WorkflowId, executed: Option<Slot>) -> Option<Slot> {
+    pub(super) fn last_approved(&self, workflow: WorkflowId, executed: Option<Slot>) -> Option<Slot> {
         let known = &mut *self.known();
         if known.under_way.get(&workflow).is_some_and(|(first, _)| executed >= Some(*first)) {
             known.under_way.remove(&workflow);
@@ -126,24 +126,24 @@ impl Turns {
     }
 
     /// Records that there was nothing to do for a workflow at a due time.
-    pub fn came_to_nothing(&self, workflow: WorkflowId, moment: Slot) {
+    pub fn record_empty_run(&self, workflow: WorkflowId, due_slot: Slot) {
         let known = &mut *self.known();
         let last = known.nothing.entry(workflow).or_default();
-        if moment > *last {
-            *last = moment;
+        if due_slot > *last {
+            *last = due_slot;
             if self.writer.is_some() {
-                known.unsaved.insert(workflow, moment);
+                known.unsaved.insert(workflow, due_slot);
             }
         }
     }
 
     /// Whether there was nothing to do at this due time, or at a later one.
-    pub(super) fn is_over(&self, workflow: WorkflowId, moment: Slot) -> bool {
-        self.known().nothing.get(&workflow).is_some_and(|last| *last >= moment)
+    pub(super) fn is_over(&self, workflow: WorkflowId, due_slot: Slot) -> bool {
+        self.known().nothing.get(&workflow).is_some_and(|last| *last >= due_slot)
     }
 
     /// Records an occurrence without result, of a workflow with several operations in flight.
-    pub fn occurrence_came_to_nothing(&self, occurrence: Occurrence) {
+    pub fn record_empty_occurrence(&self, occurrence: Occurrence) {
         let known = &mut *self.known();
         known.occurrences.insert((occurrence.slot, occurrence.workflow));
         let oldest = occurrence.slot.saturating_sub(RETENTION_SLOTS);
@@ -192,54 +192,54 @@ mod tests {
     #[tokio::test]
     async fn due_times_without_an_operation_survive_a_restart() {
         let state = tempfile::tempdir().unwrap();
-        let open = || Turns::open(state.path(), "test/eip155:1", "key").unwrap();
-        let turns = open();
-        turns.came_to_nothing(7, 100);
-        turns.came_to_nothing(7, 90);
-        turns.save().await;
-        turns.came_to_nothing(8, 100);
-        drop(turns);
-        let turns = open();
-        assert!(turns.is_over(7, 100) && turns.is_over(7, 90) && !turns.is_over(7, 101));
-        assert!(!turns.is_over(8, 100), "a crash may lose the last slot");
+        let open = || InFlight::open(state.path(), "test/eip155:1", "key").unwrap();
+        let in_flight = open();
+        in_flight.record_empty_run(7, 100);
+        in_flight.record_empty_run(7, 90);
+        in_flight.save().await;
+        in_flight.record_empty_run(8, 100);
+        drop(in_flight);
+        let in_flight = open();
+        assert!(in_flight.is_over(7, 100) && in_flight.is_over(7, 90) && !in_flight.is_over(7, 101));
+        assert!(!in_flight.is_over(8, 100), "a crash may lose the last slot");
     }
 
     #[test]
     fn operations_with_one_nonce_end_when_the_chain_shows_any_of_them() {
-        let turns = Turns::default();
-        turns.approved(7, 20);
-        turns.approved(7, 22);
-        assert_eq!([None, Some(19)].map(|executed| turns.under_way(7, executed)), [Some(22); 2]);
-        assert_eq!(turns.under_way(7, Some(20)), None);
-        turns.approved(7, 23);
-        assert_eq!(turns.under_way(7, Some(20)), Some(23));
+        let in_flight = InFlight::default();
+        in_flight.approved(7, 20);
+        in_flight.approved(7, 22);
+        assert_eq!([None, Some(19)].map(|executed| in_flight.last_approved(7, executed)), [Some(22); 2]);
+        assert_eq!(in_flight.last_approved(7, Some(20)), None);
+        in_flight.approved(7, 23);
+        assert_eq!(in_flight.last_approved(7, Some(20)), Some(23));
     }
 
     #[test]
     fn an_attempt_under_overload_counts_in_the_next_slot_only() {
-        let turns = Turns::default();
-        turns.attempts(20, [7]);
-        turns.attempts(20, [8]);
-        assert_eq!([7, 8, 9].map(|workflow| turns.was_just_attempted(workflow, 21, Some(17))), [true, true, false]);
-        assert!(!turns.was_just_attempted(7, 21, Some(20)) && !turns.was_just_attempted(7, 22, Some(17)));
+        let in_flight = InFlight::default();
+        in_flight.attempts(20, [7]);
+        in_flight.attempts(20, [8]);
+        assert_eq!([7, 8, 9].map(|workflow| in_flight.was_just_attempted(workflow, 21, Some(17))), [true, true, false]);
+        assert!(!in_flight.was_just_attempted(7, 21, Some(20)) && !in_flight.was_just_attempted(7, 22, Some(17)));
     }
 
     #[test]
     fn a_damaged_file_is_renamed() {
         let state = tempfile::tempdir().unwrap();
         std::fs::write(state.path().join(FILE), "not a database").unwrap();
-        assert!(Turns::open(state.path(), "test/eip155:1", "key").is_err());
-        Turns::anew(state.path(), "test/eip155:1", "key").unwrap().came_to_nothing(1, 1);
+        assert!(InFlight::open(state.path(), "test/eip155:1", "key").is_err());
+        InFlight::recreate(state.path(), "test/eip155:1", "key").unwrap().record_empty_run(1, 1);
         assert!(state.path().join("moments.redb.damaged").exists());
     }
 
     #[test]
     fn occurrences_are_forgotten_once_they_are_too_old_to_be_carried_over() {
-        let turns = Turns::default();
+        let in_flight = InFlight::default();
         let at = |slot| Occurrence { workflow: 3, slot };
-        turns.occurrence_came_to_nothing(at(10));
-        assert!(turns.occurrence_is_over(at(10)) && !turns.occurrence_is_over(at(11)));
-        turns.occurrence_came_to_nothing(at(10 + RETENTION_SLOTS + 1));
-        assert!(!turns.occurrence_is_over(at(10)));
+        in_flight.record_empty_occurrence(at(10));
+        assert!(in_flight.occurrence_is_over(at(10)) && !in_flight.occurrence_is_over(at(11)));
+        in_flight.record_empty_occurrence(at(10 + RETENTION_SLOTS + 1));
+        assert!(!in_flight.occurrence_is_over(at(10)));
     }
 }

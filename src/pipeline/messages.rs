@@ -1,4 +1,4 @@
-//! What one stage hands to another, in the order of the [pipeline](crate::pipeline). So a stage can be read alone.
+//! The messages between stages, in the order of the [pipeline](crate::pipeline). Stages share only these types.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
@@ -22,7 +22,8 @@ use ditto_protocol::wire::Split;
 use ditto_runtime::stage::{Deadline, Outbox};
 use tokio_util::sync::CancellationToken;
 
-use crate::load::control::Place;
+use crate::load::control::{DEFERRED, Permit};
+use crate::observe::history::Event;
 use crate::pipeline::gate::Gate;
 use ditto_workflow::reads::SlotReads;
 use ditto_workflow::registry::Workflow;
@@ -56,8 +57,8 @@ pub struct SlotContext {
     /// This operator's index in the set, if it is a member.
     pub own_index: Option<usize>,
     /// Whether its votes count in this slot, and why not.
-    pub own_standing: Eligibility,
-    /// What accounts and paymasters can pay for operations at the pin, in wei, if known.
+    pub own_eligibility: Eligibility,
+    /// The funds of accounts and paymasters at the pin, in wei, if known.
     pub funds: OnceLock<BTreeMap<Payer, U256>>,
     /// The chain reads of the slot's runs.
     pub reads: Arc<SlotReads>,
@@ -67,10 +68,10 @@ pub struct SlotContext {
     pub proposed_until: Deadline,
     /// Half a slot later: work in progress must have its result by then, and the next rank proposes late results.
     /// Finish late results: without a quorum every operator would have to simulate the occurrence again.
-    pub findings_until: Deadline,
+    pub results_until: Deadline,
     /// The end of the operations' validity. Votes are useful until then.
     pub votes_until: Deadline,
-    /// In a slot that was planned before it began: until then, work may take its time.
+    /// In a slot that was planned before it began: until then, its work counts as early.
     pub early_until: Option<Instant>,
     /// Holds results back until the slot has begun.
     pub gate: Arc<Gate>,
@@ -107,12 +108,12 @@ impl SlotContext {
             ranks: Vec::new(),
             own_rank: None,
             own_index: None,
-            own_standing: Eligibility::Attests,
+            own_eligibility: Eligibility::Attests,
             funds: OnceLock::new(),
             reads: Arc::new(SlotReads::new(Arc::default(), &[])),
             end: Deadline::none(),
             proposed_until: Deadline::none(),
-            findings_until: Deadline::none(),
+            results_until: Deadline::none(),
             votes_until: Deadline::none(),
             early_until: None,
             gate: Arc::default(),
@@ -129,7 +130,7 @@ pub struct Due {
     /// The occurrence; it belongs to an earlier slot if it was carried over.
     pub occurrence: Occurrence,
     /// The slot whose schedule triggered it.
-    pub moment: Slot,
+    pub due_slot: Slot,
     /// The workflow.
     pub workflow: Arc<Workflow>,
     /// Its code.
@@ -157,11 +158,11 @@ pub struct Simulated {
     /// The occurrence that ran.
     pub due: Due,
     /// Its outcome, or why it did not run.
-    pub outcome: Result<ditto_sandbox::Outcome, &'static str>,
+    pub outcome: Result<ditto_sandbox::Outcome, Trouble>,
     /// Hash of the reads and their answers.
     pub reads: B256,
-    /// Its place among the occurrences in work, which it keeps until its operation is built.
-    pub place: Option<Place>,
+    /// Its permit from load control, which it keeps until its operation is built.
+    pub permit: Option<Permit>,
 }
 
 /// The result for an occurrence.
@@ -178,7 +179,73 @@ pub enum LocalResult {
     /// The operation is not allowed, or cannot execute.
     Refused(Reason),
     /// This machine or its endpoint failed, so there is no verdict.
-    Trouble(&'static str),
+    Trouble(Trouble),
+}
+
+impl LocalResult {
+    /// The outcome's name in metrics and in the history.
+    #[must_use]
+    pub fn label(&self) -> &'static str {
+        match self {
+            Self::Operation { .. } => "operation",
+            Self::Nothing => "nothing",
+            Self::Refused(_) => "refused",
+            Self::Trouble(_) => "trouble",
+        }
+    }
+
+    /// Its entry in the history.
+    #[must_use]
+    pub fn event(&self) -> Event {
+        let detail = match self {
+            Self::Operation { hash, .. } => hash.to_string(),
+            Self::Nothing => String::new(),
+            Self::Refused(reason) => reason.label().to_owned(),
+            Self::Trouble(trouble) => trouble.label().to_owned(),
+        };
+        Event::Found { finding: self.label().to_owned(), detail }
+    }
+}
+
+/// A local reason for having no result. The operator abstains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trouble {
+    /// More occurrences were due than this operator can simulate.
+    Deferred,
+    /// An earlier operation of the workflow may still execute.
+    InFlight,
+    /// A trigger could not be evaluated.
+    Trigger,
+    /// The workflow's code could not be fetched.
+    Code,
+    /// The sandbox's queue was full.
+    Busy,
+    /// The sandbox ended without a report.
+    Crashed,
+    /// The run ended for a reason that depends on this machine, such as a timeout. Holds the outcome's label.
+    Run(&'static str),
+    /// The endpoint failed during the dry run.
+    Rpc,
+    /// The operation was not built in time.
+    Late,
+}
+
+impl Trouble {
+    /// Its name in metrics and in the history.
+    #[must_use]
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Deferred => DEFERRED,
+            Self::InFlight => "under_way",
+            Self::Trigger => "trigger",
+            Self::Code => "code",
+            Self::Busy => "busy",
+            Self::Crashed => "crashed",
+            Self::Run(outcome) => outcome,
+            Self::Rpc => "rpc",
+            Self::Late => "late",
+        }
+    }
 }
 
 /// A slot's events for the propose and judge stages.
@@ -189,15 +256,15 @@ pub enum Note {
         context: Arc<SlotContext>,
         /// All due occurrences, in the order in which operators work on them.
         due: Arc<[Occurrence]>,
-        /// Those that may be due, and for which this operator has no time in this slot.
-        put_off: Arc<[Occurrence]>,
+        /// Occurrences that may be due, and that this operator defers to a later slot.
+        deferred: Arc<[Occurrence]>,
     },
     /// An occurrence was simulated and built, or could not be.
     Found {
         slot: Slot,
         occurrence: Occurrence,
         /// Its result.
-        finding: Arc<LocalResult>,
+        result: Arc<LocalResult>,
     },
 }
 
@@ -206,16 +273,16 @@ impl Note {
     /// operators, or a later slot, attempt the occurrences.
     pub async fn send(self, context: &SlotContext, judge: &Outbox<JudgeInput>, propose: &Outbox<ProposeInput>) {
         let (judge, propose) = (judge.clone(), propose.clone());
-        let (votes_until, findings_until) = (context.votes_until, context.findings_until);
+        let (votes_until, results_until) = (context.votes_until, context.results_until);
         let sending = async move {
-            // The proposer must know a slot before the judge tells it what others have proposed. Of a result, the judge hears
-            // first: the journal then covers what it approves before the performer proposes it.
+            // The proposer must know a slot before the judge reports other performers' proposals. A result goes to the judge
+            // first, so that the journal covers an approval before the performer proposes the operation.
             if matches!(self, Self::Planned { .. }) {
-                propose.offer(self.clone().into(), findings_until).await;
+                propose.offer(self.clone().into(), results_until).await;
                 judge.offer(self.into(), votes_until).await;
             } else {
                 judge.offer(self.clone().into(), votes_until).await;
-                propose.offer(self.into(), findings_until).await;
+                propose.offer(self.into(), results_until).await;
             }
         };
         context.gate.pass(sending).await;
@@ -240,7 +307,7 @@ impl From<Note> for ProposeInput {
     }
 }
 
-/// An item of the judge.
+/// Input of the judge stage.
 #[derive(Debug)]
 pub enum JudgeInput {
     /// A message about a slot.
@@ -293,6 +360,6 @@ pub struct Ballot {
     pub verdicts: VerdictVector,
     /// The encoded vote.
     pub bytes: Vec<u8>,
-    /// Whether it was gossiped, so that everybody has it.
+    /// Whether it was gossiped, so that all nodes have it.
     pub gossiped: AtomicBool,
 }

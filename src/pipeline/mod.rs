@@ -1,15 +1,23 @@
 //! The operator's pipeline.
 //!
 //! ```text
-//!            slot starts                                     gossiped proposals
-//!                 │                                                  │
-//!               plan ──► simulate ──► build ──┬──► propose ◄──seen── judge ──► sign ──► cast ──► aggregator
-//!                 │                           │       │                ▲
-//!                 └────── what is due ────────┴───────┼── findings ────┤
-//!                                                     └─ own proposal ─┘
+//!       slot starts                                                        gossiped proposals
+//!            │                                                                     │
+//!   ┌────────▼─── plan ───────┐                       ┌─► propose ── own proposal ─┤
+//!   │ open ─► find ─► admit ──┼─► simulate ─► build ──┤      ▲ tasks proposed      ▼
+//!   └──────────▲───────▲──────┘       ▲        ┆ ┆    │      ╰┄┄ by others ┄┄┄┄┄ judge ─► sign ─► cast ─► aggregator
+//!              ┆       ┆              ┆        ┆ ┆    └── results ───────────────► ┆ ┆
+//!              ┆       ┆ quota        ┆ permits┆ ┆                                 ┆ ┆
+//!              ┆       ╰┄┄┄┄┄┄┄┄ LoadControl ◄┄╯ ┆ empty runs                      ┆ ┆
+//!              ┆                      ▲ timings  ▼                                 ┆ ┆
+//!              ╰┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┆┄┄┄┄┄ InFlight ◄┄┄┄┄ approvals ┄┄┄┄┄┄┄┄┄┄┄┄┄╯ ┆
+//!                                     ╰┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄ proposed occurrences ┄┄┄┄╯
 //! ```
 //!
-//! - **plan** waits for the slot's pins and finds what is due;
+//! Solid lines carry work through bounded queues; dotted lines are feedback.
+//!
+//! - **plan** opens the slot at its pins, finds the due occurrences and admits them up to the quota. It also sends their
+//!   list to propose and judge;
 //! - **simulate** runs each due workflow's TypeScript in the sandbox;
 //! - **build** converts the calls into the operation that every operator computes, and tries it;
 //! - **propose** signs and gossips the slot's proposal, if this operator is the performer;
@@ -17,7 +25,12 @@
 //! - **sign** journals the verdicts, then signs them;
 //! - **cast** sends the vote to the aggregator.
 //!
-//! The first three begin with the next slot as soon as this one is finished and the next pins are known. Their results wait
+//! Feedback goes through shared state. [`InFlight`](in_flight::InFlight) keeps plan from repeating a workflow whose operation
+//! the judge has approved, or whose run returned nothing. [`LoadControl`] sets the quota and the number of permits from the
+//! time that occurrences take, and keeps a proposed occurrence from being deferred. The judge also records each performer's
+//! rejected tasks in [`SlotStats`], from which the stages below certify a suspension.
+//!
+//! The first three stages begin with the next slot as soon as this one is finished and the next pins are known. Their results wait
 //! until that slot starts ([`crate::pipeline::gate`]).
 //!
 //! Where voting power follows the stake on L1, operators also certify their own successors ([`crate::duties::stake`]):
@@ -33,7 +46,7 @@
 //! - **commit** sends the certified set to the chain, when it is this operator's turn.
 //!
 //! After the contract's deadline, **reveal** gossips the votes whose operations are not on the chain yet. This
-//! operator is also a standby ([`crate::duties::standby`]): it submits what the aggregator has not submitted, with a
+//! operator is also a standby ([`crate::duties::standby`]): it submits the certificates that the aggregator has not, with a
 //! separate pipeline that receives the gossiped votes.
 
 pub mod attest;
@@ -69,9 +82,9 @@ use self::attest::resend::{self, Sent};
 use self::attest::{Cast, Judge, Sign};
 use self::build::Build;
 use self::engines::Engines;
-use self::in_flight::Turns;
+use self::in_flight::InFlight;
 use self::plan::due::Occurrences;
-use self::plan::{Ahead, Checks, Plan};
+use self::plan::{Admission, Ahead, Checks, Finder, Opener, Plan};
 use self::propose::Propose;
 use self::simulate::{Runs, Simulate};
 use crate::config::OperatorConfig;
@@ -122,7 +135,7 @@ pub struct Deps {
     /// Ensures that each occurrence is signed only once.
     pub journal: Journal,
     /// Occurrences without an operation, and those with one in flight.
-    pub turns: Arc<Turns>,
+    pub turns: Arc<InFlight>,
     /// Sends messages to the others.
     pub transport: Arc<dyn Transport>,
     /// Messages from the others.
@@ -152,7 +165,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         consensus,
         signer,
         journal,
-        turns,
+        turns: in_flight,
         transport,
         events,
         attention,
@@ -181,20 +194,14 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let (sign, to_sign) = pipeline.queue("sign", &sizes.sign);
     let (cast, to_cast) = pipeline.queue("cast", &sizes.cast);
 
-    let ticking = clock.clone();
-    pipeline.source("slots", |stopping| plan::slots(ticking, plan, stopping));
-    let (counts, counting) = (stats.clone(), clock.clone());
-    pipeline.source("slot_log", |stopping| slot_stats::log_slots(counts, counting, stopping));
+    pipeline.source("slots", |stopping| plan::slots(clock.clone(), plan, stopping));
+    pipeline.source("slot_log", |stopping| slot_stats::log_slots(stats.clone(), clock.clone(), stopping));
     let (arrived, arrivals) = resend::arrivals();
-    let (hearing, sets_heard, heard) = (transport.clone(), admitted.clone(), judge.clone());
-    let told = feed.clone();
     let keys = (consensus.clone(), signer.clone());
     let target_heads = heads[&network.target_chain].clone();
-    let asked = judge.clone();
-    pipeline.source("questions", |stopping| gossip::questions(questions, asked, stopping));
-    let (sent, resending) = (Sent::default(), transport.clone());
-    let open_votes = sent.clone();
-    pipeline.source("resend", |stopping| resend::resend(open_votes, resending, arrivals, stopping));
+    pipeline.source("questions", |stopping| gossip::questions(questions, judge.clone(), stopping));
+    let sent = Sent::default();
+    pipeline.source("resend", |stopping| resend::resend(sent.clone(), transport.clone(), arrivals, stopping));
     if let Some(heads) = heads.get(&network.target_chain) {
         let reveal = Reveal {
             sent: sent.clone(),
@@ -220,34 +227,57 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     }
 
     let configs = Arc::new(config.chains.clone());
-    let (node, known) = (target.clone(), turns.clone());
-    let occurrences = Occurrences::new(network.clone(), configs.clone(), reads.clone(), node, contracts, known);
     let costs = Arc::new(Costs::new(config.sandbox.workers));
     let offers = Offers::new(transport.clone(), admitted.clone(), clock.clone());
     let planning = Arc::new(Plan {
+        finder: Finder {
+            network: network.clone(),
+            contracts,
+            target: target.clone(),
+            registry: Mutex::new(Registry::new(contracts.registry, config.registry_first_block)),
+            occurrences: Occurrences::new(
+                network.clone(),
+                configs.clone(),
+                reads.clone(),
+                target.clone(),
+                contracts,
+                in_flight.clone(),
+            ),
+            stats: stats.clone(),
+        },
+        opener: Opener {
+            network: network.clone(),
+            configs,
+            contracts,
+            clock: clock.clone(),
+            chains,
+            heads,
+            reads,
+            sets,
+            admitted: admitted.clone(),
+            set_changed,
+            own_key: consensus.public(),
+            journal: journal.clone(),
+            stats: stats.clone(),
+        },
+        admission: Admission {
+            contracts,
+            clock: clock.clone(),
+            target: target.clone(),
+            load: load.clone(),
+            offers: offers.clone(),
+            costs: costs.clone(),
+            stats: stats.clone(),
+            simulate,
+            propose: propose.clone(),
+            judge: judge.clone(),
+        },
+        ahead: Ahead::default(),
         network: network.clone(),
-        configs,
-        contracts,
         clock: clock.clone(),
-        chains,
-        occurrences,
-        reads,
-        heads,
-        sets,
-        admitted,
-        set_changed,
-        registry: Mutex::new(Registry::new(contracts.registry, config.registry_first_block)),
-        own_key: consensus.public(),
-        journal: journal.clone(),
+        load: load.clone(),
         checks,
         stats: stats.clone(),
-        costs: costs.clone(),
-        load: load.clone(),
-        offers: offers.clone(),
-        ahead: Ahead::default(),
-        simulate,
-        propose: propose.clone(),
-        judge: judge.clone(),
     });
     pipeline.io(to_plan, planning.clone());
     pipeline.source("ahead", |stopping| plan::plan_ahead(planning, stopping));
@@ -265,7 +295,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             dry_runs: DryRuns::start(&target, contracts, network.aggregator),
             node: target.clone(),
             policies: Default::default(),
-            turns: turns.clone(),
+            in_flight: in_flight.clone(),
             attention: attention.clone(),
             stats: stats.clone(),
             propose: propose.clone(),
@@ -288,7 +318,6 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             open: BTreeMap::new(),
         },
     );
-    drop(judge);
     pipeline.actor(
         to_judge,
         Judge {
@@ -297,7 +326,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             domain,
             engines,
             transport: transport.clone(),
-            turns,
+            in_flight,
             load,
             stats: stats.clone(),
             evidence,
@@ -309,32 +338,32 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     );
     pipeline.cpu(to_sign, Sign { key: consensus, journal, domain, attention, stats: stats.clone(), cast })?;
     let performances = stats.performances.clone();
-    pipeline.io(to_cast, Cast { transport, sent, standby: feed, stats });
+    pipeline.io(to_cast, Cast { transport: transport.clone(), sent, standby: feed.clone(), stats });
 
     let internal = match stake {
         Some(stake) => {
             let earnings = stake::Earnings::new(target.clone(), contracts.obls, domain, schedule);
-            let rests = stake::Rests { performances, slot_seconds: schedule.slot_seconds };
-            let place = (target.rpc().clone(), target_heads, contracts.obls, target_lag);
-            certify_sets(&mut pipeline, stake, place, (earnings, rests), keys, hearing.clone())
+            let suspensions = stake::Suspensions { performances, slot_seconds: schedule.slot_seconds };
+            let chain = (target.rpc().clone(), target_heads, contracts.obls, target_lag);
+            certify_sets(&mut pipeline, stake, chain, (earnings, suspensions), keys, transport.clone())
         }
         None => stake::Feed::none(),
     };
     pipeline.source("gossip", |stopping| {
-        gossip::listen(events, hearing, sets_heard, heard, arrived, told, internal, offers, stopping)
+        gossip::listen(events, transport, admitted, judge, arrived, feed, internal, offers, stopping)
     });
     Ok(pipeline)
 }
 
 /// The target chain for the stages that certify operator sets: endpoints, heads, OBLS, pin lag.
-type Place = (Arc<Rpc>, Heads, Address, u64);
+type Target = (Arc<Rpc>, Heads, Address, u64);
 
-/// Creates the stages that certify operator sets, and returns the way of the others' votes to them.
+/// Creates the stages that certify operator sets, and returns their inbox for other operators' votes.
 fn certify_sets(
     pipeline: &mut Pipeline,
     stake: stake::Deps,
-    (target, heads, obls, pin_lag): Place,
-    (earnings, rests): (stake::Earnings, stake::Rests),
+    (target, heads, obls, pin_lag): Target,
+    (earnings, suspensions): (stake::Earnings, stake::Suspensions),
     (key, signer): (SecretKey, PrivateKeySigner),
     transport: Arc<dyn Transport>,
 ) -> stake::Feed {
@@ -352,7 +381,7 @@ fn certify_sets(
         heads,
         pin_lag,
         obls,
-        rests,
+        rests: suspensions,
         sets: SetReader::new(target.clone(), obls, 0),
         earnings,
         convictions: stake::Convictions::new(l1.clone(), target.clone(), governance, own, report.clone()),

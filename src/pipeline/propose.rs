@@ -34,7 +34,7 @@ const CUT_OFF_PERCENT: u64 = 85;
 /// Every rank's cut-off is this much later than the previous rank's. So it has seen that one's proposal even when
 /// all operators are busy. Tasks that are proposed twice would be judged, signed and certified twice.
 const STEP_PERCENT: u64 = 25;
-/// Attesters get no results after [`SlotContext::findings_until`], and need some time themselves.
+/// Attesters get no results after [`SlotContext::results_until`], and need some time themselves.
 const LAST_PERCENT: u64 = 140;
 /// Pause before a proposal is gossiped again.
 const GOSSIP_RETRY_DELAY: Duration = Duration::from_millis(10);
@@ -81,7 +81,7 @@ pub struct OpenSlot {
     context: Arc<SlotContext>,
     /// The due occurrences, in the order in which operators work on them.
     due: Arc<[Occurrence]>,
-    findings: HashMap<Occurrence, Arc<LocalResult>>,
+    results: HashMap<Occurrence, Arc<LocalResult>>,
     covered: HashSet<B256>,
     rank: u64,
     completed: Option<Instant>,
@@ -104,7 +104,7 @@ impl Actor for Propose {
                     slot,
                     OpenSlot {
                         context,
-                        findings: HashMap::with_capacity(due.len()),
+                        results: HashMap::with_capacity(due.len()),
                         covered: HashSet::new(),
                         rank: rank as u64,
                         completed: None,
@@ -113,10 +113,10 @@ impl Actor for Propose {
                     },
                 );
             }
-            ProposeInput::Note(Note::Found { slot, occurrence, finding }) => {
+            ProposeInput::Note(Note::Found { slot, occurrence, result }) => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };
-                open.findings.insert(occurrence, finding);
-                if open.findings.len() >= open.due.len() {
+                open.results.insert(occurrence, result);
+                if open.results.len() >= open.due.len() {
                     open.completed.get_or_insert_with(Instant::now);
                 }
             }
@@ -159,7 +159,7 @@ impl Propose {
         for slot in ready {
             let Some(open) = self.open.get_mut(&slot) else { continue };
             open.done = true;
-            if open.context.findings_until.expired() {
+            if open.context.results_until.expired() {
                 continue;
             }
             // In the order of the work: attesters that are behind, or have a smaller quota, can vote on the first batches.
@@ -167,8 +167,8 @@ impl Propose {
                 .due
                 .iter()
                 .filter_map(|occurrence| {
-                    let finding = open.findings.get(occurrence)?;
-                    let LocalResult::Operation { task, hash } = finding.as_ref() else { return None };
+                    let result = open.results.get(occurrence)?;
+                    let LocalResult::Operation { task, hash } = result.as_ref() else { return None };
                     let hashes = TaskHashes { operation: *hash, proof: task.proof() };
                     (!open.covered.contains(&hashes.id())).then(|| (task.as_ref().clone(), hashes))
                 })
@@ -248,7 +248,7 @@ impl Propose {
         loop {
             match self.transport.publish(Topic::Proposals, bytes.clone()).await {
                 Ok(()) | Err(PublishError::Duplicate) => break,
-                Err(error @ (PublishError::NoPeers | PublishError::Busy)) if !context.findings_until.expired() => {
+                Err(error @ (PublishError::NoPeers | PublishError::Busy)) if !context.results_until.expired() => {
                     tracing::debug!(%error, "a proposal waits for peers");
                     tokio::time::sleep(GOSSIP_RETRY_DELAY).await;
                 }
@@ -265,7 +265,7 @@ impl Propose {
         self.stats.note(slot, |counts| counts.proposed += tasks);
         for (task, hashes) in batch.tasks.iter().zip(hashes) {
             let event = || Event::Proposed { rank, operation: hashes.operation };
-            self.stats.tell(task.occurrence, slot, event);
+            self.stats.record(task.occurrence, slot, event);
         }
         let own = JudgeInput::Proposed { batch: Box::new(batch), from: None };
         self.judge.offer_now(own, context.votes_until);

@@ -13,17 +13,17 @@ use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use crate::load::control::{LoadControl, PUT_OFF};
+use crate::load::control::{DEFERRED, LoadControl};
 pub use crate::load::costs::Costs;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::messages::Due;
 pub use crate::pipeline::messages::Simulated;
+use crate::pipeline::messages::{Due, Trouble};
 pub use ditto_workflow::reads::Reader;
 use ditto_workflow::registry::declared_calls;
 
 /// An attester's deadline is this many times longer, because slow hardware is no reason for a verdict.
-const ATTESTER_PATIENCE: u32 = 3;
+const ATTESTER_TIME_FACTOR: u32 = 3;
 
 /// Runs scripts: the sandbox, or a simulation of a whole network, which computes the outcomes itself.
 pub trait Runs: Send + Sync {
@@ -53,7 +53,7 @@ pub struct Simulate {
     pub sandbox: Arc<dyn Runs>,
     /// Workflows that used much processor time.
     pub costs: Arc<Costs>,
-    /// Limits the occurrences in work.
+    /// Limits the occurrences in progress.
     pub load: Arc<LoadControl>,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
@@ -84,50 +84,51 @@ impl Handler for Simulate {
     async fn handle(&self, due: Due, _deadline: Deadline) -> Outcome {
         let context = &due.context;
         let name = (context.slot, due.occurrence);
-        let Some(place) = self.load.place(name, context.proposed_until, context.findings_until).await else {
-            return self.put_off(due).await;
+        let Some(permit) = self.load.acquire(name, context.proposed_until, context.results_until).await else {
+            return self.defer(due).await;
         };
         if context.gate.is_void() {
-            return PUT_OFF;
+            return DEFERRED;
         }
-        let place = Some(place.early(context.is_early()));
+        let permit = Some(permit.early(context.is_early()));
         if let Some(outcome) = declared(&due.code) {
             let kind = outcome.kind();
             metrics::counter!("ditto_operator_simulations_total", "outcome" => kind).increment(1);
             self.stats.note(due.context.slot, |counts| counts.simulated += 1);
-            self.pass_on(Simulated { due, outcome: Ok(outcome), reads: hash_reads(&[]), place }).await;
+            self.pass_on(Simulated { due, outcome: Ok(outcome), reads: hash_reads(&[]), permit }).await;
             return kind;
         }
-        let Some(leave) = self.costs.leave(due.workflow.id, due.context.end).await else {
-            return self.put_off(due).await;
+        let Some(costly_permit) = self.costs.acquire(due.workflow.id, due.context.end).await else {
+            return self.defer(due).await;
         };
-        let patience = if due.context.own_rank == Some(0) { 1 } else { ATTESTER_PATIENCE };
-        let limits = self.sandbox.limits_of(&due.workflow.id.to_string()).times(patience);
+        let time_factor = if due.context.own_rank == Some(0) { 1 } else { ATTESTER_TIME_FACTOR };
+        let limits = self.sandbox.limits_of(&due.workflow.id.to_string()).times(time_factor);
         // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
-        let until = due.context.findings_until.instant();
+        let until = due.context.results_until.instant();
         let job = Job { code: due.code.clone(), input: self.input(&due), limits, until };
         let reader =
             Arc::new(Reader { reads: due.context.reads.clone(), runtime: Handle::current(), span: Span::current() });
         let (done, ended) = oneshot::channel();
         // The receiver is gone only when the stage was stopped.
         let done = Box::new(move |report| drop(done.send(report)));
-        let ended: Result<Report, Outcome> = match self.sandbox.submit(job, reader, done) {
-            Ok(()) => ended.await.map_err(|_| "crashed"),
-            Err(Busy) => Err("busy"),
+        let ended: Result<Report, Trouble> = match self.sandbox.submit(job, reader, done) {
+            Ok(()) => ended.await.map_err(|_| Trouble::Crashed),
+            Err(Busy) => Err(Trouble::Busy),
         };
-        drop(leave);
+        drop(costly_permit);
         let report = match ended {
             Ok(report) => report,
             // Nothing ran because of a problem on this machine, which is the occurrence's result.
-            Err(kind) => {
-                tracing::warn!(kind, "no run");
-                self.pass_on(Simulated { due, outcome: Err(kind), reads: B256::ZERO, place }).await;
+            Err(trouble) => {
+                let kind = trouble.label();
+                tracing::warn!(kind, "the sandbox did not run the workflow");
+                self.pass_on(Simulated { due, outcome: Err(trouble), reads: B256::ZERO, permit }).await;
                 return kind;
             }
         };
         self.costs.note(due.workflow.id, report.cpu, !report.outcome.trouble());
         let kind = report.outcome.kind();
-        self.stats.tell(due.occurrence, due.context.slot, || Event::Simulated {
+        self.stats.record(due.occurrence, due.context.slot, || Event::Simulated {
             outcome: kind.to_owned(),
             detail: detail(&report.outcome),
             wall_ms: u64::try_from(report.wall.as_millis()).unwrap_or(u64::MAX),
@@ -138,33 +139,33 @@ impl Handler for Simulate {
         metrics::histogram!("ditto_operator_simulation_seconds").record(report.wall.as_secs_f64());
         metrics::histogram!("ditto_operator_simulation_memory_bytes").record(report.peak_memory_bytes as f64);
         self.stats.note(due.context.slot, |counts| counts.simulated += 1);
-        if due.context.findings_until.remaining().is_some_and(|left| left.is_zero()) {
+        if due.context.results_until.remaining().is_some_and(|left| left.is_zero()) {
             self.stats.late(due.context.slot);
         }
         if !matches!(report.outcome, ditto_sandbox::Outcome::Calls(_) | ditto_sandbox::Outcome::NothingToDo) {
             tracing::debug!(outcome = ?report.outcome, "a run failed");
         }
         let reads = hash_reads(&report.reads);
-        self.pass_on(Simulated { due, outcome: Ok(report.outcome), reads, place }).await;
+        self.pass_on(Simulated { due, outcome: Ok(report.outcome), reads, permit }).await;
         kind
     }
 }
 
 impl Simulate {
-    /// Gives an occurrence up for this slot, because more was due than this operator can do.
-    async fn put_off(&self, due: Due) -> Outcome {
-        self.stats.put_off(due.context.slot, [due.occurrence]);
-        self.pass_on(Simulated { due, outcome: Err(PUT_OFF), reads: B256::ZERO, place: None }).await;
-        PUT_OFF
+    /// Defers an occurrence to a later slot, because more was due than this operator can do.
+    async fn defer(&self, due: Due) -> Outcome {
+        self.stats.deferred(due.context.slot, [due.occurrence]);
+        self.pass_on(Simulated { due, outcome: Err(Trouble::Deferred), reads: B256::ZERO, permit: None }).await;
+        DEFERRED
     }
 
     async fn pass_on(&self, simulated: Simulated) {
-        let deadline = simulated.due.context.findings_until;
+        let deadline = simulated.due.context.results_until;
         self.build.offer(simulated, deadline).await;
     }
 }
 
-/// What an outcome says besides its kind.
+/// The details of an outcome, for the history.
 fn detail(outcome: &ditto_sandbox::Outcome) -> String {
     match outcome {
         ditto_sandbox::Outcome::Calls(calls) => format!("{} calls", calls.len()),

@@ -253,7 +253,7 @@ pub fn import(
         });
     }
     let store = match Journal::store_of(state_dir, identity) {
-        Err(JournalError::Absent { path }) => Store::create_witnessed(path, identity, |_| Ok(()))?,
+        Err(JournalError::Absent { path }) => Store::create_with_marks(path, identity, |_| Ok(()))?,
         // It cannot be read, so nothing shows whether this file is newer than what was exported here.
         Err(JournalError::Retired { path }) if elsewhere == Elsewhere::Possible => {
             return Err(InterchangeError::NothingNew { path });
@@ -261,7 +261,7 @@ pub fn import(
         Err(JournalError::Retired { path }) => {
             let seconds = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
             move_away(state_dir, seconds)?;
-            Store::create_witnessed(path, identity, |_| Ok(()))?
+            Store::create_with_marks(path, identity, |_| Ok(()))?
         }
         opened => opened?,
     };

@@ -211,7 +211,7 @@ impl Journal {
     /// Opens the store, for reading.
     pub(super) fn store_of(state_dir: &Path, identity: &StoreIdentity) -> Result<Store, JournalError> {
         let path = Self::path(state_dir);
-        Store::open_witnessed(&path, identity).map_err(|error| match error {
+        Store::open_with_marks(&path, identity).map_err(|error| match error {
             StoreError::Distrusted { .. } | StoreError::Damaged { .. } if is_noted_retired(&path) => {
                 JournalError::Retired { path }
             }
@@ -229,7 +229,7 @@ impl Journal {
         if is_noted_retired(&Self::path(state_dir)) {
             return Err(JournalError::Retired { path: Self::path(state_dir) });
         }
-        Store::create_witnessed(Self::path(state_dir), identity, |tx| raise(tx, FLOOR, floor))
+        Store::create_with_marks(Self::path(state_dir), identity, |tx| raise(tx, FLOOR, floor))
             .map_err(JournalError::of)?;
         Ok(floor)
     }

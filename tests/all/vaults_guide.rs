@@ -12,7 +12,7 @@ use alloy::primitives::{Address, U256};
 use alloy::signers::local::PrivateKeySigner;
 use ditto_executor::contracts::DittoEntryPoint::isActiveExecutorCall;
 use rustix::process::{Pid, Signal, kill_process};
-use support::{GWEI, OWNER, Stand};
+use support::{Fixture, GWEI, OWNER};
 
 const PAYEE: Address = Address::repeat_byte(0x77);
 
@@ -36,7 +36,7 @@ impl Guide {
     }
 
     /// Runs a command to its end, while the chain makes blocks. Returns what it prints.
-    async fn done(&self, stand: &Stand, command: &str, more: &[&str], key: (&str, &PrivateKeySigner)) -> String {
+    async fn done(&self, stand: &Fixture, command: &str, more: &[&str], key: (&str, &PrivateKeySigner)) -> String {
         let mut command_line = self.command(command, more, key);
         let running = tokio::task::spawn_blocking(move || command_line.output().unwrap());
         stand.mine_until(command, async || running.is_finished()).await;
@@ -88,7 +88,7 @@ impl Drop for Daemon {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_guide_works_word_for_word() {
-    let stand = Stand::new(0).await;
+    let stand = Fixture::new(0).await;
     let (operator, signer) = (PrivateKeySigner::random(), PrivateKeySigner::random());
     for key in [&operator, &signer] {
         // 0.01 ether.

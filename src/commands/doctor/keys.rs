@@ -41,7 +41,7 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<Keys>
 /// Reports how a key is stored. Errors in reading it are reported elsewhere.
 fn check_storage(findings: &mut Findings, field: &str, source: &SecretSource) {
     let fix = "`ditto-operator keys import` puts it into a keystore.";
-    match source.check_storage() {
+    match source.kept() {
         Some(Kept::Keystore) => findings.ok(SECTION, field, "in a keystore"),
         Some(Kept::Bare) => {
             findings.warn(

@@ -186,7 +186,7 @@ fn after_one_small_slot_an_operator_that_is_behind_does_all_that_fits_its_capaci
     let mut machine = Machine::new(1.0);
     machine.after(3, (50, 50), 200.0);
     assert!(!machine.next((2_000, 2_000), 200.0).have_all_begun());
-    assert!(machine.next((185, 185), 200.0).has_put_off());
+    assert!(machine.next((185, 185), 200.0).has_deferred());
     assert_eq!([(); 5].map(|()| machine.next((185, 185), 200.0).begun), [185; 5]);
 }
 

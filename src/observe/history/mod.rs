@@ -91,7 +91,7 @@ impl History {
     }
 
     /// Records what happened to an occurrence. Never waits.
-    pub fn tell(&self, occurrence: Occurrence, attempt: Slot, event: impl FnOnce() -> Event) {
+    pub fn record(&self, occurrence: Occurrence, attempt: Slot, event: impl FnOnce() -> Event) {
         if self.lines.is_none() && self.recent.is_none() {
             return;
         }

@@ -24,10 +24,10 @@ fn recorded_events_are_found_after_the_last_handle_is_dropped() {
     let dir = tempfile::tempdir().unwrap();
     let history = History::start(dir.path(), HistoryConfig::default()).unwrap();
     for slot in [10, 11] {
-        history.tell(Occurrence { workflow: 3, slot }, slot, || due(slot));
+        history.record(Occurrence { workflow: 3, slot }, slot, || due(slot));
     }
-    history.tell(Occurrence { workflow: 3, slot: 10 }, 12, || due(12));
-    history.tell(Occurrence { workflow: 4, slot: 12 }, 12, || due(12));
+    history.record(Occurrence { workflow: 3, slot: 10 }, 12, || due(12));
+    history.record(Occurrence { workflow: 4, slot: 12 }, 12, || due(12));
     drop(history);
     let found = |slot| trace(dir.path(), 3, slot).unwrap().iter().map(|line| line.attempt).collect::<Vec<_>>();
     // The writer ends by itself, some time later.
@@ -115,7 +115,7 @@ fn write_failures_are_counted_and_not_fatal() {
     let history = History::start(dir.path(), HistoryConfig::default()).unwrap();
     fs::remove_dir(directory(dir.path())).unwrap();
     fs::write(directory(dir.path()), b"in the way").unwrap();
-    history.tell(Occurrence { workflow: 3, slot: 10 }, 10, || due(10));
+    history.record(Occurrence { workflow: 3, slot: 10 }, 10, || due(10));
     for _ in 0..600 {
         if dropped() > before {
             break;

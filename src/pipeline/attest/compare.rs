@@ -6,17 +6,17 @@ use ditto_protocol::verdict::{Reason, Verdict};
 
 use crate::pipeline::messages::LocalResult;
 
-/// The verdict on a task. `hash` is the proposed task's userOpHash. `finding` is this operator's result, if the
+/// The verdict on a task. `hash` is the proposed task's userOpHash. `result` is this operator's result, if the
 /// occurrence was due and has been simulated. `planned` says whether the occurrence is due in this slot.
 #[must_use]
-pub fn verdict(task: &Task, hash: B256, finding: Option<&LocalResult>, planned: bool) -> Verdict {
+pub fn verdict(task: &Task, hash: B256, result: Option<&LocalResult>, planned: bool) -> Verdict {
     // The operation may be correct for another occurrence. A rejection does not name the occurrence, so it would
     // contradict our approval there, which would prove a fault of ours, and we could not approve the operation
     // where it belongs.
     if !task.is_of_its_occurrence() {
         return Verdict::Abstain;
     }
-    match finding {
+    match result {
         None if !planned => Verdict::Reject(Reason::NotDue),
         // Due, but not simulated in time. Slow hardware is no reason for a verdict.
         None | Some(LocalResult::Trouble(_)) => Verdict::Abstain,
@@ -124,7 +124,15 @@ mod tests {
         let hash = B256::ZERO;
         assert_eq!(verdict(&task(), hash, None, false), Verdict::Reject(Reason::NotDue));
         assert_eq!(verdict(&task(), hash, None, true), Verdict::Abstain);
-        assert_eq!(verdict(&task(), hash, Some(&LocalResult::Trouble("timed_out")), true), Verdict::Abstain);
+        assert_eq!(
+            verdict(
+                &task(),
+                hash,
+                Some(&LocalResult::Trouble(crate::pipeline::messages::Trouble::Run("timed_out"))),
+                true
+            ),
+            Verdict::Abstain
+        );
         assert_eq!(verdict(&task(), hash, Some(&LocalResult::Nothing), true), Verdict::Reject(Reason::NothingToDo));
         let refused = LocalResult::Refused(Reason::Policy);
         assert_eq!(verdict(&task(), hash, Some(&refused), true), Verdict::Reject(Reason::Policy));

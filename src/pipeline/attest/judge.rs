@@ -28,11 +28,13 @@ use tracing::Instrument;
 use super::cast::missed;
 use super::compare;
 use super::partial_votes::{AGGREGATOR, Voted};
-use crate::load::control::{LoadControl, PUT_OFF};
+use crate::load::control::LoadControl;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
-use crate::pipeline::in_flight::Turns;
-use crate::pipeline::messages::{FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext};
+use crate::pipeline::in_flight::InFlight;
+use crate::pipeline::messages::{
+    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble,
+};
 
 /// Open slots besides those with valid operations: one that other clocks reach earlier, and some in case a clock is
 /// set back.
@@ -57,7 +59,7 @@ pub struct Judge {
     /// Reports verdicts on gossip.
     pub transport: Arc<dyn Transport>,
     /// The workflows with an operation in flight.
-    pub turns: Arc<Turns>,
+    pub in_flight: Arc<InFlight>,
     /// Is notified of proposed occurrences, because they still need votes when the slot is over.
     pub load: Arc<LoadControl>,
     /// Records which operators this one agrees and disagrees with.
@@ -79,7 +81,7 @@ pub struct Judge {
 pub struct OpenSlot {
     context: Option<Arc<SlotContext>>,
     due: HashSet<Occurrence>,
-    findings: HashMap<Occurrence, Arc<LocalResult>>,
+    results: HashMap<Occurrence, Arc<LocalResult>>,
     /// Occurrences without a result, or whose operation this operator has not approved yet.
     unfinished: HashSet<Occurrence>,
     unplanned: Vec<(Checked, Option<MessageToken>)>,
@@ -182,7 +184,7 @@ impl Actor for Judge {
     fn next_tick(&self) -> Option<Instant> {
         // Batches wait for results, which are items, or until no more arrive.
         let waiting = self.open.values().filter(|open| !open.waiting.is_empty());
-        let until = waiting.filter_map(|open| open.context.as_ref()?.findings_until.instant());
+        let until = waiting.filter_map(|open| open.context.as_ref()?.results_until.instant());
         let look = (!self.open.is_empty()).then(|| Instant::now() + TICK_INTERVAL)?;
         Some(until.fold(look, Instant::min))
     }
@@ -195,13 +197,13 @@ impl Actor for Judge {
 impl Judge {
     fn note(&mut self, note: Note) {
         match note {
-            Note::Planned { context, due, put_off } => {
+            Note::Planned { context, due, deferred } => {
                 self.stats.performances.follow(&context.set);
                 let Some(open) = self.slot(context.slot) else { return };
-                open.due = due.iter().chain(put_off.iter()).copied().collect();
+                open.due = due.iter().chain(deferred.iter()).copied().collect();
                 open.unfinished = due.iter().copied().collect();
-                let trouble = Arc::new(LocalResult::Trouble(PUT_OFF));
-                open.findings.extend(put_off.iter().map(|occurrence| (*occurrence, trouble.clone())));
+                let trouble = Arc::new(LocalResult::Trouble(Trouble::Deferred));
+                open.results.extend(deferred.iter().map(|occurrence| (*occurrence, trouble.clone())));
                 open.context = Some(context.clone());
                 let unplanned = std::mem::take(&mut open.unplanned);
                 self.last_set = Some(context.set.clone());
@@ -211,12 +213,12 @@ impl Judge {
                     metrics::counter!("ditto_operator_parked_proposals_total", "outcome" => outcome).increment(1);
                 }
             }
-            Note::Found { slot, occurrence, finding } => {
+            Note::Found { slot, occurrence, result } => {
                 if let Some(open) = self.open.get_mut(&slot) {
-                    if !matches!(*finding, LocalResult::Operation { .. }) {
+                    if !matches!(*result, LocalResult::Operation { .. }) {
                         open.unfinished.remove(&occurrence);
                     }
-                    open.findings.insert(occurrence, finding);
+                    open.results.insert(occurrence, result);
                 }
             }
         }
@@ -426,26 +428,27 @@ impl Judge {
         for open in self.open.values_mut() {
             let Some(context) = open.context.clone() else { continue };
             // After that time, no more results arrive.
-            let over = context.findings_until.expired();
-            let (ready, waiting) =
-                std::mem::take(&mut open.waiting).into_iter().partition(|checked| {
-                    over || checked.batch.tasks.iter().all(|task| {
-                        open.findings.contains_key(&task.occurrence) || !open.due.contains(&task.occurrence)
-                    })
-                });
+            let over = context.results_until.expired();
+            let (ready, waiting) = std::mem::take(&mut open.waiting).into_iter().partition(|checked| {
+                over || checked
+                    .batch
+                    .tasks
+                    .iter()
+                    .all(|task| open.results.contains_key(&task.occurrence) || !open.due.contains(&task.occurrence))
+            });
             open.waiting = waiting;
             let ready: Vec<_> = ready;
             for Checked { batch, id, hashes } in ready {
                 let hashes: Arc<[B256]> = hashes.iter().map(|task| task.operation).collect();
                 let verdict = |(task, hash): (&Task, &B256)| {
-                    let finding = open.findings.get(&task.occurrence).map(AsRef::as_ref);
-                    let verdict = compare::verdict(task, *hash, finding, open.due.contains(&task.occurrence));
+                    let result = open.results.get(&task.occurrence).map(AsRef::as_ref);
+                    let verdict = compare::verdict(task, *hash, result, open.due.contains(&task.occurrence));
                     // Two occurrences may share a nonce lane, so that one operation fits both: it may have a
                     // verdict for only one of them.
                     let elsewhere = verdict != Verdict::Abstain
                         && *open.said.entry(*hash).or_insert(task.occurrence) != task.occurrence;
                     if verdict == Verdict::Approve && !elsewhere {
-                        self.turns.approved(task.occurrence.workflow, context.slot);
+                        self.in_flight.approved(task.occurrence.workflow, context.slot);
                         open.unfinished.remove(&task.occurrence);
                     }
                     if elsewhere { Verdict::Abstain } else { verdict }
@@ -495,7 +498,7 @@ impl Judge {
     fn cover(&self, context: &SlotContext, checked: &Checked) {
         self.load.proposed(context.slot, checked.batch.tasks.iter().map(|task| task.occurrence));
         let covered = checked.hashes.iter().map(TaskHashes::id).collect();
-        self.propose.offer_now(ProposeInput::Seen { slot: context.slot, covered }, context.findings_until);
+        self.propose.offer_now(ProposeInput::Seen { slot: context.slot, covered }, context.results_until);
     }
 
     /// The slot's state; opens the slot if there is room.

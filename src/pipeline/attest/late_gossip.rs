@@ -135,7 +135,7 @@ impl Reveal {
 
     /// Publishes a vote to the other operators; `false` when that must be tried again.
     async fn publish_vote(&self, ballot: &Ballot) -> bool {
-        let is_overloaded = self.quota.has_lately_put_off();
+        let is_overloaded = self.quota.has_recently_deferred();
         if is_overloaded && ballot.verdicts.0.contains(&Verdict::Abstain) {
             return true;
         }

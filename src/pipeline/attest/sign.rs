@@ -50,7 +50,7 @@ impl Work for Sign {
         let Judged { context, batch, id, hashes, verdicts, part } = judged;
         let Some(index) = context.own_index else { return "not_a_member" };
         // Nobody would count this vote, and the contract refuses a certificate that contains it.
-        match context.own_standing {
+        match context.own_eligibility {
             Eligibility::Attests => {}
             Eligibility::Powerless => return "powerless",
             Eligibility::BelowMinimum => return "below_minimum",
@@ -81,7 +81,7 @@ impl Work for Sign {
         }
         let verdicts = allowed;
         for ((task, hash), verdict) in batch.tasks.iter().zip(hashes.iter()).zip(&verdicts.0) {
-            self.stats.tell(task.occurrence, context.slot, || Event::Judged {
+            self.stats.record(task.occurrence, context.slot, || Event::Judged {
                 performer: batch.proposal.performer,
                 proposal: id.proposal,
                 index: id.index,

@@ -1,9 +1,9 @@
 //! Build: converts a run's calls into the operation that every operator computes.
 //!
-//! Every field follows from the pin: the nonce lane from the occurrence, the gas from a measured trial at the pin
+//! Every field follows from the pin: the nonce lane from the occurrence, the gas from a dry run at the pin
 //! plus a margin, and the fee from the pin's base fee, all limited by the session's policy. So performer and
 //! attesters compute the same operation, and nobody can make it more expensive. Then the finished operation is
-//! tried once more as a whole.
+//! executed once more as a whole, in a second dry run.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -28,8 +28,8 @@ use crate::duties::attention::Attention;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
-use crate::pipeline::in_flight::Turns;
-use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, Simulated, SlotContext};
+use crate::pipeline::in_flight::InFlight;
+use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, Simulated, SlotContext, Trouble};
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
 use ditto_workflow::policy::{Breach, Policy};
@@ -42,7 +42,7 @@ const POLICIES: usize = 4_096;
 /// Most characters that the history keeps of a reason, because any contract may have written it.
 const WHY: usize = 300;
 
-/// What the hash in a session stands for.
+/// The content behind the hash in a session.
 #[derive(Clone, Debug)]
 pub enum Signed {
     Policy(Arc<Policy>),
@@ -50,7 +50,7 @@ pub enum Signed {
     Follow(Arc<Follow>),
 }
 
-/// Signed content that is read once for all who need it, and the block at which it is read.
+/// Signed content that is read once for all occurrences that need it, and the block at which it is read.
 pub type Reading = (B256, Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>);
 
 /// Why there is no policy.
@@ -78,8 +78,8 @@ pub struct Build {
     /// Policies by hash, read or being read.
     pub policies: Mutex<HashMap<B256, Reading>>,
     /// Occurrences without an operation.
-    pub turns: Arc<Turns>,
-    /// Remembers what the runs read.
+    pub in_flight: Arc<InFlight>,
+    /// Records the reads of the runs.
     pub attention: Arc<Attention>,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
@@ -94,62 +94,49 @@ impl Handler for Build {
     const OUTCOMES: &'static [Outcome] = &["operation", "nothing", "refused", "trouble"];
 
     async fn handle(&self, simulated: Simulated, _deadline: Deadline) -> Outcome {
-        let Simulated { due, outcome, reads, place } = simulated;
+        let Simulated { due, outcome, reads, permit } = simulated;
         // A run without anything to do about some of the events records this on the chain, so that the next run
         // continues after them.
         let outcome = match outcome {
             Ok(ditto_sandbox::Outcome::NothingToDo) if due.events.part => Ok(ditto_sandbox::Outcome::Calls(Vec::new())),
             outcome => outcome,
         };
-        let finding = match outcome {
+        let result = match outcome {
             Err(trouble) => LocalResult::Trouble(trouble),
             Ok(ditto_sandbox::Outcome::Calls(calls)) => {
                 // Later results are not used, and the next slot's operations need the capacity.
-                match due.context.findings_until.within(self.build(&due, &calls, reads)).await {
-                    Some(Ok(finding)) => finding,
+                match due.context.results_until.within(self.build(&due, &calls, reads)).await {
+                    Some(Ok(result)) => result,
                     Some(Err(error)) => {
                         tracing::warn!(%error, "no operation: the endpoint failed");
-                        LocalResult::Trouble("rpc")
+                        LocalResult::Trouble(Trouble::Rpc)
                     }
-                    None => LocalResult::Trouble("late"),
+                    None => LocalResult::Trouble(Trouble::Late),
                 }
             }
             Ok(ditto_sandbox::Outcome::NothingToDo) => LocalResult::Nothing,
-            Ok(outcome) if outcome.trouble() => LocalResult::Trouble(outcome.kind()),
+            Ok(outcome) if outcome.trouble() => LocalResult::Trouble(Trouble::Run(outcome.kind())),
             _ => LocalResult::Refused(Reason::Threw),
         };
-        let label = match &finding {
-            LocalResult::Operation { .. } => "operation",
-            LocalResult::Nothing => "nothing",
-            LocalResult::Refused(_) => "refused",
-            LocalResult::Trouble(_) => "trouble",
-        };
-        if label == "nothing" {
+        if matches!(result, LocalResult::Nothing) {
             self.settle(&due).await;
         }
-        // What took too long shows the load best.
-        if let Some(place) =
-            place.as_ref().filter(|_| matches!(finding, LocalResult::Operation { .. } | LocalResult::Trouble("late")))
-        {
-            place.measure();
+        let is_late = matches!(result, LocalResult::Trouble(Trouble::Late));
+        let has_operation = matches!(result, LocalResult::Operation { .. });
+        // Late results are the best measure of the load.
+        if let Some(permit) = permit.as_ref().filter(|_| has_operation || is_late) {
+            permit.measure();
         }
-        if matches!(finding, LocalResult::Trouble("late")) {
+        if is_late {
             self.stats.late(due.context.slot);
         }
-        if label == "operation" {
+        if has_operation {
             self.stats.note(due.context.slot, |counts| counts.operations += 1);
         }
-        self.stats.tell(due.occurrence, due.context.slot, || Event::Found {
-            finding: label.to_owned(),
-            detail: match &finding {
-                LocalResult::Operation { hash, .. } => hash.to_string(),
-                LocalResult::Nothing => String::new(),
-                LocalResult::Refused(reason) => reason.label().to_owned(),
-                LocalResult::Trouble(trouble) => (*trouble).to_owned(),
-            },
-        });
-        drop(place);
-        let note = Note::Found { slot: due.context.slot, occurrence: due.occurrence, finding: Arc::new(finding) };
+        self.stats.record(due.occurrence, due.context.slot, || result.event());
+        drop(permit);
+        let label = result.label();
+        let note = Note::Found { slot: due.context.slot, occurrence: due.occurrence, result: Arc::new(result) };
         note.send(&due.context, &self.judge, &self.propose).await;
         label
     }
@@ -158,14 +145,14 @@ impl Handler for Build {
 impl Build {
     /// "Nothing to do" ends the occurrence: a later attempt would use a state that the occurrence was not about.
     async fn settle(&self, due: &Due) {
-        let Due { context, workflow, occurrence, moment, .. } = due;
-        let (turns, occurrence, moment) = (self.turns.clone(), *occurrence, *moment);
-        if !workflow.takes_turns(context.edition) {
+        let Due { context, workflow, occurrence, due_slot, .. } = due;
+        let (in_flight, occurrence, due_slot) = (self.in_flight.clone(), *occurrence, *due_slot);
+        if !workflow.is_serial(context.edition) {
             if context.edition.rules().empty_run_is_final {
-                context.gate.pass(async move { turns.occurrence_came_to_nothing(occurrence) }).await;
+                context.gate.pass(async move { in_flight.record_empty_occurrence(occurrence) }).await;
             }
         } else if workflow.is_scheduled() || workflow.events().next().is_some() {
-            context.gate.pass(async move { turns.came_to_nothing(occurrence.workflow, moment) }).await;
+            context.gate.pass(async move { in_flight.record_empty_run(occurrence.workflow, due_slot) }).await;
         }
     }
 
@@ -174,11 +161,11 @@ impl Build {
         let block = context.head.hash;
         let lane = workflow.lane(due.occurrence, context.edition);
         let is_early = context.is_early();
-        let standing = self.dry_runs.standing_at(workflow.account, workflow.session_key, lane, block, is_early).await?;
-        if !standing.known {
+        let state = self.dry_runs.session_state(workflow.account, workflow.session_key, lane, block, is_early).await?;
+        if !state.known {
             return Ok(self.refuse(due, Reason::Session, &"the account has no such session"));
         }
-        let (session, nonce) = (standing.session, standing.nonce);
+        let (session, nonce) = (state.session, state.nonce);
         let terms = ConsentTerms {
             session_key: workflow.session_key,
             valid_after: context.head.timestamp,
@@ -234,7 +221,7 @@ impl Build {
         // The EntryPoint counts a lane's operations in the nonce's last 64 bits.
         let is_first_of_lane = nonce.as_limbs()[0] == 0;
         op.verification_gas = storage.validation_gas(op.verification_gas, is_first_of_lane);
-        if workflow.takes_turns(context.edition) {
+        if workflow.is_serial(context.edition) {
             op.verification_gas = due.occurrence.marked_gas(op.verification_gas);
         }
         let evidence = due.evidence.to_vec();
@@ -311,7 +298,7 @@ impl Build {
 
     fn refuse(&self, due: &Due, reason: Reason, why: &dyn std::fmt::Display) -> LocalResult {
         tracing::debug!(reason = reason.label(), %why, "not executable");
-        self.stats.tell(due.occurrence, due.context.slot, || Event::Refused {
+        self.stats.record(due.occurrence, due.context.slot, || Event::Refused {
             why: why.to_string().chars().take(WHY).collect(),
         });
         LocalResult::Refused(reason)

@@ -21,17 +21,17 @@ fn the_margin_is_a_quarter_and_a_floor_rounded_up() {
 
 /// A run that returned calls, in a slot whose time for results ends immediately.
 fn simulated() -> Simulated {
-    let context = SlotContext { findings_until: Deadline::after(Duration::ZERO), ..SlotContext::bare(10) };
+    let context = SlotContext { results_until: Deadline::after(Duration::ZERO), ..SlotContext::bare(10) };
     let due = Due {
         context: Arc::new(context),
         occurrence: Occurrence { workflow: 1, slot: 10 },
-        moment: 10,
+        due_slot: 10,
         workflow: Arc::new(Workflow::bare(1)),
         code: Arc::from(*b"code"),
         evidence: Arc::from([]),
         events: Events::default(),
     };
-    Simulated { due, outcome: Ok(ditto_sandbox::Outcome::Calls(Vec::new())), reads: B256::ZERO, place: None }
+    Simulated { due, outcome: Ok(ditto_sandbox::Outcome::Calls(Vec::new())), reads: B256::ZERO, permit: None }
 }
 
 #[tokio::test]
@@ -61,7 +61,7 @@ async fn a_node_that_never_answers_keeps_no_place_from_the_next_slot() {
         dry_runs: DryRuns::start(&node, contracts, Address::ZERO),
         node,
         policies: Mutex::default(),
-        turns: Arc::default(),
+        in_flight: Arc::default(),
         attention: Arc::default(),
         stats: Arc::default(),
         propose,

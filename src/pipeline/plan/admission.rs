@@ -1,63 +1,105 @@
-//! Puts a slot's occurrences in their order, and puts off those beyond the operator's [quota](crate::load::quota).
+//! Step 3: admits due occurrences to simulation, up to the operator's [quota](crate::load::quota), and defers the rest.
 
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
+use ditto_chain::{Batcher, ContractsConfig};
+use ditto_core::telemetry::spans;
+use ditto_protocol::clock::SlotClock;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::Occurrence;
+use ditto_runtime::stage::Outbox;
+use ditto_workflow::registry::Registry;
+use tracing::Instrument;
 
-use super::Plan;
-use super::due::{Candidate, Look, Position};
-use crate::load::control::{self, PUT_OFF};
+use super::due::{Candidate, Occurrences, Position, TriggerCheck};
+use super::prefetch;
+use crate::load::control::{self, LoadControl};
+use crate::load::costs::Costs;
+use crate::load::offers::Offers;
 use crate::load::quota::Timing;
-use crate::pipeline::messages::{LocalResult, Note, SlotContext};
+use crate::observe::history::Event;
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, SlotContext, Trouble};
 
-impl Plan {
-    /// Sets the slot's quota, and takes out the workflows that come too late in the order to be worth a look.
-    pub(super) fn leave_out(&self, looks: &mut Vec<Look>, context: &SlotContext, rule: &TaskRule) -> Arc<[Occurrence]> {
+/// Admits occurrences, and notifies the later stages.
+pub struct Admission {
+    /// Ditto's contracts on the target chain.
+    pub contracts: ContractsConfig,
+    /// The slots' clock.
+    pub clock: SlotClock,
+    /// The target chain's endpoints.
+    pub target: Batcher,
+    /// Limits the occurrences in progress.
+    pub load: Arc<LoadControl>,
+    /// The operators' quotas under overload.
+    pub offers: Arc<Offers>,
+    /// Workflows that used much processor time.
+    pub costs: Arc<Costs>,
+    /// Statistics of recent slots.
+    pub stats: Arc<SlotStats>,
+    /// Due occurrences for the simulate stage.
+    pub simulate: Outbox<Due>,
+    /// Plans for the propose stage.
+    pub propose: Outbox<ProposeInput>,
+    /// Plans for the judge stage.
+    pub judge: Outbox<JudgeInput>,
+}
+
+impl Admission {
+    /// Sets the slot's quota. Removes and returns the checks that come too late in the order to be worth evaluating.
+    ///
+    /// `ahead` is how long before their starts slots can be planned.
+    pub(super) fn limit_checks(
+        &self,
+        checks: &mut Vec<TriggerCheck>,
+        context: &SlotContext,
+        rule: &TaskRule,
+        ahead: Duration,
+    ) -> Arc<[Occurrence]> {
         if !context.edition.rules().quotas {
             return Arc::default();
         }
-        let (until_start, ahead) = (self.clock.until(context.slot, 0), self.ahead.time_ahead(context.slot));
-        let timing = Timing { now: Instant::now(), until_start, ahead };
+        let timing = Timing { now: Instant::now(), until_start: self.clock.until(context.slot, 0), ahead };
         let agreed = self.offers.agreed(context.slot, &context.set, rule);
-        let most = self.load.quota.open(context.slot, timing, looks.len(), agreed);
-        if most >= looks.len() {
+        let most = self.load.quota.open(context.slot, timing, checks.len(), agreed);
+        if most >= checks.len() {
             return Arc::default();
         }
-        let schedule = self.network.schedule();
-        // Those that are carried over come last, so their order matters only if there is room for some.
-        let is_carried = |look: &Look| look.occurrence.slot < context.slot;
-        let has_room = looks.iter().filter(|look| !is_carried(look)).count() < most;
-        let mut left_out: Vec<Look> = looks.extract_if(.., |look| !has_room && is_carried(look)).collect();
-        looks.sort_by_cached_key(|look| {
-            (Position::of(&look.workflow, look.occurrence, context, &schedule), look.occurrence)
+        let schedule = self.clock.schedule();
+        // Carried-over occurrences come last, so their order matters only if there is room for some.
+        let is_carried = |check: &TriggerCheck| check.occurrence.slot < context.slot;
+        let has_room = checks.iter().filter(|check| !is_carried(check)).count() < most;
+        let mut deferred: Vec<TriggerCheck> = checks.extract_if(.., |check| !has_room && is_carried(check)).collect();
+        checks.sort_by_cached_key(|check| {
+            (Position::of(&check.workflow, check.occurrence, context, &schedule), check.occurrence)
         });
-        left_out.extend(looks.drain(most..));
-        control::put_off(left_out.len());
-        // The others were most likely not due, and their authors would be told so in every slot.
-        let scheduled = left_out.iter().filter(|look| look.workflow.is_scheduled());
-        let own = scheduled.map(|look| look.occurrence).filter(|occurrence| occurrence.slot == context.slot);
+        deferred.extend(checks.drain(most..));
+        control::count_deferred(deferred.len());
+        // The others were most likely not due, and their authors would see a deferral in every slot.
+        let scheduled = deferred.iter().filter(|check| check.workflow.is_scheduled());
+        let own = scheduled.map(|check| check.occurrence).filter(|occurrence| occurrence.slot == context.slot);
         self.stats.due(context.slot, own.clone().count());
-        self.stats.put_off(context.slot, own);
-        left_out.iter().map(|look| look.occurrence).collect()
+        self.stats.deferred(context.slot, own);
+        deferred.iter().map(|check| check.occurrence).collect()
     }
 
-    /// Tells the others how much this operator can do in the slot after this one.
+    /// Announces to the other operators how much this one can do in the next slot.
     pub(super) async fn offer(&self, context: &SlotContext) {
         if let Some(own) = context.own_index {
             self.offers.make(context.slot + 1, &context.set, own, self.load.quota.offer(context.slot)).await;
         }
     }
 
-    pub(super) fn sort(&self, due: &mut [Candidate], context: &SlotContext) {
-        let schedule = self.network.schedule();
-        due.sort_by_cached_key(|due| (Position::of(&due.workflow, due.occurrence, context, &schedule), due.occurrence));
-    }
-
-    /// The first ones, as far as the quota goes. The operator abstains from the others at once.
-    pub(super) async fn admitted(&self, mut due: Vec<Candidate>, context: &SlotContext) -> Vec<Candidate> {
-        let runs = |due: &Candidate| !due.under_way && due.evidence.is_ok();
+    /// Keeps the first occurrences, up to the quota. The operator abstains from the others at once.
+    pub(super) async fn admit(
+        &self,
+        occurrences: &Occurrences,
+        mut due: Vec<Candidate>,
+        context: &SlotContext,
+    ) -> Vec<Candidate> {
+        let runs = |due: &Candidate| !due.in_flight && due.evidence.is_ok();
         let admitted = self.load.quota.admit(context.slot, due.iter().filter(|due| runs(due)).count());
         let mut count = 0;
         let beyond = due.extract_if(.., |due| {
@@ -65,15 +107,82 @@ impl Plan {
             runs(due) && count > admitted
         });
         let beyond: Vec<Occurrence> = beyond.map(|due| due.occurrence).collect();
-        if self.load.quota.has_put_off(context.slot) {
-            self.occurrences.attempts(context.slot, &due);
+        if self.load.quota.has_deferred(context.slot) {
+            occurrences.attempts(context.slot, &due);
         }
-        control::put_off(beyond.len());
-        self.stats.put_off(context.slot, beyond.iter().copied());
-        let finding = Arc::new(LocalResult::Trouble(PUT_OFF));
-        for occurrence in beyond {
-            self.announce(context, Note::Found { slot: context.slot, occurrence, finding: finding.clone() }).await;
-        }
+        control::count_deferred(beyond.len());
+        self.stats.deferred(context.slot, beyond.iter().copied());
+        self.report(context, beyond, LocalResult::Trouble(Trouble::Deferred)).await;
         due
+    }
+
+    /// Requests the state that these occurrences' operations will read.
+    pub(super) fn prefetch(&self, due: &[Candidate], context: &SlotContext) {
+        prefetch::expect(self.target.rpc(), self.contracts, due, context);
+    }
+
+    /// Passes due occurrences to the simulate stage. A local problem is reported as the occurrence's result.
+    pub(super) async fn dispatch(&self, registry: &mut Registry, context: &Arc<SlotContext>, mut due: Vec<Candidate>) {
+        let (slot, until) = (context.slot, context.results_until);
+        let hashes: HashSet<_> = due.iter().map(|candidate| candidate.workflow.code_hash).collect();
+        let codes = registry.running(&self.target, hashes, (&context.head, context.edition), context.end).await;
+        for (hash, error) in codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?))) {
+            tracing::error!(slot, code = %hash, %error, "cannot get the code; abstaining from its workflows");
+        }
+        // Slow workflows come last.
+        due.sort_by_cached_key(|candidate| self.costs.are_high(candidate.workflow.id));
+        for Candidate { occurrence, workflow, due_slot, evidence, events, in_flight } in due {
+            if in_flight {
+                // If a performer nevertheless proposes another operation, this operator abstains.
+                self.report(context, [occurrence], LocalResult::Trouble(Trouble::InFlight)).await;
+                continue;
+            }
+            let code = codes.get(&workflow.code_hash);
+            let workflow = match code {
+                Some(Ok(code)) => workflow.running(code.hash),
+                _ => workflow,
+            };
+            self.stats.record(occurrence, slot, || Event::Due { pin: context.head.number, code: workflow.code_hash });
+            let trouble = match (evidence, code) {
+                (Ok(evidence), Some(Ok(code))) => {
+                    let (context, code) = (context.clone(), code.bytes.clone());
+                    let due = Due { context, occurrence, due_slot, workflow, code, evidence, events };
+                    // From here on, log lines name the task.
+                    self.simulate.offer(due, until).instrument(spans::task(slot, occurrence)).await;
+                    continue;
+                }
+                (Err(_), _) => Trouble::Trigger,
+                (Ok(_), _) => Trouble::Code,
+            };
+            let result = LocalResult::Trouble(trouble);
+            self.stats.record(occurrence, slot, || result.event());
+            self.report(context, [occurrence], result).await;
+        }
+    }
+
+    /// Sends the slot's plan to the judge and propose stages. Occurrences with pending checks count as due.
+    pub(super) async fn announce_plan(
+        &self,
+        context: &Arc<SlotContext>,
+        due: &[Candidate],
+        pending: BTreeSet<Occurrence>,
+        deferred: Arc<[Occurrence]>,
+    ) {
+        let due = due.iter().map(|candidate| candidate.occurrence).chain(pending).collect();
+        Note::Planned { context: context.clone(), due, deferred }.send(context, &self.judge, &self.propose).await;
+    }
+
+    /// Sends the result of occurrences that are not simulated to the judge and propose stages.
+    pub(super) async fn report(
+        &self,
+        context: &SlotContext,
+        occurrences: impl IntoIterator<Item = Occurrence>,
+        result: LocalResult,
+    ) {
+        let result = Arc::new(result);
+        for occurrence in occurrences {
+            let note = Note::Found { slot: context.slot, occurrence, result: result.clone() };
+            note.send(context, &self.judge, &self.propose).await;
+        }
     }
 }

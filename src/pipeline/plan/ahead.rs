@@ -1,10 +1,10 @@
-//! Plans the next slot before it begins, so that processors do not rest while a slot ends, and proposals are ready at the
+//! Plans the next slot before it begins, so that processors are not idle while a slot ends, and proposals are ready at the
 //! next one's start.
 //!
 //! It needs the next slot's pins, and the end of this operator's part in the present slot: a result for every occurrence,
 //! and its approval of every operation. Then the operator knows all that it would know at the slot's start, so the plan is
 //! the same. An overloaded operator has no time to wait for that, and turns to the next slot when all of its
-//! [quota](crate::load::quota) has begun. Whatever follows from an early plan waits at its [`Gate`] until the slot has begun with the same pins.
+//! [quota](crate::load::quota) has begun. The effects of an early plan wait at its [`Gate`] until the slot has begun with the same pins.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -21,7 +21,7 @@ use crate::pipeline::gate::Gate;
 use crate::pipeline::messages::SlotContext;
 use ditto_workflow::slot::begins;
 
-/// Work of an early plan may take its time until this part of the slot, in thousandths. Then it ends before the performer's cut-off.
+/// The work of an early plan counts as early until this part of the slot, in thousandths. Then it ends before the performer's cut-off.
 const EARLY_PERMILLE: u64 = 500;
 /// The same with a quota. Haste would cost more operations than it saves, and the next ranks propose the last ones.
 const OVERLOADED_PERMILLE: u64 = 850;
@@ -30,7 +30,7 @@ const EARLY_PINS: Slot = 8;
 /// A busy operator asks for pins late. So at least this part of the time by which they were early still counts in the next slot.
 const STILL_AHEAD: f64 = 0.9;
 
-/// What the plans at slots' starts and those before them know of each other.
+/// State shared by early plans and the plans at slots' starts.
 #[derive(Default)]
 pub struct Ahead {
     /// The last slot that has begun and is planned, and the end of this operator's part in it.
@@ -46,7 +46,7 @@ struct State {
     early_pins: Option<(Slot, Duration)>,
 }
 
-/// A plan that was begun before its slot. Dropping it voids what still waits at its gate.
+/// A plan that was begun before its slot. Dropping it discards the effects that wait at its gate.
 pub(super) struct Early {
     slot: Slot,
     pins: Vec<Pin>,
@@ -65,7 +65,7 @@ impl Early {
     /// The plan, with all its effects so far, if the slot has begun with the same pins.
     pub(super) async fn confirm(mut self, pins: &[Pin]) -> Option<Arc<SlotContext>> {
         if self.pins != pins {
-            tracing::info!(slot = self.slot, "the slot's pins have changed; what was prepared for it is done again");
+            tracing::info!(slot = self.slot, "the slot's pins have changed; planning it again");
             count("other_pins");
             return None;
         }
@@ -104,15 +104,15 @@ impl Ahead {
         self.state().early_pins = Some((slot, ahead));
     }
 
-    /// The gate of an early plan, and where to say that it is made. `None` unless the slot is the next one to begin.
+    /// The gate of an early plan, and the sender for the finished plan. `None` unless the slot is the next one to begin.
     fn enter(&self, slot: Slot, pins: &[Pin]) -> Option<(Arc<Gate>, oneshot::Sender<Arc<SlotContext>>)> {
         let mut state = self.state();
         if state.begun != slot.checked_sub(1) {
             return None;
         }
-        let (gate, (tell, made)) = (Arc::new(Gate::shut()), oneshot::channel());
+        let (gate, (sender, made)) = (Arc::new(Gate::shut()), oneshot::channel());
         state.early = Some(Early { slot, pins: pins.to_vec(), gate: gate.clone(), made });
-        Some((gate, tell))
+        Some((gate, sender))
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -132,12 +132,12 @@ pub async fn plan_ahead(plan: Arc<Plan>, stopping: CancellationToken) {
         }
     };
     stopping.run_until_cancelled(planning).await;
-    // What waits at its gate would keep later stages open.
+    // Effects that wait at its gate would keep later stages open.
     drop(plan.ahead.state().early.take());
 }
 
 impl Plan {
-    /// Until when the work of a slot may take its time, if it is planned now.
+    /// The time until which a slot's work counts as early, if it is planned now.
     pub(super) fn early_until(&self, slot: Slot) -> Option<Instant> {
         let permille = match self.load.quota.is_overloaded(slot.saturating_sub(1)) {
             // Also when it is behind: that gets it ahead again.
@@ -152,24 +152,24 @@ impl Plan {
         let slot = last + 1;
         let end = Deadline::at(self.clock.end_of(slot));
         let ready = async {
-            self.pins(slot, end).await?;
+            self.opener.pins(slot, end).await?;
             self.ahead.note_early_pins(slot, self.clock.until(slot, 0));
             finished.run_until_cancelled(self.load.quota.used_up(last)).await;
-            self.pins(slot, end).await
+            self.opener.pins(slot, end).await
         };
         let (head, pins) = tokio::select! {
             biased;
             _ = begins(&self.clock, slot) => return,
             pins = ready => match pins {
                 Ok(pins) => pins,
-                // The plan at the slot's start says why.
+                // The plan at the slot's start reports the cause.
                 Err(_) => return,
             },
         };
         let Some((gate, made)) = self.ahead.enter(slot, &pins) else { return };
         self.stats.prepare(slot);
         match self.plan_at(slot, (head, pins), gate, end).await {
-            // Nobody waits for a plan that is void.
+            // A void plan has no receiver.
             Ok(context) => drop(made.send(context)),
             Err(error) => tracing::debug!(slot, %error, "no early plan"),
         }

@@ -1,51 +1,53 @@
-//! Leaves out occurrences whose operations nobody can pay for.
+//! Removes occurrences whose payer has no funds.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::dry_run::DryRun;
+use ditto_chain::{Batcher, ContractsConfig};
 use ditto_protocol::paymaster::Payer;
 
-use super::Plan;
 use super::due::Candidate;
 use crate::pipeline::messages::SlotContext;
 
-/// Payers whose funds are read in one call: a tenth of what its gas is enough for.
-const TOGETHER: usize = 512;
+/// Payers whose funds are read in one call: a tenth of the number that its gas allows.
+const PAYERS_PER_CALL: usize = 512;
 
-impl Plan {
-    /// In the second edition, keeps only occurrences whose accounts or paymasters can pay for an operation. Otherwise
-    /// anybody could publish workflows and let operators simulate them for free.
-    pub(super) async fn affordable(&self, mut due: Vec<Candidate>, context: &SlotContext) -> Vec<Candidate> {
-        if !context.edition.rules().checks_funds || due.is_empty() {
+/// Keeps only occurrences whose accounts or paymasters can pay for an operation. Otherwise
+/// anybody could publish workflows and let operators simulate them for free.
+pub(super) async fn affordable(
+    node: &Batcher,
+    contracts: ContractsConfig,
+    mut due: Vec<Candidate>,
+    context: &SlotContext,
+) -> Vec<Candidate> {
+    if !context.edition.rules().checks_funds || due.is_empty() {
+        return due;
+    }
+    let payer = |candidate: &Candidate| candidate.workflow.payer(context.edition);
+    let payers: BTreeSet<Payer> = due.iter().map(payer).collect();
+    let payers: Vec<Payer> = payers.into_iter().collect();
+    let (hook, entry_point) = (contracts.hook, contracts.entry_point);
+    let asking = payers.chunks(PAYERS_PER_CALL).map(|payers| async move {
+        let accounts = payers.iter().map(address).collect();
+        let call = DryRun::fundsCall { entryPoint: entry_point, accounts };
+        node.call(hook, &call, context.head.hash, Some(&DryRun::DEPLOYED_BYTECODE)).await
+    });
+    let held = match futures::future::try_join_all(asking).await {
+        Ok(held) => held.concat(),
+        Err(error) => {
+            // Without funds, the dry run of the operation fails.
+            tracing::debug!(%error, "cannot read the funds of accounts and paymasters");
             return due;
         }
-        let payer = |candidate: &Candidate| candidate.workflow.payer(context.edition);
-        let payers: BTreeSet<Payer> = due.iter().map(payer).collect();
-        let payers: Vec<Payer> = payers.into_iter().collect();
-        let node = &self.chains[&self.network.target_chain];
-        let (hook, entry_point) = (self.contracts.hook, self.contracts.entry_point);
-        let asking = payers.chunks(TOGETHER).map(|payers| async move {
-            let accounts = payers.iter().map(address).collect();
-            let call = DryRun::fundsCall { entryPoint: entry_point, accounts };
-            node.call(hook, &call, context.head.hash, Some(&DryRun::DEPLOYED_BYTECODE)).await
-        });
-        let held = match futures::future::try_join_all(asking).await {
-            Ok(held) => held.concat(),
-            Err(error) => {
-                // If nobody can pay, the trial of the operation fails.
-                tracing::debug!(%error, "cannot read what accounts and paymasters can pay");
-                return due;
-            }
-        };
-        let funds: BTreeMap<Payer, U256> =
-            payers.into_iter().zip(held).map(|(payer, held)| (payer, available(payer, &held))).collect();
-        let least = least_prefund(context);
-        due.retain(|candidate| funds.get(&payer(candidate)).is_none_or(|funds| *funds >= least));
-        // A slot is planned once, so nothing else sets it.
-        drop(context.funds.set(funds));
-        due
-    }
+    };
+    let funds: BTreeMap<Payer, U256> =
+        payers.into_iter().zip(held).map(|(payer, held)| (payer, available(payer, &held))).collect();
+    let least = least_prefund(context);
+    due.retain(|candidate| funds.get(&payer(candidate)).is_none_or(|funds| *funds >= least));
+    // A slot is planned once, so nothing else sets it.
+    drop(context.funds.set(funds));
+    due
 }
 
 fn address(payer: &Payer) -> Address {
@@ -53,7 +55,7 @@ fn address(payer: &Payer) -> Address {
     *address
 }
 
-/// What a payer can pay for operations.
+/// The funds from which a payer can pay for operations.
 fn available(payer: Payer, held: &DryRun::Funds) -> U256 {
     match payer {
         Payer::Account(_) => held.deposit.saturating_add(held.balance),

@@ -1,15 +1,21 @@
-//! Ingest: finds the workflows that are due.
+//! Plan: turns each slot into the occurrences to simulate.
 //!
-//! [`slots`] is the pipeline's source: it emits every slot at its start. [`Plan`] is the first stage: it waits for
-//! the slot's pins, reads operator set and registry there, elects the performers, and sends every due occurrence to
-//! simulation, including those carried over. [`plan_ahead`] begins with that before the slot, when there is time.
+//! [`slots`] is the pipeline's source, and emits every slot at its start. [`Plan`] takes it through three steps:
+//!
+//! 1. [`Opener`] waits for the slot's pins, reads the operator set there, and elects the performers;
+//! 2. [`Finder`] updates the registry and evaluates triggers, also for occurrences that are carried over;
+//! 3. [`Admission`] passes the due occurrences to simulation, up to the operator's quota.
+//!
+//! [`plan_ahead`] does the same before the slot begins, when there is time.
 
 mod admission;
 mod ahead;
 pub mod due;
-mod expected;
+mod find;
 mod funds;
+mod open;
 mod pins;
+mod prefetch;
 mod stage;
 
 use ditto_protocol::clock::{Slot, SlotClock};
@@ -18,7 +24,10 @@ use tokio_util::sync::CancellationToken;
 
 use ditto_workflow::slot::begins;
 
+pub use admission::Admission;
 pub use ahead::{Ahead, plan_ahead};
+pub use find::Finder;
+pub use open::Opener;
 pub use stage::{Checks, Plan};
 
 /// Emits every slot at its start, beginning with the next one. A slot that ends before there is room is dropped,
@@ -71,9 +80,9 @@ mod tests {
         }
     }
 
-    struct Tell(mpsc::UnboundedSender<Slot>);
+    struct Forward(mpsc::UnboundedSender<Slot>);
 
-    impl Handler for Tell {
+    impl Handler for Forward {
         type Item = Slot;
 
         async fn handle(&self, slot: Slot, _deadline: Deadline) -> Outcome {
@@ -88,16 +97,16 @@ mod tests {
         let clock = SlotClock::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 2 }, clock);
         let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
         let (plan, inbox) = pipeline.queue("first", &StageConfig::waiting(2, 1));
-        let (tell, mut told) = mpsc::unbounded_channel();
-        pipeline.io(inbox, Tell(tell));
+        let (sender, mut received) = mpsc::unbounded_channel();
+        pipeline.io(inbox, Forward(sender));
         pipeline.source("slots", |stopping| slots(clock, plan, stopping));
-        let first = tokio::time::timeout(Duration::from_secs(60), told.recv()).await.unwrap();
+        let first = tokio::time::timeout(Duration::from_secs(60), received.recv()).await.unwrap();
         pipeline.shutdown().await;
         first
     }
 
     #[tokio::test]
-    async fn a_machine_that_slept_counts_what_it_missed_and_replays_none_of_it() {
+    async fn a_machine_that_slept_counts_the_missed_slots_and_replays_none() {
         let missed = || measured("ditto_operator_slots_missed_total", &[]);
         assert!(missed() < 0.5);
         // Slot 3 at the first reading, then slot 9.

@@ -12,15 +12,15 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
 
-use super::stage::{NoPlan, Plan};
+use super::open::{NoPlan, Opener};
 
 /// A read-only chain counts as paused when it has no block for this many seconds before the pin's time. That is
 /// several blocks of the slowest chain.
-const REST_SECONDS: u64 = 60;
+const PAUSE_SECONDS: u64 = 60;
 /// A paused chain gets this part of a slot, in thousandths, to continue.
-const REST_PERMILLE: u64 = 100;
+const PAUSE_PERMILLE: u64 = 100;
 
-impl Plan {
+impl Opener {
     /// The pins of all chains, and the target chain's with its header. A pin is known as soon as a later block is.
     ///
     /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
@@ -28,24 +28,24 @@ impl Plan {
         let start = self.network.schedule().start_seconds(slot);
         let waits = self.heads.iter().map(|(chain_id, heads)| async move {
             let at = start.saturating_sub(self.configs[chain_id].pin_lag_seconds);
-            let may_rest =
+            let may_pause =
                 *chain_id != self.network.target_chain && self.network.edition(slot).rules().skips_paused_chains;
-            let rests =
-                || may_rest && heads.latest().is_none_or(|head| head.timestamp.saturating_add(REST_SECONDS) < at);
-            if rests() {
-                let patience = self.clock.until(slot, self.network.slot_seconds * REST_PERMILLE);
+            let is_paused =
+                || may_pause && heads.latest().is_none_or(|head| head.timestamp.saturating_add(PAUSE_SECONDS) < at);
+            if is_paused() {
+                let timeout = self.clock.until(slot, self.network.slot_seconds * PAUSE_PERMILLE);
                 // The first block after a pause ends it.
-                return match tokio::time::timeout(patience, heads.pin(at)).await {
-                    Ok(Some(pin)) if !rests() => Ok(Some((*chain_id, pin))),
+                return match tokio::time::timeout(timeout, heads.pin(at)).await {
+                    Ok(Some(pin)) if !is_paused() => Ok(Some((*chain_id, pin))),
                     _ => Ok(None),
                 };
             }
             let known = async {
-                let patience = self.clock.until(slot, self.network.slot_seconds * 500);
-                if let Ok(pin) = tokio::time::timeout(patience, heads.pin(at)).await {
+                let timeout = self.clock.until(slot, self.network.slot_seconds * 500);
+                if let Ok(pin) = tokio::time::timeout(timeout, heads.pin(at)).await {
                     return pin;
                 }
-                leave_if_behind(self.chains[chain_id].rpc(), heads, at);
+                fail_over_if_behind(self.chains[chain_id].rpc(), heads, at);
                 heads.pin(at).await
             };
             let pin = match deadline.instant() {
@@ -54,7 +54,7 @@ impl Plan {
             };
             match pin {
                 Some(head) => Ok(Some((*chain_id, head))),
-                None if rests() => Ok(None),
+                None if is_paused() => Ok(None),
                 None => Err(NoPlan::NoPin(heads.lacking(self.clock.now_ms()))),
             }
         });
@@ -68,10 +68,10 @@ impl Plan {
 
 /// Half the slot is over, and no block later than its pin is known. The endpoint that provides the heads may have
 /// stopped while others continue, so the next one is used from now on. Returns whether there is one.
-pub(super) fn leave_if_behind(node: &Rpc, heads: &Heads, pin: u64) -> bool {
-    let left = heads.latest().is_none_or(|head| head.timestamp <= pin) && node.ask_another_first();
-    if left {
+pub(super) fn fail_over_if_behind(node: &Rpc, heads: &Heads, pin: u64) -> bool {
+    let switched = heads.latest().is_none_or(|head| head.timestamp <= pin) && node.ask_another_first();
+    if switched {
         tracing::warn!(chain = node.chain(), "the endpoint knows no recent block; using the next one");
     }
-    left
+    switched
 }

@@ -101,7 +101,7 @@ impl Bench {
     }
 
     /// Plans the slot, as after a restart.
-    async fn plan(&mut self, own_rank: Option<usize>, due: u64, findings_until: Deadline) -> Outcome {
+    async fn plan(&mut self, own_rank: Option<usize>, due: u64, results_until: Deadline) -> Outcome {
         let pins = vec![Pin { chain_id: 1, number: 5, hash: B256::repeat_byte(5) }];
         let context = Arc::new(SlotContext {
             start_seconds: START_MS / 1_000,
@@ -110,11 +110,11 @@ impl Bench {
             reads: Arc::new(SlotReads::new(Arc::default(), &pins)),
             pins,
             own_rank,
-            findings_until,
+            results_until,
             ..SlotContext::bare(SLOT)
         });
         let due = (1..=due).map(|workflow| task(workflow).occurrence).collect();
-        self.propose.handle(Note::Planned { context, due, put_off: Arc::default() }.into(), Deadline::none()).await
+        self.propose.handle(Note::Planned { context, due, deferred: Arc::default() }.into(), Deadline::none()).await
     }
 
     async fn find(&mut self, task: Task) {
@@ -122,9 +122,9 @@ impl Bench {
         self.found(task.occurrence, LocalResult::Operation { task: Box::new(task), hash }).await;
     }
 
-    async fn found(&mut self, occurrence: Occurrence, finding: LocalResult) {
-        let finding = Arc::new(finding);
-        self.propose.handle(Note::Found { slot: SLOT, occurrence, finding }.into(), Deadline::none()).await;
+    async fn found(&mut self, occurrence: Occurrence, result: LocalResult) {
+        let result = Arc::new(result);
+        self.propose.handle(Note::Found { slot: SLOT, occurrence, result }.into(), Deadline::none()).await;
     }
 
     /// The judge accepted a proposal with these tasks.

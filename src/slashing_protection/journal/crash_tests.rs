@@ -239,7 +239,7 @@ fn thousands_of_crashes_and_no_conflicting_pair_is_ever_signed() {
         let write = 1 + crashed % LONGEST_LIFE;
         assert!(lives < 20 * crashes, "almost no run crashes, and none at write {write}");
         power.0.store(write, Ordering::SeqCst);
-        let opened = Store::open_witnessed_on(disk(&store), Box::new(disk(&marks)), &identity(), 1 << 20);
+        let opened = Store::open_with_marks_on(disk(&store), Box::new(disk(&marks)), &identity(), 1 << 20);
         match opened {
             Ok(opened) => live(opened, &mut rng, &mut signed_so_far, &mut slot),
             // The power cut came during opening; or the journal was never created, and an operator creates it.

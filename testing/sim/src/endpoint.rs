@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use alloy::transports::http::reqwest::Url;
-use ditto_chain::Played;
+use ditto_chain::MockTransport;
 use futures::future::BoxFuture;
 use tokio::sync::oneshot;
 
@@ -24,7 +24,7 @@ pub struct Endpoint {
 
 type Answer = Result<Vec<u8>, String>;
 
-impl Played for Endpoint {
+impl MockTransport for Endpoint {
     fn answer<'a>(&'a self, _node: &'a Url, body: String) -> BoxFuture<'a, Answer> {
         let (answer, answered) = oneshot::channel();
         with(|world| world.ask(*self, body, answer));

@@ -14,7 +14,7 @@ use ditto_operator::duties::standby::{self, Standby};
 use ditto_operator::observe::history::History;
 use ditto_operator::observe::performances::Performances;
 use ditto_operator::observe::slot_stats::SlotStats;
-use ditto_operator::pipeline::in_flight::Turns;
+use ditto_operator::pipeline::in_flight::InFlight;
 use ditto_operator::pipeline::plan::Checks;
 use ditto_operator::pipeline::{self, Deps};
 use ditto_operator::slashing_protection::{Journal, rollback_guard};
@@ -108,7 +108,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
     let journal = Journal::open(&config.state_dir, &identity, &config.journal, clock.current().unwrap_or_default())?;
     let journal_failed = journal.failed();
     let key = alloy::hex::encode(consensus.public().to_bytes());
-    let turns = Arc::new(Turns::open(&config.state_dir, &config.network.name, &key)?);
+    let turns = Arc::new(InFlight::open(&config.state_dir, &config.network.name, &key)?);
     let readiness = Readiness::new();
     let checks = Checks { chain: readiness.check("chain"), set: readiness.check("operator_set") };
     let (rpc, target_heads) = (chains[&target].rpc().clone(), heads[&target].clone());

@@ -104,7 +104,7 @@ impl Fixture {
             ranks: Vec::new(),
             own_rank: None,
             own_index: None,
-            own_standing: ditto_protocol::committee::Eligibility::Attests,
+            own_eligibility: ditto_protocol::committee::Eligibility::Attests,
             reads: Arc::new(SlotReads::new(Arc::new(BTreeMap::new()), &pins)),
             pins,
             end: Deadline::none(),
@@ -112,7 +112,7 @@ impl Fixture {
             early_until: None,
             gate: Arc::default(),
             finished: Default::default(),
-            findings_until: Deadline::none(),
+            results_until: Deadline::none(),
             votes_until: Deadline::none(),
         });
         Self { anvil, proxy, rpc, network: Arc::new(network), context }
@@ -140,7 +140,7 @@ impl Fixture {
             dry_runs: DryRuns::start(&node, contracts, HOOK),
             node,
             policies: Default::default(),
-            turns: Arc::default(),
+            in_flight: Arc::default(),
             attention: Arc::default(),
             stats: Arc::new(SlotStats::new(History::default())),
             propose,
@@ -173,12 +173,12 @@ impl Fixture {
             occurrence: Occurrence { workflow: id, slot: self.context.slot },
             workflow: Arc::new(workflow),
             code: Arc::from(&b""[..]),
-            moment: self.context.slot,
+            due_slot: self.context.slot,
             evidence: Arc::from(&[][..]),
             events: ditto_operator::pipeline::messages::Events::default(),
         };
         let call = Call { to: TARGET.into(), value: [0; 32], data: Vec::new() };
-        Simulated { due, outcome: Ok(Outcome::Calls(vec![call])), reads: B256::ZERO, place: None }
+        Simulated { due, outcome: Ok(Outcome::Calls(vec![call])), reads: B256::ZERO, permit: None }
     }
 }
 

@@ -333,7 +333,3 @@ impl Running {
         self.tally.read()
     }
 }
-
-/// The name that `tests/all/vaults_guide.rs` uses.
-#[allow(unused_imports)]
-pub use Fixture as Stand;

@@ -104,11 +104,11 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         ranks: vec![0, 1],
         own_rank: None,
         own_index: Some(2),
-        own_standing: ditto_protocol::committee::Eligibility::Attests,
+        own_eligibility: ditto_protocol::committee::Eligibility::Attests,
         funds: std::sync::OnceLock::new(),
         end: later(),
         proposed_until: later(),
-        findings_until: later(),
+        results_until: later(),
         votes_until: later(),
         early_until: None,
         gate: Arc::default(),
@@ -141,7 +141,7 @@ impl Bench {
             domain,
             engines: crate::pipeline::engines::Engines { one: ENGINE, two: ENGINE },
             transport: transport.clone(),
-            turns: Arc::default(),
+            in_flight: Arc::default(),
             load: crate::load::control::LoadControl::new(128, std::time::Duration::from_secs(2)),
             stats: Arc::default(),
             evidence: None,
@@ -160,7 +160,7 @@ impl Bench {
     async fn plan(&mut self, slot: Slot) {
         let due: Arc<[Occurrence]> = [task(1).occurrence, task(2).occurrence].into();
         let context = context(slot, &self.signers);
-        self.judge.handle(Note::Planned { context, due, put_off: Arc::default() }.into(), Deadline::none()).await;
+        self.judge.handle(Note::Planned { context, due, deferred: Arc::default() }.into(), Deadline::none()).await;
     }
 
     fn batch(&self, signer: usize, tasks: Vec<Task>, change: impl FnOnce(&mut ProposedBatch)) -> Box<ProposedBatch> {
@@ -205,8 +205,8 @@ impl Bench {
     async fn find(&mut self, task: Task) {
         let hash = self.judge.domain.user_op_hash(&task);
         let occurrence = task.occurrence;
-        let finding = Arc::new(LocalResult::Operation { task: Box::new(task), hash });
-        self.judge.handle(Note::Found { slot: SLOT, occurrence, finding }.into(), Deadline::none()).await;
+        let result = Arc::new(LocalResult::Operation { task: Box::new(task), hash });
+        self.judge.handle(Note::Found { slot: SLOT, occurrence, result }.into(), Deadline::none()).await;
     }
 
     async fn verdicts(self) -> Vec<Vec<Verdict>> {
@@ -223,7 +223,7 @@ async fn a_slot_is_finished_when_every_occurrence_has_a_result_and_each_operatio
     let mut bench = Bench::new().await;
     let finished = bench.judge.open[&SLOT].context.as_ref().unwrap().finished.clone();
     bench.find(task(1)).await;
-    let nothing = Note::Found { slot: SLOT, occurrence: task(2).occurrence, finding: Arc::new(LocalResult::Nothing) };
+    let nothing = Note::Found { slot: SLOT, occurrence: task(2).occurrence, result: Arc::new(LocalResult::Nothing) };
     bench.judge.handle(nothing.into(), Deadline::none()).await;
     let mut other = task(1);
     other.op.call_gas += 1;

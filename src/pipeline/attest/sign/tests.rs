@@ -26,13 +26,13 @@ impl Actor for Collector {
     }
 }
 
-fn judged(own_standing: Eligibility, operation: u8) -> Judged {
+fn judged(own_eligibility: Eligibility, operation: u8) -> Judged {
     let later = || Deadline::after(Duration::from_secs(60));
     let context = SlotContext {
         own_index: Some(2),
-        own_standing,
+        own_eligibility,
         end: later(),
-        findings_until: later(),
+        results_until: later(),
         votes_until: later(),
         ..SlotContext::bare(SLOT)
     };

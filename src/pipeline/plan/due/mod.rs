@@ -15,13 +15,13 @@
 //! If an endpoint does not answer, it is unknown whether an occurrence is due, and the operator abstains.
 
 mod blocks;
+mod due_slots;
 mod executions;
 mod logs;
-mod moments;
 mod order;
 mod past;
 mod pending;
-mod turn;
+mod serial;
 mod waiting;
 
 use std::collections::BTreeMap;
@@ -37,7 +37,7 @@ use ditto_protocol::task::{Occurrence, Region};
 use ditto_runtime::stage::Deadline;
 use ditto_sandbox::{Read, ReadAnswer};
 
-pub use crate::pipeline::in_flight::Turns;
+pub use crate::pipeline::in_flight::InFlight;
 pub use crate::pipeline::messages::Events;
 use crate::pipeline::messages::SlotContext;
 use blocks::Blocks;
@@ -45,8 +45,8 @@ use ditto_workflow::reads::ReadCache;
 pub use ditto_workflow::registry::REVERTS;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::{Condition, Limit, Span};
+use due_slots::DueSlots;
 use executions::Executions;
-use moments::Moments;
 pub use order::Position;
 use past::{Ended, Outcomes};
 use pending::Pending;
@@ -62,17 +62,17 @@ pub struct Candidate {
     pub occurrence: Occurrence,
     pub workflow: Arc<Workflow>,
     /// The slot whose schedule triggered it: an earlier one if that slot was missed.
-    pub moment: Slot,
+    pub due_slot: Slot,
     /// The observations that triggered it.
     pub evidence: Result<Arc<[Observation]>, Unknown>,
     /// The logs that triggered it, in the second edition.
     pub events: Events,
     /// An earlier operation of its workflow may still execute, so this operator neither simulates nor rejects it.
-    pub under_way: bool,
+    pub in_flight: bool,
 }
 
 /// A checked occurrence; `None` when it is not due.
-pub type Looked = (Occurrence, Option<Candidate>);
+pub type Checked = (Occurrence, Option<Candidate>);
 
 /// The result of one or more triggers for a span: `None`, or evidence that they fired.
 type Fired = Option<Vec<Observation>>;
@@ -86,11 +86,11 @@ pub struct Occurrences {
     executions: Executions,
     entry_point: Address,
     module: Address,
-    moments: Moments,
+    due_slots: DueSlots,
     outcomes: Outcomes,
     pending: Pending,
     ended: Ended,
-    turns: Arc<Turns>,
+    in_flight: Arc<InFlight>,
 }
 
 impl Occurrences {
@@ -102,7 +102,7 @@ impl Occurrences {
         reads: Arc<ReadCache>,
         node: Batcher,
         contracts: ContractsConfig,
-        turns: Arc<Turns>,
+        in_flight: Arc<InFlight>,
     ) -> Self {
         let ContractsConfig { entry_point, validator_module: module, .. } = contracts;
         Self {
@@ -113,53 +113,57 @@ impl Occurrences {
             executions: Executions::new(node, module),
             entry_point,
             module,
-            moments: Moments::default(),
+            due_slots: DueSlots::default(),
             outcomes: Outcomes::default(),
             pending: Pending::default(),
             ended: Ended::default(),
-            turns,
+            in_flight,
         }
     }
 
     /// Saves what this operator must know after a restart.
     pub async fn save(&self) {
-        self.turns.save().await;
+        self.in_flight.save().await;
     }
 
     /// Records the occurrences that are attempted in an overloaded slot.
     pub fn attempts(&self, slot: Slot, due: &[Candidate]) {
-        self.turns.attempts(slot, due.iter().filter(|due| !due.under_way).map(|due| due.workflow.id));
+        self.in_flight.attempts(slot, due.iter().filter(|due| !due.in_flight).map(|due| due.workflow.id));
     }
 
     /// The occurrences to check: the slot's own, and those of earlier slots that may be attempted in it, executed
     /// or not.
-    pub fn looks<'a>(&self, workflows: impl Iterator<Item = &'a Arc<Workflow>>, context: &SlotContext) -> Vec<Look> {
+    pub fn checks<'a>(
+        &self,
+        workflows: impl Iterator<Item = &'a Arc<Workflow>>,
+        context: &SlotContext,
+    ) -> Vec<TriggerCheck> {
         let start = context.start_seconds;
         for pin in &context.pins {
             self.blocks.note(pin, start.saturating_sub(self.lag(pin.chain_id)));
         }
-        workflows.flat_map(|workflow| self.looks_of(workflow, context.slot)).collect()
+        workflows.flat_map(|workflow| self.checks_of(workflow, context.slot)).collect()
     }
 
     /// Checks whether an occurrence is due. Without an answer by the slot's end, this is unknown.
-    pub async fn look_at(&self, look: Look, context: &SlotContext) -> Looked {
-        if look.workflow.takes_turns(context.edition) {
-            return self.look_at_turn(look, context).await;
+    pub async fn evaluate(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
+        if check.workflow.is_serial(context.edition) {
+            return self.evaluate_serial(check, context).await;
         }
-        if context.edition.rules().suspends_after_reverts && self.is_suspended(&look.workflow, context).await {
-            return (look.occurrence, None);
+        if context.edition.rules().suspends_after_reverts && self.is_suspended(&check.workflow, context).await {
+            return (check.occurrence, None);
         }
-        let looked = match context.end.remaining() {
-            Some(left) => tokio::time::timeout(left, self.look(&look, context)).await.unwrap_or(Err(Unknown)),
-            None => self.look(&look, context).await,
+        let checked = match context.end.remaining() {
+            Some(left) => tokio::time::timeout(left, self.check(&check, context)).await.unwrap_or(Err(Unknown)),
+            None => self.check(&check, context).await,
         };
-        if looked.is_err() {
+        if checked.is_err() {
             metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
         }
-        let Look { occurrence, workflow, .. } = look;
-        let evidence = looked.transpose().map(|evidence| evidence.map(Arc::from));
-        let (moment, events, under_way) = (occurrence.slot, Events::default(), false);
-        let candidate = |evidence| Candidate { occurrence, workflow, moment, evidence, events, under_way };
+        let TriggerCheck { occurrence, workflow, .. } = check;
+        let evidence = checked.transpose().map(|evidence| evidence.map(Arc::from));
+        let (due_slot, events, in_flight) = (occurrence.slot, Events::default(), false);
+        let candidate = |evidence| Candidate { occurrence, workflow, due_slot, evidence, events, in_flight };
         (occurrence, evidence.map(candidate))
     }
 
@@ -170,14 +174,14 @@ impl Occurrences {
     }
 
     /// The occurrences to check for a workflow in a slot.
-    fn looks_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Vec<Look> {
-        if workflow.takes_turns(self.network.edition(slot)) {
-            return self.turn_of(workflow, slot).into_iter().collect();
+    fn checks_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Vec<TriggerCheck> {
+        if workflow.is_serial(self.network.edition(slot)) {
+            return self.serial_check(workflow, slot).into_iter().collect();
         }
         let schedule = self.network.schedule();
         let lag = self.lag(self.network.target_chain);
         let slots = self.slots(workflow, slot);
-        let look = |occurrence, spans: Vec<Span>| Look { occurrence, workflow: workflow.clone(), spans };
+        let check = |occurrence, spans: Vec<Span>| TriggerCheck { occurrence, workflow: workflow.clone(), spans };
         let may = |span: &Span| workflow.may_be_due(*span, &schedule, lag);
         if let Some(limit) = workflow.limit() {
             // Most workflows with a count have used it up, and stay in the registry.
@@ -189,12 +193,12 @@ impl Occurrences {
             let spans: Vec<Span> = slots.filter_map(|last| self.period(last)).filter(may).collect();
             let due = !spans.is_empty() && workflow.is_open(slot, &schedule, lag);
             let occurrence = Occurrence { workflow: workflow.id, slot };
-            return due.then(|| look(occurrence, spans)).into_iter().collect();
+            return due.then(|| check(occurrence, spans)).into_iter().collect();
         }
         let one = |slot| (Occurrence { workflow: workflow.id, slot }, Span::of(slot));
-        let open = |occurrence| !self.turns.occurrence_is_over(occurrence);
-        let looks = slots.map(one).filter(|(occurrence, span)| may(span) && open(*occurrence));
-        looks.map(|(occurrence, span)| look(occurrence, vec![span])).collect()
+        let open = |occurrence| !self.in_flight.occurrence_is_over(occurrence);
+        let checks = slots.map(one).filter(|(occurrence, span)| may(span) && open(*occurrence));
+        checks.map(|(occurrence, span)| check(occurrence, vec![span])).collect()
     }
 
     /// The slots whose triggers are checked in a slot: itself, and missed ones that may still count.
@@ -210,17 +214,17 @@ impl Occurrences {
         Some(Span { first, last })
     }
 
-    async fn look(&self, look: &Look, context: &SlotContext) -> Result<Fired, Unknown> {
-        let Some(limit) = look.workflow.limit() else {
-            return match look.spans.as_slice() {
-                [span] => self.fired(&look.workflow, *span, context).await,
+    async fn check(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Fired, Unknown> {
+        let Some(limit) = check.workflow.limit() else {
+            return match check.spans.as_slice() {
+                [span] => self.fired(&check.workflow, *span, context).await,
                 _ => Ok(None),
             };
         };
-        for span in &look.spans {
+        for span in &check.spans {
             // The latest one decides: an execution that counts against an earlier one also counts against this one.
-            if let Some(evidence) = self.fired(&look.workflow, *span, context).await? {
-                let allowed = self.allowed(&look.workflow, limit, *span, context).await?;
+            if let Some(evidence) = self.fired(&check.workflow, *span, context).await? {
+                let allowed = self.allowed(&check.workflow, limit, *span, context).await?;
                 return Ok(allowed.then_some(evidence));
             }
         }
@@ -315,7 +319,7 @@ impl Occurrences {
 }
 
 /// An occurrence, and the spans of which one must fire, the latest first.
-pub struct Look {
+pub struct TriggerCheck {
     pub occurrence: Occurrence,
     pub workflow: Arc<Workflow>,
     spans: Vec<Span>,

@@ -36,7 +36,7 @@ impl Position {
         let (slot, seed) = (context.slot, context.seed(workflow.id));
         // Work on a workflow whose last operation is in flight is wasted. So a workflow that may have been due
         // recently is first in every third slot, and last in the slot after that.
-        let part = if workflow.takes_turns(context.edition) && is_frequent(workflow, slot, schedule) {
+        let part = if workflow.is_serial(context.edition) && is_frequent(workflow, slot, schedule) {
             (part_of(keccak256(workflow.id.to_be_bytes())) + PARTS - (slot + slot / SKIP) % PARTS) % PARTS
         } else {
             part_of(seed)
@@ -91,7 +91,7 @@ mod tests {
 
         #[test]
         fn every_schedule_is_first_in_about_a_third_of_its_slots(id in 1u64..10_000, every in 1u64..13) {
-            let first = (1..=900).filter(|moment| part(id, every, moment * every) == 0).count();
+            let first = (1..=900).filter(|due_slot| part(id, every, due_slot * every) == 0).count();
             prop_assert!((220..380).contains(&first), "{first} of 900");
         }
     }

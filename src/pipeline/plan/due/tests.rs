@@ -12,7 +12,7 @@ use alloy::sol_types::{SolCall, SolValue};
 use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_chain::{Head, Played, Rpc};
+use ditto_chain::{Head, MockTransport, Rpc};
 use ditto_protocol::proposal::hash_pins;
 use ditto_protocol::task::Share;
 use ditto_protocol::userop::lane_key;
@@ -27,7 +27,7 @@ use ditto_workflow::registry::triggers::{
 };
 
 mod executed;
-mod turn;
+mod serial;
 
 const GENESIS: u64 = 1_000;
 const SLOT_SECONDS: u64 = 4;
@@ -185,7 +185,7 @@ struct Bench {
 #[derive(Debug)]
 struct Node(Arc<Mutex<Chain>>);
 
-impl Played for Node {
+impl MockTransport for Node {
     fn answer<'a>(&'a self, _node: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         let mut chain = self.0.lock().unwrap();
         let answer: Value = match serde_json::from_str(&body).unwrap() {
@@ -225,8 +225,9 @@ impl Bench {
             "validator_module": MODULE, "registry": Address::ZERO,
         }));
         let configs = Arc::new(BTreeMap::from([(CHAIN, config)]));
-        let (node, turns) = (self.batcher.clone(), Arc::default());
-        let occurrences = Occurrences::new(Arc::new(network), configs, reads.clone(), node, contracts.unwrap(), turns);
+        let (node, in_flight) = (self.batcher.clone(), Arc::default());
+        let occurrences =
+            Occurrences::new(Arc::new(network), configs, reads.clone(), node, contracts.unwrap(), in_flight);
         Operator { occurrences, reads, chain: self.chain.clone(), lag }
     }
 }
@@ -263,16 +264,16 @@ impl Operator {
             pins_hash: hash_pins(&pins),
             reads: Arc::new(reads),
             pins,
-            own_standing: ditto_protocol::committee::Eligibility::Powerless,
+            own_eligibility: ditto_protocol::committee::Eligibility::Powerless,
             end: later(),
-            findings_until: later(),
+            results_until: later(),
             votes_until: later(),
             edition: self.occurrences.network.edition(slot),
             ..SlotContext::bare(slot)
         };
         let mut found = Vec::new();
-        for look in self.occurrences.looks([workflow].into_iter(), &context) {
-            found.extend(self.occurrences.look_at(look, &context).await.1);
+        for check in self.occurrences.checks([workflow].into_iter(), &context) {
+            found.extend(self.occurrences.evaluate(check, &context).await.1);
         }
         found
     }

@@ -11,8 +11,8 @@ fn limit(count: u64, interval_seconds: u64) -> (u8, Vec<u8>) {
 fn carried(count: usize) -> Vec<Candidate> {
     let workflow = Arc::new(workflow(vec![every(1)]));
     let occurrence = Occurrence { workflow: ID, slot: 45 };
-    let (moment, events, under_way) = (occurrence.slot, Events::default(), false);
-    vec![Candidate { occurrence, workflow, moment, evidence: Ok(Arc::from([])), events, under_way }; count]
+    let (due_slot, events, in_flight) = (occurrence.slot, Events::default(), false);
+    vec![Candidate { occurrence, workflow, due_slot, evidence: Ok(Arc::from([])), events, in_flight }; count]
 }
 
 #[tokio::test]
@@ -20,14 +20,14 @@ async fn a_workflow_with_a_count_executes_exactly_that_often() {
     let bench = Bench::new();
     let operator = bench.operator();
     // It may execute in every fifth slot; 9 is its id.
-    let turns: Vec<Slot> = (300..340).filter(|slot| (slot + ID).is_multiple_of(5)).collect();
+    let in_flight: Vec<Slot> = (300..340).filter(|slot| (slot + ID).is_multiple_of(5)).collect();
     let mut executed = Vec::new();
     for slot in 300..340 {
         let due = operator.due(slot, vec![every(1), limit(3, 0)]).await;
-        if turns.contains(&slot) && executed.len() < 3 {
+        if in_flight.contains(&slot) && executed.len() < 3 {
             assert_eq!(due, [(slot, Ok(vec![]))], "slot {slot}");
             // The second attempt reaches no quorum, so nothing is spent.
-            if slot != turns[1] {
+            if slot != in_flight[1] {
                 bench.chain().spent.push(slot);
                 executed.push(slot);
             }
@@ -35,9 +35,9 @@ async fn a_workflow_with_a_count_executes_exactly_that_often() {
             assert_eq!(due, [], "slot {slot}");
         }
     }
-    assert_eq!(executed, [turns[0], turns[2], turns[3]]);
+    assert_eq!(executed, [in_flight[0], in_flight[2], in_flight[3]]);
     assert_eq!(
-        bench.operator().due(turns[6], vec![every(1), limit(3, 0)]).await,
+        bench.operator().due(in_flight[6], vec![every(1), limit(3, 0)]).await,
         [],
         "an operator that has just started agrees"
     );

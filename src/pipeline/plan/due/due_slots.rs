@@ -24,9 +24,9 @@ struct CacheEntry {
 
 /// The last due times of workflows: a cache of values that follow from the schedules.
 #[derive(Default)]
-pub(super) struct Moments(Mutex<HashMap<WorkflowId, CacheEntry>>);
+pub(super) struct DueSlots(Mutex<HashMap<WorkflowId, CacheEntry>>);
 
-impl Moments {
+impl DueSlots {
     /// The last slot from `earliest` to `slot` that matches all of a workflow's schedules. Without a schedule every
     /// slot does.
     pub(super) fn last(
@@ -55,8 +55,8 @@ impl Moments {
 
 /// Whether a due time is attempted in a slot: first in its own slot, then after 1, 2, 4, … periods of `every` slots.
 /// All operators attempt it in the same slots, and hopeless attempts cost less and less.
-pub(super) fn is_attempt(moment: Slot, slot: Slot, every: u64) -> bool {
-    let Some(behind) = slot.checked_sub(moment) else { return false };
+pub(super) fn is_attempt(due_slot: Slot, slot: Slot, every: u64) -> bool {
+    let Some(behind) = slot.checked_sub(due_slot) else { return false };
     let periods = behind / every;
     behind == 0
         || (behind.is_multiple_of(every) && (periods.is_power_of_two() || periods.is_multiple_of(MAX_BACKOFF_PERIODS)))
@@ -81,7 +81,7 @@ mod tests {
 
     #[test]
     fn a_workflow_without_a_schedule_has_a_due_time_in_every_slot() {
-        assert_eq!(Moments::default().last(&Workflow::bare(1), 0, 9, &SCHEDULE), Some(9));
+        assert_eq!(DueSlots::default().last(&Workflow::bare(1), 0, 9, &SCHEDULE), Some(9));
     }
 
     proptest! {
@@ -91,14 +91,14 @@ mod tests {
         fn a_restart_finds_the_same_due_time(every in 1u64..40, phase in 0u64..40, slots in proptest::collection::vec(1u64..200, 1..20)) {
             let triggers = Ok(vec![Trigger::Interval { every, phase: phase % every }]);
             let workflow = Workflow { triggers, ..Workflow::bare(1) };
-            let following = Moments::default();
+            let following = DueSlots::default();
             let mut slot = 0;
             for step in slots {
                 slot += step;
                 let earliest = slot.saturating_sub(100);
                 let expected = (earliest..=slot).rev().find(|slot| slot % every == phase % every);
                 prop_assert_eq!(following.last(&workflow, earliest, slot, &SCHEDULE), expected);
-                prop_assert_eq!(Moments::default().last(&workflow, earliest, slot, &SCHEDULE), expected);
+                prop_assert_eq!(DueSlots::default().last(&workflow, earliest, slot, &SCHEDULE), expected);
             }
         }
     }

@@ -60,7 +60,7 @@ impl<'a> Simulation<'a> {
             self.mine(slot * SLOT_SECONDS / BLOCK_SECONDS, &mut fate);
             let pin = (slot * SLOT_SECONDS - self.lag) / BLOCK_SECONDS;
             for due in operator.candidates(slot, workflow).await {
-                if due.under_way {
+                if due.in_flight {
                     continue;
                 }
                 due.evidence.as_ref().unwrap();
@@ -70,7 +70,7 @@ impl<'a> Simulation<'a> {
                 if slot < LOSSY && self.random.random_ratio(1, 4) {
                     continue;
                 }
-                operator.occurrences.turns.approved(ID, slot);
+                operator.occurrences.in_flight.approved(ID, slot);
                 let first = slot * SLOT_SECONDS / BLOCK_SECONDS + 1;
                 let block = self.random.random_range(first..=first + VALID * SLOT_SECONDS / BLOCK_SECONDS - 1);
                 self.sent.push(Sent { slot, nonce, block, events: due.events });
@@ -157,14 +157,14 @@ async fn the_predicted_slots_are_those_of_operators() {
                     ..workflow(triggers.clone())
                 });
                 let operator = bench.operator_of(rules.clone(), lag);
-                let looked = (published..published + 60).find(|slot| {
+                let checked = (published..published + 60).find(|slot| {
                     // In the first edition, missed slots are attempted again.
-                    operator.occurrences.looks_of(&workflow, *slot).iter().any(|look| look.occurrence.slot == *slot)
+                    operator.occurrences.checks_of(&workflow, *slot).iter().any(|check| check.occurrence.slot == *slot)
                 });
                 let predicted = workflow.due_slots(&pace, edition, Done::default(), published, 1).unwrap();
                 let case =
                     format!("{edition:?}, lag {lag}, edited {edited}, {late_hours} h, {triggers:?}, slot {published}");
-                assert_eq!(predicted.first().copied(), looked, "{case}");
+                assert_eq!(predicted.first().copied(), checked, "{case}");
             }
         }
     }
@@ -299,13 +299,13 @@ async fn operators_that_approved_in_different_slots_come_together_again() {
     let workflow = Arc::new(workflow(vec![above(10)]));
     let halves = [0, 1].map(|_| Simulation::new(&bench, 6, false, 0).operator());
     // Half of the operators were late once, and neither half is a quorum.
-    halves[0].occurrences.turns.approved(ID, FIRST);
+    halves[0].occurrences.in_flight.approved(ID, FIRST);
     let mut together = false;
     for slot in FIRST + 1..FIRST + 12 {
         let mut free = Vec::new();
         for half in &halves {
-            if half.candidates(slot, &workflow).await.iter().any(|due| !due.under_way) {
-                half.occurrences.turns.approved(ID, slot);
+            if half.candidates(slot, &workflow).await.iter().any(|due| !due.in_flight) {
+                half.occurrences.in_flight.approved(ID, slot);
                 free.push(slot);
             }
         }
@@ -340,7 +340,7 @@ async fn a_due_time_without_an_operation_is_not_retried() {
     let operator = Simulation::new(&bench, 1, false, 0).operator();
     let workflow = Arc::new(workflow(vec![(KIND_INTERVAL, (1_000u64, 300u64).abi_encode())]));
     assert_eq!(operator.candidates(300, &workflow).await.len(), 1);
-    operator.occurrences.turns.came_to_nothing(ID, 300);
+    operator.occurrences.in_flight.record_empty_run(ID, 300);
     for slot in 301..340 {
         assert!(operator.candidates(slot, &workflow).await.is_empty(), "slot {slot}");
     }

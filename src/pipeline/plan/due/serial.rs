@@ -3,7 +3,7 @@
 //! A schedule defines *due times*; without one, every slot is a due time. At a due time the workflow acts if its
 //! events and conditions hold and its limit allows it. Missed due times are caught up on: the latest one stays open
 //! until the workflow succeeds or has nothing to do, or until it is too old. It is attempted in slots that all
-//! operators can compute ([`moments::is_attempt`]).
+//! operators can compute ([`due_slots::is_attempt`]).
 //!
 //! All operations of a workflow have an EntryPoint nonce that is read at the pin. So of the operations decided on
 //! the same state the chain accepts only one, whatever the operators remember: after a restart, with dishonest
@@ -18,7 +18,7 @@ use ditto_protocol::task::Occurrence;
 
 use super::REVERTS;
 use super::past::{EndReason, Past};
-use super::{Candidate, Fired, Look, Looked, Occurrences, Unknown, all, moments, pin_of};
+use super::{Candidate, Checked, Fired, Occurrences, TriggerCheck, Unknown, all, due_slots, pin_of};
 use crate::pipeline::messages::{Events, SlotContext};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
@@ -38,7 +38,7 @@ enum DueState {
 impl Occurrences {
     /// The occurrence to check in a slot for a serial workflow: its last due time, if that is open and
     /// attempted now.
-    pub(super) fn turn_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Option<Look> {
+    pub(super) fn serial_check(&self, workflow: &Arc<Workflow>, slot: Slot) -> Option<TriggerCheck> {
         let schedule = self.network.schedule();
         let lag = self.lag(self.network.target_chain);
         if workflow.options.is_err() || !workflow.is_open(slot, &schedule, lag) || !workflow.has_triggers() {
@@ -48,51 +48,51 @@ impl Occurrences {
         if slot < workflow.first_turn(&pace) {
             return None;
         }
-        let earliest = workflow.first_moment(&pace).max(slot.saturating_sub(workflow.late_slots(&schedule)));
-        let moment = self.moments.last(workflow, earliest, slot, &schedule)?;
-        if !moments::is_attempt(moment, slot, self.network.attempt_every())
-            || self.turns.is_over(workflow.id, moment)
+        let earliest = workflow.first_due_time(&pace).max(slot.saturating_sub(workflow.late_slots(&schedule)));
+        let due_slot = self.due_slots.last(workflow, earliest, slot, &schedule)?;
+        if !due_slots::is_attempt(due_slot, slot, self.network.attempt_every())
+            || self.in_flight.is_over(workflow.id, due_slot)
             || self.ended.contains(workflow.id)
         {
             return None;
         }
         let occurrence = Occurrence { workflow: workflow.id, slot };
-        Some(Look { occurrence, workflow: workflow.clone(), spans: vec![Span::of(moment)] })
+        Some(TriggerCheck { occurrence, workflow: workflow.clone(), spans: vec![Span::of(due_slot)] })
     }
 
     /// Checks whether a serial workflow is due. Without an answer by the slot's end, this is unknown.
-    pub(super) async fn look_at_turn(&self, look: Look, context: &SlotContext) -> Looked {
-        let moment = look.spans.first().map_or(context.slot, |span| span.last);
+    pub(super) async fn evaluate_serial(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
+        let due_slot = check.spans.first().map_or(context.slot, |span| span.last);
         let turn = {
             // Pinned, because each move of this future would add its size to the enclosing future.
-            let turn = pin!(self.turn(&look.workflow, moment, context));
+            let turn = pin!(self.turn(&check.workflow, due_slot, context));
             match context.end.remaining() {
                 Some(left) => tokio::time::timeout(left, turn).await.unwrap_or(Err(Unknown)),
                 None => turn.await,
             }
         };
-        let Look { occurrence, workflow, .. } = look;
-        let (moment, evidence, events, under_way) = match turn {
-            Ok(DueState::Due(moment, evidence, events)) => (moment, Ok(evidence.into()), events, false),
-            Ok(DueState::InFlight) => (moment, Err(Unknown), Events::default(), true),
+        let TriggerCheck { occurrence, workflow, .. } = check;
+        let (due_slot, evidence, events, in_flight) = match turn {
+            Ok(DueState::Due(due_slot, evidence, events)) => (due_slot, Ok(evidence.into()), events, false),
+            Ok(DueState::InFlight) => (due_slot, Err(Unknown), Events::default(), true),
             Ok(DueState::NotNow) => return (occurrence, None),
             Ok(DueState::Nothing) => {
                 // Without a schedule, the next slot is another due time.
                 if workflow.is_scheduled() {
-                    let turns = self.turns.clone();
-                    context.gate.pass(async move { turns.came_to_nothing(occurrence.workflow, moment) }).await;
+                    let in_flight = self.in_flight.clone();
+                    context.gate.pass(async move { in_flight.record_empty_run(occurrence.workflow, due_slot) }).await;
                 }
                 return (occurrence, None);
             }
             Err(Unknown) => {
                 metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
-                (moment, Err(Unknown), Events::default(), false)
+                (due_slot, Err(Unknown), Events::default(), false)
             }
         };
-        (occurrence, Some(Candidate { occurrence, workflow, moment, evidence, events, under_way }))
+        (occurrence, Some(Candidate { occurrence, workflow, due_slot, evidence, events, in_flight }))
     }
 
-    async fn turn(&self, workflow: &Workflow, moment: Slot, context: &SlotContext) -> Result<DueState, Unknown> {
+    async fn turn(&self, workflow: &Workflow, due_slot: Slot, context: &SlotContext) -> Result<DueState, Unknown> {
         // A chain that no operator reads never triggers anything, for all operators alike. A chain without new
         // blocks does not trigger anything yet.
         if workflow.chains().any(|chain| !self.configs.contains_key(&chain)) {
@@ -109,28 +109,28 @@ impl Occurrences {
         }
         // This operator's last approved operation may execute until its validity is over or the chain shows it.
         let every = self.network.attempt_every();
-        let sent = self.turns.under_way(workflow.id, past.last);
-        let is_overloaded = self.turns.was_overloaded(context.slot.saturating_sub(every));
+        let sent = self.in_flight.last_approved(workflow.id, past.last);
+        let is_overloaded = self.in_flight.was_overloaded(context.slot.saturating_sub(every));
         if sent.is_some_and(|sent| waits(sent, context.slot, every, is_overloaded)) {
             return Ok(DueState::InFlight);
         }
         // This applies in every period. Operators that alternate get back in step once a quota leaves the workflow out.
-        if self.turns.was_just_attempted(workflow.id, context.slot, past.last) {
+        if self.in_flight.was_just_attempted(workflow.id, context.slot, past.last) {
             return Ok(DueState::InFlight);
         }
-        if !workflow.allows(moment, past.whole, past.success, &self.network.schedule()) {
+        if !workflow.allows(due_slot, past.whole, past.success, &self.network.schedule()) {
             return Ok(DueState::NotNow);
         }
         let Some((seen, events)) = self.waiting(workflow, &past, context).await? else { return Ok(DueState::Nothing) };
         let backlog = events.part || !past.parts.is_empty();
-        let moment = match workflow.is_scheduled() {
-            true => moment,
+        let due_slot = match workflow.is_scheduled() {
+            true => due_slot,
             // Leftover events are old and need not wait.
             false if backlog => context.slot,
             false => self.emitted(&events, context).await?,
         };
-        let attempted = moments::is_attempt(moment, context.slot, self.network.attempt_every());
-        if !attempted || self.turns.is_over(workflow.id, moment) {
+        let attempted = due_slots::is_attempt(due_slot, context.slot, self.network.attempt_every());
+        if !attempted || self.in_flight.is_over(workflow.id, due_slot) {
             return Ok(DueState::NotNow);
         }
         let conditions = workflow
@@ -138,7 +138,7 @@ impl Occurrences {
             .map(|(at, condition)| async move { self.holds(condition, at, context.slot, context).await });
         let conditions = futures::future::join_all(conditions).await;
         let fired: Fired = all(std::iter::once(Ok(Some(seen))).chain(conditions))?;
-        Ok(fired.map_or(DueState::Nothing, |evidence| DueState::Due(moment, evidence, events)))
+        Ok(fired.map_or(DueState::Nothing, |evidence| DueState::Due(due_slot, evidence, events)))
     }
 
     /// The slot whose window contains the last of these events; without any, the present slot.

@@ -1,0 +1,223 @@
+//! Step 1: opens a slot. Reads the operator set, the quorum rule and the terms at the slot's pins, and elects the
+//! performers.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+
+use alloy::primitives::Bytes;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::{ChainConfig, ContractsConfig, Head, Heads, Request, RpcError, SetError, SetReader, task_rule};
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::bls::PublicKey;
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::committee::{Electorate, Eligibility};
+use ditto_protocol::election::performers;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::operators::OperatorSet;
+use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_protocol::quorum::TaskRule;
+use ditto_protocol::terms::{DataPrice, Terms};
+use ditto_runtime::stage::Deadline;
+use ditto_workflow::reads::ReadCache;
+use ditto_workflow::slot::Chains;
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
+
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::messages::SlotContext;
+use crate::slashing_protection::Journal;
+
+/// An operation that begins later than this part of the slot is too late for the last rank's proposal.
+const LAST_START_PERCENT: u64 = 120;
+/// Results count until this part of a slot, in thousandths.
+const RESULTS_PERMILLE: u64 = 1_500;
+
+/// Why a slot has no plan. Its occurrences return with the next attempt.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum NoPlan {
+    #[error("{0}")]
+    NoPin(String),
+    #[error(transparent)]
+    Set(#[from] SetError),
+    #[error(transparent)]
+    Rpc(#[from] RpcError),
+}
+
+impl NoPlan {
+    /// Whether the cause is an endpoint, which may answer a moment later.
+    pub(super) fn is_transient(&self) -> bool {
+        matches!(self, Self::Rpc(_) | Self::Set(SetError::Rpc(_)))
+    }
+}
+
+/// Opens slots.
+pub struct Opener {
+    /// The network's rules.
+    pub network: Arc<NetworkConfig>,
+    /// The chains' configuration.
+    pub configs: Arc<BTreeMap<u64, ChainConfig>>,
+    /// Ditto's contracts on the target chain.
+    pub contracts: ContractsConfig,
+    /// The slots' clock.
+    pub clock: SlotClock,
+    /// The chains' endpoints.
+    pub chains: Arc<Chains>,
+    /// The chains' heads.
+    pub heads: Arc<BTreeMap<u64, Heads>>,
+    /// Cache of chain reads.
+    pub reads: Arc<ReadCache>,
+    /// Operator sets.
+    pub sets: SetReader,
+    /// The peers that the p2p network admits, by the operator set.
+    pub admitted: AcceptedSets,
+    /// Notified when the operator set changes, so that peers are checked again.
+    pub set_changed: Arc<Notify>,
+    /// This operator's consensus key.
+    pub own_key: PublicKey,
+    /// Signs nothing for some slots after a pause.
+    pub journal: Journal,
+    /// Statistics of recent slots.
+    pub stats: Arc<SlotStats>,
+}
+
+/// An open slot.
+pub(super) struct Opened {
+    pub context: SlotContext,
+    /// The attesters and the quorum at the pin.
+    pub rule: TaskRule,
+}
+
+impl Opener {
+    /// Opens a slot at these pins.
+    pub(super) async fn open(
+        &self,
+        slot: Slot,
+        (head, pins): (Head, Vec<Pin>),
+        end: Deadline,
+    ) -> Result<Opened, NoPlan> {
+        let reading = async {
+            futures::try_join!(
+                async { self.sets.accepted(&head).await.map_err(NoPlan::from) },
+                async { self.rule(&head).await.map_err(NoPlan::from) },
+                async { self.terms(slot, &head).await.map_err(NoPlan::from) },
+            )
+        };
+        // Later, the slot's results are not used, and the next slot must not wait for an endpoint's pause.
+        let timeout = self.clock.until(slot, self.network.slot_seconds * RESULTS_PERMILLE);
+        let read = tokio::time::timeout(timeout, reading).await;
+        let ((set, before), rule, terms) = read.unwrap_or_else(|_| Err(NoPlan::NoPin(self.why_no_head())))?;
+        // Former members stay admitted as long as their earlier votes count.
+        if self.admitted.replace(std::iter::once(set.clone()).chain(before).collect()) {
+            tracing::info!(set = set.id, members = set.members.len(), "the admitted operators have changed");
+            // Once for every set, because waiting for governance may take days.
+            if set.by_key(&self.own_key).is_none() {
+                tracing::warn!(slot, set = set.id, "this operator is not in the current set: it only watches");
+            }
+            self.set_changed.notify_one();
+        }
+        let context = SlotContext { terms, ..self.context(slot, head, pins, set, &rule, end) };
+        measure_power(&context.set, context.own_index);
+        Ok(Opened { context, rule })
+    }
+
+    /// Records this operator's rank in a slot, and whether it attests.
+    pub(super) fn record_role(&self, context: &SlotContext) {
+        let slot = context.slot;
+        let attests = context.own_eligibility == Eligibility::Attests
+            && self.journal.opens().is_ok_and(|first| first <= slot)
+            && !self.network.contradicts(slot);
+        self.stats.note(slot, |counts| {
+            counts.rank = context.own_rank;
+            counts.attests = attests;
+        });
+    }
+
+    /// Records a slot without a plan. The last known set shows whether this operator was a performer in it.
+    pub(super) fn record_missed(&self, slot: Slot) {
+        let accepted = self.admitted.get();
+        let set = accepted.current().and_then(|set| Some((set, set.by_key(&self.own_key)?.0)));
+        let rank =
+            set.and_then(|(set, own)| performers(set, slot, self.network.ranks).iter().position(|rank| *rank == own));
+        self.stats.note(slot, |counts| (counts.rank, counts.missed) = (rank, true));
+    }
+
+    /// Why the target chain cannot be read.
+    fn why_no_head(&self) -> String {
+        let heads = self.heads.get(&self.network.target_chain);
+        heads.map_or_else(|| "the target chain is not followed".into(), |heads| heads.lacking(self.clock.now_ms()))
+    }
+
+    /// The attesters and the quorum, by governance's settings at the pin.
+    async fn rule(&self, head: &Head) -> Result<TaskRule, RpcError> {
+        let id = self.network.task_definition;
+        let target = &self.chains[&self.network.target_chain];
+        let call = AttestationCenter::taskDefinitionCall { id };
+        let definition = target.call(self.contracts.attestation_center, &call, head.hash, None).await?;
+        Ok(task_rule(id, &definition))
+    }
+
+    /// The terms of the slot's operations, with a rollup's data fee at the pin.
+    async fn terms(&self, slot: Slot, head: &Head) -> Result<Terms, RpcError> {
+        let edition = self.network.edition(slot);
+        let terms = self.network.terms(edition);
+        let Some(price) = DataPrice::of(self.network.target_chain).filter(|_| edition.rules().chain_terms) else {
+            return Ok(terms);
+        };
+        let node = self.chains[&self.network.target_chain].rpc();
+        let (to, data) = price.question();
+        let answer: Bytes = node.ask_for(Request::call(to, &data, head.hash)).await?;
+        let told = || RpcError::shape(node.chain(), format!("{to} does not return the data fee"));
+        Ok(Terms { data_wei: price.read(&answer).ok_or_else(told)?, ..terms })
+    }
+
+    fn context(
+        &self,
+        slot: Slot,
+        head: Head,
+        pins: Vec<Pin>,
+        set: Arc<OperatorSet>,
+        rule: &TaskRule,
+        end: Deadline,
+    ) -> SlotContext {
+        let ranks = performers(&set, slot, self.network.ranks);
+        let own_index = set.by_key(&self.own_key).map(|(index, _)| index);
+        let slot_ms = self.network.slot_seconds * 1_000;
+        let validity = slot_ms * self.network.validity_slots;
+        SlotContext {
+            slot,
+            edition: self.network.edition(slot),
+            terms: Terms::default(),
+            start_seconds: self.network.schedule().start_seconds(slot),
+            head,
+            pins_hash: hash_pins(&pins),
+            reads: Arc::new(self.reads.slot(slot, &pins)),
+            own_rank: own_index.and_then(|own| ranks.iter().position(|ranked| *ranked == own)),
+            own_index,
+            funds: OnceLock::new(),
+            own_eligibility: own_index
+                .map_or(Eligibility::Powerless, |own| Electorate::new(&set, rule, slot).eligibility(own)),
+            ranks,
+            pins,
+            set,
+            end,
+            proposed_until: Deadline::after(self.clock.until(slot, slot_ms * LAST_START_PERCENT / 100)),
+            results_until: Deadline::after(self.clock.until(slot, slot_ms + slot_ms / 2)),
+            votes_until: Deadline::after(self.clock.until(slot, validity)),
+            early_until: None,
+            gate: Arc::default(),
+            finished: CancellationToken::new(),
+        }
+    }
+}
+
+/// Exports the weight of this operator's vote. A power has up to 96 bits; a double is exact enough for a graph.
+#[allow(clippy::cast_precision_loss)]
+fn measure_power(set: &OperatorSet, own_index: Option<usize>) {
+    let own = own_index.and_then(|index| set.members.get(index)).map_or(0, |member| member.power);
+    metrics::gauge!("ditto_operator_set_id").set(f64::from(set.id));
+    metrics::gauge!("ditto_operator_own_power").set(own as f64);
+    metrics::gauge!("ditto_operator_total_power").set(set.total_power as f64);
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,97 @@
+//! Released names of methods.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_runtime::stage::Deadline;
+use ditto_runtime::store::StoreError;
+use ditto_workflow::registry::Workflow;
+
+use crate::load::control::{LoadControl, Permit};
+use crate::load::costs::{CostPermit, Costs};
+use crate::load::quota::Quota;
+use crate::observe::history::{Event, History};
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::in_flight::InFlight;
+use crate::pipeline::messages::SlotContext;
+use crate::pipeline::plan::due::{Checked, Occurrences, TriggerCheck};
+
+#[doc(hidden)]
+impl LoadControl {
+    pub async fn place(
+        self: &Arc<Self>,
+        name: (Slot, Occurrence),
+        useful: Deadline,
+        until: Deadline,
+    ) -> Option<Permit> {
+        self.acquire(name, useful, until).await
+    }
+}
+
+#[doc(hidden)]
+impl Costs {
+    pub async fn leave(&self, workflow: WorkflowId, until: Deadline) -> Option<CostPermit<'_>> {
+        self.acquire(workflow, until).await
+    }
+}
+
+#[doc(hidden)]
+impl Quota {
+    pub fn has_put_off(&self, slot: Slot) -> bool {
+        self.has_deferred(slot)
+    }
+
+    pub fn has_lately_put_off(&self) -> bool {
+        self.has_recently_deferred()
+    }
+}
+
+#[doc(hidden)]
+impl History {
+    pub fn tell(&self, occurrence: Occurrence, attempt: Slot, event: impl FnOnce() -> Event) {
+        self.record(occurrence, attempt, event);
+    }
+}
+
+#[doc(hidden)]
+impl SlotStats {
+    pub fn tell(&self, occurrence: Occurrence, attempt: Slot, event: impl FnOnce() -> Event) {
+        self.record(occurrence, attempt, event);
+    }
+
+    pub fn put_off(&self, slot: Slot, occurrences: impl IntoIterator<Item = Occurrence>) {
+        self.deferred(slot, occurrences);
+    }
+}
+
+#[doc(hidden)]
+impl InFlight {
+    pub fn anew(state_dir: &Path, network: &str, key: &str) -> Result<Self, StoreError> {
+        Self::recreate(state_dir, network, key)
+    }
+
+    pub fn came_to_nothing(&self, workflow: WorkflowId, due_slot: Slot) {
+        self.record_empty_run(workflow, due_slot);
+    }
+
+    pub fn occurrence_came_to_nothing(&self, occurrence: Occurrence) {
+        self.record_empty_occurrence(occurrence);
+    }
+}
+
+#[doc(hidden)]
+impl Occurrences {
+    pub fn looks<'a>(
+        &self,
+        workflows: impl Iterator<Item = &'a Arc<Workflow>>,
+        context: &SlotContext,
+    ) -> Vec<TriggerCheck> {
+        self.checks(workflows, context)
+    }
+
+    pub async fn look_at(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
+        self.evaluate(check, context).await
+    }
+}
