@@ -3,7 +3,7 @@
 //! - [`registry`], [`curated`]: published workflows with their triggers and options, and the versions that curators announce;
 //! - [`policy`]: the calls that a session allows;
 //! - [`slot`], [`reads`]: the inputs of a run, and its cached chain reads;
-//! - [`dry_run`]: executing an operation at the pin without sending it;
+//! - [`operation`], [`dry_run`]: an operation's gas and fees, and executing it at the pin without sending it;
 //! - [`history`]: the recorded results of runs.
 //!
 //! It links no JavaScript engine.
@@ -11,6 +11,7 @@
 pub mod curated;
 pub mod dry_run;
 pub mod history;
+pub mod operation;
 pub mod policy;
 pub mod reads;
 pub mod registry;

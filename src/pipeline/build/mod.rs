@@ -13,10 +13,8 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{Batcher, ContractsConfig, RpcError};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
-use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_protocol::task::{ConsentTerms, ProofOfTask, Share, Task};
-use ditto_protocol::userop::UserOperation;
 use ditto_protocol::verdict::Reason;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_sandbox::Call;
@@ -32,11 +30,10 @@ use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, Simulated, SlotContext, Trouble};
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
+use ditto_workflow::operation::{Draft, Prices};
 use ditto_workflow::policy::{Breach, Policy};
-use ditto_workflow::registry::{Workflow, declared_calls};
+use ditto_workflow::registry::declared_calls;
 
-/// The base fee rises by at most an eighth per block, so twice the pin's fee lasts for six full blocks.
-const BASE_FEE_FACTOR: u128 = 2;
 /// Most policies kept in memory.
 const POLICIES: usize = 4_096;
 /// Most characters that the history keeps of a reason, because any contract may have written it.
@@ -217,10 +214,9 @@ impl Build {
             let breach = Breach::Gas { gas: call_gas, cap: cap.into() };
             return Ok(self.refuse(due, Reason::Policy, &breach));
         }
-        let mut op = self.operation(context, &policy, workflow, nonce, call_data, call_gas);
-        // The EntryPoint counts a lane's operations in the nonce's last 64 bits.
-        let is_first_of_lane = nonce.as_limbs()[0] == 0;
-        op.verification_gas = storage.validation_gas(op.verification_gas, is_first_of_lane);
+        let prices = Prices { terms: context.terms, base_fee: context.head.base_fee, storage };
+        let (sender, fee_cap) = (workflow.account, policy.maxFeePerGas);
+        let mut op = prices.operation(Draft { sender, nonce, call_data, call_gas, fee_cap, paymaster });
         if workflow.is_serial(context.edition) {
             op.verification_gas = due.occurrence.marked_gas(op.verification_gas);
         }
@@ -263,37 +259,6 @@ impl Build {
             return Ok(Metered { trial: Trial::Works { gas: 0 }, enough_gas: Some(0) });
         }
         self.dry_runs.measure(account, call_data, cap, block).await
-    }
-
-    /// Sets the fields that follow from the rules.
-    fn operation(
-        &self,
-        context: &SlotContext,
-        policy: &Policy,
-        workflow: &Workflow,
-        nonce: alloy::primitives::U256,
-        call_data: Bytes,
-        call_gas: u64,
-    ) -> UserOperation {
-        let terms = context.terms;
-        let priority = u128::from(terms.priority_fee_wei);
-        let max_fee = context.head.base_fee.saturating_mul(BASE_FEE_FACTOR).saturating_add(priority);
-        let paymaster = workflow.paymaster(context.edition).cloned();
-        let for_paymaster = paymaster.as_ref().map(Paymaster::encode).unwrap_or_default();
-        // The transaction contains both.
-        let published = [&call_data[..], &for_paymaster].concat();
-        let pre_verification_gas = terms.pre_verification(&published, context.head.base_fee);
-        UserOperation {
-            sender: workflow.account,
-            nonce,
-            call_data,
-            verification_gas: terms.verification_gas,
-            call_gas,
-            pre_verification_gas,
-            max_fee: max_fee.min(policy.maxFeePerGas),
-            max_priority_fee: priority,
-            paymaster,
-        }
     }
 
     fn refuse(&self, due: &Due, reason: Reason, why: &dyn std::fmt::Display) -> LocalResult {

@@ -3,13 +3,15 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{ChainConfig, Request, Rpc, RpcError, at};
+use ditto_chain::{ChainConfig, Request, Rpc, RpcError, StoragePrice, at};
 use ditto_core::config;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::terms::{DataPrice, Terms};
 use ditto_protocol::userop::UserOperation;
+use ditto_workflow::dry_run::with_margin;
+use ditto_workflow::operation::{Draft, Prices};
 use serde_json::{Value, json};
 
 use super::nodes::Block;
@@ -48,6 +50,8 @@ pub struct Rules {
     pub attempt_every: u64,
     /// Seconds between the target chain's pin and its slot.
     pub pin_lag: u64,
+    /// The gas of a new storage slot at the block.
+    pub storage: StoragePrice,
 }
 
 impl Default for Rules {
@@ -61,10 +65,16 @@ impl Rules {
     #[must_use]
     pub fn usual(chain: u64) -> Self {
         let network = config::rules(chain, "#: network.edition_2_from = 0");
-        network
-            .map_or(Self { edition: Edition::Two, terms: Terms::default(), attempt_every: 5, pin_lag: 1 }, |network| {
-                Self::at(&network, None, 1)
-            })
+        network.map_or(
+            Self {
+                edition: Edition::Two,
+                terms: Terms::default(),
+                attempt_every: 5,
+                pin_lag: 1,
+                storage: StoragePrice::CHEAP,
+            },
+            |network| Self::at(&network, None, 1),
+        )
     }
 
     /// The rules of a network in a slot. If slot times are unknown, an announced edition is assumed to be in force.
@@ -72,12 +82,20 @@ impl Rules {
     pub fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
         let second = network.later().edition_2_from.is_some_and(|from| slot.is_none_or(|slot| slot >= from));
         let edition = if second { Edition::Two } else { Edition::One };
-        Self { edition, terms: network.terms(edition), attempt_every: network.attempt_every(), pin_lag }
+        Self {
+            edition,
+            terms: network.terms(edition),
+            attempt_every: network.attempt_every(),
+            pin_lag,
+            storage: StoragePrice::CHEAP,
+        }
     }
 
     /// The network's rules at this block. A file's `[network]` table takes precedence over the announced rules.
     pub async fn of(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> Self {
-        let Some(contracts) = chain.contracts else { return Self::usual(rpc.chain()) };
+        let Some(contracts) = chain.contracts else {
+            return Self::usual(rpc.chain()).with_data_fee(rpc, block.hash).await;
+        };
         let asked = AttestationCenter::announcementCall {};
         let text: Result<String, RpcError> = rpc.call(contracts.attestation_center, &asked, block.hash).await;
         let rules = Self::told(rpc.chain(), &text.unwrap_or_default(), table, chain.pin_lag_seconds, block.timestamp);
@@ -107,9 +125,10 @@ impl Rules {
         Self::at(&network, slot, announced_lag().unwrap_or(pin_lag))
     }
 
-    /// Adds a rollup's data fee at this block, which operations of the second edition pay. Without an answer, costs
+    /// Adds this block's prices: a rollup's data fee, and the gas of storage. If the endpoint does not report one, costs
     /// are shown without it.
     pub async fn with_data_fee(mut self, rpc: &Rpc, block: B256) -> Self {
+        self.storage = rpc.storage_price(block).await.unwrap_or(StoragePrice::CHEAP);
         if let Some(price) = DataPrice::of(rpc.chain()).filter(|_| self.edition.rules().chain_terms) {
             let (to, data) = price.question();
             let answer: Result<Bytes, RpcError> = rpc.ask_for(Request::call(to, &data, block)).await;
@@ -159,27 +178,24 @@ pub fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
 /// The funds that an operation needs: its gas limits, at the highest fee that it offers.
 #[must_use]
 pub fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
-    let operation = operation(block, call_gas.saturating_mul(5) / 4, call_data, paymaster);
+    let operation = operation(block, with_margin(call_gas), call_data, paymaster);
     U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee))
 }
 
-/// An operation as operators build it, without account and nonce.
+/// An operation as operators build it, without its account. It is the first one of its lane, which needs the most gas.
 #[must_use]
 pub fn operation(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> UserOperation {
-    let (terms, base_fee) = (block.rules.terms, block.base_fee_per_gas.unwrap_or_default());
-    let priority = u128::from(terms.priority_fee_wei);
-    let published = [call_data, &paymaster.map(Paymaster::encode).unwrap_or_default()].concat();
-    UserOperation {
+    let Rules { terms, storage, .. } = block.rules;
+    let prices = Prices { terms, base_fee: block.base_fee_per_gas.unwrap_or_default(), storage };
+    let call_data = Bytes::copy_from_slice(call_data);
+    prices.operation(Draft {
         sender: Address::ZERO,
         nonce: U256::ZERO,
-        call_data: Bytes::copy_from_slice(call_data),
-        verification_gas: terms.verification_gas,
+        call_data,
         call_gas,
-        pre_verification_gas: terms.pre_verification(&published, base_fee),
-        max_fee: base_fee.saturating_mul(2).saturating_add(priority),
-        max_priority_fee: priority,
-        paymaster: paymaster.cloned(),
-    }
+        fee_cap: u128::MAX,
+        paymaster,
+    })
 }
 
 #[cfg(test)]
@@ -212,6 +228,12 @@ mod tests {
         let most = most_of_run(&block, (500_000, 100), Some(&transfer), None);
         assert_eq!(most, U256::from(100 * (500_000 + 200_000 + 80_000 + 16 * 228)));
         assert!(most_of_run(&block, (500_000, 100), None, None) > most);
+    }
+
+    #[test]
+    fn the_prefund_covers_expensive_storage() {
+        let gas = |storage| operation(&block(Rules { storage, ..Rules::default() }), 40_000, &[], None).gas();
+        assert_eq!(gas(StoragePrice(110_020)) - gas(StoragePrice::CHEAP), 264_000);
     }
 
     #[test]
