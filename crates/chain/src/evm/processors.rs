@@ -1,73 +1,47 @@
-//! Runs calls on blocking threads. A thread continues with the next queued job, because waking a thread takes longer
-//! than most calls.
+//! Runs calls on a rayon pool, so that they neither block the runtime nor wait for signature checks.
 
-use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::Arc;
+use std::sync::OnceLock;
 
-use parking_lot::{Mutex, MutexGuard};
+use rayon::{ThreadPool, ThreadPoolBuilder};
 use tokio::sync::oneshot;
 
 pub(super) struct Processors {
-    /// Most threads.
+    /// The number of threads.
     pub count: usize,
-    work: Arc<Mutex<Work>>,
-}
-
-#[derive(Default)]
-struct Work {
-    /// One for each caller, and callers wait for theirs.
-    jobs: VecDeque<Box<dyn FnOnce() + Send>>,
-    threads: usize,
+    /// Started with the first call, because many clients never run one. `None` if the system refuses the threads.
+    pool: OnceLock<Option<ThreadPool>>,
 }
 
 impl Processors {
     pub fn new(count: usize) -> Self {
-        Self { count, work: Arc::default() }
+        Self { count, pool: OnceLock::new() }
     }
 
-    /// A job's result; `None` if it panicked. A job whose caller has given up does not begin.
+    /// A job's result; `None` if it panicked or there are no threads, and the caller then asks the node.
+    ///
+    /// A job whose caller has given up does not begin. Each caller waits for its job, which bounds the pool's queue.
     pub async fn run<T: Send + 'static>(&self, job: impl FnOnce() -> T + Send + 'static) -> Option<T> {
-        let (tell, result) = oneshot::channel();
-        let has_room = {
-            let mut work = lock(&self.work);
-            work.jobs.push_back(Box::new(move || {
-                if !tell.is_closed() {
-                    drop(tell.send(job()));
-                }
-            }));
-            let has_room = work.threads < self.count;
-            work.threads += usize::from(has_room);
-            has_room
+        let start = || {
+            let pool = ThreadPoolBuilder::new().num_threads(self.count).thread_name(|index| format!("evm-{index}"));
+            pool.build().inspect_err(|error| tracing::warn!(%error, "cannot start the EVM's threads")).ok()
         };
-        if has_room {
-            let work = self.work.clone();
-            tokio::task::spawn_blocking(move || {
-                while let Some(job) = next(&work) {
-                    // The panic is printed, and its caller asks the node.
-                    drop(catch_unwind(AssertUnwindSafe(job)));
-                }
-            });
-        }
+        let (sender, result) = oneshot::channel();
+        self.pool.get_or_init(start).as_ref()?.spawn_fifo(move || {
+            // Rayon would abort the process after a panic.
+            if !sender.is_closed()
+                && let Ok(output) = catch_unwind(AssertUnwindSafe(job))
+            {
+                drop(sender.send(output));
+            }
+        });
         result.await.ok()
     }
 }
 
-/// The next job of a thread. Without one, the thread no longer counts.
-fn next(work: &Mutex<Work>) -> Option<Box<dyn FnOnce() + Send>> {
-    let mut work = lock(work);
-    let job = work.jobs.pop_front();
-    work.threads -= usize::from(job.is_none());
-    job
-}
-
-fn lock(work: &Mutex<Work>) -> MutexGuard<'_, Work> {
-    // Jobs run outside of the lock, so no panic can leave a partial state.
-    work.lock()
-}
-
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
     use std::sync::atomic::{AtomicUsize, Ordering};
 
     use futures::future::join_all;
