@@ -193,10 +193,11 @@ def operator():
               + [(f"sum by (reason) (rate(ditto_operator_votes_missed_total{{{O}}}[$__rate_interval]))", "missed, {{reason}}")], "ops"),
         graph("Answers to direct votes", "The aggregator's answers, by outcome.", rates("ditto_p2p_votes_total", f'{O},direction="out"', "outcome"), "ops"),
         graph("Round trip of a vote", "Time from sending a direct vote to its answer.", quantiles("ditto_p2p_vote_round_trip_seconds", O), "s"),
-        graph("Rare events", "Second proposals of one performer for a slot, messages of an unknown version, and dropped lines of the history.", [
+        graph("Rare events", "Second proposals of one performer for a slot, messages of an unknown version, and dropped lines of the history and the log.", [
             (rate("ditto_operator_equivocations_total", O), "equivocations"),
             (rate("ditto_operator_undecodable_total", O), "undecodable"),
             (rate("ditto_operator_history_dropped_total", O), "history dropped"),
+            (rate("ditto_log_dropped_total", O), "log dropped"),
         ], "ops"),
         row("Earnings: empty in networks that pay nobody"),
         graph("Earned", "Total certified earnings, in coins of the chain, and the part that is not paid yet. After an epoch, each curve should rise.",

@@ -224,7 +224,10 @@ fn act(command: Command) -> anyhow::Result<bool> {
         Command::Trace { source, options } => return trace::act(&options, &source.load()?),
         Command::Metrics => print!("{}", table(&catalog(metrics::describe_all))),
         Command::Completions { shell } => {
-            clap_complete::generate(shell, &mut Cli::command(), "ditto-operator", &mut std::io::stdout());
+            // `generate` panics if its output fails, whereas `console::begin` handles a failed `print!`.
+            let mut script = Vec::new();
+            clap_complete::generate(shell, &mut Cli::command(), "ditto-operator", &mut script);
+            print!("{}", String::from_utf8_lossy(&script));
         }
         Command::Man { directory } => clap_mangen::generate_to(Cli::command(), directory)?,
         Command::Config { what: ConfigCommand::Check { source, offline } } => {

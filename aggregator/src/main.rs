@@ -173,7 +173,10 @@ fn main() -> ExitCode {
             Ok(ExitCode::SUCCESS)
         }
         Command::Completions { shell } => {
-            clap_complete::generate(shell, &mut Cli::command(), "ditto-aggregator", &mut std::io::stdout());
+            // `generate` panics if its output fails, whereas `console::begin` handles a failed `print!`.
+            let mut script = Vec::new();
+            clap_complete::generate(shell, &mut Cli::command(), "ditto-aggregator", &mut script);
+            print!("{}", String::from_utf8_lossy(&script));
             Ok(ExitCode::SUCCESS)
         }
         Command::Man { directory } => {

@@ -95,7 +95,7 @@ use crate::load::costs::Costs;
 use crate::load::offers::Offers;
 use crate::observe::slot_stats::{self, SlotStats};
 use crate::slashing_protection::Journal;
-use ditto_workflow::dry_run::DryRuns;
+use ditto_workflow::dry_run::{self, DryRuns};
 use ditto_workflow::reads::{ReadCache, prefetch};
 use ditto_workflow::registry::Registry;
 use ditto_workflow::slot::Chains;
@@ -292,7 +292,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             contracts,
             domain,
             engines,
-            dry_runs: DryRuns::start(&target, contracts, network.aggregator),
+            dry_runs: DryRuns::start(&target, contracts, dry_run::BENEFICIARY),
             node: target.clone(),
             policies: Default::default(),
             in_flight: in_flight.clone(),

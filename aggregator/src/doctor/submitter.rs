@@ -1,8 +1,8 @@
-//! Checks the submitter's key and balance.
+//! Checks the submitter's key, its balance, and that it accepts the operations' fees.
 
 use alloy::primitives::utils::format_ether;
-use alloy::primitives::{Address, U256};
-use ditto_chain::{Head, Request, Rpc, at};
+use alloy::primitives::{Address, Bytes, U256};
+use ditto_chain::{Head, Request, Rpc, RpcError, at};
 use ditto_core::doctor::Findings;
 use serde_json::json;
 
@@ -30,6 +30,7 @@ pub fn key(findings: &mut Findings, config: &AggregatorConfig) -> Option<Address
 pub async fn balance(findings: &mut Findings, config: &AggregatorConfig, address: Address, head: &Head) {
     let chain = config.network.target_chain;
     let Some(rpc) = config.chains.get(&chain).and_then(|table| Rpc::new(chain, table).ok()) else { return };
+    accepts_ether(findings, &rpc, address, head).await;
     match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([address, at(head.hash)]))).await {
         Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Check the node."),
         Ok(wei) => {
@@ -49,5 +50,27 @@ pub async fn balance(findings: &mut Findings, config: &AggregatorConfig, address
                 findings.ok(SECTION, "balance", detail);
             }
         }
+    }
+}
+
+/// The EntryPoint pays the fees to the submitter, and a submission reverts if that transfer does.
+async fn accepts_ether(findings: &mut Findings, rpc: &Rpc, address: Address, head: &Head) {
+    let code = rpc.ask_for::<Bytes>(Request::new("eth_getCode", &json!([address, at(head.hash)]))).await;
+    if !code.is_ok_and(|code| !code.is_empty()) {
+        return;
+    }
+    let payer = json!({ Address::ZERO.to_string(): { "balance": "0x1" } });
+    let transfer = json!([{ "from": Address::ZERO, "to": address, "value": "0x1" }, at(head.hash), payer]);
+    let fix = "Remove the EIP-7702 delegation of this key, and use the key for nothing else.";
+    match rpc.ask_for::<Bytes>(Request::new("eth_call", &transfer)).await {
+        Err(RpcError::Reverted(_)) => {
+            findings.fail(
+                SECTION,
+                "code",
+                format!("{address} has code that refuses ether, so every submission reverts"),
+                fix,
+            );
+        }
+        _ => findings.warn(SECTION, "code", format!("{address} has code, which runs in every submission"), fix),
     }
 }

@@ -9,6 +9,7 @@ use tracing_subscriber::fmt::{MakeWriter, SubscriberBuilder};
 use tracing_subscriber::{EnvFilter, fmt};
 
 use super::log_targets::with_present_paths;
+use super::lossy::Lossy;
 use super::{LogConfig, LogFormat, TelemetryError, spans};
 use crate::config::nearest;
 use crate::exposed::Hiding;
@@ -46,12 +47,13 @@ pub fn install(config: &LogConfig) -> Result<Log, TelemetryError> {
         LogFormat::Human => false,
         LogFormat::Json => true,
     };
+    let output = Lossy::new(stderr());
     let (log, installed) = if json {
-        let builder = for_machines(filter, || Hiding(stderr())).with_filter_reloading();
+        let builder = for_machines(filter, move || Hiding(output.clone())).with_filter_reloading();
         let handle = builder.reload_handle();
         (changing(move |filter| handle.reload(filter)), builder.try_init())
     } else {
-        let builder = for_people(filter, || Hiding(stderr())).with_ansi(terminal).with_filter_reloading();
+        let builder = for_people(filter, move || Hiding(output.clone())).with_ansi(terminal).with_filter_reloading();
         let handle = builder.reload_handle();
         (changing(move |filter| handle.reload(filter)), builder.try_init())
     };

@@ -19,6 +19,7 @@ mod http;
 pub mod kernel_clock;
 pub mod log;
 mod log_targets;
+mod lossy;
 mod process;
 mod recorder;
 pub mod reload;

@@ -6,7 +6,7 @@ use metrics::{Unit, describe_gauge, gauge};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 use parking_lot::Mutex;
 
-use super::{TelemetryError, disk, kernel_clock, process};
+use super::{TelemetryError, disk, kernel_clock, lossy, process};
 
 /// Seconds: from half a millisecond (waiting in a queue) to ten seconds (a slot or more).
 const SECONDS: [f64; 14] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
@@ -56,6 +56,7 @@ pub fn describe() {
     process::describe();
     kernel_clock::describe();
     disk::describe();
+    lossy::describe();
     ditto_runtime::health::describe();
     describe_gauge!("ditto_build_info", Unit::Count, "Always 1; the labels say what is running.");
     describe_gauge!(

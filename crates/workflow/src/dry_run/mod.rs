@@ -11,7 +11,7 @@ mod prices;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256, Bytes, U256, hex};
+use alloy::primitives::{Address, B256, Bytes, U256, address, hex};
 use alloy::sol_types::{SolCall, SolStruct};
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
@@ -44,6 +44,9 @@ const EARLY: Together = Together {
 };
 /// Most bytes of revert data that are shown: a selector and four words. ERC-20's errors have three, and a cut one cannot be decoded.
 const REVERT_BYTES: usize = 4 + 4 * 32;
+/// Receives the fees in dry runs. Nobody has its key, so it never has code. With a real submitter's address, that one
+/// key could make every dry run fail, by delegating to code that refuses ether (EIP-7702).
+pub const BENEFICIARY: Address = address!("000000000000000000000000000000000000dEaD");
 /// The depth at which the meter calls an account: it calls itself first.
 const ACCOUNT_DEPTH: usize = 2;
 

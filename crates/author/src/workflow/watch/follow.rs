@@ -6,11 +6,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
-use alloy::transports::http::reqwest::{self, redirect};
 use anstream::{eprintln, println};
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_chain::RpcUrl;
 use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -28,6 +26,7 @@ use super::owner::Sources;
 use super::state::State;
 use super::trouble::{Kind, Message, Open};
 use super::vaults::troubles;
+use super::webhook::{Undelivered, Webhook};
 use super::withdraw::address;
 use crate::workflow::curators::following::Following;
 use crate::workflow::decoder::Decoder;
@@ -36,8 +35,6 @@ use crate::workflow::notes::Notes;
 use crate::workflow::units::{counted, date};
 use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, with_causes};
 
-/// The longest time for a webhook to answer.
-const TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum number of messages that wait for an unavailable webhook. The oldest are dropped first.
 const WAITING: usize = 200;
 /// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
@@ -332,50 +329,26 @@ async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<Message>) {
         waiting.pop_front();
     }
     while let Some(message) = waiting.front() {
-        if let Some(webhook) = webhook
-            && let Err(error) = webhook.tell(message).await
-        {
-            eprintln!(
-                "{BAD}the webhook refused the message{BAD:#}; the next check tries again: {error}: {}",
-                message.text
-            );
-            return;
+        if let Some(webhook) = webhook {
+            let fields = json!({ "workflow": message.workflow, "trouble": message.trouble, "vault": message.vault });
+            match webhook.post(&message.text, fields).await {
+                Ok(()) => {}
+                // Sending it again would hold back all later messages.
+                Err(Undelivered::Rejected(error)) => {
+                    eprintln!("{BAD}the webhook rejected this message{BAD:#}, so it is only printed: {error}");
+                }
+                Err(Undelivered::Unavailable(error)) => {
+                    eprintln!(
+                        "{BAD}the webhook refused the message{BAD:#}; the next check tries again: {error}: {}",
+                        message.text
+                    );
+                    return;
+                }
+            }
         }
         let style = if message.trouble.is_some() { BAD } else { GOOD };
         println!("{style}{}{style:#}", message.text);
         waiting.pop_front();
-    }
-}
-
-/// The webhook's host.
-struct Webhook {
-    url: reqwest::Url,
-    client: reqwest::Client,
-}
-
-impl Webhook {
-    fn new(url: &str) -> anyhow::Result<Self> {
-        // Most services have a password in the path, so the path is never shown.
-        let parsed: reqwest::Url = url.parse().ok().context("--webhook: not a URL")?;
-        if !matches!(parsed.scheme(), "http" | "https") {
-            bail!("--webhook: write an http(s) URL");
-        }
-        let client = reqwest::Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).build()?;
-        Ok(Self { url: parsed, client })
-    }
-
-    async fn tell(&self, message: &Message) -> Result<(), String> {
-        let body = json!({
-            "text": message.text, "content": message.text, "workflow": message.workflow, "trouble": message.trouble,
-            "vault": message.vault,
-        });
-        let sent = self.client.post(self.url.clone()).header("content-type", "application/json").body(body.to_string());
-        let shown = RpcUrl::from(self.url.as_str()).redacted();
-        match sent.send().await {
-            Ok(answer) if answer.status().is_success() => Ok(()),
-            Ok(answer) => Err(format!("{shown} answers {}", answer.status())),
-            Err(error) => Err(format!("{shown}: {}", error.without_url())),
-        }
     }
 }
 
@@ -393,4 +366,36 @@ fn write(path: &Path, kept: &SavedState) -> anyhow::Result<()> {
     let beside = path.with_extension("new");
     let written = std::fs::write(&beside, serde_json::to_vec(kept)?).and_then(|()| std::fs::rename(&beside, path));
     written.with_context(|| format!("--state: cannot write {}", path.display()))
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use axum::http::StatusCode;
+    use axum::{Json, Router, routing};
+    use serde_json::Value;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_rejected_or_long_message_does_not_hold_back_later_ones() {
+        let (sender, mut accepted) = tokio::sync::mpsc::unbounded_channel();
+        let answer = move |Json(body): Json<Value>| async move {
+            match body["content"].as_str().unwrap() {
+                "unavailable" => StatusCode::SERVICE_UNAVAILABLE,
+                text if text == "rejected" || text.encode_utf16().count() > 2_000 => StatusCode::BAD_REQUEST,
+                text => sender.send(text.chars().take(4).collect::<String>()).map(|()| StatusCode::OK).unwrap(),
+            }
+        };
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let webhook = Webhook::new(&format!("http://{}", listener.local_addr().unwrap())).unwrap();
+        tokio::spawn(async move { axum::serve(listener, Router::new().route("/", routing::post(answer))).await });
+
+        let long = format!("long{}", "💥".repeat(3_000));
+        let message = |text: &str| serde_json::from_value::<Message>(json!({ "text": text })).unwrap();
+        let mut waiting = ["rejected", &long, "next", "unavailable", "last"].map(message).into();
+        deliver(Some(&webhook), &mut waiting).await;
+        assert_eq!(std::iter::from_fn(|| accepted.try_recv().ok()).collect::<Vec<_>>(), ["long", "next"]);
+        assert_eq!(waiting.iter().map(|message| message.text.as_str()).collect::<Vec<_>>(), ["unavailable", "last"]);
+    }
 }

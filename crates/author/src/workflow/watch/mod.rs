@@ -28,6 +28,7 @@ pub mod status;
 pub mod stop;
 pub mod trouble;
 mod vaults;
+mod webhook;
 pub mod withdraw;
 
 // Released names.
