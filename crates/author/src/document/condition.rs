@@ -1,4 +1,4 @@
-//! Condition triggers of documents: `{target, abi, args, value?, chainId, onchainCondition?}`.
+//! Condition triggers of documents: `{target, abi, args, value?, chainId, result?, onchainCondition?}`.
 //!
 //! As in the SDK's own tools, a signature without return types returns a boolean, and a trigger without a condition
 //! waits for `true`.
@@ -7,6 +7,7 @@ use alloy::dyn_abi::{DynSolType, JsonAbiExt};
 use alloy::primitives::{B256, Bytes};
 use serde_json::Value;
 
+use super::abi::Signature;
 use super::field::{Field, ImportError};
 use super::{Options, abi, jobs, readable, values};
 use ditto_workflow::registry::triggers::{Comparison, Condition, Reading};
@@ -22,8 +23,17 @@ const NAMES: [(&str, Comparison); 7] = [
     ("ONE_OF", Comparison::OneOf),
 ];
 
-pub(super) fn read(params: &Field<'_>, options: &Options) -> Result<Condition, ImportError> {
-    params.only(&["target", "abi", "args", "value", "chainId", "onchainCondition"])?;
+/// The meaning of a function with several results, if `result` names none of them.
+#[derive(Clone, Copy)]
+pub(super) enum Unnamed {
+    /// The first one is compared. Documents are written for tools that do so.
+    First,
+    /// The trigger is refused. The first result is often not the one meant: of a price feed, it is the round's id.
+    Refused,
+}
+
+pub(super) fn read(params: &Field<'_>, options: &Options, unnamed: Unnamed) -> Result<Condition, ImportError> {
+    params.only(&["target", "abi", "args", "value", "chainId", "result", "onchainCondition"])?;
     let target = params.required("target")?.address()?;
     let chain_id = readable(&params.required("chainId")?, options)?;
     let abi_field = params.required("abi")?;
@@ -36,8 +46,19 @@ pub(super) fn read(params: &Field<'_>, options: &Options) -> Result<Condition, I
     {
         return Err(field.wrong("a condition only reads, so it sends nothing: remove it"));
     }
-    // Of several results the first one is compared, as in Ditto's own tools.
-    let of = signature.outputs.first().unwrap_or(&DynSolType::Bool);
+    let index = match (params.optional("result"), unnamed) {
+        (Some(result), _) => result_index(&result, &signature)?,
+        (None, Unnamed::Refused) if signature.outputs.len() > 1 => {
+            let problem = format!("the function has several results; name the one to compare: {}", results(&signature));
+            return Err(ImportError::new(format!("{}.result", params.path()), problem));
+        }
+        (None, _) => 0,
+    };
+    // A result of dynamic size has one word in the head: its offset.
+    let head_words = |of: &DynSolType| if of.is_dynamic() { 1 } else { of.minimum_words() };
+    let position = signature.outputs.iter().take(index).map(head_words).fold(0, usize::saturating_add);
+    let position = u8::try_from(position).map_err(|_| abi_field.wrong("the result is beyond the first 256 words"))?;
+    let of = signature.outputs.get(index).unwrap_or(&DynSolType::Bool);
     let (comparison, operands) = match params.optional("onchainCondition") {
         Some(condition) => wanted(&condition, of, signature.returns)?,
         None if *of == DynSolType::Bool => (Comparison::Equal, vec![B256::with_last_byte(1).into()]),
@@ -54,7 +75,47 @@ pub(super) fn read(params: &Field<'_>, options: &Options) -> Result<Condition, I
         }
         _ => Reading::Unsigned,
     };
-    Ok(Condition { chain_id, target, data: data.into(), position: 0, reading, comparison, operands })
+    Ok(Condition { chain_id, target, data: data.into(), position, reading, comparison, operands })
+}
+
+/// The result that `field` names, by its name in the signature or by its index from 0.
+fn result_index(field: &Field<'_>, signature: &Signature) -> Result<usize, ImportError> {
+    let outputs = &signature.function.outputs;
+    let index = match field.value() {
+        Value::Number(number) => number.as_u64().and_then(|index| usize::try_from(index).ok()),
+        Value::String(name) => {
+            let mut named = (0..outputs.len()).filter(|index| !name.is_empty() && outputs[*index].name == *name);
+            // A name that two results have is no choice.
+            named.next().filter(|_| named.next().is_none()).or_else(|| name.parse().ok())
+        }
+        _ => None,
+    };
+    index.filter(|index| *index < outputs.len()).ok_or_else(|| match outputs.is_empty() {
+        true => field.wrong("the signature lists no results: add for example \"returns (uint256)\""),
+        false => field.wrong(format!("{} does not name one result; write {}", field.value(), results(signature))),
+    })
+}
+
+/// The values that `result` may have.
+fn results(signature: &Signature) -> String {
+    let spelled = signature.function.outputs.iter().enumerate().map(|(index, output)| match output.name.as_str() {
+        "" => format!("{index} (the {})", output.ty),
+        name => format!("{name:?}"),
+    });
+    spelled.collect::<Vec<_>>().join(" or ")
+}
+
+/// The value of `result` that gives a document's condition the same meaning in a manifest, if it needs one.
+pub(crate) fn implied_result(params: &Value) -> Option<Value> {
+    let params = Field::named(params, "");
+    let signature = abi::function(&params.optional("abi")?).ok().filter(|_| params.optional("result").is_none())?;
+    match signature.function.outputs.as_slice() {
+        [] | [_] => None,
+        [first, others @ ..] if first.name.is_empty() || others.iter().any(|other| other.name == first.name) => {
+            Some(0.into())
+        }
+        [first, ..] => Some(first.name.clone().into()),
+    }
 }
 
 fn wanted(field: &Field<'_>, of: &DynSolType, returns: bool) -> Result<(Comparison, Vec<Bytes>), ImportError> {
@@ -112,4 +173,60 @@ fn operand(field: &Field<'_>, of: &DynSolType) -> Result<Bytes, ImportError> {
         (None, None, Some(text)) => Bytes::copy_from_slice(text.as_bytes()),
         _ => return Err(field.wrong(format!("a {} cannot be compared", of.sol_type_name()))),
     })
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use alloy::primitives::{Address, I256, U256};
+    use alloy::sol_types::SolValue;
+    use serde_json::json;
+
+    use super::*;
+
+    const FEED: &str = "latestRoundData() returns (uint80 roundId, int256 answer, uint256, uint256, uint80)";
+
+    fn below_2500(abi: &str, result: &Value, unnamed: Unnamed) -> Result<Condition, ImportError> {
+        let params = json!({
+            "target": Address::repeat_byte(1), "abi": abi, "args": [], "chainId": 1, "result": result,
+            "onchainCondition": { "condition": "LESS_THAN", "value": "2500" },
+        });
+        read(&Field::named(&params, "onchain"), &Options { target_chain: 1, readable: None, split: false }, unnamed)
+    }
+
+    #[test]
+    fn a_stop_loss_compares_the_feed_s_answer_and_not_its_round() {
+        let round = |price: i64| (U256::ONE, I256::try_from(price).unwrap(), [U256::ONE; 3]).abi_encode_params();
+        for result in [json!("answer"), json!(1), json!("1")] {
+            let condition = below_2500(FEED, &result, Unnamed::Refused).unwrap();
+            assert_eq!([3_000, 2_499, -1].map(|price| condition.holds(&round(price))), [false, true, true]);
+        }
+    }
+
+    #[test]
+    fn a_manifest_must_name_one_of_several_results() {
+        for wrong in [Value::Null, json!("price"), json!(5), json!(-1), json!("")] {
+            let error = below_2500(FEED, &wrong, Unnamed::Refused).unwrap_err();
+            assert_eq!(error.path, "onchain.result", "{wrong}");
+            assert!(error.problem.contains("\"answer\" or 2 (the uint256)"), "{}", error.problem);
+        }
+        assert!(below_2500("f() returns (uint8 a, uint8 a)", &json!("a"), Unnamed::Refused).is_err());
+    }
+
+    #[test]
+    fn a_document_compares_the_first_result_and_its_manifest_names_it() {
+        assert_eq!(below_2500(FEED, &Value::Null, Unnamed::First).unwrap().position, 0);
+        let implied = |abi: &str| implied_result(&json!({ "abi": abi }));
+        assert_eq!(implied(FEED), Some(json!("roundId")));
+        assert_eq!((implied("f() returns (uint8, uint8)"), implied("f() returns (uint8)")), (Some(json!(0)), None));
+    }
+
+    #[test]
+    fn earlier_results_count_with_their_words_in_the_head() {
+        let abi = "f() returns (string a, uint256[3] b, (uint8,bool) c, uint256[] d, uint256 e)";
+        let condition = below_2500(abi, &json!("e"), Unnamed::Refused).unwrap();
+        let returned =
+            |e: u64| ("text", [U256::MAX; 3], (U256::MAX, true), vec![U256::MAX], U256::from(e)).abi_encode_params();
+        assert_eq!([2_499, 2_500].map(|e| condition.holds(&returned(e))), [true, false]);
+    }
 }

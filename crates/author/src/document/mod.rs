@@ -26,6 +26,8 @@ use serde_json::Value;
 
 pub use field::ImportError;
 
+use condition::Unnamed;
+pub(crate) use condition::implied_result;
 use ditto_workflow::policy::Rule;
 use ditto_workflow::registry::declared;
 use ditto_workflow::registry::triggers::{
@@ -185,7 +187,7 @@ pub fn single_trigger(
     path: &str,
     options: &Options,
 ) -> Result<PublishedTrigger, ImportError> {
-    published(kind, &Field::named(params, path), options)
+    published(kind, &Field::named(params, path), options, Unnamed::Refused)
 }
 
 /// Reads a job's steps at `path`, `[{target, abi, args?, value?}]`, and returns the calls and the code to publish.
@@ -312,16 +314,21 @@ fn trigger(field: &Field<'_>, options: &Options) -> Result<PublishedTrigger, Imp
     {
         return Err(field.wrong(problem));
     }
-    published(found, &params, options)
+    published(found, &params, options, Unnamed::First)
 }
 
-fn published(kind: TriggerKind, params: &Field<'_>, options: &Options) -> Result<PublishedTrigger, ImportError> {
+fn published(
+    kind: TriggerKind,
+    params: &Field<'_>,
+    options: &Options,
+    unnamed: Unnamed,
+) -> Result<PublishedTrigger, ImportError> {
     match kind {
         TriggerKind::Cron => cron(params),
         TriggerKind::Event => event::read(params, options)
             .map(|(event, field)| event.published().map_err(|problem| field.wrong(problem)))?
             .map(|data| PublishedTrigger { kind: KIND_EVENT, data }),
-        TriggerKind::Onchain => condition::read(params, options)?
+        TriggerKind::Onchain => condition::read(params, options, unnamed)?
             .published()
             .map_err(|problem| params.wrong(problem))
             .map(|data| PublishedTrigger { kind: KIND_CONDITION, data }),

@@ -82,7 +82,8 @@ pub fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
                 condition.operands.iter().take(LISTED).map(|operand| value(condition.reading, operand, unit)).collect();
             let compared = comparison(condition.comparison);
             let (target, chain) = (condition.target, condition.chain_id);
-            format!("while {call} of {target} on chain {chain} {compared} {}", wanted.join(", "))
+            let word = if condition.position == 0 { String::new() } else { format!("word {} of ", condition.position) };
+            format!("while {word}{call} of {target} on chain {chain} {compared} {}", wanted.join(", "))
         }
         Ok(Trigger::Limit(limit)) => {
             let count = usize::try_from(limit.count).unwrap_or(usize::MAX);
@@ -143,7 +144,9 @@ fn event(params: &Value) -> String {
 
 fn called(params: &Value) -> String {
     let (target, chain) = (text(params.get("target")), text(params.get("chainId")));
-    format!("{}({}) of {target} on chain {chain}", name(params, "abi"), list(params.get("args")))
+    let result = params.get("result").filter(|result| !result.is_null());
+    let result = result.map(|result| format!("result {} of ", text(Some(result)))).unwrap_or_default();
+    format!("{result}{}({}) of {target} on chain {chain}", name(params, "abi"), list(params.get("args")))
 }
 
 fn wanted(params: &Value, comparison: Comparison) -> String {

@@ -102,7 +102,13 @@ fn of(schedule: &str) -> Vec<String> {
             }
         }
     }
-    let last = days.split(',').map(|day| day.parse::<u64>().unwrap_or_default()).min().unwrap_or_default();
+    let listed = || days.split(',').map(|day| day.parse::<u64>().unwrap_or_default());
+    let (last, latest) = (listed().min().unwrap_or_default(), listed().max().unwrap_or_default());
+    if last < 28 && latest > 28 && *months == "*" && *weekdays == "*" {
+        found.push(format!(
+            "the run on day {latest} is left out in months without that day: for every month, write at most 28"
+        ));
+    }
     if last > 28 && *months == "*" && *weekdays == "*" {
         let without = if last == 31 { "months of 30 days and February are" } else { "February is" };
         found.push(format!(
@@ -213,6 +219,7 @@ mod tests {
             ("0 9 1 * 1-5", "on the weekdays 1-5 as well"),
             ("0 9 31 * *", "months of 30 days and February"),
             ("0 9 30,31 * *", "February is left out"),
+            ("17 9 15,31 * *", "day 31 is left out"),
             ("* 9 * * MON", "60 times an hour: for once an hour, write `0 9 * * MON`"),
             ("* * * * MON", "1,440 times a day: for once a day, write `0 0 * * MON`"),
         ] {

@@ -1,6 +1,7 @@
 //! The paymaster of a workflow's operations: its deposit, and whether it pays for a run.
 
-use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::primitives::aliases::U48;
+use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::{Request, Rpc, RpcError, at};
@@ -11,7 +12,8 @@ use serde_json::json;
 
 use super::amount::Amount;
 use super::decoder::Decoder;
-use super::units::digits;
+use super::nodes::Block;
+use super::units::{date, digits};
 
 /// A paymaster and its deposit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -68,24 +70,73 @@ pub async fn refusal(
         userOpHash: operation.hash(entry_point, rpc.chain()),
         maxCost: cost,
     };
-    let gas = format!("0x{:x}", paymaster.verification_gas.saturating_add(AROUND));
-    let call =
-        json!({ "from": entry_point, "to": paymaster.address, "data": Bytes::from(asked.abi_encode()), "gas": gas });
-    let answer: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_call", &json!([call, at(block)]))).await;
-    match answer {
-        Ok(answer) => match validatePaymasterUserOpCall::abi_decode_returns(&answer) {
-            // ERC-4337: the last 20 bytes are 1 if a signature is wrong.
-            Ok(said) if Address::from_word(said.validationData.into()) == Address::with_last_byte(1) => {
-                Some("it does not accept the signature in `paymaster.data`".into())
-            }
-            Ok(_) => None,
-            Err(_) => Some("it does not answer like a paymaster of EntryPoint v0.7".into()),
-        },
-        Err(RpcError::Reverted(data)) => Some(known.revert(&data)),
+    let data = Bytes::from(asked.abi_encode());
+    let validate = async |gas: u64| {
+        let call = json!({ "from": entry_point, "to": paymaster.address, "data": data, "gas": U64::from(gas) });
+        rpc.ask_for::<Bytes>(Request::new("eth_call", &json!([call, at(block)]))).await
+    };
+    let answer = match validate(AMPLE_GAS).await {
+        Ok(answer) => answer,
+        Err(RpcError::Reverted(data)) => return Some(known.revert(&data)),
         // The failure is not the paymaster's.
-        Err(_) => None,
+        Err(_) => return None,
+    };
+    let Ok(answer) = validatePaymasterUserOpCall::abi_decode_returns(&answer) else {
+        return Some("it does not answer like a paymaster of EntryPoint v0.7".into());
+    };
+    let header: Block = rpc.ask_for(Request::new("eth_getBlockByHash", &json!([block, false]))).await.ok()?;
+    if let Some(reason) = invalidity(answer.validationData, header.timestamp) {
+        return Some(reason);
+    }
+    // The same call has just worked, so a node's error now means that it ran out of gas.
+    let limited = validate(transaction_gas(&data, paymaster.verification_gas)).await;
+    matches!(limited, Err(RpcError::Reverted(_) | RpcError::Node { .. })).then(|| {
+        format!("its validation needs more than the {} gas of `paymaster.verification_gas`", paymaster.verification_gas)
+    })
+}
+
+/// More than any paymaster's validation may use in an operation.
+const AMPLE_GAS: u64 = 10_000_000;
+
+/// The gas limit of a transaction whose call gets `gas`, but at least the floor of EIP-7623.
+fn transaction_gas(data: &[u8], gas: u64) -> u64 {
+    let tokens: u64 = data.iter().map(|byte| if *byte == 0 { 1 } else { 4 }).sum();
+    gas.saturating_add(4 * tokens).max(10 * tokens).saturating_add(21_000)
+}
+
+/// Why the EntryPoint refuses this `validationData` at a time. ERC-4337 packs `validAfter`, `validUntil` and an
+/// aggregator into 6, 6 and 20 bytes; a paymaster's aggregator must be zero.
+fn invalidity(data: U256, now: u64) -> Option<String> {
+    let time = |shift: usize| (data >> shift).wrapping_to::<U48>().to::<u64>();
+    let (after, until) = (time(208), time(160));
+    if !Address::from_word(data.into()).is_zero() {
+        Some("it does not accept the signature in `paymaster.data`".into())
+    } else if until != 0 && now > until {
+        Some(format!("its approval in `paymaster.data` ended at {}", date(until)))
+    } else {
+        (now < after).then(|| format!("its approval in `paymaster.data` begins only at {}", date(after)))
     }
 }
 
-/// Gas of the call itself and its data, which the EntryPoint does not count for the paymaster.
-const AROUND: u64 = 150_000;
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn validation_data_is_judged_as_the_entry_point_does() {
+        let packed = |after: u64, until: u64, aggregator: u64| {
+            (U256::from(after) << 208) | (U256::from(until) << 160) | U256::from(aggregator)
+        };
+        let reason = |data| invalidity(data, 1_000).unwrap_or_default();
+        assert_eq!([packed(0, 0, 0), packed(1_000, 1_000, 0)].map(reason), ["", ""]);
+        assert!(reason(packed(0, 999, 0)).contains("ended"));
+        assert!(reason(packed(1_001, 0, 0)).contains("begins"));
+        assert!(reason(packed(0, 0, 1)).contains("signature") && reason(packed(0, 0, 2)).contains("signature"));
+    }
+
+    #[test]
+    fn a_paymaster_gets_its_own_limit_and_no_more() {
+        assert_eq!(transaction_gas(&[0, 1], 60_000), 21_000 + 4 + 16 + 60_000);
+        assert_eq!(transaction_gas(&[1; 1_000], 1_000), 21_000 + 40_000);
+    }
+}

@@ -4,6 +4,8 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::sol;
+use alloy::sol_types::SolCall;
 use ditto_chain::{Anchor, Batcher, ContractsConfig, Request, Rpc, RpcError, at};
 use ditto_sandbox::Call;
 use serde_json::{Value, json};
@@ -19,6 +21,12 @@ use ditto_workflow::policy::account;
 
 /// Maximum gas that calls are tried with: a transaction has little more (EIP-7825).
 const GAS: u64 = 16_000_000;
+
+sol! {
+    function transfer(address to, uint256 amount) external returns (bool);
+    function transferFrom(address from, address to, uint256 amount) external returns (bool);
+    function approve(address spender, uint256 amount) external returns (bool);
+}
 
 /// The context of a dry run.
 pub struct TrialContext<'a> {
@@ -142,6 +150,9 @@ async fn together(place: &TrialContext<'_>, calls: &[Call], known: &Decoder, met
         };
         return Tried::told(Some(false), None, explanation);
     }
+    if let Some(index) = calls.iter().zip(&late).position(|(call, result)| returns_false(call, &result.return_data)) {
+        return returned_false(index, &calls[index]);
+    }
     let logs: Vec<Log> = late.iter().flat_map(|result| result.logs.clone()).collect();
     let at = (place.block, latest);
     let changes = rehearsal::changes(place.rpc, at, place.account, &made, &logs).await.unwrap_or_default();
@@ -152,6 +163,21 @@ async fn together(place: &TrialContext<'_>, calls: &[Call], known: &Decoder, met
         Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
     });
     Tried { trial, logs, changes }
+}
+
+/// Whether a token reports a failure by returning `false`, which ERC-20 allows in place of a revert.
+fn returns_false(call: &Call, returned: &[u8]) -> bool {
+    let selectors = [transferCall::SELECTOR, transferFromCall::SELECTOR, approveCall::SELECTOR];
+    returned == [0; 32] && selectors.iter().any(|selector| call.data.starts_with(selector))
+}
+
+fn returned_false(index: usize, call: &Call) -> Tried {
+    let explanation = format!(
+        "call {index} returns false, so token {} does nothing. Operators would still execute the run: it would cost gas, and count as \
+             a success. Check the account's balance and allowance",
+        Address::from(call.to)
+    );
+    Tried::told(Some(false), None, explanation)
 }
 
 /// For endpoints that cannot simulate several calls: a later call is tried without the effects of the earlier ones.
@@ -170,6 +196,7 @@ async fn without_simulation(
         let asked =
             json!({ "from": place.account, "to": to, "value": value, "data": alloy::hex::encode_prefixed(&call.data) });
         match place.rpc.ask_for::<Bytes>(Request::new("eth_call", &json!([asked, at(place.block)]))).await {
+            Ok(returned) if index == 0 && returns_false(call, &returned) => return returned_false(index, call),
             Ok(_) => {}
             Err(RpcError::Reverted(data)) if index == 0 => {
                 let explanation = format!("call 0 reverts from {}: {}", place.account, known.revert(&data));
@@ -187,4 +214,19 @@ async fn without_simulation(
         }
     }
     Tried::told(Some(true), None, "each call works by itself, sent from the account")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_false_from_a_token_s_function_is_a_failure() {
+        let call = |selector: [u8; 4]| Call { to: [1; 20], value: [0; 32], data: selector.to_vec() };
+        let (transfer, yes) = (call(transferCall::SELECTOR), B256::with_last_byte(1));
+        assert!(returns_false(&transfer, &[0; 32]) && returns_false(&call(approveCall::SELECTOR), &[0; 32]));
+        assert!(!returns_false(&transfer, yes.as_slice()));
+        assert!(!returns_false(&transfer, &[]), "some tokens return nothing");
+        assert!(!returns_false(&call([1, 2, 3, 4]), &[0; 32]), "other functions may return zero");
+    }
 }

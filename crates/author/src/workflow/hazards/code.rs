@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use oxc::allocator::Allocator;
 use oxc::ast::AstKind;
-use oxc::ast::ast::{Argument, UnaryOperator};
+use oxc::ast::ast::{Argument, Expression, UnaryOperator};
 use oxc::parser::Parser;
 use oxc::semantic::SemanticBuilder;
 use oxc::span::{GetSpan, SourceType, Span};
@@ -97,6 +97,19 @@ pub(super) fn of(code: &str) -> Vec<Hazard> {
                     found.push(at(code, literal.span, Severity::Wrong, problem));
                 }
             }
+            AstKind::CallExpression(call) if call.arguments.len() > 1 && formats_by_locale(&call.callee) => {
+                let (severity, problem) = match code.contains("timeZone") {
+                    true => (
+                        Severity::Wrong,
+                        "a run ignores `timeZone`, and has only UTC: compute with the UTC methods of `Date`",
+                    ),
+                    false => (
+                        Severity::Doubtful,
+                        "a run ignores the locale and the options of this function: format the value by hand",
+                    ),
+                };
+                found.push(at(code, call.span, severity, problem.to_owned()));
+            }
             AstKind::StaticMemberExpression(member) => {
                 let of_run = member
                     .object
@@ -119,6 +132,12 @@ pub(super) fn of(code: &str) -> Vec<Hazard> {
     found.extend(milliseconds(code));
     found.sort_by_key(|hazard| (hazard.line, hazard.problem.clone()));
     found
+}
+
+/// Whether this is `toLocaleString` or one of its variants, which a run replaces by ones without options.
+fn formats_by_locale(callee: &Expression<'_>) -> bool {
+    let name = callee.as_member_expression().and_then(|member| member.static_property_name());
+    matches!(name, Some("toLocaleString" | "toLocaleDateString" | "toLocaleTimeString"))
 }
 
 /// The missing `await` in this line, which may be why it threw.
@@ -195,6 +214,22 @@ mod tests {
         {
             assert_eq!(told(fine), "", "{fine}");
         }
+    }
+
+    #[test]
+    fn an_ignored_time_zone_is_reported() {
+        for code in [
+            "new Date().toLocaleString('en-US', { timeZone: 'America/New_York' });",
+            "const options = { timeZone: 'Europe/Berlin' }; new Date()?.toLocaleTimeString(undefined, options);",
+        ] {
+            let found = of(code);
+            assert!(
+                matches!(&found[..], [one] if one.severity == Severity::Wrong && one.problem.contains("`timeZone`")),
+                "{found:?}"
+            );
+        }
+        assert_eq!(of("(1.5).toLocaleString('de', { minimumFractionDigits: 2 });")[0].severity, Severity::Doubtful);
+        assert_eq!(of("new Date().toLocaleString();"), []);
     }
 
     #[test]

@@ -118,6 +118,13 @@ fn triggers(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
                         writeln!(out, "{kind}.{key} = {value}")?;
                     }
                 }
+                if let Some(result) = crate::document::implied_result(params) {
+                    noted(
+                        out,
+                        &format!("{kind}.result = {result}"),
+                        "a document compares the first result: check that you mean it",
+                    )?;
+                }
             }
         }
     }
