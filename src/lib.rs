@@ -15,6 +15,7 @@
 pub mod commands;
 pub mod config;
 pub mod duties;
+mod eviction;
 pub mod keyring;
 pub mod load;
 pub mod node;

@@ -13,6 +13,8 @@ use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
+use crate::eviction::keep_most;
+
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.
 const EXPENSIVE_CPU_TIME: Duration = Duration::from_millis(100);
 /// Most expensive workflows that are remembered; when exceeded, the memory is cleared.
@@ -46,7 +48,8 @@ impl Costs {
             return;
         }
         if costly.len() >= MAX_WORKFLOWS {
-            costly.clear();
+            let mut keep = keep_most();
+            costly.retain(|_| keep());
         }
         costly.insert(workflow);
     }

@@ -23,6 +23,7 @@ use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
 
 use crate::duties::attention::Attention;
+use crate::eviction::keep_most;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
@@ -292,7 +293,8 @@ impl Build {
         let (at, reading) = {
             let mut policies = self.policies.lock();
             if policies.len() >= POLICIES && !policies.contains_key(&hash) {
-                policies.clear();
+                let mut keep = keep_most();
+                policies.retain(|_, _| keep());
             }
             policies.entry(hash).or_insert_with(|| (block, fresh().boxed().shared())).clone()
         };

@@ -8,7 +8,9 @@ use parking_lot::Mutex;
 
 use ditto_workflow::registry::Workflow;
 
-/// Most workflows whose last due time is cached, in some 20 MB. When it is exceeded, the cache is cleared.
+use crate::eviction::keep_most;
+
+/// Most workflows whose last due time is cached, in some 20 MB.
 const MAX_CACHED_WORKFLOWS: usize = 262_144;
 /// Retries of a due time back off, up to this many attempt periods between two: about ten minutes with two-second
 /// slots, an hour with twelve-second ones.
@@ -46,7 +48,8 @@ impl DueSlots {
         let fired = (from..=slot).rev().find(|slot| workflow.schedule_names(*slot, schedule));
         let last = fired.or(known.and_then(|known| known.last));
         if all.len() >= MAX_CACHED_WORKFLOWS && !all.contains_key(&workflow.id) {
-            all.clear();
+            let mut keep = keep_most();
+            all.retain(|_, _| keep());
         }
         all.insert(workflow.id, CacheEntry { until: slot, last });
         last.filter(|last| *last >= earliest)

@@ -13,8 +13,10 @@ use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
+use tokio::sync::Semaphore;
 
 use super::{Candidate, Unknown};
+use crate::eviction::keep_most;
 use crate::pipeline::messages::SlotContext;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::Limit;
@@ -23,6 +25,10 @@ use ditto_workflow::registry::triggers::Limit;
 const SPENT: usize = 256;
 /// Words per call: at 2,100 gas for each (EIP-2929), a sixth of the gas that a call may use.
 const WORDS: u64 = 2_048;
+/// A read of more words than this covers hours of history, as after a start.
+const LONG_READ_WORDS: u64 = 64;
+/// Most long reads at once. With many more, they would share the endpoint until the slot's end, and none would finish a call.
+const LONG_READS: usize = 4;
 /// Seconds after which no reorganisation changes a slot's word.
 const SETTLED_SECONDS: u64 = 3_600;
 /// Most workflows whose final sums are kept: those of a large registry, in some 20 MB. All others are read again
@@ -57,11 +63,12 @@ pub(super) struct Executions {
     /// By workflow and account. A publication may name another account's workflow as its predecessor, which then
     /// has no executions for this account.
     settled: Mutex<BTreeMap<(WorkflowId, Address, Region), Settled>>,
+    long_reads: Semaphore,
 }
 
 impl Executions {
     pub(super) fn new(node: Batcher, module: Address) -> Self {
-        Self { node, module, settled: Mutex::default() }
+        Self { node, module, settled: Mutex::default(), long_reads: Semaphore::new(LONG_READS) }
     }
 
     /// Returns those carried-over occurrences that the chain does not show as executed at a block.
@@ -126,28 +133,36 @@ impl Executions {
         let of = (workflow, account, region);
         let first = schedule.slot_at_ms(since.saturating_mul(1_000)).unwrap_or_default() / region.slots();
         let known = self.settled.lock().get(&of).cloned();
-        let mut settled =
+        let Settled { next: mut word, mut executed } =
             known.filter(|known| known.next >= first).unwrap_or(Settled { next: first, ..Default::default() });
-        let mut executed = settled.executed.clone();
         let last = context.slot / region.slots();
-        let mut word = settled.next;
+        let is_settled = |word: u64| {
+            let over = schedule.start_seconds((word + 1).saturating_mul(region.slots()));
+            over.saturating_add(SETTLED_SECONDS) < context.start_seconds
+        };
+        let is_long = is_settled(word.saturating_add(LONG_READ_WORDS));
+        let _permit = if is_long { self.long_reads.acquire().await.ok() } else { None };
         while word <= last {
-            let words = self.words(of, word, WORDS.min(last - word + 1), context).await?;
-            for bits in words {
+            let end = word + WORDS.min(last - word + 1);
+            for bits in self.words(of, word, end - word, context).await? {
                 executed.add(region, word, bits);
-                let over = schedule.start_seconds((word + 1).saturating_mul(region.slots()));
-                if over.saturating_add(SETTLED_SECONDS) < context.start_seconds {
-                    settled = Settled { next: word + 1, executed: executed.clone() };
+                // After each call, because the slot's end may cancel the next one.
+                if is_settled(word) && (word + 1 == end || !is_settled(word + 1)) {
+                    self.remember(of, Settled { next: word + 1, executed: executed.clone() });
                 }
                 word += 1;
             }
         }
+        Ok(executed)
+    }
+
+    fn remember(&self, of: (WorkflowId, Address, Region), settled: Settled) {
         let mut all = self.settled.lock();
         if all.len() >= MAX_CACHED_WORKFLOWS && !all.contains_key(&of) {
-            all.clear();
+            let mut keep = keep_most();
+            all.retain(|_, _| keep());
         }
         all.insert(of, settled);
-        Ok(executed)
     }
 
     async fn words(

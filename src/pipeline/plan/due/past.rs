@@ -19,6 +19,7 @@ use ditto_workflow::registry::REVERTS;
 use parking_lot::Mutex;
 
 use super::{Occurrences, Unknown, pin_of};
+use crate::eviction::keep_most;
 use crate::pipeline::messages::SlotContext;
 use ditto_workflow::registry::Workflow;
 
@@ -67,7 +68,8 @@ impl Outcomes {
     fn note(&self, occurrence: Occurrence, success: bool, slot: Slot) {
         let mut known = self.0.lock();
         if known.len() >= MAX_CACHED_OUTCOMES {
-            known.clear();
+            let mut keep = keep_most();
+            known.retain(|_, _| keep());
         }
         known.insert(occurrence, Outcome { success, read_in: slot });
     }
@@ -252,7 +254,8 @@ impl Ended {
         }
         let mut ended = self.ended.lock();
         if ended.len() >= MAX_CACHED_OUTCOMES {
-            ended.clear();
+            let mut keep = keep_most();
+            ended.retain(|_, _| keep());
         }
         if ended.insert(workflow, why).is_none() {
             tracing::info!(workflow, ?why, "a workflow does not execute any more until it is published again");

@@ -56,6 +56,8 @@ struct Chain {
     /// Methods for which the endpoint returns an error.
     fails: Vec<&'static str>,
     asked: usize,
+    /// The number of further calls that the endpoint answers, if it is limited.
+    calls_left: Option<usize>,
     /// Block numbers of the hashes that were returned.
     numbers: RefCell<HashMap<B256, u64>>,
 }
@@ -83,7 +85,9 @@ impl Chain {
     fn answer(&mut self, request: &Value) -> Value {
         self.asked += 1;
         let (id, method, params) = (&request["id"], request["method"].as_str().unwrap(), &request["params"]);
-        if self.fails.contains(&method) {
+        let is_beyond_limit = method == "eth_call" && self.calls_left == Some(0);
+        self.calls_left = self.calls_left.map(|left| left.saturating_sub(usize::from(method == "eth_call")));
+        if is_beyond_limit || self.fails.contains(&method) {
             return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": "not now" } });
         }
         let numbered = |hash: &Value| {

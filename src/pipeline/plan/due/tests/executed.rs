@@ -20,14 +20,14 @@ async fn a_workflow_with_a_count_executes_exactly_that_often() {
     let bench = Bench::new();
     let operator = bench.operator();
     // It may execute in every fifth slot; 9 is its id.
-    let in_flight: Vec<Slot> = (300..340).filter(|slot| (slot + ID).is_multiple_of(5)).collect();
+    let periods: Vec<Slot> = (300..340).filter(|slot| (slot + ID).is_multiple_of(5)).collect();
     let mut executed = Vec::new();
     for slot in 300..340 {
         let due = operator.due(slot, vec![every(1), limit(3, 0)]).await;
-        if in_flight.contains(&slot) && executed.len() < 3 {
+        if periods.contains(&slot) && executed.len() < 3 {
             assert_eq!(due, [(slot, Ok(vec![]))], "slot {slot}");
             // The second attempt reaches no quorum, so nothing is spent.
-            if slot != in_flight[1] {
+            if slot != periods[1] {
                 bench.chain().spent.push(slot);
                 executed.push(slot);
             }
@@ -35,9 +35,9 @@ async fn a_workflow_with_a_count_executes_exactly_that_often() {
             assert_eq!(due, [], "slot {slot}");
         }
     }
-    assert_eq!(executed, [in_flight[0], in_flight[2], in_flight[3]]);
+    assert_eq!(executed, [periods[0], periods[2], periods[3]]);
     assert_eq!(
-        bench.operator().due(in_flight[6], vec![every(1), limit(3, 0)]).await,
+        bench.operator().due(periods[6], vec![every(1), limit(3, 0)]).await,
         [],
         "an operator that has just started agrees"
     );
@@ -54,6 +54,23 @@ async fn a_finished_workflow_causes_no_more_requests() {
     let asked = bench.chain().asked;
     assert_eq!(due(1_166).await, []);
     assert_eq!(bench.chain().asked, asked);
+}
+
+#[tokio::test]
+async fn an_old_workflow_s_history_is_read_over_several_slots() {
+    let bench = Bench::new();
+    let operator = bench.operator();
+    // Its history takes three calls, and it has executed during the first two of them.
+    let now = 256 * 5_000 + 1;
+    bench.chain().spent = vec![101, 256 * 3_000];
+    let mut results = Vec::new();
+    for slot in [now, now + 5, now + 10] {
+        bench.chain().calls_left = Some(1);
+        results.extend(operator.due(slot, vec![every(1), limit(3, 0)]).await.into_iter().map(|(_, result)| result));
+    }
+    assert_eq!(results, [Err(Unknown), Err(Unknown), Ok(vec![])]);
+    bench.chain().calls_left = Some(1);
+    assert_eq!(operator.due(now + 15, vec![every(1), limit(2, 0)]).await, [], "both executions were counted");
 }
 
 #[tokio::test]
