@@ -46,9 +46,12 @@ pub(super) fn read(params: &Field<'_>, options: &Options, unnamed: Unnamed) -> R
     {
         return Err(field.wrong("a condition only reads, so it sends nothing: remove it"));
     }
+    // A trigger without a comparison waits for `true`. If only the first result is a boolean, there is no other choice.
+    let is_flag = params.optional("onchainCondition").is_none()
+        && matches!(&signature.outputs[..], [DynSolType::Bool, others @ ..] if !others.contains(&DynSolType::Bool));
     let index = match (params.optional("result"), unnamed) {
         (Some(result), _) => result_index(&result, &signature)?,
-        (None, Unnamed::Refused) if signature.outputs.len() > 1 => {
+        (None, Unnamed::Refused) if signature.outputs.len() > 1 && !is_flag => {
             let problem = format!("the function has several results; name the one to compare: {}", results(&signature));
             return Err(ImportError::new(format!("{}.result", params.path()), problem));
         }
@@ -211,6 +214,17 @@ mod tests {
             assert!(error.problem.contains("\"answer\" or 2 (the uint256)"), "{}", error.problem);
         }
         assert!(below_2500("f() returns (uint8 a, uint8 a)", &json!("a"), Unnamed::Refused).is_err());
+    }
+
+    #[test]
+    fn waiting_for_the_only_boolean_needs_no_name() {
+        let waits = |abi: &str| {
+            let params = json!({ "target": Address::repeat_byte(1), "abi": abi, "args": [], "chainId": 1 });
+            let options = Options { target_chain: 1, readable: None, split: false };
+            read(&Field::named(&params, "onchain"), &options, Unnamed::Refused).is_ok()
+        };
+        assert!(waits("checker() returns (bool canExec, bytes payload)"));
+        assert!(!waits("flags() returns (bool paused, bool due)"));
     }
 
     #[test]
