@@ -4,7 +4,7 @@
 //! module moves, such a filter would silently match nothing.
 
 /// Released module paths, and the present ones.
-const MOVED: [(&str, &str); 40] = [
+const MOVED: &[(&str, &str)] = &[
     ("ditto_core::admission", "ditto_p2p::admission"),
     ("ditto_core::chain", "ditto_chain"),
     ("ditto_core::owner", "ditto_runtime::owner"),
@@ -16,6 +16,7 @@ const MOVED: [(&str, &str); 40] = [
     ("ditto_operator::activation", "ditto_operator::duties::activation"),
     ("ditto_operator::agreement", "ditto_operator::observe::agreement"),
     ("ditto_operator::attention", "ditto_operator::duties::attention"),
+    ("ditto_operator::attention::witness", "ditto_operator::duties::attention::reporter"),
     ("ditto_operator::attest", "ditto_operator::pipeline::attest"),
     ("ditto_operator::authors", "ditto_author"),
     ("ditto_operator::build", "ditto_operator::pipeline::build"),
@@ -29,6 +30,9 @@ const MOVED: [(&str, &str); 40] = [
     ("ditto_operator::history", "ditto_operator::observe::history"),
     ("ditto_operator::income", "ditto_operator::observe::income"),
     ("ditto_operator::ingest", "ditto_operator::pipeline::plan"),
+    ("ditto_operator::ingest::plan", "ditto_operator::pipeline::plan::admission"),
+    ("ditto_operator::ingest::plan", "ditto_operator::pipeline::plan::open"),
+    ("ditto_operator::ingest::plan", "ditto_operator::pipeline::plan::stage"),
     ("ditto_operator::load_control", "ditto_operator::load::control"),
     ("ditto_operator::offers", "ditto_operator::load::offers"),
     ("ditto_operator::performances", "ditto_operator::observe::performances"),
@@ -40,6 +44,7 @@ const MOVED: [(&str, &str); 40] = [
     ("ditto_operator::simulate", "ditto_operator::pipeline::simulate"),
     ("ditto_operator::slot_stats", "ditto_operator::observe::slot_stats"),
     ("ditto_operator::stake", "ditto_operator::duties::stake"),
+    ("ditto_operator::stake::rests", "ditto_operator::duties::stake::suspensions"),
     ("ditto_operator::standby", "ditto_operator::duties::standby"),
     ("ditto_operator::transactions", "ditto_tx"),
     ("ditto_operator::turns", "ditto_operator::pipeline::in_flight"),
@@ -56,7 +61,7 @@ pub(super) fn with_present_paths(filter: &str) -> String {
         filter.split(',').map(|part| part.split_at(part.find(['=', '[']).unwrap_or(part.len()))).collect();
     let mut derived: Vec<(usize, String)> = Vec::new();
     for (target, rest) in directives.iter().filter(|(target, _)| target.starts_with("ditto_")) {
-        for (old, new) in MOVED {
+        for (old, new) in MOVED.iter().copied() {
             let present = match target.strip_prefix(old) {
                 Some(below) if below.is_empty() || below.starts_with("::") => format!("{new}{below}"),
                 // A parent such as `ditto_operator` needs no help for a module that is still below it.

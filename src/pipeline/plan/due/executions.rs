@@ -27,8 +27,9 @@ const SPENT: usize = 256;
 const WORDS: u64 = 2_048;
 /// A read of more words than this covers hours of history, as after a start.
 const LONG_READ_WORDS: u64 = 64;
-/// Most long reads at once. With many more, they would share the endpoint until the slot's end, and none would finish a call.
-const LONG_READS: usize = 4;
+/// Most words of long reads that are requested at once. With many more, the reads would share the endpoint until the
+/// slot's end, and none would finish a call.
+const LONG_READ_BUDGET: usize = 8 * WORDS as usize;
 /// Seconds after which no reorganisation changes a slot's word.
 const SETTLED_SECONDS: u64 = 3_600;
 /// Most workflows whose final sums are kept: those of a large registry, in some 20 MB. All others are read again
@@ -68,7 +69,7 @@ pub(super) struct Executions {
 
 impl Executions {
     pub(super) fn new(node: Batcher, module: Address) -> Self {
-        Self { node, module, settled: Mutex::default(), long_reads: Semaphore::new(LONG_READS) }
+        Self { node, module, settled: Mutex::default(), long_reads: Semaphore::new(LONG_READ_BUDGET) }
     }
 
     /// Returns those carried-over occurrences that the chain does not show as executed at a block.
@@ -141,7 +142,8 @@ impl Executions {
             over.saturating_add(SETTLED_SECONDS) < context.start_seconds
         };
         let is_long = is_settled(word.saturating_add(LONG_READ_WORDS));
-        let _permit = if is_long { self.long_reads.acquire().await.ok() } else { None };
+        let per_call = WORDS.min(last.saturating_sub(word)) as u32;
+        let _permit = if is_long { self.long_reads.acquire_many(per_call).await.ok() } else { None };
         while word <= last {
             let end = word + WORDS.min(last - word + 1);
             for bits in self.words(of, word, end - word, context).await? {

@@ -26,7 +26,7 @@ use super::owner::Sources;
 use super::state::State;
 use super::trouble::{Kind, Message, Open};
 use super::vaults::troubles;
-use super::webhook::{Undelivered, Webhook};
+use super::webhook::Webhook;
 use super::withdraw::address;
 use crate::workflow::curators::following::Following;
 use crate::workflow::decoder::Decoder;
@@ -329,22 +329,15 @@ async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<Message>) {
         waiting.pop_front();
     }
     while let Some(message) = waiting.front() {
-        if let Some(webhook) = webhook {
-            let fields = json!({ "workflow": message.workflow, "trouble": message.trouble, "vault": message.vault });
-            match webhook.post(&message.text, fields).await {
-                Ok(()) => {}
-                // Sending it again would hold back all later messages.
-                Err(Undelivered::Rejected(error)) => {
-                    eprintln!("{BAD}the webhook rejected this message{BAD:#}, so it is only printed: {error}");
-                }
-                Err(Undelivered::Unavailable(error)) => {
-                    eprintln!(
-                        "{BAD}the webhook refused the message{BAD:#}; the next check tries again: {error}: {}",
-                        message.text
-                    );
-                    return;
-                }
-            }
+        let fields = json!({ "workflow": message.workflow, "trouble": message.trouble, "vault": message.vault });
+        if let Some(webhook) = webhook
+            && let Err(error) = webhook.send(&message.text, fields).await
+        {
+            eprintln!(
+                "{BAD}the webhook refused the message{BAD:#}; the next check tries again: {error}: {}",
+                message.text
+            );
+            return;
         }
         let style = if message.trouble.is_some() { BAD } else { GOOD };
         println!("{style}{}{style:#}", message.text);
@@ -395,7 +388,7 @@ mod tests {
         let message = |text: &str| serde_json::from_value::<Message>(json!({ "text": text })).unwrap();
         let mut waiting = ["rejected", &long, "next", "unavailable", "last"].map(message).into();
         deliver(Some(&webhook), &mut waiting).await;
-        assert_eq!(std::iter::from_fn(|| accepted.try_recv().ok()).collect::<Vec<_>>(), ["long", "next"]);
+        assert_eq!(std::iter::from_fn(|| accepted.try_recv().ok()).collect::<Vec<_>>(), ["The ", "long", "next"]);
         assert_eq!(waiting.iter().map(|message| message.text.as_str()).collect::<Vec<_>>(), ["unavailable", "last"]);
     }
 }

@@ -11,6 +11,8 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 /// Discord accepts 2,000 characters, the least of the usual chat services.
 const MAX_CHARS: usize = 2_000;
 
+const NOTICE: &str = "The webhook rejected a message of `workflow watch`. The command's output has its text.";
+
 /// Why a message was not delivered.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Undelivered {
@@ -38,8 +40,16 @@ impl Webhook {
         Ok(Self { url: parsed, client })
     }
 
-    /// Posts `fields` with the text, which is shortened if necessary.
-    pub(super) async fn post(&self, text: &str, mut fields: Value) -> Result<(), Undelivered> {
+    /// Posts `fields` with the text. A rejected text is replaced by a notice, because sending it again would hold back
+    /// all later messages. A webhook that rejects the notice too is misconfigured, and the message is not lost.
+    pub(super) async fn send(&self, text: &str, fields: Value) -> Result<(), Undelivered> {
+        match self.post(text, fields.clone()).await {
+            Err(Undelivered::Rejected(_)) => self.post(NOTICE, fields).await,
+            result => result,
+        }
+    }
+
+    async fn post(&self, text: &str, mut fields: Value) -> Result<(), Undelivered> {
         let text = json!(shortened(text));
         (fields["text"], fields["content"]) = (text.clone(), text);
         let sent =
