@@ -79,6 +79,7 @@ forks: setup
 	cd contracts && $(FORGE) test --match-contract ForksTest
 	cargo test --manifest-path contracts/forks/Cargo.toml -- --nocapture
 
+# Not part of `make test`, which lints the fuzzer and runs every target only on its seeds.
 .PHONY: fuzz
 fuzz: setup
 	scripts/fuzz.sh

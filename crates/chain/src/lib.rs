@@ -16,6 +16,8 @@ mod endpoint;
 mod endpoint_watch;
 mod endpoints;
 mod evm;
+#[doc(hidden)]
+pub mod fuzz_api;
 mod gathering;
 mod headers;
 mod heads;

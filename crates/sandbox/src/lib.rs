@@ -36,6 +36,8 @@ mod engine;
 mod engine_id;
 mod fd_passing;
 mod frame;
+#[doc(hidden)]
+pub mod fuzz_api;
 mod host;
 mod message;
 mod orders;

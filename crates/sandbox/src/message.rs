@@ -38,7 +38,7 @@ pub(crate) enum MessageError {
 
 /// A checked message from a child.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum FromChild {
+pub enum FromChild {
     Read {
         chain_id: u64,
         method: String,
@@ -57,7 +57,7 @@ pub(crate) enum FromChild {
 }
 
 /// Longest frame of an honest child with these limits.
-pub(crate) fn frame_bound(limits: &Limits) -> usize {
+pub fn frame_bound(limits: &Limits) -> usize {
     // Each call has a length of four bytes in addition to its 52 of output, hence the additional eighth.
     let output = limits.output_bytes as usize;
     let largest =
@@ -192,17 +192,17 @@ pub(crate) fn read_answer(tag: u8, payload: &[u8]) -> Option<(u8, &[u8])> {
     payload.split_first().filter(|_| tag == ANSWER).map(|(kind, body)| (*kind, body))
 }
 
-pub(crate) fn write_read(out: &mut Vec<u8>, chain_id: u64, method: &str, params: &str) {
+pub fn write_read(out: &mut Vec<u8>, chain_id: u64, method: &str, params: &str) {
     let length = u16::try_from(method.len()).unwrap_or(u16::MAX);
     frame::write(out, READ, &[&chain_id.to_le_bytes(), &length.to_le_bytes(), method.as_bytes(), params.as_bytes()]);
 }
 
-pub(crate) fn write_log(out: &mut Vec<u8>, line: &str) {
+pub fn write_log(out: &mut Vec<u8>, line: &str) {
     frame::write(out, LOG, &[line.as_bytes()]);
 }
 
 /// Writes the end: one byte for the outcome, the number of consumed answers, then the outcome's data.
-pub(crate) fn write_end(out: &mut Vec<u8>, outcome: &Outcome, consumed: u32, stays: bool) {
+pub fn write_end(out: &mut Vec<u8>, outcome: &Outcome, consumed: u32, stays: bool) {
     let mut body = Vec::new();
     let code = match outcome {
         Outcome::Calls(calls) => {
@@ -243,7 +243,7 @@ pub(crate) fn write_end(out: &mut Vec<u8>, outcome: &Outcome, consumed: u32, sta
     frame::write(out, if stays { PAUSE } else { END }, &[&[code], &consumed.to_le_bytes(), &body]);
 }
 
-pub(crate) fn write_again(out: &mut Vec<u8>) {
+pub fn write_again(out: &mut Vec<u8>) {
     frame::write(out, AGAIN, &[]);
 }
 

@@ -1,31 +1,29 @@
 //! Seeds: a few valid inputs for each target, made by the encoders themselves.
 
-use std::path::PathBuf;
+use std::path::Path;
 
-/// Directory for the seeds; `scripts/fuzz.sh --seeds` sets it.
-const WRITE: &str = "DITTO_FUZZ_WRITE_SEEDS";
+use crate::Target;
 
-/// Every target calls this first. If seeds are requested, writes the target's seeds and ends the process.
-pub fn seeds(target: &str, make: impl FnOnce() -> Vec<Vec<u8>>) {
-    let Some(directory) = std::env::var_os(WRITE).map(|root| PathBuf::from(root).join(target)) else { return };
-    let write = || -> std::io::Result<()> {
+impl Target {
+    /// Writes the target's examples into its directory below `root`.
+    ///
+    /// # Errors
+    /// When a file cannot be written.
+    pub fn write_seeds(&self, root: &Path) -> std::io::Result<()> {
+        let directory = root.join(self.name);
         std::fs::create_dir_all(&directory)?;
-        for (index, seed) in make().into_iter().enumerate() {
+        for (index, seed) in (self.examples)().into_iter().enumerate() {
             std::fs::write(directory.join(format!("{index:02}")), seed)?;
         }
         Ok(())
-    };
-    if let Err(error) = write() {
-        eprintln!("{}: {error}", directory.display());
-        std::process::exit(1);
     }
-    std::process::exit(0);
 }
 
 /// The golden messages of a kind, valid and invalid ones.
-pub fn golden(kind: &str) -> Vec<Vec<u8>> {
+pub(crate) fn golden(kind: &str) -> Vec<Vec<u8>> {
     let vectors: serde_json::Value =
-        serde_json::from_str(include_str!("../../../crates/protocol/src/wire/vectors.json")).expect("the core's tests read it");
+        serde_json::from_str(include_str!("../../../crates/protocol/src/wire/vectors.json"))
+            .expect("the protocol's tests read it");
     let messages = vectors["messages"].as_array().into_iter().flatten();
     messages
         .filter(|message| message["type"] == kind)

@@ -10,6 +10,7 @@ mod abi;
 mod compile;
 mod ens;
 mod floats;
+pub(crate) mod fuzz_api;
 mod holdings;
 mod holes;
 mod imports;

@@ -4,6 +4,7 @@
 //! `link` the zygote's process, `template` a process that has compiled one workflow, `templates` all of those,
 //! `greeting` identifies a template's forks, `wake` interrupts a worker's poll, and `meter` has the metrics.
 
+pub(crate) mod fuzz_api;
 mod greeting;
 mod link;
 mod meter;

@@ -6,6 +6,8 @@
 
 mod answer;
 mod config;
+#[doc(hidden)]
+pub mod fuzz_api;
 pub mod prefetch;
 
 use std::collections::{BTreeMap, HashSet};

@@ -8,9 +8,9 @@ use std::path::Path;
 use alloy::primitives::Address;
 use ditto_chain::ChainConfig;
 use ditto_core::config::{Layers, Origin};
-use ditto_protocol::network::NetworkConfig;
-use ditto_p2p::P2pConfig;
 use ditto_core::secret::SecretSource;
+use ditto_p2p::P2pConfig;
+use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::StageConfig;
 use serde::Deserialize;
 
@@ -38,7 +38,7 @@ const SECRET: &str = "c0ffee-this-must-not-be-told";
 /// Parts are separated by 0xff, which never occurs in UTF-8. The first part is the file. Others are `name=value`,
 /// after an `A` (an announcement), an `F` (a flag) or anything else (a variable). An empty second part puts flags
 /// before the environment.
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let flags: &[u8] = b"\xffFp2p.listen=[\"/ip4/0.0.0.0/tcp/9000\"]\xffFlist=[1,2]";
     let environment: &[u8] = b"\xff\xffENAME=007\xffECHAINS__31337__RPC=http://127.0.0.1:8545\xffELIST=[1, -2]";
     let announced: &[u8] = b"\xffA[network]\nvalidity_slots = 9\n[p2p]\nbootstrap = ['/ip4/10.0.0.1/tcp/9100']\n";
@@ -85,7 +85,7 @@ impl Sources {
     }
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Some(sources) = Sources::read(data) else { return };
     let mut layers = Layers::new();
     let told = |text: String| assert!(!text.contains(SECRET), "{text}");

@@ -5,11 +5,11 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::proposal::{MAX_BATCHES, MAX_CALL_DATA, MAX_PINS, MAX_TASKS};
 use ditto_protocol::wire::{decode_batch, encode_batch};
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     golden("batch")
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Ok(batch) = decode_batch(data) else { return };
     assert!(batch.pins.len() <= MAX_PINS && batch.batch_hashes.len() <= MAX_BATCHES && batch.tasks.len() <= MAX_TASKS);
     assert!(batch.tasks.iter().all(|task| task.op.call_data.len() <= MAX_CALL_DATA));

@@ -1,7 +1,7 @@
 //! Decodes untrusted public keys with blst, which is written in C and assembly.
 use ditto_protocol::bls::{PublicKey, SecretKey};
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let key = |n| SecretKey::derive(&[n; 32]).map(|secret| secret.public());
     let keys: Vec<PublicKey> = (1..4).filter_map(|n| key(n).ok()).collect();
     let mut seeds: Vec<Vec<u8>> = keys.iter().map(|key| key.to_bytes().to_vec()).collect();
@@ -12,7 +12,7 @@ pub fn examples() -> Vec<Vec<u8>> {
     seeds
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let key = if data.len() == 256 { PublicKey::from_eip2537(data) } else { PublicKey::from_bytes(data) };
     let Ok(key) = key else { return };
     match data.len() {

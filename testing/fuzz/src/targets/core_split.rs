@@ -6,11 +6,11 @@ use ditto_protocol::proposal::MAX_TASKS;
 use ditto_protocol::verdict::Verdict;
 use ditto_protocol::wire::{MAX_SPLIT_BYTES, Split};
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     golden("split")
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Ok(split) = Split::decode(data) else { return };
     assert!(data.len() <= MAX_SPLIT_BYTES);
     assert_eq!(split.encode().as_deref(), Ok(data), "every request has one encoding");

@@ -4,11 +4,11 @@ use ditto_protocol::bls::Signature;
 use ditto_protocol::verdict::VerdictVector;
 use ditto_protocol::wire::{MAX_VOTE_BYTES, Vote};
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     golden("vote")
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Ok(vote) = Vote::decode(data) else { return };
     assert!(data.len() <= MAX_VOTE_BYTES);
     assert_eq!(vote.encode().as_deref(), Ok(data), "every vote has one encoding");

@@ -1,12 +1,10 @@
 //! Imports users' Ditto workflow documents, and decodes untrusted declared calls.
 use alloy::primitives::U256;
 use alloy::sol_types::SolValue;
+use ditto_author::document::{self, Options};
+use ditto_workflow::policy;
+use ditto_workflow::registry::{Trigger, declared_calls};
 use serde_json::json;
-
-use crate::policy;
-use crate::document::{self, Options};
-use crate::registry::declared::declared_calls;
-use crate::registry::triggers::Trigger;
 
 const ACCOUNT: &str = "0x00000000000000000000000000000000000000bb";
 
@@ -57,7 +55,7 @@ fn bomb(code: &[u8]) -> Vec<u8> {
     bytes
 }
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let document = example();
     let job = document::import(&document, &options()).ok().and_then(|import| import.jobs.into_iter().next());
     let code = job.as_ref().map(|job| job.code.clone()).unwrap_or_default();
@@ -67,7 +65,7 @@ pub fn examples() -> Vec<Vec<u8>> {
     vec![seed(0, &document), seed(1, &code), seed(2, &policy.abi_encode())]
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     static BOMB: std::sync::Once = std::sync::Once::new();
     BOMB.call_once(|| {
         let job = document::import(&example(), &options()).ok().and_then(|import| import.jobs.into_iter().next());

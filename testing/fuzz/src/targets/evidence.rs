@@ -2,7 +2,7 @@
 use ditto_settlement::evidence::{Evidence, Unproven};
 
 /// Both kinds of fault, well-formed but unproven: they hold no valid signature.
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let (word, address) =
         (|byte: &str| format!("0x{}", byte.repeat(32)), |byte: &str| format!("0x{}", byte.repeat(20)));
     let header = serde_json::json!({
@@ -35,7 +35,7 @@ pub fn examples() -> Vec<Vec<u8>> {
     ]
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Ok(evidence) = serde_json::from_slice::<Evidence>(data) else { return };
     let proven = evidence.verify();
     assert!(

@@ -1,7 +1,7 @@
 //! Reads the sign-once journal: exported files, which an operator imports, and lines from a damaged disk.
-use crate::slashing_protection::interchange;
+use ditto_operator::slashing_protection::interchange;
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let word = |byte: &str| format!("0x{}", byte.repeat(32));
     let text = serde_json::json!({
         "metadata": { "format": "ditto sign-once journal", "version": 1, "network": "eip155:1/0x00", "consensus_key": "00" },
@@ -15,7 +15,7 @@ pub fn examples() -> Vec<Vec<u8>> {
     vec![text.to_string().into_bytes()]
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Ok(text) = std::str::from_utf8(data) else { return };
     let Ok(journal) = interchange::parse(text) else { return };
     let again = serde_json::to_string(&journal).expect("plain data");

@@ -2,7 +2,7 @@
 use ditto_protocol::wire::decode_batch;
 use ditto_settlement::ledger::{BatchRecord, TaskRecord};
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let word = |byte: &str| format!("0x{}", byte.repeat(32));
     let task = serde_json::json!({
         "batch": { "proposal": word("11"), "index": 2 }, "place": 1, "part": 0, "slot": 9,
@@ -17,7 +17,7 @@ pub fn examples() -> Vec<Vec<u8>> {
     [task, batch].map(|record| record.to_string().into_bytes()).to_vec()
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     if let Ok(record) = serde_json::from_slice::<TaskRecord>(data) {
         let again = serde_json::to_vec(&record).expect("plain data");
         assert_eq!(serde_json::from_slice::<TaskRecord>(&again).ok().as_ref(), Some(&record));

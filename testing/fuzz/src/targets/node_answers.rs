@@ -1,9 +1,9 @@
 //! Reads an endpoint's answers: which request each belongs to, and the single form in which workflows see it.
 use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_protocol::proposal::Pin;
+use ditto_sandbox::Read;
+use ditto_workflow::reads::fuzz_api::canonical;
 use serde_json::{Value, json};
-
-use crate::{chain, read::Read, reads};
 
 const PIN: Pin = Pin { chain_id: 1, number: 5_000, hash: B256::repeat_byte(5) };
 
@@ -19,7 +19,7 @@ fn reads() -> [Read; 6] {
     ]
 }
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let block = |number: u64| {
         json!({
             "number": format!("{number:#x}"), "hash": PIN.hash, "parentHash": B256::ZERO, "timestamp": "0x10",
@@ -32,13 +32,13 @@ pub fn examples() -> Vec<Vec<u8>> {
     [Value::from_iter(answers), refused].map(|body| body.to_string().into_bytes()).to_vec()
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let reads = reads();
-    let Some(results) = chain::results(data, reads.len()) else { return };
+    let Some(results) = ditto_chain::fuzz_api::results(data, reads.len()) else { return };
     assert_eq!(results.len(), reads.len());
     for (read, result) in reads.iter().zip(results) {
-        let Some(form) = result.and_then(|result| reads::canonical(read, &PIN, &result)) else { continue };
+        let Some(form) = result.and_then(|result| canonical(read, &PIN, &result)) else { continue };
         // Whichever client answered, the result has a single form, and converting it again does not change it.
-        assert_eq!(reads::canonical(read, &PIN, &form).as_ref(), Some(&form));
+        assert_eq!(canonical(read, &PIN, &form).as_ref(), Some(&form));
     }
 }

@@ -30,7 +30,7 @@ impl Identity for Key {
     }
 }
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let address: Multiaddr = "/ip4/10.1.2.3/tcp/9000".parse().expect("a multiaddress");
     let quic: Multiaddr = "/dns4/example.org/udp/9000/quic-v1".parse().expect("a multiaddress");
     let list = [(*PEER, vec![address.clone(), quic]), (*PEER, vec![address])];
@@ -44,7 +44,7 @@ pub fn examples() -> Vec<Vec<u8>> {
     ]
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Some((kind, bytes)) = data.split_first() else { return };
     match kind {
         0 => {

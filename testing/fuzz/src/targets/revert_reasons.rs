@@ -5,7 +5,7 @@ use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_settlement::submit::call;
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     vec![
         Revert::from("why").abi_encode(),
         AttestationCenter::AlreadyDone { proposal: B256::repeat_byte(1), index: 7 }.abi_encode(),
@@ -13,7 +13,7 @@ pub fn examples() -> Vec<Vec<u8>> {
     ]
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let reason = call::reason(data);
     assert!(reason.chars().count() <= 300 && !reason.chars().any(char::is_control), "{reason:?}");
     assert!(!(call::is_done(data) && call::lost_power(data)), "{reason}");

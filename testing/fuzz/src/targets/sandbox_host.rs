@@ -4,21 +4,11 @@
 use std::{
     os::fd::OwnedFd,
     sync::{Arc, LazyLock, Mutex},
-    time::Duration,
 };
 
-use crate::{
-    frame,
-    host::{
-        run::{self, Origin, Queued, Run},
-        wake::Bell,
-    },
-    job::{Input, Job, ReadAnswer, ReadReply, ReadRequest, Reads},
-    limits::Limits,
-    message,
-    outcome::{Call, Outcome, Report},
-};
 use arbitrary::{Arbitrary, Unstructured};
+use ditto_sandbox::fuzz_api::{self, HostRun};
+use ditto_sandbox::{Call, Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report};
 use rustix::{
     net::{AddressFamily, RecvFlags, SendFlags, SocketFlags, SocketType, recv, send, socketpair},
     process::{Pid, PidfdFlags, pidfd_open},
@@ -129,11 +119,11 @@ fn speak(step: &Step) -> Vec<u8> {
     let mut out = Vec::new();
     match step {
         Step::Bytes(bytes) => out.extend_from_slice(bytes),
-        Step::Frame(tag, payload) => frame::write(&mut out, *tag, &[payload]),
+        Step::Frame(tag, payload) => fuzz_api::write_frame(&mut out, *tag, payload),
         Step::Read { other_chain, method, params } => {
-            message::write_read(&mut out, if *other_chain { 5 } else { CHAIN }, method, params)
+            fuzz_api::write_read(&mut out, if *other_chain { 5 } else { CHAIN }, method, params)
         }
-        Step::Log(line) => message::write_log(&mut out, line),
+        Step::Log(line) => fuzz_api::write_log(&mut out, line),
         Step::End(end, consumed) => {
             let outcome = match end {
                 End::Calls(calls) => Outcome::Calls(
@@ -146,7 +136,7 @@ fn speak(step: &Step) -> Vec<u8> {
                 End::Import(specifier) => Outcome::ForbiddenImport { specifier: specifier.clone() },
                 End::Chain(id) => Outcome::UnsupportedChain { id: *id },
             };
-            message::write_end(&mut out, &outcome, u32::from(*consumed), consumed % 2 == 1);
+            fuzz_api::write_end(&mut out, &outcome, u32::from(*consumed), consumed % 2 == 1);
         }
         _ => {}
     }
@@ -154,27 +144,23 @@ fn speak(step: &Step) -> Vec<u8> {
 }
 
 /// No examples, because any bytes are a valid input.
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     Vec::new()
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Ok(life) = Life::arbitrary_take_rest(Unstructured::new(data)) else { return };
     let (job, limits) = job(&life);
     let desk = Arc::new(Desk::default());
     let reports: Arc<Mutex<Vec<Report>>> = Arc::default();
     let told = reports.clone();
     let done = Box::new(move |report| told.lock().expect("one thread").push(report));
-    let queued = Queued { job, reads: desk.clone(), done, lost: 0 };
     let Ok((ours, theirs)) = socketpair(AddressFamily::UNIX, SocketType::STREAM, SocketFlags::CLOEXEC, None) else {
         return;
     };
-    let Ok(bell) = Bell::new().map(Arc::new) else { return };
-    let mut run = Run::new(queued, Origin::Zygote, 7, limits.clone(), ours, Duration::from_secs(1));
+    let mut run = HostRun::new(job, desk.clone(), done, ours).expect("a descriptor is free");
     let mut theirs = Some(theirs);
-    let mut chunk = vec![0; 4_096];
     let mut started = false;
-    run.write();
     for step in &life.steps {
         match step {
             Step::Start if !started => {
@@ -189,13 +175,7 @@ pub fn run(data: &[u8]) {
                     let _ = recv(socket, &mut vec![0; usize::from(*length).max(1)][..], RecvFlags::DONTWAIT);
                 }
             }
-            Step::Turn => {
-                run.write();
-                run.read(&mut chunk, &bell);
-                while let Some(delivery) = bell.take_delivery() {
-                    run.answer(delivery.index, delivery.answer);
-                }
-            }
+            Step::Turn => run.poll(),
             Step::Answer(index, answer) => {
                 let reply = desk.0.lock().expect("one thread").get_mut(usize::from(*index)).and_then(Option::take);
                 let Some(reply) = reply else { continue };
@@ -207,7 +187,7 @@ pub fn run(data: &[u8]) {
                     Answer::Dropped => drop(reply),
                 }
             }
-            Step::TimeOut => run.end(Outcome::TimedOut),
+            Step::TimeOut => run.time_out(),
             step => {
                 let bytes = speak(step);
                 if let Some(socket) = &theirs {
@@ -217,15 +197,15 @@ pub fn run(data: &[u8]) {
             }
         }
         // An ended run sends and accepts nothing more.
-        if run.ended.is_some() {
+        if run.has_ended() {
             assert!(!run.computing());
         }
     }
-    run.drain(&mut chunk, &bell);
+    run.drain();
     // Replies may arrive after the end, and are ignored.
     desk.0.lock().expect("one thread").clear();
     let timed_out = life.steps.iter().any(|step| matches!(step, Step::TimeOut));
-    run.finish(Duration::ZERO, 0);
+    run.finish();
     let reports = reports.lock().expect("one thread");
     let [report] = reports.as_slice() else { panic!("{} reports", reports.len()) };
     assert!(report.reads.len() <= limits.reads as usize && report.logs.len() <= limits.log_lines as usize);
@@ -238,5 +218,4 @@ pub fn run(data: &[u8]) {
         Outcome::TimedOut => assert!(timed_out, "only the host's clock can end a run as timed out"),
         _ => {}
     }
-    let _ = run::chunk;
 }

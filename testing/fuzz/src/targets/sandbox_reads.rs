@@ -1,5 +1,5 @@
 //! Parses the two untrusted strings of a read: exactly one spelling is accepted.
-use crate::job::ReadRequest;
+use ditto_sandbox::ReadRequest;
 
 const METHODS: [&str; 8] = [
     "eth_call",
@@ -12,7 +12,7 @@ const METHODS: [&str; 8] = [
     "eth_sendRawTransaction",
 ];
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let address = "0x1111111111111111111111111111111111111111";
     let word = format!("0x{}", "22".repeat(32));
     [
@@ -29,7 +29,7 @@ pub fn examples() -> Vec<Vec<u8>> {
     .collect()
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Some((method, params)) = data.split_first() else { return };
     let Some(method) = METHODS.get(usize::from(*method)) else { return };
     let Ok(params) = std::str::from_utf8(params) else { return };

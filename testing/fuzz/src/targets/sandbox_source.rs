@@ -1,7 +1,7 @@
 //! Measures how deep a source nests without parsing it: any text has a result, and brackets are counted correctly.
-use crate::engine;
+use ditto_sandbox::fuzz_api;
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let texts = [
         "export default { async run(ctx) { return [{ to: ctx.account, data: `0x${1 + /[(]/.test(\"(\")}` }]; } };",
         "type A<T> = T extends (infer U)[] ? A<U> : never; // (((( \n/* [[[ */ const a = b / c / (d);",
@@ -10,12 +10,12 @@ pub fn examples() -> Vec<Vec<u8>> {
     texts.iter().map(|text| text.as_bytes().to_vec()).collect()
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Ok(source) = std::str::from_utf8(data) else { return };
-    let shallow = engine::too_deep(source, 16);
-    let deep = engine::too_deep(source, 256);
+    let shallow = fuzz_api::too_deep(source, 16);
+    let deep = fuzz_api::too_deep(source, 256);
     assert!(shallow || !deep, "source that is too deep for 256 levels was accepted with 16");
     if source.bytes().all(|byte| b"([{".contains(&byte)) {
-        assert_eq!(engine::too_deep(source, 64), source.len() > 64);
+        assert_eq!(fuzz_api::too_deep(source, 64), source.len() > 64);
     }
 }

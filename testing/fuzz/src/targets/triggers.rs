@@ -1,15 +1,15 @@
 //! Triggers as anybody may publish them: parsing one, asking whether it fires, and reading a contract's answer to a
 //! condition.
-use crate::registry::triggers::{self, Span, Trigger};
-use crate::job::ReadRequest;
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::registry::WorkflowRegistry::{ConditionTrigger, EventTrigger, LimitTrigger};
 use ditto_protocol::clock::SlotSchedule;
+use ditto_sandbox::ReadRequest;
+use ditto_workflow::registry::triggers::{self, Span, Trigger};
 
 const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 1_700_000_000, slot_seconds: 2 };
 
-pub fn examples() -> Vec<Vec<u8>> {
+pub(super) fn examples() -> Vec<Vec<u8>> {
     let seed = |kind: u8, data: Vec<u8>| [vec![kind], data].concat();
     let condition = ConditionTrigger {
         chainId: 1,
@@ -35,7 +35,7 @@ pub fn examples() -> Vec<Vec<u8>> {
     ]
 }
 
-pub fn run(data: &[u8]) {
+pub(super) fn run(data: &[u8]) {
     let Some((kind, data)) = data.split_first() else { return };
     let Ok(trigger) = Trigger::parse(*kind, data) else { return };
     for first in [0, 1_000_000, u64::MAX - 5] {

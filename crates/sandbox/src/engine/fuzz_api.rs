@@ -1,10 +1,8 @@
-//! The parts of the sandbox's child that process untrusted text.
-#[path = "../../../crates/sandbox/src/engine/abi/mod.rs"]
-pub mod abi;
-#[path = "../../../crates/sandbox/src/engine/nesting.rs"]
-pub mod nesting;
+//! The engine's part of [`crate::fuzz_api`]: native code that processes a workflow's text.
 
-/// A function of the SDK's native half, by number.
+use super::{abi, nesting};
+
+/// Calls a function of the SDK's native half, by number; `None` when there is no such function.
 pub fn sdk(function: u8, first: &str, second: &str) -> Option<Result<String, String>> {
     Some(match function {
         0 => abi::parse(first),
@@ -23,6 +21,7 @@ pub fn sdk(function: u8, first: &str, second: &str) -> Option<Result<String, Str
     })
 }
 
+/// Whether the compiler would refuse the source for its nesting.
 pub fn too_deep(source: &str, brackets: u32) -> bool {
     nesting::exceeds(source, brackets)
 }
