@@ -3,23 +3,18 @@
 //! through the build stage. Writes `target/bench/reads.json`.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
-#[path = "../tests/all/build/fixture.rs"]
-mod fixture;
-#[path = "../crates/chain/tests/all/proxy.rs"]
-mod proxy;
-
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::{Batcher, ChainConfig, Request, Rpc};
+use ditto_harness::operator::Fixture;
+use ditto_harness::proxy::{Anvil, CHAIN, Proxy};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
 use ditto_workflow::reads::{ReadCache, ReadsConfig};
-use fixture::Fixture;
 use futures::future::join_all;
-use proxy::{Anvil, CHAIN, Proxy};
 use serde_json::{Value, json};
 
 const WORKFLOWS: usize = 500;

@@ -4,7 +4,7 @@
 mod build;
 mod command_line;
 mod imports;
-#[path = "../../crates/chain/tests/all/proxy.rs"]
-mod proxy;
 mod reads;
 mod vaults_guide;
+
+use ditto_harness::proxy;

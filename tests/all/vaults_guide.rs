@@ -1,9 +1,6 @@
 //! The operator's guide for vaults' workflows, with the container's entry point on a real chain: register, set a signer, run,
 //! stop, leave.
 
-#[path = "../../crates/executor/tests/support/mod.rs"]
-mod support;
-
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
@@ -11,8 +8,8 @@ use std::process::{Child, Command, Output, Stdio};
 use alloy::primitives::{Address, U256};
 use alloy::signers::local::PrivateKeySigner;
 use ditto_executor::contracts::DittoEntryPoint::isActiveExecutorCall;
+use ditto_harness::executor::{Fixture, GWEI, OWNER};
 use rustix::process::{Pid, Signal, kill_process};
-use support::{Fixture, GWEI, OWNER};
 
 const PAYEE: Address = Address::repeat_byte(0x77);
 

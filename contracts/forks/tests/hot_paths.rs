@@ -1,17 +1,13 @@
 //! Tests the contracts' hot paths before and after Glamsterdam: validation, `submit`, the handover and `handleOps`,
 //! with the gas limits of operators and submitters.
 
+use ditto_chain::StoragePrice;
+use ditto_chain::storage_price::{PROBE, PROBE_GAS};
+use ditto_settlement::submit::gas;
 use ditto_forks::{Recorded, Submission};
 use revm::primitives::U256;
 use revm::primitives::hardfork::SpecId::{self, AMSTERDAM, OSAKA, PRAGUE};
 
-#[path = "../../../crates/settlement/src/submit/gas.rs"]
-mod gas;
-#[path = "../../../crates/chain/src/storage_price.rs"]
-#[allow(dead_code)]
-mod storage_price;
-
-use storage_price::{PROBE, PROBE_GAS, StoragePrice};
 
 /// The submitters' default configuration.
 const MARGIN: u64 = 15;

@@ -2,11 +2,6 @@
 //! balance of a token, and a dry run of 40 operations. Writes `target/bench/eth_call.json`.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
-#[path = "../tests/all/eth_call/node.rs"]
-mod node;
-#[path = "../tests/all/proxy.rs"]
-mod proxy;
-
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U256, hex};
@@ -14,7 +9,7 @@ use alloy::sol_types::SolCall;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::{Anchor, CALL_GAS, Request};
 use ditto_evm::{Call, Limits, Outcome};
-use node::Node;
+use ditto_harness::eth_call::Node;
 use serde_json::{Value, json};
 
 alloy::sol!(DemoToken, "../../abi/DemoToken.json");

@@ -37,7 +37,8 @@ mod searches;
 mod sets;
 mod slow;
 mod stall;
-mod storage_price;
+#[doc(hidden)]
+pub mod storage_price;
 mod unreachable;
 mod url;
 

@@ -2,7 +2,7 @@
 //!
 //! It has been 22,100 gas since 2021. On chains with Glamsterdam (EIP-8037, EIP-8038) it is 110,020, and validating an operation takes more gas
 //! than the old limit. Operators measure the price at the pin, so all use the same limits in the same slot, and nobody has to announce the
-//! fork. `contracts/forks` tests these numbers on an EVM with the fork; it includes this file, which therefore has no dependencies.
+//! fork. `contracts/forks` tests these numbers on an EVM with the fork.
 
 /// Code that returns the price: it measures gas before and after a write to an unused slot.
 ///

@@ -2,13 +2,10 @@
 //! carries. The chain is an anvil. Writes `target/bench/executor.json`.
 #![allow(clippy::unwrap_used)]
 
-#[path = "../tests/support/mod.rs"]
-mod support;
-
 fn main() {
     // cargo passes flags for a test harness.
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().unwrap();
-    let rows = runtime.block_on(support::turns::rows());
+    let rows = runtime.block_on(ditto_harness::executor::turns::rows());
     let directory = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/bench");
     std::fs::create_dir_all(&directory).unwrap();
     std::fs::write(directory.join("executor.json"), serde_json::to_string_pretty(&rows).unwrap()).unwrap();

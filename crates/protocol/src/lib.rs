@@ -28,7 +28,7 @@
 //! Computes the digest that attesters sign, and checks a certificate as the contracts do:
 //!
 //! ```
-#![doc = include_str!("../examples/certificate.rs")]
+#![doc = include_str!("../tests/all/certificate.rs")]
 //! ```
 
 pub mod bls;

@@ -6,6 +6,11 @@ pub use crate::host::fuzz_api::HostRun;
 pub use crate::message::{FromChild, frame_bound, write_again, write_end, write_log, write_read};
 use crate::{Limits, frame, message};
 
+/// The datagrams between a worker and its zygote.
+pub mod fd_passing {
+    pub use crate::fd_passing::{receive, send};
+}
+
 /// Appends a frame with any tag and payload.
 pub fn write_frame(out: &mut Vec<u8>, tag: u8, payload: &[u8]) {
     frame::write(out, tag, &[payload]);

@@ -1,11 +1,9 @@
 //! Counts the requests that building a slot's operations costs, with the real stage and a proxy.
 
-mod fixture;
-
 use std::time::Duration;
 
 use ditto_chain::{Batcher, Heads};
-use fixture::Fixture;
+use ditto_harness::operator::Fixture;
 use futures::future::join_all;
 use serde_json::json;
 use tokio_util::sync::CancellationToken;

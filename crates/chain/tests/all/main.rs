@@ -8,7 +8,6 @@ mod eth_call;
 mod evm;
 mod limits;
 mod logs;
-mod proxy;
 mod replace;
 mod slow;
 
@@ -17,7 +16,7 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::{CallsAt, ChainConfig, Request, Rpc, RpcLimits};
-use proxy::{CHAIN, Proxy};
+use ditto_harness::proxy::{self, CHAIN, Proxy};
 use serde_json::json;
 
 /// Longest wait in any test.

@@ -3,12 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-#[path = "../../examples/certificate.rs"]
-mod certificate;
-
 #[test]
 fn the_example_of_the_documentation_holds() {
-    certificate::main().unwrap();
+    crate::certificate::main().unwrap();
 }
 
 /// Reads `Cargo.lock`, which also lists what only tests need.
@@ -41,12 +38,13 @@ fn the_protocol_needs_no_network_and_no_runtime() {
 /// The fixtures' keys are public, so only the crates in `testing/` may link them.
 #[test]
 fn only_tests_use_the_fixtures() {
+    const TESTING: [&str; 2] = ["ditto-testing", "ditto-harness"];
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let mut folders = vec![root.clone(), root.join("aggregator")];
     folders.extend(std::fs::read_dir(root.join("crates")).unwrap().map(|entry| entry.unwrap().path()));
     let mut users = 0;
     for manifest in folders.iter().filter_map(|folder| std::fs::read_to_string(folder.join("Cargo.toml")).ok()) {
-        for section in manifest.split("\n[").filter(|section| section.contains("ditto-testing")) {
+        for section in manifest.split("\n[").filter(|section| TESTING.iter().any(|name| section.contains(name))) {
             let uses_none = ["workspace", "profile"].iter().any(|start| section.starts_with(start));
             assert!(section.starts_with("dev-dependencies]") || uses_none, "[{section}");
             users += usize::from(section.starts_with("dev"));

@@ -9,6 +9,6 @@ mod runs;
 mod scripts;
 mod sdk_reads;
 mod second_edition;
-#[path = "../support/mod.rs"]
-mod support;
 mod viem;
+
+use ditto_harness::sandbox as support;

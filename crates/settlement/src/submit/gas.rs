@@ -1,6 +1,6 @@
 //! The gas limit of a submission.
 //!
-//! `contracts/forks` includes this file and tests it on chains before and after Glamsterdam; it therefore has no dependencies.
+//! `contracts/forks` tests it on chains before and after Glamsterdam.
 
 /// One transaction's gas cap (EIP-7825).
 pub const GAS_CAP: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GAS;

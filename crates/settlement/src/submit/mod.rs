@@ -10,7 +10,8 @@
 mod at_head;
 pub mod call;
 mod error;
-mod gas;
+#[doc(hidden)]
+pub mod gas;
 mod order;
 mod right_of_way;
 mod trial;

@@ -1,5 +1,4 @@
 //! The process's own `eth_call` and a real anvil give the same results, gas included.
-mod node;
 mod programs;
 
 use std::collections::BTreeMap;
@@ -9,7 +8,7 @@ use alloy::sol_types::SolCall;
 use ditto_chain::CALL_GAS;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_evm::{Call, Elsewhere, End, Limits, Outcome, Step};
-use node::Node;
+use ditto_harness::eth_call::Node;
 use parking_lot::Mutex;
 use programs::{CONTRACTS, program};
 use proptest::test_runner::{Config, TestRunner};

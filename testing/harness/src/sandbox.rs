@@ -1,5 +1,4 @@
 //! Shared by the integration tests: a sandbox with the helper zygote, inputs, and readers.
-#![allow(clippy::unwrap_used, clippy::expect_used, dead_code)]
 
 use std::{
     sync::{Arc, Mutex, OnceLock},
@@ -12,8 +11,10 @@ use ditto_sandbox::{
 
 pub const CHAIN: u64 = 31337;
 
+/// For the tests of `ditto-sandbox`: cargo builds that package's `ditto-zygote` into the directory above them.
 pub fn config(workers: usize) -> SandboxConfig {
-    SandboxConfig { workers, program: Some(env!("CARGO_BIN_EXE_ditto-zygote").into()), ..SandboxConfig::default() }
+    let program = std::env::current_exe().unwrap().parent().unwrap().with_file_name("ditto-zygote");
+    SandboxConfig { workers, program: Some(program), ..SandboxConfig::default() }
 }
 
 /// A sandbox for all runs of a test that have nothing to do with each other, because starting one costs more than a run.

@@ -1,5 +1,4 @@
 //! A target chain (anvil) with Ditto's contracts, four registered operators and a few smart accounts.
-#![allow(clippy::unwrap_used, clippy::expect_used, dead_code)]
 
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;

@@ -1,5 +1,4 @@
 //! A real anvil, and a proxy in front of it that counts requests and misbehaves on demand.
-#![allow(clippy::unwrap_used, clippy::expect_used, dead_code)]
 
 use std::collections::BTreeMap;
 use std::process::{Child, Command, Stdio};

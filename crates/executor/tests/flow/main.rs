@@ -2,8 +2,6 @@
 //! exactly the simulated workflows, simulates with a gas price, and does not repeat runs while a transaction is late.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
-mod support;
-
 use alloy::primitives::{Address, B256, U256};
 use ditto_core::telemetry::measured;
 use ditto_executor::checks::{Check, Records};
@@ -11,8 +9,8 @@ use ditto_executor::contracts::DittoEntryPoint::deregisterOperatorFromAVSCall;
 use ditto_executor::contracts::Workflow;
 use ditto_executor::situation::Slot;
 use ditto_executor::verdict::Idle;
+use ditto_harness::executor::{self as support, Fixture, GWEI};
 use ditto_testing::entry_point::REWARD;
-use support::{Fixture, GWEI};
 
 const PAYEE: Address = Address::repeat_byte(0x77);
 const LATER: u64 = 4_000_000_000;

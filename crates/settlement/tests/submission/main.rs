@@ -2,24 +2,14 @@
 //! mined only on demand, so that nothing depends on the speed of the machine.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
-#[path = "submission/at_once.rs"]
 mod at_once;
-#[path = "submission/late.rs"]
 mod late;
-#[path = "submission/missing_data.rs"]
 mod missing_data;
-#[path = "submission/nonces.rs"]
 mod nonces;
-#[path = "support/proxy.rs"]
 mod proxy;
-#[path = "submission/relay.rs"]
 mod relay;
-#[path = "submission/reorganised.rs"]
 mod reorganised;
-#[path = "support/rig.rs"]
 mod rig;
-mod support;
-#[path = "submission/useless.rs"]
 mod useless;
 
 use std::sync::Arc;
@@ -28,6 +18,7 @@ use std::time::Duration;
 use alloy::primitives::{B256, U64, U256};
 use ditto_chain::{Head, SetReader};
 use ditto_core::telemetry::measured;
+use ditto_harness::settlement as support;
 use ditto_protocol::operators::OperatorSet;
 use ditto_settlement::batch::Certified;
 use ditto_settlement::config::{StandbyConfig, SubmissionConfig};

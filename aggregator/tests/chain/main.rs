@@ -1,13 +1,8 @@
 //! The whole aggregator on a real chain: proposals and votes arrive over libp2p, operations execute on anvil.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
-#[path = "chain/full_disk.rs"]
 mod full_disk;
-#[path = "chain/lost_power.rs"]
 mod lost_power;
-#[path = "../../crates/settlement/tests/support/mod.rs"]
-mod support;
-#[path = "support/whole.rs"]
 mod whole;
 
 use std::collections::BTreeMap;
@@ -17,6 +12,7 @@ use alloy::primitives::U256;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Head, Request, SetReader, Settling};
 use ditto_core::telemetry::status::Status;
+use ditto_harness::settlement as support;
 use ditto_p2p::{Network, SendError, Topic};
 use ditto_protocol::bls::Purpose;
 use ditto_protocol::committee::Electorate;

@@ -2,18 +2,15 @@
 //! lie.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
-#[path = "../src/fd_passing.rs"]
-mod fd_passing;
-mod support;
-
 use std::os::fd::{AsFd, OwnedFd};
 
+use ditto_harness::sandbox::*;
+use ditto_sandbox::fuzz_api::fd_passing;
 use ditto_sandbox::{Outcome, Sandbox, SandboxConfig};
 use rustix::{
     net::{RecvFlags, SendFlags, recv, send},
     process::{PidfdFlags, pidfd_open},
 };
-use support::*;
 
 /// The message with which the host reports a failed read.
 const FAILED_ANSWER: [u8; 6] = [2, 0, 0, 0, 2, 2];

@@ -1,5 +1,4 @@
 //! A chain with the entry point, executors and vaults.
-#![allow(clippy::unwrap_used, clippy::expect_used, dead_code)]
 
 pub mod turns;
 

@@ -1,6 +1,5 @@
 //! Builds a slot's operations with the real stage and a real anvil. Its contracts are replacements that return one
 //! constant each, which is enough for a dry-run.
-#![allow(clippy::unwrap_used, clippy::expect_used, dead_code)]
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
