@@ -104,7 +104,7 @@ pub(super) struct Book {
 }
 
 impl Book {
-    pub fn new(config: &P2pConfig, local: PeerId, now: Instant) -> Self {
+    pub(crate) fn new(config: &P2pConfig, local: PeerId, now: Instant) -> Self {
         let bootstrap = config.bootstrap.iter().cloned().map(|address| {
             let (address, pinned) = split_peer(address);
             Bootstrap { address, pinned, peer: pinned, is_self: pinned == Some(local), pause: Backoff::new(now) }
@@ -122,7 +122,14 @@ impl Book {
 
     /// Records a peer's addresses; a new peer is dialled after `delay`. The newest addresses come first, except
     /// `hearsay` (addresses from a third peer) about a peer that has connected before: it must not displace them.
-    pub fn learn(&mut self, peer: PeerId, addresses: Vec<Multiaddr>, hearsay: bool, delay: Duration, now: Instant) {
+    pub(crate) fn learn(
+        &mut self,
+        peer: PeerId,
+        addresses: Vec<Multiaddr>,
+        hearsay: bool,
+        delay: Duration,
+        now: Instant,
+    ) {
         if peer == self.local || addresses.is_empty() {
             return;
         }
@@ -151,12 +158,12 @@ impl Book {
     }
 
     /// The role a peer had when it was last admitted.
-    pub fn role(&self, peer: &PeerId) -> Option<Role> {
+    pub(crate) fn role(&self, peer: &PeerId) -> Option<Role> {
         self.known.get(peer).and_then(|known| known.role)
     }
 
     /// A connection is established; if we dialled it, its entry records the peer.
-    pub fn connected(&mut self, connection: ConnectionId, peer: PeerId) {
+    pub(crate) fn connected(&mut self, connection: ConnectionId, peer: PeerId) {
         match self.dials.remove(&connection) {
             Some(Entry::Bootstrap(index)) => {
                 if let Some(target) = self.bootstrap.get_mut(index) {
@@ -174,7 +181,7 @@ impl Book {
     }
 
     /// The peer is admitted: its failures no longer delay a dial.
-    pub fn admitted(&mut self, peer: &PeerId, role: Role, addresses: Vec<Multiaddr>, now: Instant) {
+    pub(crate) fn admitted(&mut self, peer: &PeerId, role: Role, addresses: Vec<Multiaddr>, now: Instant) {
         self.learn(*peer, addresses, false, Duration::ZERO, now);
         if let Some(known) = self.known.get_mut(peer) {
             known.role = Some(role);
@@ -187,12 +194,12 @@ impl Book {
 
     /// Forgets earlier peer ids of a role that has a new one: operators have another id after each start. Connected peers
     /// stay.
-    pub fn succeed(&mut self, peer: &PeerId, role: Role, connected: impl Fn(&PeerId) -> bool) {
+    pub(crate) fn succeed(&mut self, peer: &PeerId, role: Role, connected: impl Fn(&PeerId) -> bool) {
         self.known.retain(|other, known| other == peer || known.role != Some(role) || connected(other));
     }
 
     /// The last connection to the peer closed.
-    pub fn disconnected(&mut self, peer: &PeerId, now: Instant) {
+    pub(crate) fn disconnected(&mut self, peer: &PeerId, now: Instant) {
         let (min, max) = (self.min, self.max);
         let targets =
             self.bootstrap.iter_mut().filter(|target| target.peer == Some(*peer)).map(|target| &mut target.pause);
@@ -202,7 +209,7 @@ impl Book {
     }
 
     /// One of our dials failed.
-    pub fn failed(&mut self, connection: ConnectionId, own_address: bool, now: Instant) -> Option<Failed> {
+    pub(crate) fn failed(&mut self, connection: ConnectionId, own_address: bool, now: Instant) -> Option<Failed> {
         match self.dials.remove(&connection)? {
             Entry::Bootstrap(index) => {
                 let target = self.bootstrap.get_mut(index)?;
@@ -223,7 +230,7 @@ impl Book {
 
     /// The dials that are due. Known peers only while there is `room`: some connections stay free for inbound
     /// peers.
-    pub fn due(&self, now: Instant, connected: impl Fn(&PeerId) -> bool, room: usize) -> Vec<DueDial> {
+    pub(crate) fn due(&self, now: Instant, connected: impl Fn(&PeerId) -> bool, room: usize) -> Vec<DueDial> {
         let bootstrap = self.bootstrap.iter().enumerate().filter(|(_, target)| {
             !target.is_self && target.pause.is_due(now) && !target.peer.as_ref().is_some_and(&connected)
         });
@@ -241,7 +248,7 @@ impl Book {
         bootstrap.chain(known).take(MAX_DIALS_PER_TICK).collect()
     }
 
-    pub fn dialing(&mut self, entry: Entry, connection: ConnectionId) {
+    pub(crate) fn dialing(&mut self, entry: Entry, connection: ConnectionId) {
         let pause = match entry {
             Entry::Bootstrap(index) => self.bootstrap.get_mut(index).map(|target| &mut target.pause),
             Entry::Known(peer) => self.known.get_mut(&peer).map(|known| &mut known.pause),
@@ -253,7 +260,7 @@ impl Book {
     }
 
     /// Whether the peer answers at a configured address.
-    pub fn is_bootstrap(&self, peer: &PeerId) -> bool {
+    pub(crate) fn is_bootstrap(&self, peer: &PeerId) -> bool {
         self.bootstrap.iter().any(|target| target.peer == Some(*peer))
     }
 }

@@ -241,12 +241,12 @@ pub fn binding_digest(network: &str, chain_id: u64, ends: Ends<'_>, kind: ClaimK
 }
 
 impl Realm {
-    pub fn is_valid(&self) -> bool {
+    pub(crate) fn is_valid(&self) -> bool {
         !self.network.is_empty() && self.network.len() <= MAX_NETWORK_NAME
     }
 
     /// Makes and encodes this identity's claim. `None` when the key or its signature has an invalid size.
-    pub fn own_claim(&self, ends: Ends<'_>, identity: &dyn Identity) -> Option<Vec<u8>> {
+    pub(crate) fn own_claim(&self, ends: Ends<'_>, identity: &dyn Identity) -> Option<Vec<u8>> {
         let kind = identity.kind();
         let (key, binding) = (identity.consensus_key(), binding_digest(&self.network, self.chain_id, ends, kind));
         let message = ClaimMessage {
@@ -260,7 +260,7 @@ impl Realm {
     }
 
     /// The realm that a claim names, of the same chain.
-    pub fn claimed(&self, bytes: &[u8]) -> Option<String> {
+    pub(crate) fn claimed(&self, bytes: &[u8]) -> Option<String> {
         let message = ClaimMessage::from_ssz_bytes(unversioned(bytes).ok()?).ok()?;
         let realm = String::from_utf8(message.realm.to_vec()).ok()?;
         (message.chain_id == self.chain_id && !realm.contains(char::is_control)).then_some(realm)
@@ -268,7 +268,7 @@ impl Realm {
 
     /// Decodes a claim received over a connection between these (proven) peer ids. Comparing network and chain
     /// gives a clear error; the signature covers them anyway.
-    pub fn read_claim(&self, ends: Ends<'_>, bytes: &[u8]) -> Result<Claim, Refusal> {
+    pub(crate) fn read_claim(&self, ends: Ends<'_>, bytes: &[u8]) -> Result<Claim, Refusal> {
         let read = |bytes| -> Result<_, WireError> { Ok(ClaimMessage::from_ssz_bytes(unversioned(bytes)?)?) };
         let message = read(bytes).map_err(|_cause| Refusal::Malformed)?;
         let kind = ClaimKind::from_code(message.kind).ok_or(Refusal::Malformed)?;

@@ -26,6 +26,7 @@
 //! - A ban applies to the peer id and, if known, to the operator behind it under any peer id.
 //!
 //! It guarantees neither delivery nor the author of a gossiped message: messages need their own signatures.
+#![warn(unreachable_pub)]
 
 mod address;
 mod address_book;

@@ -19,13 +19,13 @@ pub(super) struct Bucket {
 }
 
 impl Bucket {
-    pub fn new(rate_per_second: u32, now: Instant) -> Self {
+    pub(crate) fn new(rate_per_second: u32, now: Instant) -> Self {
         let rate = f64::from(rate_per_second);
         Self { rate, tokens: rate * 2.0, at: now }
     }
 
     /// Takes a token; returns false if there is none.
-    pub fn take(&mut self, now: Instant) -> bool {
+    pub(crate) fn take(&mut self, now: Instant) -> bool {
         let elapsed = now.saturating_duration_since(self.at).as_secs_f64();
         self.tokens = (self.tokens + elapsed * self.rate).min(self.rate * 2.0);
         self.at = now;
@@ -46,33 +46,33 @@ pub(super) struct Bans {
 
 impl Bans {
     /// Bans a peer; returns the peer whose ban ended early to make room.
-    pub fn ban_peer(&mut self, peer: PeerId, length: Duration, now: Instant) -> Option<PeerId> {
+    pub(crate) fn ban_peer(&mut self, peer: PeerId, length: Duration, now: Instant) -> Option<PeerId> {
         let evict = evict(&mut self.peers, &peer);
         extend(&mut self.peers, peer, now + length.min(MAX_BAN));
         evict
     }
 
     /// Bans an operator under every peer id.
-    pub fn ban_operator(&mut self, operator: [u8; 20], length: Duration, now: Instant) {
+    pub(crate) fn ban_operator(&mut self, operator: [u8; 20], length: Duration, now: Instant) {
         evict(&mut self.operators, &operator);
         extend(&mut self.operators, operator, now + length.min(MAX_BAN));
     }
 
-    pub fn peer_is_banned(&self, peer: &PeerId, now: Instant) -> bool {
+    pub(crate) fn peer_is_banned(&self, peer: &PeerId, now: Instant) -> bool {
         self.peers.get(peer).is_some_and(|until| *until > now)
     }
 
-    pub fn operator_is_banned(&self, operator: &[u8; 20], now: Instant) -> bool {
+    pub(crate) fn operator_is_banned(&self, operator: &[u8; 20], now: Instant) -> bool {
         self.operators.get(operator).is_some_and(|until| *until > now)
     }
 
     /// Removes expired bans; returns the peers that may reconnect.
-    pub fn expire(&mut self, now: Instant) -> Vec<PeerId> {
+    pub(crate) fn expire(&mut self, now: Instant) -> Vec<PeerId> {
         self.operators.retain(|_, until| *until > now);
         self.peers.extract_if(|_, until| *until <= now).map(|(peer, _)| peer).collect()
     }
 
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.peers.len()
     }
 }

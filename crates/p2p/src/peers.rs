@@ -38,14 +38,14 @@ pub(super) enum Question {
 }
 
 impl Question {
-    pub fn encode(self) -> Vec<u8> {
+    pub(crate) fn encode(self) -> Vec<u8> {
         match self {
             Self::Alive => vec![VERSION, 0],
             Self::Who => vec![VERSION, 1],
         }
     }
 
-    pub fn decode(bytes: &[u8]) -> Option<Self> {
+    pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
         match bytes {
             [VERSION, 0] => Some(Self::Alive),
             [VERSION, 1] => Some(Self::Who),

@@ -4,6 +4,7 @@
 //! - [`store`]: durable files that detect a rollback;
 //! - [`health`]: the checks that decide whether a process is ready;
 //! - [`threads`], [`owner`], [`ports`], [`panics`]: the process, its files and its ports.
+#![warn(unreachable_pub)]
 
 pub mod health;
 pub mod owner;

@@ -1,5 +1,6 @@
 //! The sandbox's interface, without a JavaScript engine: jobs, their limits, the chain reads that a run may make, and
 //! outcomes. Code that only describes runs depends on this crate; `ditto-sandbox` executes them.
+#![warn(unreachable_pub)]
 
 pub mod edition;
 pub mod event;

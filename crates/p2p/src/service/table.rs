@@ -61,7 +61,7 @@ pub(super) struct Peer {
 }
 
 impl Peer {
-    pub fn new(config: &P2pConfig, address: Multiaddr, dialled: bool, now: Instant) -> Self {
+    pub(crate) fn new(config: &P2pConfig, address: Multiaddr, dialled: bool, now: Instant) -> Self {
         Self {
             since: now,
             deadline: now + config.auth_timeout(),
@@ -91,17 +91,17 @@ impl Peer {
     }
 
     /// Its role, if both sides have admitted each other.
-    pub fn partner(&self) -> Option<Role> {
+    pub(crate) fn partner(&self) -> Option<Role> {
         self.role.filter(|_| self.announced)
     }
 
     /// Its role and state, if it is admitted here.
-    pub fn speaking(&mut self) -> Option<(Role, &mut Self)> {
+    pub(crate) fn speaking(&mut self) -> Option<(Role, &mut Self)> {
         self.role.map(|role| (role, self))
     }
 
     /// Its addresses to dial: the one that we reached, then the listen addresses that it reports.
-    pub fn dialable(&self) -> Vec<Multiaddr> {
+    pub(crate) fn dialable(&self) -> Vec<Multiaddr> {
         let reached = self.dialled.then(|| self.address.clone());
         reached.into_iter().chain(self.listens.iter().cloned()).collect()
     }

@@ -104,13 +104,13 @@ pub(super) struct MarksFile {
 
 impl MarksFile {
     /// The file beside a store.
-    pub fn beside(store: &Path) -> Self {
+    pub(crate) fn beside(store: &Path) -> Self {
         let mut path = store.as_os_str().to_owned();
         path.push(".marks");
         Self { path: path.into(), file: None }
     }
 
-    pub fn path(&self) -> &Path {
+    pub(crate) fn path(&self) -> &Path {
         &self.path
     }
 }
@@ -164,7 +164,7 @@ pub(super) struct CommitMarker {
 impl CommitMarker {
     /// Writes the marks of a new store before the store exists. A crash in between leaves marks with zero commits,
     /// which count as none.
-    pub fn create(mut marks: Box<dyn Marks>, id: u128) -> Result<Self, io::Error> {
+    pub(crate) fn create(mut marks: Box<dyn Marks>, id: u128) -> Result<Self, io::Error> {
         // Overwrites both records, so that none of an earlier store remains.
         marks.write(0, &record(id, 0))?;
         marks.write(SECTOR, &record(id, 0))?;
@@ -173,7 +173,7 @@ impl CommitMarker {
 
     /// Compares a store with its marks while it is opened. `found` is the store's own record; `None` when there is
     /// no store.
-    pub fn open(mut marks: Box<dyn Marks>, found: Option<Found>) -> Result<Result<Self, Distrust>, io::Error> {
+    pub(crate) fn open(mut marks: Box<dyn Marks>, found: Option<Found>) -> Result<Result<Self, Distrust>, io::Error> {
         let bytes = marks.read()?;
         let known = [0, SECTOR].iter().filter_map(|offset| parse(&bytes, *offset)).max_by_key(|(_, commits)| *commits);
         let distrust = match (found, known) {
@@ -200,7 +200,7 @@ impl CommitMarker {
 
     /// Counts the commit within its transaction. Marks that lag after a failure are updated first, so the two never
     /// differ by more than one.
-    pub fn count(&mut self, tx: &WriteTransaction) -> Result<(), redb::Error> {
+    pub(crate) fn count(&mut self, tx: &WriteTransaction) -> Result<(), redb::Error> {
         self.mark()?;
         let mut table = tx.open_table(MARKS)?;
         table.insert("id", self.id)?;
@@ -209,7 +209,7 @@ impl CommitMarker {
     }
 
     /// Updates the marks after the transaction is on the disk.
-    pub fn committed(&mut self) -> Result<(), redb::Error> {
+    pub(crate) fn committed(&mut self) -> Result<(), redb::Error> {
         self.commits = self.commits.saturating_add(1);
         self.mark()
     }
@@ -235,7 +235,7 @@ pub(super) enum Found {
 }
 
 impl Found {
-    pub fn read(tx: &ReadTransaction) -> Result<Self, redb::Error> {
+    pub(crate) fn read(tx: &ReadTransaction) -> Result<Self, redb::Error> {
         let table = match tx.open_table(MARKS) {
             Ok(table) => table,
             Err(TableError::TableDoesNotExist(_)) => return Ok(Self::Nothing),
