@@ -53,10 +53,16 @@ fn lies() -> Vec<Lie> {
 }
 
 fn main() {
+    let has = |flag: &str| std::env::args().any(|arg| arg == flag);
     // The argument that marks a zygote's command line.
-    if std::env::args().any(|arg| arg == "--ditto-sandbox-zygote") {
+    if has("--ditto-sandbox-zygote") {
         lie();
-    } else if !std::env::args().any(|arg| arg == "--list") {
+    } else if has("--ignored") {
+        // No test is ignored.
+    } else if has("--list") {
+        // nextest runs only the listed tests.
+        println!("every_lie_is_a_crash: test");
+    } else {
         every_lie_is_a_crash();
         println!("every_lie_is_a_crash ... ok");
     }
@@ -64,7 +70,8 @@ fn main() {
 
 fn every_lie_is_a_crash() {
     let program = std::env::current_exe().unwrap();
-    let sandbox = Sandbox::start(SandboxConfig { program: Some(program), ..config(1) }).unwrap();
+    // The lying zygote makes no templates.
+    let sandbox = Sandbox::start(SandboxConfig { program: Some(program), templates_bytes: 0, ..config(1) }).unwrap();
     for (what, _, _) in lies() {
         let report = sandbox.run_blocking(body(""), none());
         assert_eq!(report.outcome, Outcome::Crashed, "{what}");
