@@ -16,6 +16,8 @@ mod endpoint;
 mod endpoint_watch;
 mod endpoints;
 mod evm;
+#[doc(hidden)]
+pub mod fuzz_api;
 mod gathering;
 mod headers;
 mod heads;
@@ -35,7 +37,8 @@ mod searches;
 mod sets;
 mod slow;
 mod stall;
-mod storage_price;
+#[doc(hidden)]
+pub mod storage_price;
 mod unreachable;
 mod url;
 

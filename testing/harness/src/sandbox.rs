@@ -1,0 +1,117 @@
+//! Shared by the integration tests: a sandbox with the helper zygote, inputs, and readers.
+
+use std::{
+    sync::{Arc, Mutex, OnceLock},
+    time::{Duration, Instant},
+};
+
+use ditto_sandbox::{
+    Edition, Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
+};
+
+pub const CHAIN: u64 = 31337;
+
+/// For the tests of `ditto-sandbox`: cargo builds that package's `ditto-zygote` into the directory above them.
+pub fn config(workers: usize) -> SandboxConfig {
+    let program = std::env::current_exe().unwrap().parent().unwrap().with_file_name("ditto-zygote");
+    SandboxConfig { workers, program: Some(program), ..SandboxConfig::default() }
+}
+
+/// A sandbox for all runs of a test that have nothing to do with each other, because starting one costs more than a run.
+pub fn shared(edition: Edition) -> &'static Sandbox {
+    static SHARED: [OnceLock<Sandbox>; 2] = [const { OnceLock::new() }; 2];
+    let sandbox = &SHARED[usize::from(edition == Edition::Two)];
+    sandbox.get_or_init(|| Sandbox::start_with(edition, config(1)).expect("the sandbox starts"))
+}
+
+pub fn sandbox(workers: usize) -> Sandbox {
+    Sandbox::start(config(workers)).expect("the sandbox starts")
+}
+
+pub fn input(args: &str) -> Input {
+    Input {
+        workflow: "7".into(),
+        occurrence: ((7u128 << 64) | 42).to_string(),
+        account: "0x1111111111111111111111111111111111111111".into(),
+        slot: 42,
+        timestamp_ms: 1_700_000_000_123,
+        seed: [7; 32],
+        args_json: args.into(),
+        chains: vec![CHAIN],
+        ..Input::default()
+    }
+}
+
+pub fn job(code: &str) -> Job {
+    Job { code: code.as_bytes().into(), input: input("{}"), limits: Limits::default(), until: None }
+}
+
+/// A job whose `run` has this body.
+pub fn body(body: &str) -> Job {
+    job(&format!(
+        "import {{ defineWorkflow }} from \"@ditto/workflow\";\nexport default defineWorkflow({{ async run(ctx) {{\n{body}\n}} }});\n"
+    ))
+}
+
+/// Answers immediately, with a function.
+pub struct Answers<F>(pub F);
+
+impl<F: Fn(&ReadRequest) -> ReadAnswer + Send + Sync + 'static> Reads for Answers<F> {
+    fn read(&self, request: ReadRequest, reply: ReadReply) {
+        reply.answer((self.0)(&request));
+    }
+}
+
+pub fn none() -> Arc<dyn Reads> {
+    Arc::new(Answers(|_: &ReadRequest| ReadAnswer::Failed))
+}
+
+pub fn always(result: &'static str) -> Arc<dyn Reads> {
+    Arc::new(Answers(move |_: &ReadRequest| ReadAnswer::Ok(result.into())))
+}
+
+/// Keeps replies until a test answers them.
+#[derive(Default)]
+pub struct Held(pub Mutex<Vec<(ReadRequest, ReadReply)>>);
+
+impl Reads for Held {
+    fn read(&self, request: ReadRequest, reply: ReadReply) {
+        self.0.lock().unwrap().push((request, reply));
+    }
+}
+
+pub fn word(value: u64) -> String {
+    format!("\"0x{value:064x}\"")
+}
+
+#[track_caller]
+pub fn threw(report: &Report) -> (String, Option<u32>) {
+    match &report.outcome {
+        Outcome::Threw { message, line } => (message.clone(), *line),
+        other => panic!("expected Threw, got {other:?}"),
+    }
+}
+
+pub fn wait_until(mut done: impl FnMut() -> bool) {
+    let start = Instant::now();
+    while !done() {
+        assert!(start.elapsed() < Duration::from_secs(60), "the condition did not come true in time");
+        std::thread::sleep(Duration::from_millis(1));
+    }
+}
+
+/// The sum of a metric's series for the sandboxes of this process, 0 when there is none. Call it once before the
+/// first sandbox starts, because metrics that are registered earlier are not recorded.
+pub fn measured(name: &str) -> f64 {
+    static RECORDED: OnceLock<metrics_exporter_prometheus::PrometheusHandle> = OnceLock::new();
+    let recorded = RECORDED.get_or_init(|| {
+        let recorder = metrics_exporter_prometheus::PrometheusBuilder::new().build_recorder();
+        let handle = recorder.handle();
+        metrics::set_global_recorder(recorder).expect("nothing else records");
+        handle
+    });
+    let rendered = recorded.render();
+    let series = rendered.lines().filter_map(|line| line.strip_prefix(name)?.rsplit_once(' '));
+    let ours = series.filter(|(rest, _)| rest.is_empty() || rest.starts_with('{'));
+    ours.filter_map(|(_, value)| value.parse::<f64>().ok()).sum()
+}
