@@ -22,7 +22,7 @@ use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
-use ditto_tx::sender::{Intent, Sender};
+use ditto_tx::sender::{Intent, REPLACEMENT_NOTE, Sender};
 
 /// Whether to send, and the output format.
 #[derive(Args)]
@@ -184,7 +184,8 @@ pub(crate) async fn carry_out(
         println!("  to     {}   {DIM}{contract}{DIM:#}", intent.to);
         println!("  value  0\n  data   {}", intent.data);
         println!("  gas    {gas} at most, at {} gwei at most", format_units(price, "gwei")?);
-        println!("  cost   {} ether at most; the {} has {}\n", format_ether(cost), caller.role, format_ether(balance));
+        println!("  cost   {} ether at most; the {} has {}", format_ether(cost), caller.role, format_ether(balance));
+        println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}\n");
     }
     let (true, Some(sender)) = (flags.send, sender) else {
         if flags.json {

@@ -7,7 +7,7 @@ use alloy::sol_types::SolCall;
 use ditto_chain::{Heads, RpcError};
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 
-use ditto_settlement::tx::Fees;
+use ditto_tx::Fees;
 
 use crate::backoff::RefusalBackoff;
 use crate::config::ExecutorConfig;
@@ -18,7 +18,7 @@ use crate::node::Node;
 use crate::observe::ObservedBlock;
 use crate::order::Order;
 use crate::packing::{MOST_GAS, Packed, affordable, pack, smallest};
-use crate::prices::{MORE, asked, earns};
+use crate::prices::{asked, earns, rule};
 use crate::situation::{Role, Situation};
 use crate::skip_reason::SkipReason;
 use crate::trial::{check, try_each};
@@ -83,7 +83,7 @@ impl Actor for Choose {
         let fees = match self.flying.outlook(now.nonce, now.head.number, self.config.patience_blocks) {
             Outlook::Clear => fees,
             Outlook::Wait => return "in_flight",
-            Outlook::Replace(last) => match fees.replacing(&last, MOST_GAS, MORE, self.config.max_fee_wei) {
+            Outlook::Replace(last) => match rule(&self.config).replacement(fees, &last, MOST_GAS) {
                 Some(fees) => fees,
                 None => return "too_dear",
             },

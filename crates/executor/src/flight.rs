@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes};
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_settlement::tx::{self, Account, Fees, Signed};
+use ditto_tx::{Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, Signed, Submission, Transmitter};
 use parking_lot::Mutex;
 
 /// The purpose of a transaction.
@@ -44,23 +44,49 @@ pub struct Payload {
 }
 
 impl Payload {
-    /// Signs it. `None` when signing fails, which an in-memory key does not.
+    // Released method.
+    #[doc(hidden)]
     #[must_use]
     pub fn sign(&self, account: &Account, nonce: u64, fees: Fees) -> Option<Signed> {
-        let payload = tx::Payload { to: self.to, data: self.data.clone(), gas: self.gas };
-        account.sign(nonce, &payload, fees, SystemClock.now_ms(), self.purpose == Purpose::Cancel)
+        account.sign_call(nonce, &self.call(), fees, SystemClock.now_ms())
+    }
+
+    fn call(&self) -> Call {
+        Call { cancels: self.purpose == Purpose::Cancel, ..Call::new(self.to, self.data.clone(), self.gas) }
     }
 }
 
-/// A nonce, and all transactions signed for it.
+/// A submission, and the payload of its latest transaction.
 #[derive(Clone, Debug)]
 pub struct Flight {
-    pub nonce: u64,
+    pub submission: Submission,
     pub payload: Payload,
-    /// The latest one last. Any of them may be mined.
-    pub signed: Vec<Signed>,
-    /// The head when the latest one was sent.
+    /// The head when the latest transaction was sent.
     pub since: u64,
+}
+
+impl Flight {
+    /// A flight without a transaction.
+    pub(crate) fn new(nonce: u64, payload: Payload, since: u64) -> Self {
+        Self { submission: Submission::prepared(nonce, payload.gas, 1), payload, since }
+    }
+
+    pub(crate) fn nonce(&self) -> u64 {
+        self.submission.nonce
+    }
+
+    /// Signs and sends its payload. `None` when signing fails, which an in-memory key does not.
+    pub(crate) async fn send(
+        &mut self,
+        account: &Account,
+        broadcast: &Broadcast,
+        rule: FeeRule,
+        fees: Fees,
+    ) -> Option<NodeReply> {
+        let transmitter = Transmitter { account, broadcast, store: InMemory, rule };
+        let sent = transmitter.send(None, &mut self.submission, &self.payload.call(), fees, SystemClock.now_ms()).await;
+        sent.ok().map(|response| response.reply)
+    }
 }
 
 /// Whether a new list of workflows may be sent.
@@ -92,12 +118,12 @@ impl InFlight {
     #[must_use]
     pub fn outlook(&self, nonce: u64, block: u64, patience: u64) -> Outlook {
         match self.get() {
-            Some(flight) if flight.nonce == nonce => match flight.signed.last() {
+            Some(flight) if flight.nonce() == nonce => match flight.submission.signed.last() {
                 Some(last) if block >= flight.since.saturating_add(patience) => Outlook::Replace(last.clone()),
                 _ => Outlook::Wait,
             },
             // The node that answered is behind the one that took our transaction.
-            Some(flight) if flight.nonce > nonce => Outlook::Wait,
+            Some(flight) if flight.nonce() > nonce => Outlook::Wait,
             _ => Outlook::Clear,
         }
     }
@@ -116,7 +142,9 @@ mod tests {
             Signed { hash: B256::ZERO, raw: Bytes::new(), max_fee: 5, priority_fee: 1, at_ms: 0, cancels: false };
         let flying = InFlight::default();
         assert_eq!(flying.outlook(7, 100, 2), Outlook::Clear);
-        flying.set(Some(Flight { nonce: 7, payload, signed: vec![signed.clone()], since: 100 }));
+        let mut flight = Flight::new(7, payload, 100);
+        flight.submission.signed.push(signed.clone());
+        flying.set(Some(flight));
         assert_eq!(flying.outlook(7, 101, 2), Outlook::Wait);
         assert_eq!(flying.outlook(7, 102, 2), Outlook::Replace(signed));
         assert_eq!(flying.outlook(8, 101, 2), Outlook::Clear, "it is mined");

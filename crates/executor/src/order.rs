@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ditto_settlement::tx::Fees;
+use ditto_tx::Fees;
 
 use crate::flight::Payload;
 use crate::situation::Situation;

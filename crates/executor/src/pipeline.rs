@@ -24,7 +24,7 @@ use std::time::Duration;
 use ditto_chain::{Head, Heads};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::stage::{Deadline, Outbox, Pipeline, StageConfig};
-use ditto_settlement::tx::{Account, Broadcast};
+use ditto_tx::{Account, Broadcast};
 use tokio_util::sync::CancellationToken;
 
 use crate::backoff::RefusalBackoff;
@@ -129,6 +129,7 @@ pub fn start(parts: Parts) -> Pipeline {
         doubts,
         turn,
         tally,
+        landed: Vec::new(),
         mined: Vec::new(),
         landed_at: 0,
     };

@@ -1,13 +1,18 @@
 //! Transaction fees.
 
 use alloy::primitives::U256;
-use ditto_settlement::tx::Fees;
+use ditto_tx::{FeeRule, Fees};
 
 use crate::config::ExecutorConfig;
 use crate::situation::Situation;
 
 /// Fee increase of a replacement, in percent. Nodes require at least ten.
 pub const MORE: u64 = 12;
+
+/// The rule for replacements. An underpriced run is replaced at a later block, with a new list of workflows.
+pub(crate) fn rule(config: &ExecutorConfig) -> FeeRule {
+    FeeRule { bump_percent: MORE, ceiling: config.max_fee_wei, underpriced_retries: 0 }
+}
 
 /// The fees for the next block: enough for a base fee that has risen by a quarter, which takes two full blocks. `None`
 /// if they exceed the configured maximum.

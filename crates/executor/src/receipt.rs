@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, LogData, U256};
 use alloy::sol_types::SolEvent;
-use ditto_settlement::tx::Receipt;
+use ditto_tx::Receipt;
 
 use crate::contracts::DittoEntryPoint::{
     DittoEntryPointExecutorPaid as Paid, DittoEntryPointPrefundRefused as Refused,

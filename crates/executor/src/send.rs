@@ -6,26 +6,25 @@
 use std::sync::Arc;
 
 use alloy::primitives::{B256, Bytes, U256};
-use ditto_chain::Request;
+use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
-use ditto_settlement::tx::{Account, Broadcast, Fees, NodeReply, Receipt};
+use ditto_tx::{Account, Broadcast, Call, Fees, NodeReply, Poll, Receipt, Status, Tracker};
 use metrics::counter;
-use serde_json::json;
 
 use crate::backoff::RefusalBackoff;
 use crate::config::ExecutorConfig;
 use crate::flight::{Flight, InFlight, Outlook, Payload, Purpose};
-use crate::node::{Node, read};
+use crate::node::Node;
 use crate::order::Order;
-use crate::prices::{MORE, fees};
+use crate::prices::{fees, rule};
 use crate::receipt::TxOutcome;
 use crate::situation::{Role, Situation};
 use crate::skip_reason::SkipReason;
 use crate::tally::Tally;
 use crate::turn::Turn;
 
-/// Gas of an empty transfer.
-const TRANSFER_GAS: u64 = 21_000;
+/// A node whose head is older than this many seconds is behind, and may report mined nonces as gaps.
+const MAX_HEAD_AGE: u64 = 60;
 /// Maximum number of transactions awaiting confirmation. A slot has only a few.
 const UNCONFIRMED: usize = 64;
 
@@ -41,6 +40,8 @@ pub struct Transactions {
     pub doubts: RefusalBackoff,
     pub turn: Turn,
     pub tally: Tally,
+    /// Flights whose nonce is used, until their receipt arrives.
+    pub landed: Vec<(Flight, Tracker)>,
     /// Mined transactions that wait for their confirmations, with their blocks.
     pub mined: Vec<(B256, u64)>,
     /// The block at which the last transaction was seen as mined. Earlier simulations are stale: sending them would run
@@ -101,8 +102,7 @@ impl Transactions {
                 return "unanswered";
             }
         };
-        let flight =
-            Flight { nonce: turn.nonce(), payload: payload.clone(), signed: Vec::new(), since: now.head.number };
+        let flight = Flight::new(turn.nonce(), payload.clone(), now.head.number);
         let (outcome, reply) = self.push(now, flight, payload, fees).await;
         match reply {
             Some(NodeReply::Yes | NodeReply::No | NodeReply::Underpriced) => turn.used(),
@@ -117,29 +117,28 @@ impl Transactions {
     async fn push(
         &mut self,
         now: &Situation,
-        mut flight: Flight,
+        flight: Flight,
         payload: Payload,
         fees: Fees,
     ) -> (Outcome, Option<NodeReply>) {
-        let purpose = payload.purpose.label();
-        let Some(signed) = payload.sign(&self.account, flight.nonce, fees) else {
+        let (purpose, gas, replaces) = (payload.purpose, payload.gas, !flight.submission.signed.is_empty());
+        let mut flight = Flight { payload, since: now.head.number, ..flight };
+        let Some(reply) = flight.send(&self.account, &self.broadcast, rule(&self.config), fees).await else {
             tracing::error!("cannot sign with the executor's key");
             return ("refused", None);
         };
-        let reply = self.broadcast.send_one(&signed).await;
-        counter!("ditto_executor_transactions_total", "purpose" => purpose).increment(1);
+        counter!("ditto_executor_transactions_total", "purpose" => purpose.label()).increment(1);
         tracing::info!(
-            tx = %signed.hash, nonce = flight.nonce, purpose, gas = payload.gas, max_fee_wei = fees.max, ?reply,
-            replaces = !flight.signed.is_empty(), "sent"
+            tx = %flight.submission.last_hash(), nonce = flight.nonce(), purpose = purpose.label(), gas,
+            max_fee_wei = fees.max, ?reply, replaces, "sent"
         );
-        if payload.purpose == Purpose::Run {
-            self.note(now, reply, payload.gas, fees);
+        if purpose == Purpose::Run {
+            self.note(now, reply, gas, fees);
         }
         let outcome = match reply {
             // After a timeout the node may have the transaction. An underpriced one sets the next one's minimum.
             NodeReply::Yes | NodeReply::No | NodeReply::Underpriced => {
-                flight.signed.push(signed);
-                self.flying.set(Some(Flight { payload, since: now.head.number, ..flight }));
+                self.flying.set(Some(flight));
                 "sent"
             }
             NodeReply::NonceTaken | NodeReply::NoFunds | NodeReply::TooDear => "refused",
@@ -165,11 +164,12 @@ impl Transactions {
 
     async fn poll(&mut self, now: &Situation) {
         match self.flying.get() {
-            Some(flight) if now.nonce > flight.nonce => self.landed(now, &flight).await,
+            Some(flight) if now.nonce > flight.nonce() => self.land(now, flight),
             _ if self.turn.has_twin() => {}
             Some(flight) => self.wait_on(now, flight).await,
             None => self.fill_gap(now).await,
         }
+        self.find_receipts(now).await;
         self.confirm(now).await;
     }
 
@@ -178,11 +178,13 @@ impl Transactions {
         if !self.fills_gaps {
             return;
         }
-        let Some(nonce) = self.account.gaps(now.nonce).first().copied() else { return };
+        let rpc = self.node.chain.rpc();
+        let gaps = self.account.gaps_to_fill(rpc, now.nonce, now.head, SystemClock.now_ms(), MAX_HEAD_AGE).await;
+        let Some(nonce) = gaps.first().copied() else { return };
         let Some(fees) = fees(now, &self.config) else { return };
         tracing::warn!(nonce, "a transaction of this account is gone; using up its nonce");
         let payload = self.nothing();
-        let flight = Flight { nonce, payload: payload.clone(), signed: Vec::new(), since: now.head.number };
+        let flight = Flight::new(nonce, payload.clone(), now.head.number);
         if self.push(now, flight, payload, fees).await.0 == "sent" {
             self.account.used(nonce);
         }
@@ -190,7 +192,7 @@ impl Transactions {
 
     /// An empty transfer to itself.
     fn nothing(&self) -> Payload {
-        Payload { purpose: Purpose::Cancel, to: self.node.signer, data: Bytes::new(), gas: TRANSFER_GAS }
+        Payload { purpose: Purpose::Cancel, to: self.node.signer, data: Bytes::new(), gas: Call::CANCEL_GAS }
     }
 
     /// A transaction that is not mined yet. A run that would be mined after the turn is cancelled, because it would revert,
@@ -198,19 +200,19 @@ impl Transactions {
     async fn wait_on(&mut self, now: &Situation, flight: Flight) {
         let over = !matches!(now.role, Role::OnDuty | Role::Ending);
         // Behind another sender's transaction, a higher fee would not help.
-        let first = now.nonce == flight.nonce;
+        let first = now.nonce == flight.nonce();
         let stuck = first && now.head.number >= flight.since + self.config.patience_blocks;
         let payload = match flight.payload.purpose {
             Purpose::Run if over => self.nothing(),
             _ if stuck => flight.payload.clone(),
             _ => return,
         };
-        let Some(last) = flight.signed.last() else { return };
+        let Some(last) = flight.submission.signed.last() else { return };
         // While fees are too high for runs, offer only the minimum that a replacement needs.
         let current = fees(now, &self.config).unwrap_or(Fees { max: 0, priority: 0 });
         // A run in its turn is replaced with a new list, by the stage that finds it.
         let replaced = payload.purpose != Purpose::Run;
-        match current.replacing(last, payload.gas, MORE, self.config.max_fee_wei).filter(|_| replaced) {
+        match rule(&self.config).replacement(current, last, payload.gas).filter(|_| replaced) {
             Some(fees) => {
                 self.push(now, flight, payload, fees).await;
             }
@@ -221,27 +223,46 @@ impl Transactions {
         }
     }
 
-    /// Finds the transaction that used the nonce.
-    async fn landed(&mut self, now: &Situation, flight: &Flight) {
-        let hashes: Vec<_> = flight.signed.iter().map(|signed| signed.hash).collect();
-        let Some(receipts) = self.receipts(&hashes).await else { return };
+    /// The flight's nonce is used. The next transaction need not wait for the receipt.
+    fn land(&mut self, now: &Situation, flight: Flight) {
         self.flying.set(None);
-        self.account.settled(flight.nonce);
+        self.account.settled(flight.nonce());
         self.landed_at = now.head.number;
-        match receipts.into_iter().flatten().next() {
-            Some(receipt) => {
-                if flight.payload.purpose == Purpose::Run {
-                    self.turn.sent();
+        if self.landed.len() == UNCONFIRMED {
+            self.landed.remove(0);
+        }
+        self.landed.push((flight, Tracker::default()));
+    }
+
+    /// Finds the transactions that used the nonces.
+    async fn find_receipts(&mut self, now: &Situation) {
+        if self.landed.is_empty() {
+            return;
+        }
+        let rpc = self.node.chain.rpc();
+        let hashes = self.landed.iter().flat_map(|(flight, _)| flight.submission.hashes()).collect();
+        let Ok(poll) = Poll::<Receipt>::ask(rpc, self.node.signer, hashes).await else { return };
+        for (flight, mut tracker) in std::mem::take(&mut self.landed) {
+            let nonce = flight.nonce();
+            match tracker.status(rpc, &poll, &flight.submission).await {
+                Status::Mined(receipt) => {
+                    // A late receipt may belong to an earlier turn.
+                    if flight.payload.purpose == Purpose::Run && now.head.number == self.landed_at {
+                        self.turn.sent();
+                    }
+                    if self.mined.len() == UNCONFIRMED {
+                        self.mined.remove(0);
+                    }
+                    self.mined.push((receipt.transaction_hash, receipt.block_number));
                 }
-                if self.mined.len() == UNCONFIRMED {
-                    self.mined.remove(0);
-                }
-                self.mined.push((receipt.transaction_hash, receipt.block_number));
+                // After a reorganisation the transaction is pending again, until it or a gap filler is mined.
+                Status::AwaitingReceipt | Status::Pending => self.landed.push((flight, tracker)),
+                Status::Lost => tracing::warn!(
+                    nonce,
+                    "another transaction used the executor's nonce; does something else send with its key?"
+                ),
+                Status::NoReceipt => tracing::warn!(nonce, "the nonce is used, but the endpoint returns no receipt"),
             }
-            None => tracing::warn!(
-                nonce = flight.nonce,
-                "another transaction used the executor's nonce; does something else send with its key?"
-            ),
         }
     }
 
@@ -252,7 +273,7 @@ impl Transactions {
         if due.is_empty() {
             return;
         }
-        let Some(receipts) = self.receipts(&due).await else { return };
+        let Ok(receipts) = ditto_tx::receipts(self.node.chain.rpc(), &due).await else { return };
         self.mined.retain(|(hash, _)| !due.contains(hash));
         for (hash, receipt) in due.iter().zip(receipts) {
             match receipt {
@@ -285,13 +306,5 @@ impl Transactions {
             succeeded = outcome.succeeded.len(), failed = outcome.failed.len(), refused = outcome.refused.len(),
             earned_wei = %outcome.earned, spent_wei = %outcome.spent, "mined"
         );
-    }
-
-    /// The receipts of these transactions; `None` if the node does not answer for one of them.
-    async fn receipts(&self, hashes: &[B256]) -> Option<Vec<Option<Receipt>>> {
-        let requests = hashes.iter().map(|hash| Request::new("eth_getTransactionReceipt", &json!([hash]))).collect();
-        let answers = self.node.chain.rpc().ask_all(requests).await;
-        let chain = self.node.chain.rpc().chain();
-        answers.into_iter().map(|answer| read(chain, Some(answer)).ok()).collect()
     }
 }

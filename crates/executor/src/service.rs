@@ -11,17 +11,17 @@ use ditto_chain::{Batcher, ChainConfig, Heads, Request, Rpc, RpcConfigError, Rpc
 use ditto_core::telemetry::Check;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_runtime::stage::{Depths, Pipeline};
-use ditto_settlement::tx::{Account, Broadcast, Fees, NodeReply, RelayError};
+use ditto_tx::{Account, Broadcast, Fees, NodeReply, RelayError};
 use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use crate::checks::{Checks, Records};
 use crate::config::ExecutorConfig;
 use crate::contracts::DittoEntryPoint::{deactivateExecutorCall, protocolFeesCall};
-use crate::flight::{InFlight, Payload, Purpose};
+use crate::flight::{Flight, InFlight, Payload, Purpose};
 use crate::node::Node;
 use crate::pipeline::{self, Parts};
-use crate::prices::{MORE, fees};
+use crate::prices::{fees, rule};
 use crate::situation::Situation;
 use crate::skip_reason::SkipReason;
 use crate::tally::Tally;
@@ -278,8 +278,10 @@ impl Deactivation {
         if let Some(why) = SkipReason::unpaid(&now, self.node.signer, payload.gas, fees.max) {
             return Err(DeactivationError::NoFunds(why));
         }
-        let flight = self.flying.get().filter(|flight| flight.nonce >= now.nonce);
-        let Some((nonce, last)) = flight.and_then(|flight| Some((flight.nonce, flight.signed.last()?.clone()))) else {
+        let flight = self.flying.get().filter(|flight| flight.nonce() >= now.nonce);
+        let Some((nonce, last)) =
+            flight.and_then(|flight| Some((flight.nonce(), flight.submission.signed.last()?.clone())))
+        else {
             let turn = self.account.turn(self.node.chain.rpc()).await?;
             return match self.send(&payload, turn.nonce(), fees).await {
                 Some(NodeReply::Yes) => {
@@ -293,8 +295,7 @@ impl Deactivation {
                 _ => Err(DeactivationError::Refused),
             };
         };
-        let fees =
-            fees.replacing(&last, payload.gas, MORE, self.config.max_fee_wei).ok_or(DeactivationError::TooDear)?;
+        let fees = rule(&self.config).replacement(fees, &last, payload.gas).ok_or(DeactivationError::TooDear)?;
         match self.send(&payload, nonce, fees).await {
             Some(NodeReply::Yes) => Ok(()),
             _ => Err(DeactivationError::Refused),
@@ -302,10 +303,10 @@ impl Deactivation {
     }
 
     async fn send(&self, payload: &Payload, nonce: u64, fees: Fees) -> Option<NodeReply> {
-        let signed = payload.sign(&self.account, nonce, fees)?;
-        let reply = self.broadcast.send_one(&signed).await;
+        let mut flight = Flight::new(nonce, payload.clone(), 0);
+        let reply = flight.send(&self.account, &self.broadcast, rule(&self.config), fees).await?;
         if reply == NodeReply::Yes {
-            tracing::info!(tx = %signed.hash, "deactivated this executor");
+            tracing::info!(tx = %flight.submission.last_hash(), "deactivated this executor");
         }
         Some(reply)
     }

@@ -6,7 +6,7 @@
 use alloy::primitives::{Address, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolError, SolValue};
 use ditto_chain::{Anchor, Request, RpcError, at};
-use ditto_settlement::tx::Fees;
+use ditto_tx::Fees;
 use futures::StreamExt;
 use serde_json::{Value, json};
 

@@ -160,7 +160,7 @@ pub struct SubmissionConfig {
     /// By how many percent a replacement's fees exceed those of the replaced transaction. Nodes require at least
     /// 10.
     pub fee_bump_percent: u64,
-    /// Milliseconds after which an unmined transaction is replaced.
+    /// Milliseconds after which an unmined transaction is replaced, if a block has left it out.
     pub stuck_ms: u64,
     /// Milliseconds between rebroadcasts of an unmined transaction.
     pub rebroadcast_ms: u64,

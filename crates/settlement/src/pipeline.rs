@@ -35,6 +35,7 @@ use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Pipeline, PoolError};
+use ditto_tx::{Account, Broadcast, Stage};
 use tokio::sync::mpsc;
 
 use crate::aggregate::Aggregate;
@@ -50,7 +51,6 @@ use crate::governance::Governance;
 use crate::ledger::{Ledger, Unfinished};
 use crate::report::{self, Report};
 use crate::submit::{ContractDeadline, InFlight, Order, RightOfWay, Submit, Watch};
-use crate::tx::{Account, Broadcast, Stage};
 use crate::verify::{self, SharedVotePool, Verify};
 use crate::votes::RequestedParts;
 

@@ -15,6 +15,7 @@ use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Pipeline, PoolError};
+use ditto_tx::{Account, Broadcast, RelayError};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
@@ -26,7 +27,6 @@ use crate::ledger::{self, Ledger, LedgerError};
 use crate::pipeline;
 use crate::report::Report;
 use crate::submit::RightOfWay;
-use crate::tx::{Account, Broadcast, RelayError};
 
 /// Why the service does not start.
 #[derive(Debug, thiserror::Error)]

@@ -140,6 +140,7 @@ async fn nonces_fees_and_funds_heal_without_a_restart() {
     a_stuck_transaction_pays_more_up_to_the_ceiling(&mut fixture).await;
     a_forgotten_transaction_is_sent_again(&mut fixture).await;
     missing_data::a_transaction_without_a_receipt_is_resent(&mut fixture).await;
+    missing_data::a_late_receipt_does_not_lose_the_nonce(&mut fixture).await;
     nonces::foreign_transactions_take_nonces(&mut fixture).await;
     nonces::gaps_are_filled(&mut fixture).await;
     an_empty_account_waits_for_funds(&mut fixture).await;
@@ -156,22 +157,29 @@ async fn a_stuck_transaction_pays_more_up_to_the_ceiling(fixture: &mut Fixture) 
     let ceiling = 3_000_000_000;
     let config =
         SubmissionConfig { stuck_ms: 150, fee_bump_percent: 30, max_fee_wei: ceiling, rebroadcast_ms: 100, ..quick() };
-    let rig = Rig::start(&fixture.chain, &Setting { config, ..Setting::of(&fixture.chain) });
+    // The chain does not get the transactions, so every block leaves them out.
+    let node = Proxy::start(&fixture.chain.anvil.url).await;
+    node.set(Fault::TakesNoTransactions);
+    let endpoints = vec![node.url.clone()];
+    let rig = Rig::start(&fixture.chain, &Setting { config, endpoints, ..Setting::of(&fixture.chain) });
     let certificate = fixture.certificate();
     rig.submit(&certificate).await;
     let fees = || -> Vec<u64> {
         rig.submission(&certificate).map(|s| s.signed.iter().map(|signed| signed.max_fee).collect()).unwrap_or_default()
     };
+    rig.until("it is rebroadcast for longer than `stuck_ms`", || node.refused() >= 6).await;
+    assert_eq!(fees().len(), 1, "no block has left it out");
     // The first one offers what its operation pays for. anvil's tip is one gwei: 1, 1.3, 1.69, 2.2, 2.86. The rest up to 3 is less than the increase that endpoints
     // require.
-    rig.until("the ceiling is reached", || fees().len() >= 6).await;
-    tokio::time::sleep(Duration::from_millis(600)).await;
+    fixture.mines_until(rig.until("the ceiling is reached", || fees().len() >= 6)).await;
+    fixture.mines_until(tokio::time::sleep(Duration::from_millis(600))).await;
     let fees = fees();
     assert_eq!(fees.len(), 6, "{fees:?}");
     assert!(fees.windows(2).all(|pair| pair[1] * 100 >= pair[0] * 129), "{fees:?}");
     assert!(fees.iter().all(|fee| *fee <= ceiling));
     let nonces = rig.submission(&certificate).unwrap().nonce;
     assert_eq!(nonces, fixture.nonce().await, "all replacements use one nonce");
+    node.set(Fault::None);
     fixture.executes(&rig, &certificate).await;
 }
 

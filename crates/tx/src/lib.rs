@@ -1,3 +1,39 @@
-//! Sends transactions.
+//! Sends transactions: the one implementation of nonces, signing, broadcasting, replacement and receipts.
+//!
+//! A [`Submission`] is one nonce and every transaction signed for it. It takes these steps:
+//!
+//! 1. [`Account`] assigns the nonce, and finds gaps among the nonces.
+//! 2. [`Transmitter`] signs a [`Call`], writes it to a [`Store`], and sends it through [`Broadcast`]. [`NodeReply`]
+//!    classifies the response.
+//! 3. [`Poll`] reads the receipts of any number of submissions in one batch, and a [`Tracker`] turns that into the
+//!    [`Status`] of one.
+//! 4. Once a block has left the transaction out ([`SentAt`]), the [`FeeRule`] prices a replacement, and step 2 repeats.
+//!
+//! The caller chooses the store and the fee rule, and owns the loop: settlement has many submissions in flight and
+//! stores them in its ledger, while the executor has one in memory. [`sender::Sender`] is the loop for callers that
+//! send one transaction and wait for it.
 
+mod account;
+mod broadcast;
+mod fees;
+mod lookup;
+mod node_reply;
+mod nonces;
+mod receipt;
 pub mod sender;
+mod state;
+mod submission;
+#[cfg(test)]
+mod testing;
+mod tracker;
+mod transmitter;
+
+pub use account::{Account, Call, NonceGuard, Payload};
+pub use broadcast::{Broadcast, RelayError};
+pub use fees::{FeeRule, Fees};
+pub use node_reply::NodeReply;
+pub use receipt::{Log, Receipt};
+pub use state::{Seen, Stage, TxResult};
+pub use submission::{Signed, Submission};
+pub use tracker::{NonceUser, Poll, SentAt, Status, Tracker, receipts};
+pub use transmitter::{InMemory, Response, Store, TransmitError, Transmitter};

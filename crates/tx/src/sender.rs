@@ -3,29 +3,38 @@
 //! Another process may use the same key: a standby operator submits with its delegated signer while `ditto-operator
 //! activate` runs beside it. A transaction whose nonce was taken is signed again with a fresh one. Within one
 //! process, one owner assigns the nonces, and every sender gets them from it ([`Sender::sharing`]).
+//!
+//! Commands store nothing, so a repeated command finds the pending transaction of its earlier attempt at the endpoint.
+
+mod earlier;
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::eips::eip2718::Encodable2718;
-use alloy::network::{EthereumWallet, NetworkTransactionBuilder, TransactionBuilder};
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
-use alloy::rpc::types::{TransactionReceipt, TransactionRequest};
+use alloy::rpc::types::TransactionReceipt;
 use alloy::signers::local::PrivateKeySigner;
-use anyhow::{Context, bail};
+use anyhow::{Context, anyhow, bail};
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_settlement::tx::{Account, NodeReply};
+use ditto_protocol::clock::{Clock, SystemClock};
+use parking_lot::Mutex;
 use serde_json::json;
+use tokio::time::{Instant, sleep};
 
-/// Longest wait for a transaction to be mined.
-const PATIENCE: Duration = Duration::from_secs(180);
-/// Pause between two queries for a receipt, and before asking for a fresh nonce.
-const PAUSE: Duration = Duration::from_millis(250);
-/// Most signatures of one transaction when others take its nonces.
+use crate::{
+    Account, Broadcast, Call, FeeRule, InMemory, NodeReply, NonceUser, Poll, Response, SentAt, Status, Submission,
+    Tracker, Transmitter, lookup,
+};
+use earlier::Earlier;
+
+/// Most signatures of one transaction when others take its nonces, and most tries of a search.
 const TRIES: usize = 5;
-/// Number of consecutive queries that show the nonce used but no receipt, after which another transaction is known
-/// to have used it.
-const LOST_POLLS: usize = 4;
+/// Fee increase of a replacement, in percent. Three replacements nearly reach the ceiling.
+const BUMP_PERCENT: u64 = 25;
+/// A replacement offers at most this many times the fee that the user was shown.
+const CEILING_FACTOR: u64 = 2;
+/// Explains that ceiling where a command shows a cost.
+pub const REPLACEMENT_NOTE: &str = "a transaction that gets stuck is replaced, at up to twice the gas price";
 /// EIP-7825: most gas of one transaction.
 pub const TRANSACTION_GAS: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GAS;
 
@@ -37,6 +46,26 @@ pub struct Fees {
     /// Tip for the block's proposer, in wei.
     pub priority: u128,
 }
+
+impl Fees {
+    fn offer(self) -> crate::Fees {
+        let wei = |fee| u64::try_from(fee).unwrap_or(u64::MAX);
+        crate::Fees { max: wei(self.max), priority: wei(self.priority) }
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Timing {
+    /// Pause between two queries for a receipt, and before asking for a fresh nonce.
+    poll: Duration,
+    /// Pause between two checks whether the transaction is stuck.
+    stuck: Duration,
+    /// Longest wait for a transaction to be mined.
+    timeout: Duration,
+}
+
+const TIMING: Timing =
+    Timing { poll: Duration::from_millis(250), stuck: Duration::from_secs(10), timeout: Duration::from_secs(180) };
 
 /// A transaction that is not signed yet.
 #[derive(Clone, Debug)]
@@ -107,9 +136,13 @@ impl Payer {
 /// Sends transactions for one key.
 pub struct Sender {
     rpc: Arc<Rpc>,
-    wallet: EthereumWallet,
+    broadcast: Broadcast,
     payer: Payer,
-    account: Option<Arc<Account>>,
+    /// Signs. Nonces come from `shared`, or else from the endpoint.
+    account: Account,
+    shared: Option<Arc<Account>>,
+    earlier: Mutex<Earlier>,
+    timing: Timing,
 }
 
 impl Sender {
@@ -119,7 +152,12 @@ impl Sender {
     /// When the endpoint does not return gas prices.
     pub async fn new(rpc: Arc<Rpc>, key: PrivateKeySigner, base_fee: u128) -> anyhow::Result<Self> {
         let payer = Payer::new(rpc.clone(), key.address(), base_fee).await;
-        Ok(Self { rpc, wallet: key.into(), payer, account: None })
+        // A transaction that is pending now may be mined while the caller plans or prompts, unseen by its plan. An
+        // endpoint that does not answer is reported when sending.
+        let mut earlier = Earlier::default();
+        earlier.note_pending(earlier::pending(&rpc, key.address()).await.unwrap_or_default());
+        let (account, broadcast) = (Account::new(key, rpc.chain(), []), Broadcast::public(rpc.clone()));
+        Ok(Self { rpc, broadcast, payer, account, shared: None, earlier: Mutex::new(earlier), timing: TIMING })
     }
 
     /// The address that it sends from, for estimates.
@@ -131,7 +169,7 @@ impl Sender {
     /// Takes nonces from the account that other parts of this process send from, if there is one.
     #[must_use]
     pub fn sharing(self, account: Option<Arc<Account>>) -> Self {
-        Self { account, ..self }
+        Self { shared: account, ..self }
     }
 
     /// Address of the sending account.
@@ -161,151 +199,210 @@ impl Sender {
         self.payer.estimate(intent).await
     }
 
-    /// Sends a transaction, and returns as soon as an endpoint accepts it.
+    /// Sends a transaction behind the account's pending ones, and returns as soon as an endpoint accepts it. Unlike
+    /// [`Self::send`], this does not look for an earlier attempt, so the call must be harmless when it is repeated.
     ///
     /// # Errors
     /// When no endpoint accepts it. The error names the transaction.
     pub async fn submit(&self, intent: &Intent, gas: u64) -> anyhow::Result<Sent> {
-        let what = &intent.what;
-        if gas > TRANSACTION_GAS {
-            bail!("{what}: it takes {gas} gas, and a transaction may use at most {TRANSACTION_GAS} (EIP-7825)");
-        }
-        let mut tries = 1;
-        loop {
-            // Until an endpoint has the transaction, no other sender in this process gets a nonce.
-            let turn = match &self.account {
-                Some(account) => Some(account.turn(&self.rpc).await?),
-                None => None,
-            };
-            let nonce = match &turn {
-                Some(turn) => turn.nonce(),
-                None => self.rpc.ask_for::<U64>(self.count("pending")).await?.to(),
-            };
-            let (hash, raw) = self.sign(intent, gas, nonce).await?;
-            let sent = Sent { hash, nonce };
-            let answer = self.rpc.ask(Request::new("eth_sendRawTransaction", &json!([raw]))).await;
-            let handed = match &answer {
-                Ok(_) => NodeReply::Yes,
-                Err(RpcError::Node { message, .. }) => NodeReply::by(message),
-                Err(_) => NodeReply::No,
-            };
-            // One endpoint may have accepted it without answering; the next one then reports the nonce as used.
-            if handed == NodeReply::Yes || (handed == NodeReply::NonceTaken && self.is_mined(sent).await?) {
-                if let Some(turn) = turn {
-                    turn.used();
-                }
-                return Ok(sent);
-            }
-            // No endpoint accepted it, so it may be signed again.
-            let again = matches!(handed, NodeReply::NonceTaken | NodeReply::Underpriced) && tries < TRIES;
-            if let Err(error) = answer
-                && !again
-            {
-                // An endpoint that does not answer may still have accepted it.
-                let told = match error {
-                    RpcError::Transport { .. } => {
-                        format!(
-                            "no endpoint confirmed that it accepted transaction {hash}; look it up before you send it again"
-                        )
-                    }
-                    _ => "the endpoint does not accept the transaction".to_owned(),
-                };
-                return Err(error).with_context(|| format!("{what}: {told}"));
-            }
-            if let (Some(turn), NodeReply::NonceTaken) = (turn, handed) {
-                turn.taken(self.rpc.ask_for::<U64>(self.count("latest")).await?.to());
-            }
-            tries += 1;
-            tokio::time::sleep(PAUSE).await;
-        }
+        let submission = self.send_first(intent, gas).await?;
+        Ok(Sent { hash: submission.last_hash(), nonce: submission.nonce })
     }
 
-    /// Sends a transaction and waits until it is mined.
+    /// Sends a transaction and waits until it is mined. A stuck one is replaced, at up to twice [`Self::fees`].
+    ///
+    /// If another process left a transaction with the same call pending, this waits for that one instead. A sender
+    /// that shares an account does not check: the pending transactions are those of its own process.
     ///
     /// # Errors
-    /// When the transaction is not accepted, fails, takes too long, or loses its nonce to another one. The error
-    /// names it.
+    /// When the transaction is not accepted, fails, takes too long, or loses its nonce to another one, or when an
+    /// earlier transaction stays pending. The error names it.
     pub async fn send(&self, intent: &Intent, gas: u64) -> anyhow::Result<TransactionReceipt> {
-        let sent = self.submit(intent, gas).await?;
-        let mined = self.mined(&intent.what, sent).await;
+        let earlier = if self.shared.is_none() { self.earlier_attempt(intent, gas).await? } else { None };
+        let submission = match earlier {
+            Some(submission) => {
+                let (tx, nonce) = (submission.last_hash(), submission.nonce);
+                tracing::info!(%tx, nonce, what = intent.what, "continuing the transaction of an earlier attempt");
+                self.earlier.lock().note_own(nonce);
+                submission
+            }
+            None => self.send_first(intent, gas).await?,
+        };
+        let nonce = submission.nonce;
+        let mined = self.follow(intent, submission).await;
         // Whatever the result: the nonce owner fills a nonce that stays unused.
-        if let Some(account) = &self.account {
-            account.settled(sent.nonce);
+        if let Some(account) = &self.shared {
+            account.settled(nonce);
         }
         mined
     }
 
-    /// Whether a transaction is mined although an endpoint reports its nonce as used. One query is not enough to
-    /// say no: behind one provider, one machine may know the nonce while another does not have the receipt yet, and
-    /// signing again would then repeat the transaction.
-    async fn is_mined(&self, sent: Sent) -> Result<bool, RpcError> {
-        for _ in 1..LOST_POLLS {
-            if self.poll(sent).await?.0.is_some() {
-                return Ok(true);
-            }
-            tokio::time::sleep(PAUSE).await;
+    /// Sends the first transaction for an intent, with another nonce if the first is taken.
+    async fn send_first(&self, intent: &Intent, gas: u64) -> anyhow::Result<Submission> {
+        let (what, address) = (&intent.what, self.address());
+        if gas > TRANSACTION_GAS {
+            bail!("{what}: it takes {gas} gas, and a transaction may use at most {TRANSACTION_GAS} (EIP-7825)");
         }
-        Ok(self.poll(sent).await?.0.is_some())
-    }
-
-    async fn mined(&self, what: &str, sent: Sent) -> anyhow::Result<TransactionReceipt> {
-        let Sent { hash, nonce } = sent;
-        let deadline = tokio::time::Instant::now() + PATIENCE;
-        let mut lost = 0;
+        let (mut fees, mut tries) = (self.fees().offer(), 1);
         loop {
-            let late = tokio::time::Instant::now() >= deadline;
-            match self.poll(sent).await {
-                Ok((Some(receipt), _)) if receipt.status() => return Ok(receipt),
-                Ok((Some(_), _)) => bail!("{what}: transaction {hash} failed on the chain"),
-                Ok((None, count)) => lost = if count > nonce { lost + 1 } else { 0 },
-                Err(error) if late => return Err(error).with_context(|| format!("{what}: no receipt of {hash}")),
-                Err(_) => {}
+            // Until an endpoint has the transaction, no other sender in this process gets a nonce.
+            let guard = match &self.shared {
+                Some(account) => Some(account.turn(&self.rpc).await?),
+                None => None,
+            };
+            let nonce = match &guard {
+                Some(guard) => guard.nonce(),
+                None => lookup::count_at(&self.rpc, address, "pending").await?,
+            };
+            let mut submission = Submission::prepared(nonce, gas, 1);
+            let Response { reply, error } = self.transmit(intent, &mut submission, fees).await?;
+            let user = match reply {
+                NodeReply::Yes => NonceUser::Own,
+                NodeReply::NonceTaken => self.nonce_user(&submission).await,
+                // An endpoint that does not answer may still have accepted it.
+                _ if matches!(error, Some(RpcError::Transport { .. })) => NonceUser::Unknown,
+                _ => NonceUser::Other,
+            };
+            let again = matches!(reply, NodeReply::NonceTaken | NodeReply::Underpriced) && tries < TRIES;
+            let problem = match user {
+                NonceUser::Own => {
+                    if let Some(guard) = guard {
+                        guard.used();
+                    }
+                    self.earlier.lock().note_own(nonce);
+                    return Ok(submission);
+                }
+                NonceUser::Unknown => Some(format!(
+                    "no endpoint confirmed that it accepted transaction {}; look it up before you send it again",
+                    submission.last_hash()
+                )),
+                NonceUser::Other => (!again).then(|| "the endpoint does not accept the transaction".to_owned()),
+            };
+            if let Some(problem) = problem {
+                let problem = format!("{what}: {problem}");
+                return Err(error.map_or_else(|| anyhow!("no answer"), anyhow::Error::new).context(problem));
             }
-            // Not sent again automatically: the transaction that replaced it may have had the same purpose.
-            if lost == LOST_POLLS {
-                bail!("{what}: another transaction took the nonce {nonce} of {hash}. If it is still needed, try again");
+            if reply == NodeReply::NonceTaken {
+                if let Some(guard) = guard {
+                    guard.taken(lookup::count_at(&self.rpc, address, "latest").await?);
+                }
+            } else if lookup::count_at(&self.rpc, address, "pending").await? <= nonce {
+                // No other transaction has the nonce, so the fee is below the endpoint's minimum.
+                let more = submission.signed.last().and_then(|last| self.rule().replacement(fees, last, gas));
+                fees = more.unwrap_or(fees);
             }
-            if late {
-                bail!("{what}: transaction {hash} is in no block after {PATIENCE:?}; it may still get in");
-            }
-            tokio::time::sleep(PAUSE).await;
+            tries += 1;
+            sleep(self.timing.poll).await;
         }
     }
 
-    /// The transaction's receipt, and the number of mined transactions of the account.
-    async fn poll(&self, sent: Sent) -> Result<(Option<TransactionReceipt>, u64), RpcError> {
-        let receipt = Request::new("eth_getTransactionReceipt", &json!([sent.hash]));
-        // Sent together, both queries reach the same endpoint; in this order, the second sees the same state or a
-        // later one.
-        let mut answers = self.rpc.ask_all(vec![receipt, self.count("latest")]).await.into_iter();
-        let shape = |cause: String| RpcError::shape(self.rpc.chain(), cause);
-        let mut next = || answers.next().unwrap_or_else(|| Err(shape("no answer".to_owned())));
-        let (receipt, count) = (next()?, next()?);
-        let receipt = serde_json::from_str(receipt.get()).map_err(|error| shape(error.to_string()))?;
-        let count = serde_json::from_str::<U64>(count.get()).map_err(|error| shape(error.to_string()))?;
-        Ok((receipt, count.to()))
+    /// Finds the transaction behind a nonce that was reported as used. Behind one provider, one machine may know the
+    /// block while another does not yet.
+    async fn nonce_user(&self, submission: &Submission) -> NonceUser {
+        for _ in 0..TRIES {
+            match NonceUser::of(&self.rpc, self.address(), submission).await {
+                Ok(NonceUser::Unknown) | Err(_) => sleep(self.timing.poll).await,
+                Ok(user) => return user,
+            }
+        }
+        NonceUser::Unknown
     }
 
-    fn count(&self, block: &str) -> Request {
-        Request::new("eth_getTransactionCount", &json!([self.payer.address, block]))
+    /// Waits for the receipt, and replaces the transaction while it is stuck.
+    async fn follow(&self, intent: &Intent, mut submission: Submission) -> anyhow::Result<TransactionReceipt> {
+        let (what, nonce, timeout) = (&intent.what, submission.nonce, self.timing.timeout);
+        let (deadline, mut check_at) = (Instant::now() + timeout, Instant::now());
+        let (mut tracker, mut sent_at) = (Tracker::default(), None);
+        loop {
+            let (hash, late) = (submission.last_hash(), Instant::now() >= deadline);
+            let poll = match Poll::<TransactionReceipt>::ask(&self.rpc, self.address(), submission.hashes()).await {
+                Ok(poll) => poll,
+                Err(error) if late => return Err(error).with_context(|| format!("{what}: no receipt of {hash}")),
+                Err(_) => {
+                    sleep(self.timing.poll).await;
+                    continue;
+                }
+            };
+            match tracker.status(&self.rpc, &poll, &submission).await {
+                Status::Mined(receipt) if receipt.status() => return Ok(receipt.clone()),
+                Status::Mined(receipt) => bail!("{what}: transaction {} failed on the chain", receipt.transaction_hash),
+                Status::Lost => match self.mined_with(nonce).await {
+                    // A wallet, or another attempt, raised the fee of the same call.
+                    Some(other) if other.fulfils(intent) && !late => {
+                        (submission, tracker) = (other.adopt(nonce, submission.gas), Tracker::default());
+                    }
+                    // Not sent again automatically: the other transaction may have had the same purpose.
+                    _ => bail!(
+                        "{what}: another transaction took the nonce {nonce} of {hash}. Look it up before you try again"
+                    ),
+                },
+                Status::AwaitingReceipt if !late => {}
+                Status::AwaitingReceipt | Status::NoReceipt => bail!(
+                    "{what}: transaction {hash} is probably mined, but the endpoint has no receipt for its nonce \
+                     {nonce}. Look it up before you try again"
+                ),
+                Status::Pending if late => {
+                    bail!("{what}: transaction {hash} is in no block after {timeout:?}; it may still get in")
+                }
+                // Behind another transaction, a higher fee would not help.
+                Status::Pending if poll.mined == nonce && Instant::now() >= check_at => {
+                    check_at = Instant::now() + self.timing.stuck;
+                    self.replace_if_stuck(intent, &mut submission, &mut sent_at).await?;
+                }
+                Status::Pending => {}
+            }
+            sleep(self.timing.poll).await;
+        }
     }
 
-    /// Returns the transaction's hash and its signed bytes.
-    async fn sign(&self, intent: &Intent, gas: u64, nonce: u64) -> anyhow::Result<(B256, String)> {
-        let signed = TransactionRequest::default()
-            .with_from(self.payer.address)
-            .with_to(intent.to)
-            .with_value(intent.value)
-            .with_input(intent.data.clone())
-            .with_nonce(nonce)
-            .with_chain_id(self.rpc.chain())
-            .with_gas_limit(gas)
-            .with_max_fee_per_gas(self.payer.fees.max)
-            .with_max_priority_fee_per_gas(self.payer.fees.priority)
-            .build(&self.wallet)
-            .await
-            .with_context(|| format!("{}: cannot be signed", intent.what))?;
-        Ok((*signed.tx_hash(), alloy::hex::encode_prefixed(signed.encoded_2718())))
+    /// Replaces a transaction that a block has left out. The first call only notes the head in `sent_at`.
+    async fn replace_if_stuck(
+        &self,
+        intent: &Intent,
+        submission: &mut Submission,
+        sent_at: &mut Option<SentAt>,
+    ) -> anyhow::Result<()> {
+        let Ok((head, mined)) = lookup::latest(&self.rpc, self.address()).await else { return Ok(()) };
+        let now = SentAt { block: head.number, ms: SystemClock.now_ms() };
+        if mined != submission.nonce || !sent_at.get_or_insert(now).is_left_out(head.number, head.timestamp) {
+            return Ok(());
+        }
+        *sent_at = Some(now);
+        let Some(last) = submission.signed.last().cloned() else { return Ok(()) };
+        let (rule, base) = (self.rule(), head.base_fee_per_gas.unwrap_or_default());
+        let tip = Payer::new(self.rpc.clone(), self.address(), base).await.fees.offer().priority;
+        match rule.replacement(crate::Fees::now(base, tip, 0, rule.ceiling), &last, submission.gas) {
+            Some(fees) => {
+                let reply = self.transmit(intent, submission, fees).await?.reply;
+                // No endpoint has it, so the previous transaction is still the one to wait for.
+                if matches!(reply, NodeReply::NoFunds | NodeReply::TooDear) {
+                    submission.signed.pop();
+                }
+            }
+            // Nodes forget transactions.
+            None if !last.raw.is_empty() => drop(self.broadcast.send(&[&last]).await),
+            None => {}
+        }
+        Ok(())
+    }
+
+    async fn transmit(
+        &self,
+        intent: &Intent,
+        submission: &mut Submission,
+        fees: crate::Fees,
+    ) -> anyhow::Result<Response> {
+        let call = Call { value: intent.value, ..Call::new(intent.to, intent.data.clone(), submission.gas) };
+        let (account, broadcast) = (&self.account, &self.broadcast);
+        let transmitter = Transmitter { account, broadcast, store: InMemory, rule: self.rule() };
+        let sent = transmitter.send(None, submission, &call, fees, SystemClock.now_ms()).await;
+        sent.with_context(|| intent.what.clone())
+    }
+
+    /// An underpriced first transaction is never outbid at once: the nonce may belong to another process.
+    fn rule(&self) -> FeeRule {
+        let ceiling = self.fees().offer().max.saturating_mul(CEILING_FACTOR);
+        FeeRule { bump_percent: BUMP_PERCENT, ceiling, underpriced_retries: 0 }
     }
 }
 

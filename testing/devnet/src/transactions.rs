@@ -1,44 +1,44 @@
 //! Sends the setup's transactions in groups ([`TxGroup`]), with locally counted nonces, so that many share a block.
 //! Each has a name for error messages.
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::eips::eip2718::Encodable2718;
-use alloy::network::{EthereumWallet, NetworkTransactionBuilder, TransactionBuilder};
-use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::primitives::{Address, B256, Bytes, TxKind, U256};
+use alloy::providers::Provider;
 use alloy::providers::ext::DebugApi;
-use alloy::providers::{DynProvider, Provider};
+use alloy::rpc::types::TransactionReceipt;
 use alloy::rpc::types::trace::geth::{CallConfig, GethDebugTracingOptions, GethTrace};
-use alloy::rpc::types::{TransactionReceipt, TransactionRequest};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail};
+use ditto_chain::{ChainConfig, Rpc};
+use ditto_tx::{Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, Poll, Submission, Transmitter};
 
 use crate::anvil::{CHAIN_ID, Chain};
 
-/// Maximum fee in wei per gas: far above the fee of an almost empty chain.
-const MAX_FEE: u128 = 50_000_000_000;
-const PRIORITY_FEE: u128 = 1_000_000_000;
+/// Far above the fee of an almost empty chain, so no transaction is replaced.
+const FEES: Fees = Fees { max: 50_000_000_000, priority: 1_000_000_000 };
+const FEE_RULE: FeeRule = FeeRule { bump_percent: 0, ceiling: FEES.max, underpriced_retries: 0 };
 /// The gas limit of the setup's largest transaction.
 pub(crate) const LARGEST_GAS: u64 = 15_000_000;
 /// Initial funds of a setup account: enough for everything, including deposits.
 const FUNDS: u128 = 1_000_000 * 10_u128.pow(18);
-/// Timeout for the next transaction of a group.
+/// Timeout for a request, and for the next transaction of a group.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug)]
 pub struct Sender {
-    provider: DynProvider,
-    wallet: EthereumWallet,
-    address: Address,
-    nonce: u64,
+    rpc: Arc<Rpc>,
+    account: Account,
 }
 
 /// A transaction in flight.
 #[derive(Clone, Debug)]
 pub struct Pending {
     what: String,
-    hash: B256,
-    gas: u64,
+    rpc: Arc<Rpc>,
+    from: Address,
+    submission: Submission,
 }
 
 /// A group of transactions in flight, which certainly fits one block. Anvil drops transactions that do not fit,
@@ -66,7 +66,7 @@ impl TxGroup {
         if self.open.is_empty() {
             self.room = self.chain.block_gas().await?;
         }
-        self.room = self.room.saturating_sub(pending.gas);
+        self.room = self.room.saturating_sub(pending.submission.gas);
         self.open.push(pending);
         if self.room < LARGEST_GAS { self.settle().await } else { Ok(()) }
     }
@@ -93,22 +93,24 @@ impl Sender {
     /// # Errors
     /// When the chain does not respond.
     pub async fn funded(chain: &Chain, key: PrivateKeySigner) -> anyhow::Result<Self> {
-        let address = key.address();
-        fund(chain, address).await?;
-        let nonce = chain.provider.get_transaction_count(address).await.context("cannot fetch the nonce")?;
-        Ok(Self { provider: chain.provider.clone(), wallet: key.into(), address, nonce })
+        fund(chain, key.address()).await?;
+        let config = ChainConfig::new(vec![chain.url.clone().into()]);
+        let rpc = Arc::new(Rpc::new(CHAIN_ID, &ChainConfig { timeout_ms: TIMEOUT.as_secs() * 1000, ..config })?);
+        let account = Account::new(key, CHAIN_ID, []);
+        account.taken(account.mined(&rpc).await.context("cannot fetch the nonce")?);
+        Ok(Self { rpc, account })
     }
 
     /// Its address.
     #[must_use]
     pub fn address(&self) -> Address {
-        self.address
+        self.account.address()
     }
 
     /// The address of a contract that this sender deploys after `after` further transactions.
     #[must_use]
     pub fn deploys_at(&self, after: u64) -> Address {
-        self.address.create(self.nonce + after)
+        self.address().create(self.account.next_nonce().unwrap_or_default() + after)
     }
 
     /// Sends a call.
@@ -123,8 +125,7 @@ impl Sender {
         data: Vec<u8>,
         gas: u64,
     ) -> anyhow::Result<Pending> {
-        let request = TransactionRequest::default().with_to(to).with_value(value).with_input(data);
-        self.send(what.into(), request, gas).await
+        self.send(what.into(), Call { value, ..Call::new(to, data.into(), gas) }).await
     }
 
     /// Deploys a contract; returns its future address.
@@ -141,28 +142,23 @@ impl Sender {
         let code = [bytecode.as_ref(), &arguments].concat();
         // Storing code costs 200 gas per byte and calldata 18; the rest is for constructors.
         let gas = 250 * code.len() as u64 + 1_500_000;
-        let request = TransactionRequest::default().with_deploy_code(code);
-        Ok((at, self.send(format!("deploy {what}"), request, gas).await?))
+        let call = Call { to: TxKind::Create, value: U256::ZERO, data: code.into(), gas, cancels: false };
+        Ok((at, self.send(format!("deploy {what}"), call).await?))
     }
 
-    async fn send(&mut self, what: String, request: TransactionRequest, gas: u64) -> anyhow::Result<Pending> {
-        let transaction = request
-            .with_from(self.address)
-            .with_nonce(self.nonce)
-            .with_chain_id(CHAIN_ID)
-            .with_gas_limit(gas)
-            .with_max_fee_per_gas(MAX_FEE)
-            .with_max_priority_fee_per_gas(PRIORITY_FEE)
-            .build(&self.wallet)
-            .await
-            .with_context(|| format!("cannot sign: {what}"))?;
-        let sent = self
-            .provider
-            .send_raw_transaction(&transaction.encoded_2718())
-            .await
-            .with_context(|| format!("the chain rejected: {what}"))?;
-        self.nonce += 1;
-        Ok(Pending { what, hash: *sent.tx_hash(), gas })
+    async fn send(&self, what: String, call: Call) -> anyhow::Result<Pending> {
+        let (account, broadcast) = (&self.account, &Broadcast::public(self.rpc.clone()));
+        let guard = account.turn(&self.rpc).await?;
+        let mut submission = Submission::prepared(guard.nonce(), call.gas, 1);
+        let transmitter = Transmitter { account, broadcast, store: InMemory, rule: FEE_RULE };
+        let response = transmitter.send(None, &mut submission, &call, FEES, 0).await.with_context(|| what.clone())?;
+        if let Some(error) = response.error.filter(|_| response.reply != NodeReply::Yes) {
+            return Err(error).with_context(|| format!("the chain rejected: {what}"));
+        }
+        guard.used();
+        // Nothing fills gaps here, so the account need not remember the nonce.
+        account.settled(submission.nonce);
+        Ok(Pending { what, rpc: self.rpc.clone(), from: account.address(), submission })
     }
 }
 
@@ -181,20 +177,23 @@ pub async fn fund(chain: &Chain, address: Address) -> anyhow::Result<()> {
 
 async fn confirm(chain: &Chain, pending: &[Pending]) -> anyhow::Result<Vec<TransactionReceipt>> {
     let mut receipts = Vec::with_capacity(pending.len());
-    for transaction in pending {
-        let what = &transaction.what;
+    for Pending { what, rpc, from, submission } in pending {
         let deadline = tokio::time::Instant::now() + TIMEOUT;
         let receipt = loop {
-            match chain.provider.get_transaction_receipt(transaction.hash).await {
-                Ok(Some(receipt)) => break receipt,
-                Ok(None) if tokio::time::Instant::now() < deadline => {}
-                Ok(None) => bail!("not mined within {TIMEOUT:?}: {what}"),
-                Err(error) => return Err(error).with_context(|| format!("no receipt: {what}")),
+            let poll = Poll::<TransactionReceipt>::ask(rpc, *from, submission.hashes()).await;
+            match poll.with_context(|| format!("no receipt: {what}"))?.receipt(submission) {
+                Some(receipt) => break receipt.clone(),
+                None if tokio::time::Instant::now() < deadline => {}
+                None => bail!("not mined within {TIMEOUT:?}: {what}"),
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         };
         if !receipt.status() {
-            bail!("failed on chain: {what} ({} gas used): {}", receipt.gas_used, reason(chain, transaction.hash).await);
+            bail!(
+                "failed on chain: {what} ({} gas used): {}",
+                receipt.gas_used,
+                reason(chain, receipt.transaction_hash).await
+            );
         }
         receipts.push(receipt);
     }

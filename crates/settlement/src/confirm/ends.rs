@@ -9,6 +9,7 @@ use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{Anchor, Head, Request, RpcError};
+use ditto_tx::{Log, Receipt, Stage};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -18,7 +19,6 @@ use crate::batch::{Batch, Certified, PartId};
 use crate::ledger::Unfinished;
 use crate::submit::call;
 use crate::task_state::TaskState;
-use crate::tx::{Log, Receipt, Stage};
 
 /// Most batches written off per poll; the others follow at the next.
 const WRITTEN_OFF_AT_ONCE: usize = 32;

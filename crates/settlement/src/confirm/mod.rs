@@ -1,9 +1,9 @@
 //! The last stage: reads the outcome of each submission from the chain.
 //!
 //! With every block it asks for the receipts of everything in flight, together with the account's nonce. A receipt
-//! with enough confirmations settles its batch's tasks. A receipt that is missing for long leads to a replacement.
-//! One that disappears was removed by a reorganisation, and the stage waits for it again. A nonce that is used
-//! without one of our receipts is lost to another transaction. Submissions that could not be sent wait here for
+//! with enough confirmations settles its batch's tasks. A transaction that a block has left out is replaced. A
+//! receipt that disappears was removed by a reorganisation, and the stage waits for it again. A nonce is lost if the
+//! block that used it has none of our transactions. Submissions that could not be sent wait here for
 //! their next try. The stage also fills gaps among the nonces, and leaves an endpoint that is behind for the next
 //! one. When the chain's time has passed a batch's validity, the stage searches the EntryPoint's events once more,
 //! whoever sent the operations, and records the tasks that were not executed as failed. So every recorded task ends
@@ -16,16 +16,17 @@ mod unsent;
 mod waiting;
 mod watched;
 
-use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{B256, U64, U256};
+use alloy::primitives::U256;
 use ditto_chain::{ContractsConfig, Head, Heads, Request, Rpc, RpcError};
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_tx::{Account, Broadcast, NodeReply, Poll, Receipt, Seen, Signed, Stage, Status, Submission, TxResult};
+use futures::future::join_all;
 use metrics::{counter, gauge, histogram};
 use serde_json::json;
 use tracing::Instrument;
@@ -36,7 +37,7 @@ use crate::governance::Governance;
 use crate::ledger::{Ledger, LedgerError};
 use crate::report::Report;
 use crate::submit::{self, InFlight, Order, Watch};
-use crate::tx::{Account, Broadcast, Costs, NodeReply, Receipt, Seen, Signed, Stage, Submission, TxResult};
+use crate::tx::Costs;
 use crate::verify::SharedVotePool;
 use outcome::read;
 use watched::{Flight, Missing};
@@ -51,8 +52,6 @@ const GAP_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Load-balanced nodes see a block at different times, so they are polled again this long after it, and then rarely.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 const ASK_RARELY: Duration = Duration::from_secs(10);
-/// Number of consecutive checks in which a used nonce may have no receipt of ours.
-const POLLS_UNTIL_LOST: u8 = 4;
 /// Pause between two searches of the ledger for tasks that ended long ago.
 const FORGET_EVERY: Duration = Duration::from_secs(10);
 
@@ -91,15 +90,6 @@ pub struct Confirm {
     pub watched: Watched,
 }
 
-/// The nodes' answer about everything in flight.
-struct PollResponse {
-    receipts: BTreeMap<B256, Receipt>,
-    /// Transactions for which the endpoint does not say whether they are in a block.
-    unknown: HashSet<B256>,
-    /// Number of the account's mined transactions.
-    mined: u64,
-}
-
 /// Why a check ended early.
 #[derive(Debug, thiserror::Error)]
 enum PollError {
@@ -122,7 +112,8 @@ impl Actor for Confirm {
                     self.watched.ordered.remove(&id);
                     self.watched.waiting.forget(&id);
                 }
-                self.watched.flights.push(Flight::new(flight, &self.config, self.clock.now_ms()));
+                let head = self.heads.latest().map_or(0, |head| head.number);
+                self.watched.flights.push(Flight::new(flight, &self.config, head, self.clock.now_ms()));
                 "watched"
             }
             Watch::Unsent { certified, attempt, hindrance } => {
@@ -182,17 +173,25 @@ impl Confirm {
             Some((_, poll)) if now < self.watched.ask_at => poll,
             known => {
                 // Without an answer, no receipt counts as missing.
-                let poll = self.ask().await?;
-                self.fill_gaps(poll.mined);
+                let hashes = self.watched.flights.iter().flat_map(|flight| flight.flight.submission.hashes()).collect();
+                let poll = Poll::ask(&self.rpc, self.account.address(), hashes).await?;
+                self.fill_gaps(poll.mined, head).await;
                 // Later than the next search for nonce gaps, which needs a fresh response.
                 self.watched.ask_at = Instant::now() + if idle || known.is_some() { ASK_RARELY } else { ASK_AGAIN };
                 poll
             }
         };
         let mut failed = None;
-        for mut flight in std::mem::take(&mut self.watched.flights) {
+        let mut flights = std::mem::take(&mut self.watched.flights);
+        // Concurrently, because a missing receipt takes several requests.
+        let mut statuses = Vec::with_capacity(flights.len());
+        for Flight { flight, tracker, .. } in &mut flights {
+            statuses.push(tracker.status(&self.rpc, &poll, &flight.submission));
+        }
+        let statuses = join_all(statuses).await;
+        for (mut flight, status) in flights.into_iter().zip(statuses) {
             let batch = flight.flight.span();
-            match self.update_flight(&mut flight, &poll, head).instrument(batch).await {
+            match self.update_flight(&mut flight, status, head).instrument(batch).await {
                 Ok(true) => self.watched.flights.push(flight),
                 Ok(false) => {}
                 Err(error) => {
@@ -207,63 +206,35 @@ impl Confirm {
     }
 
     /// Whether the nodes need not be asked again about the same head.
-    fn is_conclusive(&self, poll: &PollResponse) -> bool {
-        poll.unknown.is_empty() && self.watched.flights.iter().all(|flight| flight.lost_polls == 0)
+    fn is_conclusive(&self, poll: &Poll) -> bool {
+        poll.is_complete() && !self.watched.flights.iter().any(|flight| flight.tracker.awaits_receipt())
     }
 
     /// Fills gaps among the nonces.
-    fn fill_gaps(&mut self, mined: u64) {
+    async fn fill_gaps(&mut self, mined: u64, head: Head) {
         if Instant::now() < self.watched.heal_at {
             return;
         }
         self.watched.heal_at = Instant::now() + GAP_CHECK_INTERVAL;
-        for nonce in self.account.gaps(mined) {
+        let (now_ms, max_age) = (self.clock.now_ms(), self.config.max_head_age_seconds);
+        for nonce in self.account.gaps_to_fill(&self.rpc, mined, head, now_ms, max_age).await {
             tracing::warn!(nonce, "none of our transactions uses this nonce, and later ones wait for it");
             self.submit.offer_now(Order::Fill { nonce }, Deadline::NONE);
         }
     }
 
-    async fn ask(&self) -> Result<PollResponse, PollError> {
-        let signed = self.watched.flights.iter().flat_map(|flight| &flight.flight.submission.signed);
-        let hashes: Vec<B256> = signed.map(|signed| signed.hash).collect();
-        // In this order the nonce has the state of the receipts or a later one. So a nonce that was used a moment
-        // after its receipt was requested appears lost in one check only.
-        let mut asked: Vec<_> =
-            hashes.iter().map(|hash| Request::new("eth_getTransactionReceipt", &json!([hash]))).collect();
-        asked.push(self.account.count());
-        let mut answers = self.rpc.ask_all(asked).await;
-        let shape = |cause: serde_json::Error| RpcError::Shape { chain: self.rpc.chain(), cause: cause.to_string() };
-        let last = answers.pop().unwrap_or_else(|| Err(shape(serde::de::Error::custom("no answer"))))?;
-        let mined = serde_json::from_str::<U64>(last.get()).map_err(shape)?.to();
-        let (mut receipts, mut unknown) = (BTreeMap::new(), HashSet::new());
-        for (hash, answer) in hashes.into_iter().zip(answers) {
-            // Geth answers this for transactions that it does not find while it indexes its blocks. Transactions
-            // that it finds count.
-            if matches!(answer, Err(RpcError::Node { .. })) {
-                unknown.insert(hash);
-            } else if let Some(receipt) = serde_json::from_str::<Option<Receipt>>(answer?.get()).map_err(shape)? {
-                receipts.insert(hash, receipt);
-            }
-        }
-        Ok(PollResponse { receipts, unknown, mined })
-    }
-
     /// Updates a submission in flight. Returns `false` when it is over, or back in the submit stage.
-    async fn update_flight(&mut self, flight: &mut Flight, poll: &PollResponse, head: Head) -> Result<bool, PollError> {
+    async fn update_flight(&mut self, flight: &mut Flight, status: Status<'_>, head: Head) -> Result<bool, PollError> {
         let submission = &flight.flight.submission;
-        let receipt = submission.signed.iter().find_map(|signed| poll.receipts.get(&signed.hash));
-        let used = poll.mined > submission.nonce;
-        let seen = match receipt {
-            Some(receipt) => self.receipt(&flight.flight, receipt, head).await,
-            // The endpoint does not report which transaction used the nonce, so nothing may be sent.
-            None if used && submission.signed.iter().any(|signed| poll.unknown.contains(&signed.hash)) => {
-                flight.sent_at = Instant::now();
+        let (receipt, seen) = match status {
+            Status::Mined(receipt) => (Some(receipt), self.receipt(&flight.flight, receipt, head).await),
+            Status::Pending => (None, Seen::NoReceipt),
+            Status::AwaitingReceipt => {
+                // Postpones the rebroadcast.
+                flight.broadcast_at = Instant::now();
                 return Ok(true);
             }
-            None => {
-                flight.lost_polls = if used { flight.lost_polls.saturating_add(1) } else { 0 };
-                if flight.lost_polls >= POLLS_UNTIL_LOST { Seen::NonceUsed } else { Seen::NoReceipt }
-            }
+            Status::Lost | Status::NoReceipt => (None, Seen::NonceUsed),
         };
         let stage = submission.stage.after(&seen);
         if stage != submission.stage {
@@ -273,7 +244,18 @@ impl Confirm {
             if reorganised {
                 count("reorganised");
                 tracing::warn!(nonce = moved.nonce, "a mined submission was reorganised away; it is sent again");
-                flight.reorganised(&self.config);
+                flight.reorganised(&self.config, head.number, self.clock.now_ms());
+            }
+            if moved.stage == Stage::Lost && flight.flight.certified.is_some() {
+                let nonce = moved.nonce;
+                if matches!(status, Status::Lost) {
+                    tracing::warn!(
+                        nonce,
+                        "another transaction used the nonce; does somebody else use the submitter key?"
+                    );
+                } else {
+                    tracing::warn!(nonce, "the nonce is used, but the endpoint returns no receipt");
+                }
             }
             // Settles the tasks first: after a crash in between, the receipt is read again.
             if !moved.is_in_flight() {
@@ -288,7 +270,7 @@ impl Confirm {
             self.account.settled(flight.flight.submission.nonce);
             return Ok(false);
         }
-        Ok(receipt.is_some() || !self.requests_replacement(flight))
+        Ok(receipt.is_some() || !self.requests_replacement(flight, head))
     }
 
     async fn receipt(&self, flight: &InFlight, receipt: &Receipt, head: Head) -> Seen {
@@ -359,10 +341,6 @@ impl Confirm {
             }
             Stage::Lost => {
                 count("lost");
-                tracing::warn!(
-                    nonce = ended.nonce,
-                    "another transaction used the nonce; does somebody else use the submitter key?"
-                );
                 self.again(certified, ended.attempt);
             }
             // Cancelled because its validity ended, or because the chain accepted none of its operations at that
@@ -387,8 +365,8 @@ impl Confirm {
         // Each submission in flight has at least one signed transaction.
         let last: Vec<&Signed> = due.iter().filter_map(|flight| flight.flight.submission.signed.last()).collect();
         let answers = self.broadcast.send(&last).await;
-        for (Flight { flight, sent_at, .. }, answer) in due.into_iter().zip(answers) {
-            *sent_at = now;
+        for (Flight { flight, broadcast_at, .. }, answer) in due.into_iter().zip(answers) {
+            *broadcast_at = now;
             let Some(last) = flight.submission.signed.last() else { continue };
             if flight.span().in_scope(|| NodeReply::said(last, answer)) == NodeReply::Yes {
                 flight.submission.stage = flight.submission.stage.after(&Seen::Taken);
@@ -397,15 +375,22 @@ impl Confirm {
     }
 
     /// Orders a replacement for a stuck submission; `true` when the order was sent.
-    fn requests_replacement(&self, flight: &Flight) -> bool {
-        // Never waits: otherwise the two stages could wait for each other.
-        Instant::now() >= flight.replace_at
+    fn requests_replacement(&self, flight: &Flight, head: Head) -> bool {
+        // An endpoint that is behind does not show whether the transaction is mined.
+        self.head_age(head) <= self.config.max_head_age_seconds
+            && flight.needs_replacement(head, self.clock.now_ms())
+            // Never waits: otherwise the two stages could wait for each other.
             && self.submit.try_send(Order::Replace(flight.flight.clone()), Deadline::NONE).is_ok()
+    }
+
+    /// The head's age in seconds.
+    fn head_age(&self, head: Head) -> u64 {
+        (self.clock.now_ms() / 1000).saturating_sub(head.timestamp)
     }
 
     /// An endpoint that is behind would show an old state, so the next one is used.
     fn rotate_stale_endpoint(&self, head: Head) {
-        let age = (self.clock.now_ms() / 1000).saturating_sub(head.timestamp);
+        let age = self.head_age(head);
         if age > self.config.max_head_age_seconds && self.rpc.ask_another_first() {
             tracing::warn!(age_seconds = age, "the endpoint knows no recent block; using the next one");
         }

@@ -15,11 +15,11 @@ use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::verdict::Verdict;
+use ditto_tx::Log;
 
 use crate::batch::{AccountNonce, Batch};
 use crate::submit::call;
 use crate::task_state::TaskState;
-use crate::tx::Log;
 use crate::verify::Tally;
 
 /// Prefix of the reason when a certified task was never submitted.

@@ -4,14 +4,14 @@ use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U256};
+use ditto_chain::Head;
 use ditto_p2p::admission::AcceptedSets;
+use ditto_tx::{Poll, SentAt, Stage, Tracker};
 
-use super::PollResponse;
 use super::waiting::Waiting;
 use crate::batch::PartId;
 use crate::config::SubmissionConfig;
 use crate::submit::InFlight;
-use crate::tx::Stage;
 
 /// Pause before retrying a batch whose outcome the nodes cannot provide. Doubles with every attempt.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
@@ -24,7 +24,7 @@ pub struct Watched {
     pub(super) ordered: HashSet<PartId>,
     pub(super) backoff: OutcomeBackoff,
     /// The nodes' last answer, and the head at that time.
-    pub(super) last_response: Option<(B256, PollResponse)>,
+    pub(super) last_response: Option<(B256, Poll)>,
     /// When to ask them again without a new head.
     pub(super) ask_at: Instant,
     pub(super) poll_at: Instant,
@@ -87,29 +87,41 @@ impl Missing {
 /// A submission in flight, and when it needs attention.
 pub(super) struct Flight {
     pub flight: InFlight,
-    pub sent_at: Instant,
+    pub broadcast_at: Instant,
     pub replace_at: Instant,
-    pub lost_polls: u8,
+    pub sent: SentAt,
+    pub tracker: Tracker,
 }
 
 impl Flight {
-    /// A submission that just came from the submit stage, at this time.
-    pub fn new(flight: InFlight, config: &SubmissionConfig, now_ms: u64) -> Self {
+    /// A submission that just came from the submit stage, at this head and time.
+    pub fn new(flight: InFlight, config: &SubmissionConfig, head: u64, now_ms: u64) -> Self {
         let now = Instant::now();
         let rebroadcast = Duration::from_millis(config.rebroadcast_ms);
         // Transactions that no node has yet are sent at the next poll. So are those signed long ago: a transaction
         // that cannot be replaced returns here repeatedly, perhaps before it is due.
         let last = flight.submission.signed.last().filter(|_| flight.submission.stage != Stage::Prepared);
         let age = last.map_or(rebroadcast, |last| Duration::from_millis(now_ms.saturating_sub(last.at_ms)));
-        let sent_at = now.checked_sub(age.min(rebroadcast)).unwrap_or(now);
-        Self { flight, sent_at, replace_at: now + Duration::from_millis(config.stuck_ms), lost_polls: 0 }
+        let broadcast_at = now.checked_sub(age.min(rebroadcast)).unwrap_or(now);
+        let replace_at = now + Duration::from_millis(config.stuck_ms);
+        Self { flight, broadcast_at, replace_at, sent: SentAt { block: head, ms: now_ms }, tracker: Tracker::default() }
+    }
+
+    /// Whether the unmined transaction has waited `stuck_ms`, and a block has left it out. An expired one needs no
+    /// block: the next one would only revert it, so it is cancelled first.
+    pub fn needs_replacement(&self, head: Head, now_ms: u64) -> bool {
+        let InFlight { certified, submission } = &self.flight;
+        let expired = certified.as_ref().is_some_and(|c| c.batch.valid_until().saturating_mul(1000) <= now_ms)
+            && submission.signed.last().is_some_and(|last| !last.cancels);
+        Instant::now() >= self.replace_at && (expired || self.sent.is_left_out(head.number, head.timestamp))
     }
 
     /// Its block was reorganised away. The same transaction is sent again at this poll, and gets the full time
     /// before it is replaced.
-    pub fn reorganised(&mut self, config: &SubmissionConfig) {
+    pub fn reorganised(&mut self, config: &SubmissionConfig, head: u64, now_ms: u64) {
+        (self.sent, self.tracker) = (SentAt { block: head, ms: now_ms }, Tracker::default());
         let now = Instant::now();
-        self.sent_at = now.checked_sub(Duration::from_millis(config.rebroadcast_ms)).unwrap_or(now);
+        self.broadcast_at = now.checked_sub(Duration::from_millis(config.rebroadcast_ms)).unwrap_or(now);
         self.replace_at = now + Duration::from_millis(config.stuck_ms);
     }
 }
@@ -125,7 +137,7 @@ impl Watched {
     pub(super) fn due_again(&mut self, after: Duration, now: Instant) -> Vec<&mut Flight> {
         let open = self.flights.iter_mut().filter(|flight| {
             matches!(flight.flight.submission.stage, Stage::Prepared | Stage::Sent)
-                && now.saturating_duration_since(flight.sent_at) >= after
+                && now.saturating_duration_since(flight.broadcast_at) >= after
         });
         let mut due: Vec<&mut Flight> = open.collect();
         due.sort_by_key(|flight| flight.flight.submission.nonce);
@@ -176,7 +188,7 @@ impl OutcomeBackoff {
 mod tests {
     use super::*;
     use crate::testing::{batch, operator_set};
-    use crate::tx::{Signed, Submission};
+    use ditto_tx::{Signed, Submission};
 
     #[test]
     fn missing_funds_are_reported_only_where_funds_would_help() {
@@ -201,7 +213,7 @@ mod tests {
             let submission = Submission { signed, stage, ..Submission::prepared(7, 21_000, 1) };
             let flight = InFlight { certified: None, submission };
             let mut watched = Watched::default();
-            let flight = Flight::new(flight, &config, 100_000);
+            let flight = Flight::new(flight, &config, 0, 100_000);
             let now = flight.replace_at - Duration::from_millis(config.stuck_ms);
             watched.flights.push(flight);
             !watched.due_again(rebroadcast, now).is_empty()
@@ -215,11 +227,11 @@ mod tests {
     fn a_reorganised_transaction_is_rebroadcast_at_once_but_not_replaced() {
         let config = SubmissionConfig::default();
         let flight = InFlight { certified: None, submission: Submission::prepared(7, 21_000, 1) };
-        let mut flight = Flight::new(flight, &config, 0);
+        let mut flight = Flight::new(flight, &config, 0, 0);
         let now = Instant::now();
         flight.flight.submission.stage = Stage::Sent;
-        (flight.sent_at, flight.replace_at) = (now, now);
-        flight.reorganised(&config);
+        (flight.broadcast_at, flight.replace_at) = (now, now);
+        flight.reorganised(&config, 0, 0);
         assert!(flight.replace_at > now);
         let mut watched = Watched::default();
         watched.flights.push(flight);
@@ -231,7 +243,7 @@ mod tests {
         let (mut watched, now) = (Watched::default(), Instant::now());
         let later = now + Duration::from_secs(2);
         let mined = Stage::Mined { tx: Default::default(), block: 1 };
-        for (nonce, stage, sent_at) in [
+        for (nonce, stage, broadcast_at) in [
             (7, Stage::Prepared, now),
             (5, Stage::Sent, now),
             (8, Stage::Sent, later),
@@ -240,7 +252,7 @@ mod tests {
         ] {
             let submission = Submission { stage, ..Submission::prepared(nonce, 21_000, 1) };
             let flight = InFlight { certified: None, submission };
-            watched.flights.push(Flight { flight, sent_at, replace_at: later, lost_polls: 0 });
+            watched.flights.push(Flight { broadcast_at, ..Flight::new(flight, &SubmissionConfig::default(), 0, 0) });
         }
         let due = watched.due_again(Duration::from_secs(1), later);
         let nonces: Vec<u64> = due.iter().map(|flight| flight.flight.submission.nonce).collect();

@@ -27,6 +27,7 @@ use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::wire;
 use ditto_runtime::store::{ReadableTable, Store, StoreError, StoreIdentity, WriteTransaction, Writer, redb};
+use ditto_tx::Submission;
 use parking_lot::{Mutex, MutexGuard};
 use tokio_util::sync::CancellationToken;
 
@@ -35,7 +36,6 @@ pub use record::{BatchRecord, CertificateRecord, TaskRecord, TaskState, Unfinish
 
 use crate::batch::{Batch, Certified, PartId};
 use crate::config::LedgerConfig;
-use crate::tx::Submission;
 use index::Index;
 use table::{
     BATCHES, SLOTS, TASKS, batch_key, batch_record, decode, encode, move_tasks, open_tasks, put_batch, read_batch_key,

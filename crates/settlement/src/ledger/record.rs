@@ -8,10 +8,10 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Verdict;
+use ditto_tx::Submission;
 use serde::{Deserialize, Serialize};
 
 use crate::batch::{Batch, Certified, PartId};
-use crate::tx::Submission;
 
 pub use crate::task_state::TaskState;
 

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::*;
 use crate::batch::Certified;
 use crate::testing::*;
-use crate::tx::Signed;
 use alloy::primitives::B256;
 use ditto_protocol::bls::Purpose;
 use ditto_protocol::verdict::VerdictVector;
+use ditto_tx::Signed;
 
 fn open(dir: &Path) -> Ledger {
     open_with(dir, LedgerConfig::default())

@@ -183,13 +183,12 @@ mod tests {
     use super::*;
     use crate::batch::Batch;
     use crate::testing::*;
-    use crate::tx::Payload;
-    use crate::tx::{Account, Fees};
     use alloy::sol_types::SolError;
     use ditto_protocol::bls::Purpose;
     use ditto_protocol::network::NetworkConfig;
     use ditto_protocol::proposal::{MAX_BATCHES, MAX_CALL_DATA};
     use ditto_protocol::verdict::VerdictVector;
+    use ditto_tx::{Account, Call, Fees};
 
     fn certified() -> Certified {
         Certified {
@@ -244,9 +243,9 @@ mod tests {
                 members: 512,
                 ..certified()
             };
-            let payload = Payload { to: domain().attestation_center, data: submit(&certified), gas: GAS_CAP };
+            let payload = Call::new(domain().attestation_center, submit(&certified), GAS_CAP);
             let fees = Fees { max: u64::MAX, priority: u64::MAX };
-            let signed = Account::new(signer(0), u64::MAX, []).sign(u64::MAX, &payload, fees, 0, false).unwrap();
+            let signed = Account::new(signer(0), u64::MAX, []).sign_call(u64::MAX, &payload, fees, 0).unwrap();
             let bytes = signed.raw.len();
             assert!(bytes <= reckoned && reckoned < bytes + 2_048, "{bytes} of {reckoned} for {lengths:?}");
         }

@@ -1,7 +1,7 @@
 //! The fourth stage: submits each certificate in one transaction.
 //!
 //! It first dry-runs the submission at the latest block ([`trial`]). One that would revert or settle nothing is not
-//! sent, and the reason is recorded. Submissions follow the state machine of [`crate::tx::Stage`], which
+//! sent, and the reason is recorded. Submissions follow the state machine of [`ditto_tx::Stage`], which
 //! `docs/submission.md` describes, and each is on disk before it is sent. Several are prepared at once, while nonces
 //! are assigned one at a time ([`Account`]). An order is tried once and never waits for an endpoint: a [`SubmitError`]
 //! goes to the stage that watches the chain ([`crate::confirm`]), which sends orders to retry, to raise the fee, to
@@ -24,6 +24,10 @@ use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_tx::{
+    Account, Broadcast, Call, FeeRule, Fees, NodeReply, NonceGuard, NonceUser, Store, Submission, TransmitError,
+    Transmitter,
+};
 use metrics::counter;
 use serde_json::json;
 use tracing::{Instrument, Span};
@@ -38,16 +42,13 @@ use trial::Trial;
 use crate::batch::{Certified, PartId};
 use crate::config::SubmissionConfig;
 use crate::ledger::{Ledger, LedgerError};
-use crate::tx::{Account, Broadcast, Fees, NodeReply, NonceGuard, Payload, Seen, Submission};
 
 /// Most times that one order replaces a nonce that the endpoint reports as used.
 const NONCE_TRIES: usize = 4;
 /// Most times that one order raises its fee because the endpoint has another transaction with this nonce.
-const BUMPS: usize = 8;
+const BUMPS: usize = 7;
 /// Number of pauses between blocks that are considered.
 const PAUSES: u64 = 4;
-/// Gas of an empty transfer.
-const CANCEL_GAS: u64 = 21_000;
 
 pub struct Submit {
     /// The target chain.
@@ -80,6 +81,21 @@ pub struct Submit {
     pub clock: SlotClock,
     /// The stage that looks for the receipts.
     pub confirm: Outbox<Watch>,
+}
+
+/// Stores a submission in the ledger, under its part of a batch.
+struct Record<'a>(&'a Ledger, Option<PartId>);
+
+impl Store for Record<'_> {
+    type Error = LedgerError;
+
+    async fn save(&self, submission: &Submission) -> Result<(), LedgerError> {
+        match self.1 {
+            Some(id) => self.0.submit(id, submission).await,
+            // A lost transaction that only fills a gap leaves the gap, which is found again after a crash.
+            None => Ok(()),
+        }
+    }
 }
 
 impl Handler for Submit {
@@ -136,8 +152,8 @@ impl Submit {
             self.can_pay(gas, fees).await?;
             let guard = self.account.turn(&self.rpc).await?;
             let mut submission = Submission::prepared(guard.nonce(), gas, attempt);
-            let payload = Payload { to: self.contracts.attestation_center, data: data.clone(), gas };
-            let handed = self.push(Some(certified.id()), Some(guard), &mut submission, &payload, fees, false).await?;
+            let call = Call::new(self.contracts.attestation_center, data.clone(), gas);
+            let handed = self.push(Some(certified.id()), Some(guard), &mut submission, &call, fees).await?;
             if handed == NodeReply::NonceTaken && !self.is_ours(&submission).await? {
                 continue;
             }
@@ -148,7 +164,7 @@ impl Submit {
             }
             tracing::debug!(
                 attempt, nonce = submission.nonce, gas, max_fee_wei = fees.max, ?handed,
-                tx = %submission.signed.last().map(|s| s.hash).unwrap_or_default(), "submitted"
+                tx = %submission.last_hash(), "submitted"
             );
             return Ok(submission);
         }
@@ -217,11 +233,7 @@ impl Submit {
 
     /// Uses up the nonce of a transaction that no endpoint accepts.
     async fn give_up(&self, id: PartId, submission: &mut Submission) {
-        let pushed = match self.fees(CANCEL_GAS).await {
-            Ok(fees) => self.push(Some(id), None, submission, &self.nothing(), fees, true).await,
-            Err(error) => Err(error),
-        };
-        if let Err(error) = pushed {
+        if let Err(error) = self.cancel(Some(id), submission).await {
             tracing::warn!(nonce = submission.nonce, %error, "a transaction that no endpoint accepts is not cancelled yet");
         }
     }
@@ -279,57 +291,34 @@ impl Submit {
         if balance < needed { Err(SubmitError::Funds { submitter, balance, needed }) } else { Ok(()) }
     }
 
-    /// Signs, records and sends a transaction, and pays more while the endpoint has another transaction with this
-    /// nonce. The nonce lock is released once the transaction is on disk, so others do not wait for the endpoint's
-    /// reply.
+    fn fee_rule(&self) -> FeeRule {
+        let SubmissionConfig { fee_bump_percent, max_fee_wei, .. } = self.config;
+        FeeRule { bump_percent: fee_bump_percent, ceiling: max_fee_wei, underpriced_retries: BUMPS }
+    }
+
+    /// Signs, records and sends a transaction; see [`Transmitter::send`].
     async fn push(
         &self,
         batch: Option<PartId>,
-        mut guard: Option<NonceGuard<'_>>,
+        guard: Option<NonceGuard<'_>>,
         submission: &mut Submission,
-        payload: &Payload,
-        mut fees: Fees,
-        cancels: bool,
+        call: &Call,
+        fees: Fees,
     ) -> Result<NodeReply, SubmitError> {
-        let mut handed = NodeReply::No;
-        for _ in 0..BUMPS {
-            let signed = self
-                .account
-                .sign(submission.nonce, payload, fees, self.clock.now_ms(), cancels)
-                .ok_or(SubmitError::Key)?;
-            submission.signed.push(signed.clone());
-            // On disk first: after a crash, these bytes are sent again or found mined.
-            if let Err(error) = self.record(batch, submission).await {
-                submission.signed.pop();
-                return Err(error.into());
-            }
-            if let Some(guard) = guard.take() {
-                guard.used();
-            }
-            handed = self.broadcast.send_one(&signed).await;
-            match fees.replacing(&signed, payload.gas, self.config.fee_bump_percent, self.config.max_fee_wei) {
-                Some(more) if handed == NodeReply::Underpriced => fees = more,
-                _ => break,
-            }
+        let (store, rule) = (Record(&self.ledger, batch), self.fee_rule());
+        let transmitter = Transmitter { account: &self.account, broadcast: &self.broadcast, store, rule };
+        match transmitter.send(guard, submission, call, fees, self.clock.now_ms()).await {
+            Ok(response) => Ok(response.reply),
+            Err(TransmitError::Key) => Err(SubmitError::Key),
+            Err(TransmitError::Store(error)) => Err(error.into()),
         }
-        let stage =
-            if handed == NodeReply::Yes { submission.stage.after(&Seen::Taken) } else { submission.stage.clone() };
-        if stage != submission.stage {
-            submission.stage = stage;
-            if let Err(error) = self.record(batch, submission).await {
-                // It is sent. The disk has it as prepared, so a restart would send it again.
-                tracing::error!(nonce = submission.nonce, %error, "cannot record that a transaction was sent");
-            }
-        }
-        Ok(handed)
     }
 
-    async fn record(&self, batch: Option<PartId>, submission: &Submission) -> Result<(), LedgerError> {
-        match batch {
-            Some(id) => self.ledger.submit(id, submission).await,
-            // A lost transaction that only fills a gap leaves the gap, which is found again after a crash.
-            None => Ok(()),
-        }
+    /// Uses up the submission's nonce, at the present fees.
+    async fn cancel(&self, batch: Option<PartId>, submission: &mut Submission) -> Result<NodeReply, SubmitError> {
+        let call = Call::cancel(self.account.address());
+        let fees = self.fees(call.gas).await?;
+        self.push(batch, None, submission, &call, fees).await
     }
 
     /// Checks whether a nonce that the endpoint reports as used was used by one of the submission's own
@@ -338,22 +327,11 @@ impl Submit {
         // Until this is known, the nonce belongs to nobody. If the endpoint is wrong, it is a gap and will be
         // filled.
         self.account.settled(submission.nonce);
-        if self.is_mined(submission).await? {
+        if NonceUser::of(&self.rpc, self.account.address(), submission).await? == NonceUser::Own {
             self.account.used(submission.nonce);
             return Ok(true);
         }
         self.account.taken(self.account.mined(&self.rpc).await?);
-        Ok(false)
-    }
-
-    /// Whether one of its transactions is in a block. Then it used the nonce, and only the answer was lost.
-    async fn is_mined(&self, submission: &Submission) -> Result<bool, SubmitError> {
-        for signed in &submission.signed {
-            let asked = Request::new("eth_getTransactionReceipt", &json!([signed.hash]));
-            if self.rpc.ask_for::<Option<serde::de::IgnoredAny>>(asked).await?.is_some() {
-                return Ok(true);
-            }
-        }
         Ok(false)
     }
 
@@ -370,12 +348,11 @@ impl Submit {
             Some(certified) if !last.cancels => self.is_wanted(certified, flight.submission.gas).await,
             _ => None,
         };
-        let cancels = wanted.is_none();
-        let payload = wanted.unwrap_or_else(|| self.nothing());
+        let call = wanted.unwrap_or_else(|| Call::cancel(self.account.address()));
         let (batch, ceiling) = (flight.batch(), self.config.max_fee_wei);
         // If the base fee exceeds the ceiling, a higher fee does not help.
-        let fees = self.fees(payload.gas).await.ok();
-        let fees = fees.and_then(|fees| fees.replacing(&last, payload.gas, self.config.fee_bump_percent, ceiling));
+        let fees = self.fees(call.gas).await.ok();
+        let fees = fees.and_then(|fees| self.fee_rule().replacement(fees, &last, call.gas));
         let Some(fees) = fees else {
             tracing::warn!(
                 nonce,
@@ -386,20 +363,20 @@ impl Submit {
             );
             return "not_replaced";
         };
-        if let Err(error) = self.push(batch, None, &mut flight.submission, &payload, fees, cancels).await {
+        if let Err(error) = self.push(batch, None, &mut flight.submission, &call, fees).await {
             tracing::error!(nonce, %error, "cannot send a replacement");
             return "not_replaced";
         }
-        let outcome = if cancels { "cancelled" } else { "replaced" };
+        let outcome = if call.cancels { "cancelled" } else { "replaced" };
         count(outcome);
-        let tx = flight.submission.signed.last().map(|signed| signed.hash).unwrap_or_default();
+        let tx = flight.submission.last_hash();
         tracing::warn!(nonce, %tx, max_fee_wei = fees.max, outcome, "replaced a stuck transaction");
         outcome
     }
 
     /// The transaction with which a stuck submission is replaced; `None` when it is too late, or when it would
     /// settle nothing any more.
-    async fn is_wanted(&self, certified: &Certified, gas: u64) -> Option<Payload> {
+    async fn is_wanted(&self, certified: &Certified, gas: u64) -> Option<Call> {
         if self.too_late(certified) {
             return None;
         }
@@ -410,19 +387,14 @@ impl Submit {
                 None
             }
             // If no endpoint responds, the transaction stays unchanged.
-            _ => Some(Payload { to: self.contracts.attestation_center, data, gas }),
+            _ => Some(Call::new(self.contracts.attestation_center, data, gas)),
         }
     }
 
     /// Uses up a nonce that nothing else will use.
     async fn fill(&self, nonce: u64) -> Outcome {
-        let mut submission = Submission::prepared(nonce, CANCEL_GAS, 1);
-        let payload = self.nothing();
-        let pushed = match self.fees(CANCEL_GAS).await {
-            Ok(fees) => self.push(None, None, &mut submission, &payload, fees, true).await,
-            Err(error) => Err(error),
-        };
-        match pushed {
+        let mut submission = Submission::prepared(nonce, Call::CANCEL_GAS, 1);
+        match self.cancel(None, &mut submission).await {
             // The gap is closed, whichever transaction used the nonce.
             Ok(NodeReply::NonceTaken) => "not_replaced",
             Ok(_) => {
@@ -437,11 +409,6 @@ impl Submit {
                 "not_replaced"
             }
         }
-    }
-
-    /// An empty transfer from the account to itself.
-    fn nothing(&self) -> Payload {
-        Payload { to: self.account.address(), data: Bytes::new(), gas: CANCEL_GAS }
     }
 
     async fn watch(&self, watch: Watch) {

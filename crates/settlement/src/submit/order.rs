@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use ditto_tx::Submission;
 use tracing::Span;
 
 use super::SubmitError;
 use crate::batch::{Certified, PartId};
-use crate::tx::Submission;
 
 /// A message to the stage.
 #[derive(Clone, Debug)]

@@ -7,9 +7,8 @@
 use alloy::primitives::{Address, LogData, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint;
+use ditto_tx::Receipt;
 use metrics::{Unit, counter, describe_counter};
-
-use super::receipt::Receipt;
 
 const COST: &str = "ditto_aggregator_submission_cost_gwei_total";
 const EARNED: &str = "ditto_aggregator_submission_earned_gwei_total";

@@ -19,6 +19,23 @@ pub async fn a_transaction_without_a_receipt_is_resent(fixture: &mut Fixture) {
     rig.until_executed(&certificate).await;
 }
 
+/// The endpoint has the block and the account's new nonce, but not yet the receipt.
+pub async fn a_late_receipt_does_not_lose_the_nonce(fixture: &mut Fixture) {
+    let node = Proxy::start(&fixture.chain.anvil.url).await;
+    let endpoints = vec![node.url.clone()];
+    let rig = Rig::start(&fixture.chain, &Setting { endpoints, ..Setting::of(&fixture.chain) });
+    let certificate = fixture.certificate();
+    rig.submit(&certificate).await;
+    until_sent(&rig, &certificate).await;
+    node.set(Fault::BehindAt(head(&fixture.chain).await.0 + 1));
+    fixture.mine(1).await;
+    // Many polls.
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    assert_eq!(rig.submission(&certificate).map(|s| (s.stage, s.attempt)), Some((Stage::Sent, 1)));
+    node.set(Fault::None);
+    fixture.executes(&rig, &certificate).await;
+}
+
 /// An endpoint that knows the latest block may pass a search to a machine that has not seen it.
 pub async fn a_node_without_the_block_is_not_searched_for_outcomes(fixture: &Fixture, done: &Certified, before: u64) {
     let behind = Proxy::start(&fixture.chain.anvil.url).await;

@@ -1,152 +1,200 @@
-//! Tests on a chain where others send from the same account.
+//! Tests on anvil, with other users of the key and an imperfect endpoint.
 #![allow(clippy::unwrap_used)]
-use std::collections::BTreeMap;
-use std::sync::Mutex;
 
 use alloy::consensus::{Transaction, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
-use alloy::primitives::Bloom;
-use axum::routing::post;
-use axum::{Json, Router};
-use ditto_chain::ChainConfig;
-use serde_json::Value;
 
 use super::*;
+use crate::testing::{CHAIN, GWEI, Node, PAYEE, key, until};
 
-const CHAIN: u64 = 31_337;
+const GAS: u64 = 21_000;
+const RECEIPT: &str = "eth_getTransactionReceipt";
+const BY_NONCE: &str = "eth_getTransactionBySenderAndNonce";
+const SEND: &str = "eth_sendRawTransaction";
 
-/// A chain that mines immediately.
-#[derive(Default)]
-struct Chain {
-    /// Number of mined transactions of the account.
-    mined: u64,
-    /// The transactions sent here, by nonce.
-    ours: BTreeMap<u64, B256>,
-    /// How often another sender uses the next nonce first.
-    rivals: usize,
-    /// How often another sender outbids a transaction that was accepted.
-    outbid: usize,
-    /// A transaction is accepted without an answer; the next endpoint reports its nonce as used.
-    unanswered: bool,
-    /// How often the receipt is still missing.
-    late: usize,
+fn deposit() -> Intent {
+    Intent { what: "a deposit".into(), to: PAYEE, value: U256::from(100), data: Bytes::new() }
 }
 
-impl Chain {
-    fn answer(&mut self, asked: &Value) -> Result<Value, &'static str> {
-        let params = &asked["params"];
-        Ok(match asked["method"].as_str().unwrap() {
-            "eth_chainId" => json!(U64::from(CHAIN)),
-            "eth_maxPriorityFeePerGas" => json!("0x1"),
-            "eth_getTransactionCount" => {
-                let count = self.mined;
-                if params[1] == "pending" && self.rivals > 0 {
-                    self.rivals -= 1;
-                    self.mined += 1;
-                }
-                json!(U64::from(count))
-            }
-            "eth_sendRawTransaction" => {
-                let raw: Bytes = serde_json::from_value(params[0].clone()).unwrap();
-                let transaction = TxEnvelope::decode_2718(&mut &raw[..]).unwrap();
-                let (nonce, hash) = (transaction.nonce(), *transaction.tx_hash());
-                if nonce < self.mined {
-                    return Err("nonce too low");
-                }
-                self.mined = nonce + 1;
-                if self.outbid > 0 {
-                    self.outbid -= 1;
-                } else {
-                    self.ours.insert(nonce, hash);
-                }
-                if self.unanswered {
-                    return Err("nonce too low");
-                }
-                json!(hash)
-            }
-            "eth_getTransactionReceipt" if self.late > 0 => {
-                self.late -= 1;
-                Value::Null
-            }
-            "eth_getTransactionReceipt" => {
-                let ours = self.ours.values().find(|hash| params[0] == json!(hash));
-                ours.map_or(Value::Null, |hash| {
-                    json!({
-                        "type": "0x2", "status": "0x1", "cumulativeGasUsed": "0x1", "logs": [], "logsBloom": Bloom::ZERO,
-                        "transactionHash": hash, "transactionIndex": "0x0", "blockHash": B256::ZERO, "blockNumber": "0x1",
-                        "gasUsed": "0x1", "effectiveGasPrice": "0x1", "from": Address::ZERO, "to": Address::ZERO,
-                        "contractAddress": null,
-                    })
-                })
-            }
-            other => panic!("{other}"),
-        })
-    }
+async fn sender(node: &Node) -> Sender {
+    let sender = Sender::new(node.rpc.clone(), key(), u128::from(GWEI)).await.unwrap();
+    let timing = Timing { poll: Duration::from_millis(10), stuck: Duration::ZERO, timeout: Duration::from_secs(60) };
+    Sender { timing, ..sender }
 }
 
-fn key() -> PrivateKeySigner {
-    PrivateKeySigner::from_bytes(&B256::repeat_byte(7)).unwrap()
+/// Sends a deposit while `meanwhile` runs.
+async fn send(sender: &Sender, meanwhile: impl Future<Output = ()>) -> anyhow::Result<TransactionReceipt> {
+    let intent = deposit();
+    tokio::join!(sender.send(&intent, GAS), meanwhile).0
 }
 
-fn intent() -> Intent {
-    Intent { what: "a test".into(), to: Address::ZERO, value: U256::ZERO, data: Bytes::new() }
+async fn mine_when_pending(node: &Node, count: u64) {
+    until(async || node.count("pending").await == count).await;
+    node.mine(1).await;
 }
 
-async fn start(chain: Chain) -> (Sender, Arc<Mutex<Chain>>) {
-    let chain = Arc::new(Mutex::new(chain));
-    let node = chain.clone();
-    let answer = move |Json(asked): Json<Value>| {
-        let chain = node.clone();
-        async move {
-            let one = |asked: &Value| match chain.lock().unwrap().answer(asked) {
-                Ok(result) => json!({ "jsonrpc": "2.0", "id": asked["id"], "result": result }),
-                Err(why) => json!({ "jsonrpc": "2.0", "id": asked["id"], "error": { "code": -32000, "message": why } }),
-            };
-            Json(asked.as_array().map_or_else(|| one(&asked), |all| all.iter().map(one).collect()))
-        }
+/// Nonce and fee of every distinct transaction that the endpoint received.
+fn offers(node: &Node) -> Vec<(u64, u128)> {
+    let offer = |params: &serde_json::Value| {
+        let raw: Bytes = serde_json::from_value(params[0].clone()).unwrap();
+        let transaction = TxEnvelope::decode_2718(&mut &raw[..]).unwrap();
+        (transaction.nonce(), transaction.max_fee_per_gas())
     };
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let url = format!("http://{}", listener.local_addr().unwrap());
-    tokio::spawn(async move { axum::serve(listener, Router::new().route("/", post(answer))).await });
-    let rpc = Arc::new(Rpc::new(CHAIN, &ChainConfig::new(vec![url.into()])).unwrap());
-    (Sender::new(rpc, key(), 1).await.unwrap(), chain)
+    let mut offers: Vec<_> = node.requests(SEND).iter().map(offer).collect();
+    offers.dedup();
+    offers
 }
 
 #[tokio::test]
-async fn a_transaction_with_a_used_nonce_is_resent_with_a_fresh_one() {
-    let (sender, chain) = start(Chain { rivals: 2, ..Chain::default() }).await;
-    let receipt = sender.send(&intent(), 21_000).await.unwrap();
-    assert_eq!(chain.lock().unwrap().ours, BTreeMap::from([(2, receipt.transaction_hash)]));
+async fn a_late_receipt_is_waited_for() {
+    let node = Node::start().await;
+    node.faults().hides_receipts = true;
+    let meanwhile = async {
+        mine_when_pending(&node, 1).await;
+        node.until_asked(RECEIPT, 12).await;
+        node.faults().hides_receipts = false;
+    };
+    send(&sender(&node).await, meanwhile).await.unwrap();
+    assert_eq!((node.paid().await, offers(&node).len()), (100, 1));
 }
 
 #[tokio::test]
-async fn an_outbid_transaction_fails_without_waiting_for_a_receipt() {
-    let (sender, chain) = start(Chain { outbid: 1, ..Chain::default() }).await;
-    let error = sender.send(&intent(), 21_000).await.unwrap_err();
+async fn an_outbid_transaction_fails_unless_the_other_makes_the_same_call() {
+    let node = Node::start().await;
+    let sender = sender(&node).await;
+    let outbid = async |nonce, wei| {
+        until(async || node.count("pending").await == nonce + 1).await;
+        node.transfer(nonce, wei, 50).await;
+        node.mine(1).await;
+    };
+    let error = send(&sender, outbid(0, 1)).await.unwrap_err();
     assert!(error.to_string().contains("another transaction took the nonce 0"), "{error}");
-    assert!(chain.lock().unwrap().ours.is_empty(), "the sender does not send it again by itself");
+    assert_eq!(node.count("pending").await, 1, "the sender does not send it again by itself");
+    send(&sender, outbid(1, 100)).await.unwrap();
+    assert_eq!(node.paid().await, 101);
 }
 
 /// Two endpoints: the first accepts the transaction and its answer is lost; the second has the block but not its
 /// receipts yet.
 #[tokio::test]
 async fn a_transaction_accepted_without_an_answer_is_not_sent_twice() {
-    let (sender, chain) = start(Chain { unanswered: true, late: 2, ..Chain::default() }).await;
-    let sent = sender.submit(&intent(), 21_000).await.unwrap();
-    assert_eq!(chain.lock().unwrap().ours, BTreeMap::from([(0, sent.hash)]));
+    let node = Node::start().await;
+    node.faults().loses_answer = true;
+    node.faults().hides_receipts = true;
+    assert_eq!(sender(&node).await.submit(&deposit(), GAS).await.unwrap().nonce, 0);
+    assert_eq!((node.paid().await, node.count("pending").await), (100, 1));
+}
+
+#[tokio::test]
+async fn a_repeated_command_takes_over_the_stuck_transaction() {
+    takes_over(Node::start().await).await;
+    let geth = Node::start().await;
+    geth.faults().shows_pool_as_geth = true;
+    geth.faults().refuses = Some(BY_NONCE);
+    takes_over(geth).await;
+}
+
+async fn takes_over(node: Node) {
+    let earlier = node.transfer(0, 100, 2).await;
+    let meanwhile = async {
+        node.until_asked(RECEIPT, 3).await;
+        // Blocks leave it out until it is replaced.
+        until(async || {
+            node.ask("anvil_setNextBlockBaseFeePerGas", json!([U64::from(2 * GWEI + 1)])).await;
+            node.mine(1).await;
+            node.count("latest").await == 1
+        })
+        .await;
+    };
+    let receipt = send(&sender(&node).await, meanwhile).await.unwrap();
+    assert_ne!(receipt.transaction_hash, earlier.last_hash());
+    assert_eq!((node.paid().await, node.count("pending").await), (100, 1));
+}
+
+#[tokio::test]
+async fn a_repeated_command_does_not_pay_twice_where_the_pool_is_hidden() {
+    let node = Node::start().await;
+    node.faults().refuses = Some(BY_NONCE);
+    let earlier = node.transfer(0, 100, 2).await;
+    let mut impatient = sender(&node).await;
+    impatient.timing.timeout = Duration::ZERO;
+    let error = impatient.send(&deposit(), GAS).await.unwrap_err();
+    assert!(error.to_string().contains("with nonce 0 is still pending"), "{error}");
+
+    // It is mined while the user reads the prompt.
+    let sender = sender(&node).await;
+    node.mine(3).await;
+    assert_eq!(sender.send(&deposit(), GAS).await.unwrap().transaction_hash, earlier.last_hash());
+    assert_eq!((node.paid().await, offers(&node).len()), (100, 0));
+
+    send(&sender, mine_when_pending(&node, 2)).await.unwrap();
+    assert_eq!(node.paid().await, 200, "an earlier transaction stands for one call only");
+}
+
+#[tokio::test]
+async fn an_unrelated_pending_transaction_is_waited_for_and_not_replaced() {
+    let node = Node::start().await;
+    node.transfer(0, 1, 2).await;
+    let meanwhile = async {
+        node.until_asked("eth_getTransactionCount", 8).await;
+        assert!(offers(&node).is_empty());
+        node.mine(1).await;
+        mine_when_pending(&node, 2).await;
+    };
+    send(&sender(&node).await, meanwhile).await.unwrap();
+    assert_eq!(node.paid().await, 101);
+}
+
+#[tokio::test]
+async fn the_fee_rises_only_after_a_block_and_only_to_the_ceiling() {
+    let node = Node::start().await;
+    node.faults().swallows = true;
+    let sender = sender(&node).await;
+    let meanwhile = async {
+        node.until_asked(RECEIPT, 8).await;
+        assert_eq!(offers(&node).len(), 1, "no block has left it out");
+        // Until the same transaction is sent again.
+        until(async || {
+            node.mine(1).await;
+            node.requests(SEND).len() > offers(&node).len()
+        })
+        .await;
+        node.faults().swallows = false;
+        until(async || {
+            node.mine(1).await;
+            node.count("latest").await == 1
+        })
+        .await;
+    };
+    send(&sender, meanwhile).await.unwrap();
+    let (offers, first) = (offers(&node), sender.fees().max);
+    assert!(offers.len() == 4 && offers.iter().all(|(nonce, fee)| *nonce == 0 && *fee <= 2 * first), "{offers:?}");
+    assert_eq!(node.paid().await, 100);
+}
+
+#[tokio::test]
+async fn a_fee_below_the_nodes_minimum_is_raised() {
+    let node = Node::start().await;
+    node.faults().below_minimum = 1;
+    send(&sender(&node).await, mine_when_pending(&node, 1)).await.unwrap();
+    let offers = offers(&node);
+    assert!(matches!(offers[..], [(0, first), (0, second)] if second > first), "{offers:?}");
 }
 
 #[tokio::test]
 async fn nonces_of_one_process_have_one_owner() {
-    let (sender, chain) = start(Chain::default()).await;
-    let (rpc, account) = (sender.rpc.clone(), Arc::new(Account::new(key(), CHAIN, [])));
+    let node = Node::start().await;
+    let account = Arc::new(Account::new(key(), CHAIN, []));
     // A certificate is being submitted, and the endpoint does not know of it yet.
-    account.turn(&rpc).await.unwrap().used();
-    let sender = sender.sharing(Some(account.clone()));
-    assert_eq!(sender.submit(&intent(), 21_000).await.unwrap().nonce, 1);
-    assert_eq!(account.turn(&rpc).await.unwrap().nonce(), 2, "the next certificate gets the next nonce");
+    account.turn(&node.rpc).await.unwrap().used();
+    let sender = sender(&node).await.sharing(Some(account.clone()));
+    assert_eq!(sender.submit(&deposit(), GAS).await.unwrap().nonce, 1);
+    assert_eq!(account.turn(&node.rpc).await.unwrap().nonce(), 2, "the next certificate gets the next nonce");
     // Another process uses the nonce first.
-    chain.lock().unwrap().mined = 5;
-    assert_eq!(sender.submit(&intent(), 21_000).await.unwrap().nonce, 5);
-    assert_eq!(account.turn(&rpc).await.unwrap().nonce(), 6);
+    for nonce in [0, 2, 3] {
+        node.transfer(nonce, 1, 2).await;
+    }
+    node.mine(1).await;
+    assert_eq!(sender.submit(&deposit(), GAS).await.unwrap().nonce, 4);
+    assert_eq!(account.turn(&node.rpc).await.unwrap().nonce(), 5);
 }

@@ -234,7 +234,9 @@ pub(super) fn sealed(block: Block, randomness: B256) -> Block {
         header.logs_bloom.accrue_log(&alloy::primitives::Log { address: log.address, data: log.data.clone() });
     }
     let header = alloy::rpc::types::Header::new(header);
-    Block { hash: header.hash, header: format!("\"result\":{}", json!(header)).into(), ..block }
+    let mut answer = json!(header);
+    answer["transactions"] = block.receipts.iter().map(|receipt| json!(receipt.transaction.hash)).collect();
+    Block { hash: header.hash, header: format!("\"result\":{answer}").into(), ..block }
 }
 
 fn log(block: &Block, at: usize, log: &Log) -> Value {

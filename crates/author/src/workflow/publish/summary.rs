@@ -10,7 +10,7 @@ use crate::workflow::amount::Amount;
 use crate::workflow::project::Project;
 use crate::workflow::units::grouped;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_tx::sender::Payer;
+use ditto_tx::sender::{Payer, REPLACEMENT_NOTE};
 
 /// Columns before the text of an entry.
 const INDENT: usize = 11;
@@ -79,6 +79,7 @@ fn payments(plan: &Plan, payer: &Payer, balance: Option<U256>) -> Vec<String> {
     if let Some(balance) = balance {
         let (needs, has) = (Amount(plan.cost()).rounded(), Amount(balance).rounded());
         lines.push(format!("sending takes at most {needs} until it is refunded; the owner has {has}"));
+        lines.push(REPLACEMENT_NOTE.to_owned());
     }
     lines
 }

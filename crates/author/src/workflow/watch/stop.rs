@@ -26,7 +26,7 @@ use crate::workflow::decoder::Decoder;
 use crate::workflow::publish::{confirmed, operation, owner, plan};
 use crate::workflow::units::{counted, grouped};
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_tx::sender::{Fees, Sender};
+use ditto_tx::sender::{Fees, REPLACEMENT_NOTE, Sender};
 
 #[derive(Args)]
 pub struct OwnerFlags {
@@ -225,6 +225,7 @@ async fn send_and_report(
             Amount(cost).rounded(),
             Amount(balance).rounded()
         );
+        println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}");
     }
     let mut told = json!({
         "what": what, "account": account, "from": sender.address(), "to": signed.intent.to, "data": signed.intent.data,

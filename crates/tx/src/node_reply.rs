@@ -3,8 +3,8 @@
 use ditto_chain::{Answer, Request, RpcError};
 use serde_json::json;
 
-use super::broadcast::Broadcast;
-use super::transaction::Signed;
+use crate::broadcast::Broadcast;
+use crate::submission::Signed;
 
 /// A node's response to a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub enum NodeReply {
     No,
     /// The nonce is already used.
     NonceTaken,
-    /// The node has another transaction with this nonce, and requires a higher fee for the replacement.
+    /// The node requires a higher fee: to replace another transaction with this nonce, or to reach its minimum.
     Underpriced,
     /// The account has too little funds.
     NoFunds,
@@ -41,6 +41,7 @@ impl NodeReply {
             "replacementnotallowed",
             "feetoolow",
             "below configured minimum gas price",
+            "gas price below minimum",
         ]) {
             Self::Underpriced
         } else if says(&["insufficient funds", "insufficientfunds", "upfront cost exceeds"]) {
@@ -106,6 +107,7 @@ mod tests {
             ("Upfront cost exceeds account balance", NodeReply::NoFunds),
             ("Known transaction", NodeReply::Yes),
             ("Gas price below configured minimum gas price", NodeReply::Underpriced),
+            ("transaction gas price below minimum: gas tip cap 0, minimum needed 1", NodeReply::Underpriced),
             ("AlreadyKnown", NodeReply::Yes),
             ("OldNonce, Current nonce: 5, nonce of rejected tx: 4", NodeReply::NonceTaken),
             ("ReplacementNotAllowed", NodeReply::Underpriced),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 #[derive(Debug, Default)]
-pub(super) struct Nonces {
+pub(crate) struct Nonces {
     /// The next nonce; `None` until the node was asked.
     next: Option<u64>,
     /// Nonces whose transactions are in flight.
@@ -12,6 +12,8 @@ pub(super) struct Nonces {
     suspected: BTreeSet<u64>,
     /// The node's last number of mined transactions.
     mined: u64,
+    /// The newest block timestamp seen, in Unix seconds.
+    newest_block: u64,
 }
 
 /// Most gaps filled per poll; the others follow at the next.
@@ -35,6 +37,12 @@ impl Nonces {
         self.next = Some(self.next.unwrap_or_default().max(mined).max(after_open));
     }
 
+    /// Records a block's timestamp, and returns the newest one so far.
+    pub fn saw_block(&mut self, timestamp: u64) -> u64 {
+        self.newest_block = self.newest_block.max(timestamp);
+        self.newest_block
+    }
+
     /// Whether all transactions were mined when the node was last asked, so that there can be no gap.
     pub fn are_mined(&self) -> bool {
         self.open.is_empty() && self.next.is_none_or(|next| next <= self.mined)
@@ -44,6 +52,10 @@ impl Nonces {
     pub fn used(&mut self, nonce: u64) {
         self.open.insert(nonce);
         self.next = Some(self.next.unwrap_or_default().max(nonce.saturating_add(1)));
+    }
+
+    pub fn is_open(&self, nonce: u64) -> bool {
+        self.open.contains(&nonce)
     }
 
     /// The nonce's transaction is final, or another one replaced it.

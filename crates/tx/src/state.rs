@@ -54,7 +54,7 @@ pub enum Seen {
     },
     /// None of its transactions is in a block.
     NoReceipt,
-    /// None of its transactions is in a block, but its nonce is used, at several consecutive polls.
+    /// Its nonce is used, and no receipt of its transactions is expected any more.
     NonceUsed,
 }
 
@@ -146,7 +146,7 @@ mod tests {
     /// The documented table matches the code for every state and event.
     #[test]
     fn the_documentation_shows_every_transition() {
-        let document = include_str!("../../../../docs/submission.md");
+        let document = include_str!("../../../docs/submission.md");
         let cells = |line: &str| -> Vec<String> {
             line.trim_matches('|').split('|').map(|cell| cell.trim().trim_matches('`').to_owned()).collect()
         };

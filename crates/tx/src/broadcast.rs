@@ -13,7 +13,7 @@ use futures::future::join_all;
 use serde_json::json;
 use serde_json::value::RawValue;
 
-use super::transaction::Signed;
+use crate::submission::Signed;
 
 /// Timeout of a request to a relay.
 const TIMEOUT: Duration = Duration::from_secs(5);
@@ -51,13 +51,19 @@ struct Relays {
 }
 
 impl Broadcast {
+    /// Uses the chain's endpoints.
+    #[must_use]
+    pub fn public(rpc: Arc<Rpc>) -> Self {
+        Self { rpc, relays: None }
+    }
+
     /// Uses these relays, in order until one answers; without any, the chain's endpoints.
     ///
     /// # Errors
     /// When an entry is not an http(s) URL.
     pub fn new(rpc: Arc<Rpc>, relays: &[RpcUrl]) -> Result<Self, RelayError> {
         if relays.is_empty() {
-            return Ok(Self { rpc, relays: None });
+            return Ok(Self::public(rpc));
         }
         let http = Client::builder()
             .timeout(TIMEOUT)

@@ -1,56 +1,23 @@
-//! A submission as the ledger stores it, and the fees of its transactions.
-//!
-//! A submission has one nonce, and keeps every transaction signed for it, so the mined one is always found. It is
-//! on disk, including the raw bytes, before anything is sent. After a crash the same bytes are sent again. A second
-//! transaction for one certificate always has the same nonce, so the chain accepts only one of them.
+//! The fees of a transaction, and of its replacements.
 
-use alloy::primitives::{B256, Bytes};
-use serde::{Deserialize, Serialize};
+use crate::submission::Signed;
 
-use super::state::Stage;
-
-/// A signed transaction of a submission.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Signed {
-    pub hash: B256,
-    /// Signed bytes, ready to send.
-    pub raw: Bytes,
-    /// Highest total fee, in wei per gas.
-    pub max_fee: u64,
-    /// Highest tip for the block's proposer, in wei per gas.
-    pub priority_fee: u64,
-    /// When it was signed, in milliseconds since the Unix epoch.
-    pub at_ms: u64,
-    /// Whether it only uses up the nonce.
-    pub cancels: bool,
+/// How a sender raises the fees of a transaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FeeRule {
+    /// Increase of both fees in a replacement, in percent. Nodes require at least ten.
+    pub bump_percent: u64,
+    /// Highest total fee of a replacement, in wei per gas.
+    pub ceiling: u64,
+    /// Most immediate replacements of a transaction that an endpoint reports as underpriced.
+    pub underpriced_retries: usize,
 }
 
-/// One attempt to submit a certificate.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Submission {
-    /// The submitter's nonce, which all its transactions have.
-    pub nonce: u64,
-    /// Gas limit.
-    pub gas: u64,
-    /// Number of the attempt for this certificate, from 1.
-    pub attempt: u32,
-    /// All signed transactions, the latest one last.
-    pub signed: Vec<Signed>,
-    /// State of the submission.
-    pub stage: Stage,
-}
-
-impl Submission {
-    /// A submission without a signed transaction.
+impl FeeRule {
+    /// The fees of a replacement for `before`, at least the `current` ones; see [`Fees::replacing`].
     #[must_use]
-    pub fn prepared(nonce: u64, gas: u64, attempt: u32) -> Self {
-        Self { nonce, gas, attempt, signed: Vec::new(), stage: Stage::Prepared }
-    }
-
-    /// Whether the nonce is still unused, as far as this node knows.
-    #[must_use]
-    pub fn is_in_flight(&self) -> bool {
-        self.stage.is_in_flight()
+    pub fn replacement(self, current: Fees, before: &Signed, gas: u64) -> Option<Fees> {
+        current.replacing(before, gas, self.bump_percent, self.ceiling)
     }
 }
 
@@ -127,6 +94,8 @@ fn taken_for(gas: u64) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::{B256, Bytes};
+
     use super::*;
 
     const GWEI: u64 = 1_000_000_000;

@@ -1,0 +1,107 @@
+//! Signs a transaction, stores it, and sends it, in that order.
+
+use std::convert::Infallible;
+use std::fmt::Display;
+
+use ditto_chain::RpcError;
+
+use crate::account::{Account, Call, NonceGuard};
+use crate::broadcast::Broadcast;
+use crate::fees::{FeeRule, Fees};
+use crate::node_reply::NodeReply;
+use crate::state::Seen;
+use crate::submission::Submission;
+
+/// Keeps a submission across a crash.
+pub trait Store {
+    type Error: Display;
+
+    /// Returns when the submission is stored.
+    fn save(&self, submission: &Submission) -> impl Future<Output = Result<(), Self::Error>> + Send;
+}
+
+/// Stores nothing: for senders that read their state from the chain after a restart.
+#[derive(Clone, Copy, Debug)]
+pub struct InMemory;
+
+impl Store for InMemory {
+    type Error = Infallible;
+
+    async fn save(&self, _: &Submission) -> Result<(), Infallible> {
+        Ok(())
+    }
+}
+
+/// Why a transaction was not sent.
+#[derive(Debug, thiserror::Error)]
+pub enum TransmitError<E> {
+    /// Signing failed, which an in-memory key does not.
+    #[error("cannot sign the transaction")]
+    Key,
+    #[error("cannot store the transaction: {0}")]
+    Store(E),
+}
+
+/// The response to the last transaction that was sent.
+#[derive(Debug)]
+pub struct Response {
+    pub reply: NodeReply,
+    /// The error that `reply` classifies.
+    pub error: Option<RpcError>,
+}
+
+/// Sends the first transaction of a submission, and its replacements.
+pub struct Transmitter<'a, S> {
+    pub account: &'a Account,
+    pub broadcast: &'a Broadcast,
+    pub store: S,
+    pub rule: FeeRule,
+}
+
+impl<S: Store> Transmitter<'_, S> {
+    /// Adds a transaction to the submission and sends it. While it is underpriced, offers more as the rule allows.
+    ///
+    /// `guard` is released as soon as the transaction is stored, so that other senders do not wait for the endpoint.
+    /// A caller that wants the nonce back after a refusal keeps its guard instead.
+    ///
+    /// # Errors
+    /// When a transaction cannot be signed or stored. It is then neither sent nor part of the submission.
+    pub async fn send(
+        &self,
+        mut guard: Option<NonceGuard<'_>>,
+        submission: &mut Submission,
+        call: &Call,
+        mut fees: Fees,
+        now_ms: u64,
+    ) -> Result<Response, TransmitError<S::Error>> {
+        let mut retries = self.rule.underpriced_retries;
+        let response = loop {
+            let signed = self.account.sign_call(submission.nonce, call, fees, now_ms).ok_or(TransmitError::Key)?;
+            submission.signed.push(signed.clone());
+            // Stored first: after a crash, these bytes are sent again or found mined.
+            if let Err(error) = self.store.save(submission).await {
+                submission.signed.pop();
+                return Err(TransmitError::Store(error));
+            }
+            if let Some(guard) = guard.take() {
+                guard.used();
+            }
+            let answer = self.broadcast.send(&[&signed]).await.pop();
+            let error = answer.as_ref().and_then(|answer| answer.as_ref().err().cloned());
+            let reply = answer.map_or(NodeReply::No, |answer| NodeReply::said(&signed, answer));
+            match self.rule.replacement(fees, &signed, call.gas) {
+                Some(more) if reply == NodeReply::Underpriced && retries > 0 => (fees, retries) = (more, retries - 1),
+                _ => break Response { reply, error },
+            }
+        };
+        let stage = submission.stage.after(&Seen::Taken);
+        if response.reply == NodeReply::Yes && stage != submission.stage {
+            submission.stage = stage;
+            if let Err(error) = self.store.save(submission).await {
+                // The store has it as prepared, so a restart would send it again.
+                tracing::error!(nonce = submission.nonce, %error, "cannot record that a transaction was sent");
+            }
+        }
+        Ok(response)
+    }
+}
