@@ -8,6 +8,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
+use ditto_runtime::backoff::Exponential;
 use parking_lot::Mutex;
 
 use crate::contracts::Workflow;
@@ -15,10 +16,8 @@ use crate::contracts::Workflow;
 /// Maximum number of tracked workflows. At the limit, expired entries are dropped, and then all entries if necessary:
 /// a hostile vault must pay to register each workflow.
 const MAX_ENTRIES: usize = 4_096;
-/// The initial delay, in blocks.
-const INITIAL_DELAY: u64 = 8;
-/// Maximum number of doublings, which caps the delay at 8,192 blocks.
-const DOUBLINGS: u32 = 10;
+/// The delay, in blocks.
+const DELAY: Exponential = Exponential { first: 8, longest: 8_192 };
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {
@@ -41,7 +40,7 @@ impl RefusalBackoff {
             backoff.clear();
         }
         let entry = backoff.entry(key(workflow)).or_insert(Entry { refusals: 0, until: 0 });
-        entry.until = block + (INITIAL_DELAY << entry.refusals.min(DOUBLINGS));
+        entry.until = block + DELAY.delay(entry.refusals);
         entry.refusals = entry.refusals.saturating_add(1);
     }
 

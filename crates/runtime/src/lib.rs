@@ -3,8 +3,10 @@
 //! - [`stage`]: pipelines of bounded, measured stages;
 //! - [`store`]: durable files that detect a rollback;
 //! - [`health`]: the checks that decide whether a process is ready;
+//! - [`backoff`]: delays that double with each failure;
 //! - [`threads`], [`owner`], [`ports`], [`panics`]: the process, its files and its ports.
 
+pub mod backoff;
 pub mod health;
 pub mod owner;
 pub mod panics;

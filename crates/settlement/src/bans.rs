@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
+use ditto_runtime::backoff::Exponential;
 use parking_lot::{Mutex, MutexGuard};
 
 use crate::config::VerificationConfig;
@@ -41,8 +42,7 @@ impl Bans {
         });
         let offender = offenders.entry(operator).or_insert(Offender { until_ms: 0, last_ms: now_ms, bans: 0 });
         if offender.until_ms <= now_ms {
-            let doubled = 1u64.checked_shl(offender.bans).unwrap_or(u64::MAX);
-            let length = ban_ms.saturating_mul(doubled).min(ban_max_ms.max(ban_ms));
+            let length = Exponential { first: ban_ms, longest: ban_max_ms }.delay(offender.bans);
             offender.until_ms = now_ms.saturating_add(length);
             offender.last_ms = now_ms;
             offender.bans = offender.bans.saturating_add(1);

@@ -3,14 +3,13 @@
 
 use std::time::{Duration, Instant};
 
+use ditto_runtime::backoff::Exponential;
 use parking_lot::Mutex;
 
 /// Consecutive failures before the first back-off: a block may be reorganised away, or a node restarted.
 const FAILURES: u32 = 3;
-/// The first back-off. Each further failure doubles it.
-const FIRST: Duration = Duration::from_secs(10);
-/// Doublings at most, up to three quarters of an hour.
-const DOUBLINGS: u32 = 8;
+/// The back-off in seconds, up to three quarters of an hour.
+const SECONDS: Exponential = Exponential { first: 10, longest: 2_560 };
 
 /// The back-off after failed state loads.
 #[derive(Debug, Default)]
@@ -40,7 +39,7 @@ impl Backoff {
             return None;
         }
         loads.failures = loads.failures.saturating_add(1);
-        let backoff = FIRST * 2_u32.pow(loads.failures.checked_sub(FAILURES)?.min(DOUBLINGS));
+        let backoff = Duration::from_secs(SECONDS.delay(loads.failures.checked_sub(FAILURES)?));
         loads.until = Some(now + backoff);
         Some(backoff)
     }
@@ -67,6 +66,6 @@ mod tests {
             assert!(!backoff.is_active(now));
         }
         assert_eq!([true, false, false].map(|succeeded| backoff.note(succeeded, now)), [None; 3]);
-        assert_eq!(backoff.note(false, now), Some(FIRST));
+        assert_eq!(backoff.note(false, now), Some(Duration::from_secs(10)));
     }
 }
