@@ -1,11 +1,29 @@
 //! Handles an endpoint that answers but is missing recent blocks.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use alloy::primitives::B256;
 
 use super::Rpc;
 use super::health::Aside;
+use super::jsonrpc::Reply;
+use super::request::is_unknown_block;
+
+/// The pauses before a request is repeated because the endpoint did not have its block. One URL may have backends of
+/// different heights, and the next request usually reaches another one. Together the pauses leave a run most of its
+/// second.
+pub(super) fn lag_pauses() -> impl Iterator<Item = Duration> {
+    [5, 10, 20, 40, 80, 160].into_iter().map(Duration::from_millis)
+}
+
+/// Whether the reply to a request about a block shows that the endpoint does not have that block.
+pub(super) fn is_behind(reply: &Reply) -> bool {
+    match reply {
+        Reply::Result(result) => result.get() == "null",
+        Reply::Error(error) => is_unknown_block(error),
+        Reply::None => false,
+    }
+}
 
 impl Rpc {
     /// Sets the preferred endpoint aside for a while, for requests that name no block. Call it when the endpoint's

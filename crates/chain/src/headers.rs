@@ -3,13 +3,14 @@
 //! A header is cached only if it matches its hash, so a dishonest node cannot poison the cache. Lookups by number
 //! follow parent hashes from a later block, because a block's ancestors never change.
 //!
-//! A header's logs bloom rules out contracts and events, so many log searches need no request.
+//! A header's logs bloom rules out contracts and events, so many log searches need no request. It also shows
+//! when an answer may be missing logs.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{B256, Bloom, BloomInput};
+use alloy::primitives::{B256, Bloom};
 use alloy::rpc::types::Header;
 use parking_lot::{Mutex, MutexGuard};
 use serde::Deserialize;
@@ -31,8 +32,18 @@ pub(super) struct CachedHeader {
     pub state_root: B256,
     /// The node's answer, without transactions.
     pub json: Box<RawValue>,
-    /// The logs bloom; `None` if it cannot be relied on.
-    logs: Option<Bloom>,
+    bloom: Bloom,
+    /// Whether the bloom is known to be that of all the block's logs.
+    is_exact: bool,
+}
+
+/// The logs bloom of a block.
+#[derive(Debug)]
+pub(super) struct BlockBloom {
+    pub block: BlockNumHash,
+    pub bloom: Bloom,
+    /// Whether it is known to be the bloom of all the block's logs.
+    pub is_exact: bool,
 }
 
 impl CachedHeader {
@@ -46,19 +57,15 @@ impl CachedHeader {
         let mut fields: BTreeMap<&str, &RawValue> = serde_json::from_str(json.get()).ok()?;
         fields.retain(|name, _| !matches!(*name, "transactions" | "withdrawals" | "uncles"));
         // A fork may abolish the filter (EIP-7668): then it is empty in all blocks, and not only in those without logs.
-        let says = NAME_LOGS.contains(&chain) && (inner.gas_used == 0 || !inner.logs_bloom.is_zero());
+        let is_exact = NAME_LOGS.contains(&chain) && (inner.gas_used == 0 || !inner.logs_bloom.is_zero());
         let (number, parent, state_root) = (inner.number, inner.parent_hash, inner.state_root);
         let json = to_raw_value(&fields).ok()?;
-        Some((hash, Self { number, parent, state_root, json, logs: says.then_some(inner.logs_bloom) }))
+        Some((hash, Self { number, parent, state_root, json, bloom: inner.logs_bloom, is_exact }))
     }
 
     /// Whether the block may have logs that match the filter.
     fn may_have(&self, filter: &LogFilter) -> bool {
-        let Some(logs) = &self.logs else { return true };
-        let has = |bytes: &[u8]| logs.contains_input(BloomInput::Raw(bytes));
-        let by_one = |topic: &Vec<B256>| topic.is_empty() || topic.iter().any(|value| has(value.as_slice()));
-        let of_one = filter.address.is_empty() || filter.address.iter().any(|address| has(address.as_slice()));
-        of_one && filter.topics.iter().all(by_one)
+        !self.is_exact || filter.may_match(&self.bloom)
     }
 }
 
@@ -149,6 +156,18 @@ impl Headers {
             from += may_have.iter().rev().take_while(|may| !**may).count() as u64;
         }
         Some(LogFilter { from, to, ..filter.clone() })
+    }
+
+    /// The blooms of the anchor and its known ancestors down to this number, the newest first. A chain without blooms
+    /// may fill them with ones; those are left out.
+    pub fn blooms(&self, anchor: BlockNumHash, until: u64) -> Vec<BlockBloom> {
+        let mut hash = anchor.hash;
+        let bloom = |known: Arc<CachedHeader>| {
+            let block = BlockNumHash { number: known.number, hash: std::mem::replace(&mut hash, known.parent) };
+            let is_useful = known.is_exact || known.bloom != Bloom::repeat_byte(u8::MAX);
+            is_useful.then_some(BlockBloom { block, bloom: known.bloom, is_exact: known.is_exact })
+        };
+        self.line(anchor, until).into_iter().filter_map(bloom).collect()
     }
 
     /// A block and its known ancestors, down to this number or to the first one that is not known.

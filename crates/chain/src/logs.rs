@@ -2,24 +2,22 @@
 //!
 //! A node takes a range by number, so a node that lags or is on another fork gives a wrong answer without an error.
 //! So every request is anchored ([`Anchor::Chain`]), and every log is checked: it is in range, matches the filter,
-//! and no position occurs twice. Blocks whose headers show that they have no such logs are left out, and searches that
-//! begin together share requests.
+//! and no position occurs twice. Answers about recent blocks are verified against their headers (`verify`), and long
+//! ranges are read in pages (`reader`). A [`Batcher`] also leaves out blocks whose headers show that they have no such
+//! logs, and lets searches that begin together share requests.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
+mod reader;
+mod verify;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, Bytes};
+use alloy::primitives::{Address, B256, Bloom, BloomInput, Bytes};
 use alloy::rpc::types::Log;
-use futures::StreamExt;
 use serde::{Deserialize, Serialize};
 
 use super::{Anchor, Batcher, Request, RpcError};
-
-/// How often a range is halved at most because the node refuses it: enough to reduce 2,000 blocks to one.
-const HALVINGS: u32 = 11;
-
-/// Parts of a range that are requested concurrently.
-const AT_ONCE: usize = 8;
+use reader::Reader;
+pub use reader::{LogPage, LogPager};
+pub(super) use verify::BlockLogs;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogFilter {
@@ -54,6 +52,23 @@ pub struct LogEntry {
     pub log_index: u64,
 }
 
+impl LogEntry {
+    /// Converts a log; `None` if it has no position in the chain, which the reader's logs always have.
+    #[must_use]
+    pub fn from_log(log: Log) -> Option<Self> {
+        let (topics, data) = log.inner.data.split();
+        Some(Self {
+            address: log.inner.address,
+            topics,
+            data,
+            block_number: log.block_number?,
+            block_hash: log.block_hash?,
+            transaction_hash: log.transaction_hash?,
+            log_index: log.log_index?,
+        })
+    }
+}
+
 impl LogFilter {
     fn request(&self, anchor: BlockNumHash) -> Request {
         let mut filter = serde_json::json!({
@@ -71,16 +86,29 @@ impl LogFilter {
     }
 
     pub(super) fn admits(&self, log: &LogEntry) -> bool {
-        (self.from..=self.to).contains(&log.block_number)
-            && (self.address.is_empty() || self.address.contains(&log.address))
-            && self.topics.iter().enumerate().all(|(place, topic)| {
-                topic.is_empty() || log.topics.get(place).is_some_and(|found| topic.contains(found))
-            })
+        self.matches(log.block_number, log.address, &log.topics)
     }
 
-    fn halves(&self) -> Option<[Self; 2]> {
-        let middle = self.from + self.to.checked_sub(self.from).filter(|length| *length > 0)? / 2;
-        Some([Self { to: middle, ..self.clone() }, Self { from: middle + 1, ..self.clone() }])
+    fn admits_log(&self, log: &Log) -> bool {
+        log.block_number.is_some_and(|block| self.matches(block, log.address(), log.topics()))
+    }
+
+    fn matches(&self, block: u64, address: Address, topics: &[B256]) -> bool {
+        (self.from..=self.to).contains(&block)
+            && (self.address.is_empty() || self.address.contains(&address))
+            && self
+                .topics
+                .iter()
+                .enumerate()
+                .all(|(place, topic)| topic.is_empty() || topics.get(place).is_some_and(|found| topic.contains(found)))
+    }
+
+    /// Whether a block with this bloom may have matching logs.
+    pub(super) fn may_match(&self, bloom: &Bloom) -> bool {
+        let has = |bytes: &[u8]| bloom.contains_input(BloomInput::Raw(bytes));
+        let by_one = |topic: &Vec<B256>| topic.is_empty() || topic.iter().any(|value| has(value.as_slice()));
+        let of_one = self.address.is_empty() || self.address.iter().any(|address| has(address.as_slice()));
+        of_one && self.topics.iter().all(by_one)
     }
 
     /// Splits the range into parts of at most `blocks` blocks.
@@ -94,33 +122,25 @@ impl LogFilter {
     }
 
     /// Reads, sorts and checks a node's response.
-    fn read(&self, chain: u64, anchor: BlockNumHash, json: &str) -> Result<Vec<LogEntry>, RpcError> {
-        let wrong = |cause: String| RpcError::shape(chain, cause);
-        let logs: Vec<Log> = serde_json::from_str(json).map_err(|error| wrong(error.to_string()))?;
-        let entry = |log: Log| {
-            if log.removed {
-                return None;
+    fn read(&self, chain: u64, anchor: BlockNumHash, json: &str) -> Result<Vec<Log>, RpcError> {
+        let logs = serde_json::from_str(json).map_err(|error| RpcError::shape(chain, error.to_string()))?;
+        self.validate(chain, anchor, logs)
+    }
+
+    fn validate(&self, chain: u64, anchor: BlockNumHash, mut logs: Vec<Log>) -> Result<Vec<Log>, RpcError> {
+        let wrong = |cause: &str| Err(RpcError::shape(chain, cause));
+        for log in &logs {
+            let (false, Some(number), Some(hash), Some(_), Some(_)) =
+                (log.removed, log.block_number, log.block_hash, log.transaction_hash, log.log_index)
+            else {
+                return wrong("a log is removed or has no position in the chain");
+            };
+            if !self.admits_log(log) || (number == anchor.number && hash != anchor.hash) {
+                return wrong(&format!("a log of block {number} that was not asked for"));
             }
-            let (topics, data) = log.inner.data.split();
-            Some(LogEntry {
-                address: log.inner.address,
-                topics,
-                data,
-                block_number: log.block_number?,
-                block_hash: log.block_hash?,
-                transaction_hash: log.transaction_hash?,
-                log_index: log.log_index?,
-            })
-        };
-        let entries: Option<Vec<_>> = logs.into_iter().map(entry).collect();
-        let mut entries = entries.ok_or_else(|| wrong("a log is removed or has no position in the chain".into()))?;
-        let wrong_chain_error =
-            |log: &&LogEntry| !self.admits(log) || (log.block_number == anchor.number && log.block_hash != anchor.hash);
-        if let Some(log) = entries.iter().find(wrong_chain_error) {
-            return Err(wrong(format!("a log of block {} that was not asked for", log.block_number)));
         }
-        entries.sort_by_key(|log| (log.block_number, log.log_index));
-        let twice = entries.windows(2).any(|pair| match pair {
+        logs.sort_by_key(|log| (log.block_number, log.log_index));
+        let twice = logs.windows(2).any(|pair| match pair {
             [one, two] => {
                 one.block_number == two.block_number
                     && (one.log_index == two.log_index || one.block_hash != two.block_hash)
@@ -128,9 +148,9 @@ impl LogFilter {
             _ => false,
         });
         if twice {
-            return Err(wrong("two logs have the same position, or two blocks the same number".into()));
+            return wrong("two logs have the same position, or two blocks the same number");
         }
-        Ok(entries)
+        Ok(logs)
     }
 }
 
@@ -138,8 +158,7 @@ impl Batcher {
     /// The logs of a filter on the chain that ends in `anchor`, by block and index.
     ///
     /// # Errors
-    /// As [`Self::ask`]; [`RpcError::NoBlock`] when no endpoint has the anchor; [`RpcError::TooLarge`] when the logs have
-    /// more bytes than one answer may have.
+    /// As [`Rpc::logs`](super::Rpc::logs).
     pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
         match self.rpc().headers.narrow(anchor, filter) {
             Some(filter) => self.searches.find(self, anchor, filter).await,
@@ -147,51 +166,10 @@ impl Batcher {
         }
     }
 
-    /// Requests parts of [`RpcLimits::log_blocks`](super::RpcLimits::log_blocks), and smaller ones when the node refuses
-    /// these as too large.
+    /// Runs a search without waiting for others.
     pub(super) async fn search(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
-        let bytes = &AtomicUsize::new(0);
-        let parts = filter.parts(self.rpc().limits().log_blocks);
-        let parts = parts.map(|part| async move { self.part(anchor, part, HALVINGS, bytes).await });
-        let mut parts = futures::stream::iter(parts).buffered(AT_ONCE);
-        let mut logs = Vec::new();
-        while let Some(part) = parts.next().await {
-            logs.extend(part?);
-        }
-        Ok(logs)
-    }
-
-    /// `bytes` counts the responses of all parts so far, so that many small responses cannot exceed the limit of
-    /// one large response.
-    async fn part(
-        &self,
-        anchor: BlockNumHash,
-        filter: LogFilter,
-        halvings: u32,
-        bytes: &AtomicUsize,
-    ) -> Result<Vec<LogEntry>, RpcError> {
-        let chain = self.rpc().chain();
-        let refusal = match self.ask(filter.request(anchor)).await {
-            Ok(json) => {
-                let limit = self.rpc().limits().response_bytes;
-                let length = json.get().len();
-                if bytes.fetch_add(length, Ordering::Relaxed) + length > limit {
-                    return Err(RpcError::TooLarge { chain, limit });
-                }
-                return filter.read(chain, anchor, json.get());
-            }
-            Err(error) => error,
-        };
-        // Nodes limit blocks, logs and bytes, each with its own message.
-        let halves = match &refusal {
-            RpcError::Node { .. } if halvings > 0 => filter.halves(),
-            _ => None,
-        };
-        let Some([first, second]) = halves else { return Err(refusal) };
-        // Sequentially: if the first half fails for another reason, the second is not requested.
-        let mut logs = Box::pin(self.part(anchor, first, halvings - 1, bytes)).await?;
-        logs.extend(Box::pin(self.part(anchor, second, halvings - 1, bytes)).await?);
-        Ok(logs)
+        let logs = Reader::batched(self, anchor).all(filter).await?;
+        Ok(logs.into_iter().filter_map(LogEntry::from_log).collect())
     }
 }
 

@@ -15,6 +15,17 @@ const TEXT: usize = 200;
 const REVERTED: i64 = 3;
 /// Code of Nethermind and OpenEthereum for any failed execution.
 const VM_ERROR: i64 = -32_015;
+/// JSON-RPC code of "pruned history unavailable" (EIP-4444).
+const PRUNED: i64 = 4_444;
+/// How clients report a block that they do not have.
+const UNKNOWN_BLOCK: [&str; 6] = [
+    "header not found",
+    "header for hash not found",
+    "block not found",
+    "unknown block",
+    "resource not found",
+    "beyond current head",
+];
 /// How geth and similar clients describe an exceptional halt, except for lack of gas.
 const HALTS: [&str; 6] = [
     "invalid opcode",
@@ -153,6 +164,12 @@ impl RpcError {
         Self::Shape { chain, cause: cut(cause.as_ref()) }
     }
 
+    /// Whether the endpoint reports that it has dropped the requested history.
+    #[must_use]
+    pub fn is_pruned(&self) -> bool {
+        matches!(self, Self::Node { code, message, .. } if *code == PRUNED || message.to_lowercase().contains("pruned"))
+    }
+
     /// Converts an endpoint's error.
     pub(super) fn of(chain: u64, error: &ErrorPayload) -> Self {
         match reverted(error) {
@@ -191,6 +208,12 @@ pub(super) fn reverted(error: &ErrorPayload) -> Option<Bytes> {
         None => message.starts_with("evm error") || HALTS.iter().any(|halt| message.starts_with(halt)),
     };
     halted.then(Bytes::new)
+}
+
+/// Whether the error says that the endpoint does not have a block.
+pub(super) fn is_unknown_block(error: &ErrorPayload) -> bool {
+    let message = error.message.to_lowercase();
+    reverted(error).is_none() && UNKNOWN_BLOCK.iter().any(|words| message.contains(words))
 }
 
 /// Whether the error says that the endpoint has received too many requests.

@@ -2,8 +2,9 @@
 //!
 //! Endpoints are tried in the configured order, except those that are backing off or are missing the block
 //! in question. If one does not answer, the next one is tried. For requests about no particular block, an
-//! endpoint's error is final. For others, the endpoint may lack the block, so the next ones are tried too. Requests
-//! about no particular block that were sent together are answered by one endpoint.
+//! endpoint's error is final. For others, the endpoint may lack the block, so the next ones are tried too, and
+//! all of them again if one reports that. Requests about no particular block that were sent together are answered by
+//! one endpoint.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -17,11 +18,13 @@ use ditto_evm::{Call, GasProfile, Override, StateKey};
 use parking_lot::RwLock;
 use serde_json::value::RawValue;
 
+use super::behind::{is_behind, lag_pauses};
 use super::endpoint::{Endpoint, Fault, guards};
 use super::evm::Evm;
 use super::headers::Headers;
 use super::health::{Aside, PauseReason};
 use super::jsonrpc::{Reply, block_hash};
+use super::logs::BlockLogs;
 use super::pin_agreement::Agreed;
 use super::request::is_rate_limit;
 use super::{Anchor, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
@@ -40,6 +43,7 @@ pub struct Rpc {
     pub(super) agreed: tokio::sync::Mutex<Agreed>,
     pub(super) mock_transport: Option<Arc<dyn MockTransport>>,
     pub(super) headers: Arc<Headers>,
+    pub(super) block_logs: BlockLogs,
     /// Runs calls at pins and heads.
     pub(super) evm: Option<Arc<Evm>>,
 }
@@ -124,6 +128,7 @@ impl Rpc {
             evm: mock_transport.is_none().then(|| Evm::new(chain, config.evm, limits.batch_bytes, headers.clone())),
             mock_transport,
             headers,
+            block_logs: BlockLogs::default(),
         })
     }
 
@@ -241,8 +246,14 @@ impl Rpc {
         let mut pauses = self.pauses();
         let latest = Instant::now() + Duration::from_millis(self.limits.patience_ms);
         let mut last = None;
+        let (mut lag_pauses, mut lags) = (lag_pauses(), false);
         while !open.is_empty() {
             let Some((endpoint, at)) = next(&endpoints, block, &tried) else {
+                if let Some(pause) = std::mem::take(&mut lags).then(|| lag_pauses.next()).flatten() {
+                    tokio::time::sleep(pause).await;
+                    tried.fill(false);
+                    continue;
+                }
                 // All endpoints were tried. A rate-limited one is tried again later.
                 let spared = endpoints.iter().filter_map(|endpoint| endpoint.health().paused(Instant::now()));
                 let until = spared.filter(|(why, _)| *why == PauseReason::Limited).map(|(_, until)| until).min();
@@ -271,6 +282,7 @@ impl Rpc {
                         {
                             self.headers.note(block);
                         }
+                        lags |= block.is_some() && is_behind(&reply);
                         let answer = match reply {
                             // At an existing block, every request has a value.
                             Reply::Result(result) if block.is_some() && result.get() == "null" => None,
@@ -335,14 +347,17 @@ impl Rpc {
                 let mut replies = endpoint.send(&asked, yields).await?;
                 let (after, before) = (replies.pop(), (!replies.is_empty()).then(|| replies.remove(0)));
                 for shown in [before, after] {
-                    let hash = match shown {
-                        Some(Reply::Result(shown)) => block_hash(&shown),
+                    let hash = match &shown {
+                        Some(Reply::Result(shown)) => block_hash(shown),
                         _ => None,
                     };
                     if hash != Some(block.hash) {
                         let why = if hash.is_some() { Aside::Contradicts } else { Aside::Unknown };
                         endpoint.set_aside(block.hash, why);
-                        return Ok(requests.iter().map(|_| Reply::None).collect());
+                        // `null` is how an endpoint reports a missing block.
+                        let lags = shown.as_ref().is_some_and(is_behind);
+                        let reply = if lags { Reply::Result(RawValue::NULL.to_owned()) } else { Reply::None };
+                        return Ok(vec![reply; requests.len()]);
                     }
                 }
                 replies

@@ -6,6 +6,7 @@ mod keys;
 pub(super) mod membership;
 mod next_sets;
 mod process;
+mod registry;
 mod sandbox;
 mod stake;
 mod vaults;
@@ -108,6 +109,9 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
         findings.warn("ports", "p2p.bootstrap", "no bootstrap node is configured", fix);
     }
     of_chains.list().into_iter().for_each(|finding| findings.take(finding));
+    if let Some(head) = heads.get(&config.network.target_chain) {
+        registry::examine(&mut findings, &config, head.number).await;
+    }
     clock::against_chains(&mut findings, config.network.schedule(), &heads, &still);
     pace::examine(&mut findings, &config.network, &config.chains, &heads).await;
     if node_answers {

@@ -6,10 +6,12 @@ use alloy::primitives::{B256, LogData, U64};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::{UserOperationEvent, UserOperationRevertReason};
 use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, TaskRejected};
-use ditto_chain::{ContractsConfig, LogEntry, Request, Rpc, RpcError};
+use ditto_chain::{
+    ContractsConfig, LogEntry, LogFilter, OperationFailure, OutcomeDecoder, Rejection, Request, Rpc, RpcError,
+};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
-use ditto_protocol::verdict::Verdict;
+use futures::future::try_join_all;
 use serde_json::json;
 
 use super::{Event, Line};
@@ -118,48 +120,34 @@ pub(super) async fn search(
     if about.is_empty() {
         return Ok(Vec::new());
     }
-    let logs = |about: &[B256]| {
-        let filter = json!([{
-            "address": [contracts.entry_point, contracts.attestation_center],
-            "fromBlock": U64::from(from),
-            "toBlock": U64::from(until),
-            "topics": [EVENTS, about],
-        }]);
-        Request::new("eth_getLogs", &filter)
+    let anchor = rpc.log_anchor(until).await?;
+    let address = vec![contracts.entry_point, contracts.attestation_center];
+    let filter = |about: &[B256]| LogFilter {
+        address: address.clone(),
+        topics: vec![EVENTS.to_vec(), about.to_vec()],
+        from,
+        to: until,
     };
-    // One endpoint answers both, and if it has the last block, it has all logs up to it.
-    let asked = std::iter::once(Request::block(until)).chain(about.chunks(AT_ONCE).map(logs)).collect();
-    let shape = |cause: String| RpcError::shape(rpc.chain(), cause);
-    let mut answers = rpc.ask_all(asked).await.into_iter();
-    if answers.next().transpose()?.is_none_or(|block| block.get() == "null") {
-        return Err(shape(format!("it does not have block {until} yet")));
-    }
-    let mut logs: Vec<LogEntry> = Vec::new();
-    for answer in answers {
-        let more: Vec<LogEntry> = serde_json::from_str(answer?.get()).map_err(|error| shape(error.to_string()))?;
-        logs.extend(more);
-    }
+    let filters: Vec<LogFilter> = about.chunks(AT_ONCE).map(filter).collect();
+    let found = try_join_all(filters.iter().map(|filter| rpc.logs(anchor, filter))).await?;
+    let logs: Vec<LogEntry> = found.into_iter().flatten().filter_map(LogEntry::from_log).collect();
     Ok(read(&logs, contracts, names))
 }
 
 fn read(logs: &[LogEntry], contracts: &ContractsConfig, names: &Names) -> Vec<(Occurrence, Event)> {
-    let mut reasons = BTreeMap::new();
+    let mut decoder = OutcomeDecoder::default();
     let mut shown = Vec::new();
     for log in logs {
         let Some(data) = LogData::new(log.topics.clone(), log.data.clone()) else { continue };
         let (block, transaction) = (log.block_number, log.transaction_hash);
         let (about, event) = if log.address == contracts.entry_point {
-            if let Ok(event) = UserOperationRevertReason::decode_log_data(&data) {
-                reasons.insert(event.userOpHash, decode_revert(&event.revertReason));
-            }
-            let Ok(event) = UserOperationEvent::decode_log_data(&data) else { continue };
-            let operation = event.userOpHash;
-            // The event with the reason comes before the event that ends the occurrence.
-            let reason = reasons.remove(&operation).unwrap_or_default();
-            let end = if event.success {
-                Event::Executed { operation, block, transaction }
-            } else {
-                Event::Reverted { operation, reason, block, transaction }
+            let Some(outcome) = decoder.decode(&log.topics, &log.data) else { continue };
+            let operation = outcome.operation;
+            let reverted = |reason| Event::Reverted { operation, reason, block, transaction };
+            let end = match outcome.failure {
+                None => Event::Executed { operation, block, transaction },
+                Some(OperationFailure::Calls(data)) => reverted(decode_revert(&data)),
+                Some(_) => reverted(String::new()),
             };
             (called(operation, &names.operations), end)
         } else if log.address != contracts.attestation_center {
@@ -169,12 +157,7 @@ fn read(logs: &[LogEntry], contracts: &ContractsConfig, names: &Names) -> Vec<(O
             let signers = event.signers.iter().map(|byte| byte.count_ones()).sum();
             let certified = Event::Certified { proposal, index, signers, block, transaction };
             (called(BatchId { proposal, index }, &names.batches), certified)
-        } else if let Ok(event) = TaskRejected::decode_log_data(&data) {
-            let operation = event.userOpHash;
-            let reason = match Verdict::from_byte(event.reason) {
-                Some(Verdict::Reject(reason)) => reason.label().to_owned(),
-                _ => format!("reason_{}", event.reason),
-            };
+        } else if let Some(Rejection { operation, reason, .. }) = Rejection::decode(&log.topics, &log.data) {
             (called(operation, &names.operations), Event::Rejected { operation, reason, block, transaction })
         } else {
             continue;

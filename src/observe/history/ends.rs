@@ -180,7 +180,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_finished_slot_is_searched_once_and_every_occurrence_gets_its_outcome() {
-        let logs = vec![log(ENTRY_POINT, 16, &ended(OURS, true)), log(CENTER, 16, &certified(PROPOSAL, 0))];
+        let certificate = LogEntry { log_index: 1, ..log(CENTER, 16, &certified(PROPOSAL, 0)) };
+        let logs = vec![log(ENTRY_POINT, 16, &ended(OURS, true)), certificate];
         let (rpc, asked) = node(logs).await;
         let (lines, told) = crossbeam_channel::bounded(16);
         let history = History { lines: Some(lines), ..History::default() };
@@ -231,7 +232,7 @@ mod tests {
         history.open.note(&judged(1, OURS));
         // The previous block is the 21st, and the endpoint has 20.
         ends.poll(head(22)).await;
-        assert_eq!((asked.lock().len(), told.len()), (1, 0));
+        assert_eq!((asked.lock().len(), told.len()), (0, 0));
     }
 
     #[test]

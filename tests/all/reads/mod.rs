@@ -82,7 +82,7 @@ async fn identical_reads_of_all_runs_go_to_the_node_once() {
 async fn a_failure_is_shared_and_forgotten_and_a_revert_is_an_answer() {
     let stack = stack().await;
     let reads = stack.cache.slot(1, &[stack.pin]);
-    stack.proxy.be(Mischief::Refuses("eth_call", -32000, "header not found"));
+    stack.proxy.be(Mischief::Refuses("eth_call", -32603, "internal error"));
     for answer in join_all((0..100).map(|_| reads.read(CHAIN, call(1)))).await {
         assert_eq!(answer, ReadAnswer::Failed);
     }

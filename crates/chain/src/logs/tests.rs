@@ -19,7 +19,7 @@ fn filter() -> LogFilter {
 }
 
 fn read(logs: &Value) -> Result<Vec<LogEntry>, RpcError> {
-    filter().read(1, ANCHOR, &logs.to_string())
+    Ok(filter().read(1, ANCHOR, &logs.to_string())?.into_iter().map(|log| LogEntry::from_log(log).unwrap()).collect())
 }
 
 #[test]
@@ -88,16 +88,6 @@ proptest! {
             next = part.to + 1;
         }
         prop_assert_eq!(next, whole.to + 1);
-    }
-
-    #[test]
-    fn halves_cover_the_range_once(from in any::<u64>(), to in any::<u64>()) {
-        match (LogFilter { from, to, ..filter() }).halves() {
-            Some([first, second]) => prop_assert!(
-                first.from == from && second.to == to && first.to + 1 == second.from && first.to >= from && second.from <= to
-            ),
-            None => prop_assert!(from >= to),
-        }
     }
 
     #[test]

@@ -9,10 +9,8 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{B256, LogData};
 use alloy::sol_types::{SolError, SolEvent, SolStruct};
-use ditto_chain::ContractsConfig;
-use ditto_chain::bindings::EntryPoint;
-use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Rejection};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::verdict::Verdict;
 
@@ -44,37 +42,27 @@ pub fn read(batch: &Batch, domain: &SigningDomain, contracts: &ContractsConfig, 
         batch.proposed.tasks.iter().map(|task| domain.consent(task).eip712_hash_struct()).zip(0u16..).collect();
     let mut outcomes = Outcomes::default();
     let nonces: BTreeMap<AccountNonce, u16> = batch.nonces().zip(0u16..).collect();
-    let mut reverts: BTreeMap<u16, String> = BTreeMap::new();
+    let mut decoder = OutcomeDecoder::default();
     for log in logs {
         let Some(data) = LogData::new(log.topics.clone(), log.data.clone()) else { continue };
         if log.address == contracts.entry_point {
-            if let Ok(event) = EntryPoint::UserOperationRevertReason::decode_log_data(&data)
-                && let Some(place) = places.get(&event.userOpHash)
-            {
-                reverts.insert(*place, call::reason(&event.revertReason));
-            }
-            if let Ok(event) = EntryPoint::UserOperationEvent::decode_log_data(&data) {
-                let tx = log.transaction_hash;
-                if let Some(place) = places.get(&event.userOpHash) {
-                    let reverted = || reverts.get(place).cloned().unwrap_or_else(|| "the call reverted".to_owned());
-                    let end = match event.success {
-                        true => TaskState::Executed { tx },
-                        false => TaskState::FailedOnChain { reason: reverted() },
-                    };
-                    outcomes.ends.insert(*place, end);
-                } else if let Some(place) = nonces.get(&AccountNonce { account: event.sender, nonce: event.nonce }) {
-                    outcomes.ends.insert(*place, TaskState::Superseded { tx });
-                }
+            let Some(outcome) = decoder.decode(&log.topics, &log.data) else { continue };
+            let tx = log.transaction_hash;
+            if let Some(place) = places.get(&outcome.operation) {
+                let end = match outcome.failure {
+                    None => TaskState::Executed { tx },
+                    Some(OperationFailure::Calls(data)) => TaskState::FailedOnChain { reason: call::reason(&data) },
+                    Some(_) => TaskState::FailedOnChain { reason: "the call reverted".to_owned() },
+                };
+                outcomes.ends.insert(*place, end);
+            } else if let Some(place) = nonces.get(&AccountNonce { account: outcome.sender, nonce: outcome.nonce }) {
+                outcomes.ends.insert(*place, TaskState::Superseded { tx });
             }
         } else if log.address == contracts.attestation_center {
-            if let Ok(event) = AttestationCenter::TaskRejected::decode_log_data(&data)
-                && event.proposal == batch.id.proposal
-                && let Some(place) = places.get(&event.userOpHash)
+            if let Some(Rejection { proposal, operation, reason }) = Rejection::decode(&log.topics, &log.data)
+                && proposal == batch.id.proposal
+                && let Some(place) = places.get(&operation)
             {
-                let reason = match Verdict::from_byte(event.reason) {
-                    Some(Verdict::Reject(reason)) => reason.label().to_owned(),
-                    _ => format!("reason_{}", event.reason),
-                };
                 outcomes.ends.insert(*place, TaskState::Rejected { reason });
             }
         } else if log.address == contracts.hook
@@ -130,6 +118,8 @@ mod tests {
     use super::*;
     use crate::testing::*;
     use alloy::primitives::{Address, U256};
+    use ditto_chain::bindings::EntryPoint;
+    use ditto_chain::bindings::attestation_center::AttestationCenter;
     use ditto_protocol::verdict::Reason;
 
     fn contracts() -> ContractsConfig {

@@ -256,6 +256,10 @@ pub struct Published {
     entries: BTreeMap<WorkflowId, Entry>,
     /// The checkpoints: the last one at least [`DEPTH`] below the newest, and all above it.
     checkpoints: BTreeMap<u64, B256>,
+    /// The highest published id.
+    count: WorkflowId,
+    /// The block of that publication, or an earlier one.
+    last_published_in: u64,
 }
 
 impl Published {
@@ -270,10 +274,31 @@ impl Published {
         self.entries.values().filter(|entry| entry.cancelled_in.is_none()).map(|entry| &entry.workflow)
     }
 
+    /// The ids of [`Self::workflows`] in a rotation that begins after this id.
+    pub fn ids_after(&self, id: WorkflowId) -> impl Iterator<Item = WorkflowId> {
+        let entries = self.entries.range(id.saturating_add(1)..).chain(self.entries.range(..=id));
+        entries.filter(|(_, entry)| entry.cancelled_in.is_none()).map(|(id, _)| *id)
+    }
+
+    /// The number of publications, including cancelled ones.
+    #[must_use]
+    pub fn count(&self) -> u64 {
+        self.count
+    }
+
+    /// A block that is not after the next publication.
+    #[must_use]
+    pub fn last_published_in(&self) -> u64 {
+        self.last_published_in
+    }
+
     /// Applies an event. Repeating an event changes nothing.
     pub fn apply(&mut self, block: u64, change: Change) {
         match change {
             Change::Published(workflow) => {
+                if workflow.id > self.count {
+                    (self.count, self.last_published_in) = (workflow.id, block);
+                }
                 let cancelled_in = self.entries.get(&workflow.id).and_then(|entry| entry.cancelled_in);
                 self.entries.insert(workflow.id, Entry { workflow, published_in: block, cancelled_in });
             }
@@ -305,7 +330,12 @@ impl Published {
             return None;
         };
         self.checkpoints.retain(|number, _| *number <= oldest);
+        let first_undone = self.entries.iter().find(|(_, entry)| entry.published_in > oldest).map(|(id, _)| *id);
         self.entries.retain(|_, entry| entry.published_in <= oldest);
+        if let Some(id) = first_undone {
+            self.count = id.saturating_sub(1);
+            self.last_published_in = self.entries.last_key_value().map_or(0, |(_, entry)| entry.published_in);
+        }
         for entry in self.entries.values_mut() {
             entry.cancelled_in = entry.cancelled_in.filter(|block| *block <= oldest);
         }

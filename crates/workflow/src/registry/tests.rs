@@ -5,13 +5,16 @@ use crate::policy::Policy;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
+use alloy::eips::BlockNumHash;
 use alloy::primitives::{Bytes, U256};
-use alloy::sol_types::SolCall;
+use alloy::rpc::types::Log;
+use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use axum::Json;
 use axum::extract::State;
 use ditto_chain::bindings::curators::Curators;
-use ditto_chain::{ChainConfig, Head};
+use ditto_chain::{CallsAt, ChainConfig, Head, Rpc};
 use ditto_protocol::network::Edition;
+use ditto_protocol::proposal::Pin;
 use serde_json::{Value, json};
 
 /// A simulated chain.
@@ -25,8 +28,12 @@ struct Chain {
     cancelled: Vec<(u64, u64)>,
     /// `eth_getLogs` fails from this block on.
     broken_from: Option<u64>,
-    /// The endpoint silently returns no logs.
-    silent: bool,
+    /// The endpoint silently leaves out the logs of these blocks.
+    silent: std::ops::Range<u64>,
+    /// `eth_getLogs` reports pruned history before this block.
+    pruned_before: u64,
+    /// The number of `eth_call`s.
+    calls: usize,
     /// Most logs per response.
     most: Option<usize>,
     /// All logs have a time of 0.
@@ -68,22 +75,23 @@ impl Chain {
                 if self.broken_from.is_some_and(|broken| to >= broken) {
                     return json!({ "jsonrpc": "2.0", "id": request["id"], "error": { "code": -1, "message": "down" } });
                 }
-                let logs = self.logs(from, to);
+                if from < self.pruned_before {
+                    let pruned = json!({ "code": 4444, "message": "pruned history unavailable" });
+                    return json!({ "jsonrpc": "2.0", "id": request["id"], "error": pruned });
+                }
+                let logs = self.logs(from, to, &params[0]["topics"][0]);
                 if self.most.is_some_and(|most| logs.as_array().unwrap().len() > most) {
                     let refused = json!({ "code": -32005, "message": "query returned more than 10000 results" });
                     return json!({ "jsonrpc": "2.0", "id": request["id"], "error": refused });
                 }
                 logs
             }
-            _ => self.code(&params[0]["data"]),
+            _ => self.call(params),
         };
         json!({ "jsonrpc": "2.0", "id": request["id"], "result": result })
     }
 
-    fn logs(&self, from: u64, to: u64) -> Value {
-        if self.silent {
-            return json!([]);
-        }
+    fn logs(&self, from: u64, to: u64, events: &Value) -> Value {
         let published = self.published.iter().map(|(block, id)| {
             let event = WorkflowRegistry::WorkflowPublished {
                 id: *id,
@@ -106,19 +114,34 @@ impl Chain {
             (*block, event.encode_log_data())
         });
         let mut logs: Vec<_> = published.chain(cancelled).filter(|(block, _)| (from..=to).contains(block)).collect();
+        logs.retain(|(block, _)| !self.silent.contains(block));
+        logs.retain(|(_, data)| events.as_array().unwrap().contains(&json!(data.topics()[0])));
         logs.sort_by_key(|(block, _)| *block);
-        let log = |(block, data)| Log {
+        let log = |((block, data), index)| Log {
+            transaction_hash: Some(B256::ZERO),
+            log_index: Some(index),
             inner: alloy::primitives::Log { address: Address::ZERO, data },
             block_hash: Some(self.hash(block)),
             block_number: Some(block),
             block_timestamp: self.timeless.then_some(0),
             ..Log::default()
         };
-        json!(logs.into_iter().map(log).collect::<Vec<_>>())
+        json!(logs.into_iter().zip(0..).map(log).collect::<Vec<_>>())
     }
 
-    fn code(&self, data: &Value) -> Value {
-        let data: Bytes = serde_json::from_value(data.clone()).unwrap();
+    fn call(&mut self, params: &Value) -> Value {
+        self.calls += 1;
+        let data: Bytes = serde_json::from_value(params[0]["data"].clone()).unwrap();
+        let hash: B256 = serde_json::from_value(params[1]["blockHash"].clone()).unwrap();
+        let at = (0..=self.head).rev().find(|number| self.hash(*number) == hash).unwrap();
+        if WorkflowRegistry::countCall::abi_decode(&data).is_ok() {
+            let count = self.published.iter().filter(|(block, _)| *block <= at).count() as u64;
+            return json!(Bytes::from(count.abi_encode()));
+        }
+        if let Ok(call) = WorkflowRegistry::isCancelledCall::abi_decode(&data) {
+            let is_cancelled = self.cancelled.iter().any(|(block, id)| *block <= at && *id == call.id);
+            return json!(Bytes::from(is_cancelled.abi_encode()));
+        }
         if Curators::versionsCall::abi_decode(&data).is_ok() {
             let version = |(announced_at, code): &(u64, B256)| Curators::Version {
                 codeHash: *code,
@@ -162,6 +185,7 @@ impl Node {
         tokio::spawn(async move { axum::serve(listener, router).await });
         let mut config = ChainConfig::new(vec![url.into()]);
         config.limits.log_blocks = log_blocks;
+        config.evm.calls = CallsAt::Node;
         Self { chain, batcher: Batcher::start(Arc::new(Rpc::new(1, &config).unwrap()), 100) }
     }
 
@@ -249,14 +273,12 @@ async fn a_node_that_lags_or_is_on_another_fork_is_not_believed() {
     let mut registry = Registry::new(Address::ZERO, 0);
     node.sync(&mut registry, 90).await.unwrap();
     node.chain().published = vec![(105, 1)];
-    node.chain().silent = true;
     let error = node.sync(&mut registry, 110).await.unwrap_err();
-    assert!(error.to_string().contains("does not have block 110"), "{error}");
+    assert!(matches!(error, RpcError::NoBlock { .. }), "{error}");
     let mut other = node.chain().pin(95);
     other.hash = B256::ZERO;
     let error = registry.sync(&node.batcher, other, |_| ()).await.unwrap_err();
-    assert!(error.to_string().contains("the pin is 0x0000"), "{error}");
-    node.chain().silent = false;
+    assert!(matches!(error, RpcError::NoBlock { block: B256::ZERO, .. }), "{error}");
     node.chain().head = 120;
     node.chain().asked.clear();
     let (workflows, asked) = node.sync(&mut registry, 110).await.unwrap();
@@ -281,20 +303,101 @@ async fn a_reorganisation_of_a_few_blocks_reads_a_few_blocks() {
     }
     let (workflows, asked) = node.sync(&mut registry, 10_202).await.unwrap();
     assert_eq!(workflows, [1], "the other fork lacks the third workflow and did not cancel the first");
-    assert_eq!(
-        asked,
-        [(10_201, 10_202), (10_101, 10_202)],
-        "the next blocks show the reorganisation; the reading restarts at the checkpoint"
-    );
+    assert_eq!(asked, [(10_101, 10_202)], "the reading restarts at the checkpoint");
 
     let (workflows, asked) = node.sync(&mut registry, 10_190).await.unwrap();
     assert_eq!((workflows, asked), (vec![1, 2], vec![(10_101, 10_190)]), "an earlier pin restarts at the checkpoint");
 
     node.chain().forks = (40, 2);
-    node.chain().published = vec![(70, 9)];
+    node.chain().published = vec![(70, 1)];
+    node.chain().cancelled.clear();
     let (workflows, asked) = node.sync(&mut registry, 10_203).await.unwrap();
-    assert_eq!(workflows, [9], "after a reorganisation of the whole chain, the reading restarts at the beginning");
+    assert_eq!(workflows, [1], "after a reorganisation of the whole chain, the reading restarts at the beginning");
     assert!(asked.contains(&(0, 1_999)));
+}
+
+#[tokio::test]
+async fn an_edit_with_late_logs_fails_the_sync_until_they_arrive() {
+    let node = Node::start(200).await;
+    let mut registry = Registry::new(Address::ZERO, 0);
+    node.chain().published = vec![(20, 1), (105, 2), (115, 3)];
+    node.chain().cancelled = vec![(105, 1)];
+    node.chain().silent = 100..110;
+    assert_eq!(node.sync(&mut registry, 100).await.unwrap().0, [1]);
+    for pin in [110, 110, 120] {
+        let error = node.sync(&mut registry, pin).await.unwrap_err().to_string();
+        assert!(error.contains("incomplete") && error.contains("publication of workflow 2"), "{error}");
+    }
+    node.chain().silent = 0..0;
+    assert_eq!(node.sync(&mut registry, 120).await.unwrap().0, [2, 3]);
+    assert_eq!(registry.workflows().map(|workflow| workflow.published_at).collect::<Vec<_>>(), [105, 115]);
+}
+
+#[tokio::test]
+async fn missing_cancellations_are_found_at_a_fixed_cost_per_sync() {
+    let node = Node::start(200).await;
+    let mut registry = Registry::new(Address::ZERO, 0);
+    let count = 4 * audit::SAMPLE as u64;
+    node.chain().published = (1..=count).map(|id| (10, id)).collect();
+    node.chain().cancelled = vec![(101, count - 40), (101, count)];
+    node.chain().silent = 101..102;
+    for pin in [100, 101] {
+        node.sync(&mut registry, pin).await.unwrap();
+        assert_eq!(std::mem::take(&mut node.chain().calls), 1 + audit::SAMPLE);
+    }
+    let (workflows, _) = node.sync(&mut registry, 102).await.unwrap();
+    assert_eq!(workflows, (1..count).filter(|id| *id != count - 40).collect::<Vec<_>>(), "one finding reveals both");
+    for _ in 0..4 {
+        node.sync(&mut registry, 106).await.unwrap();
+    }
+    node.chain().calls = 0;
+    node.sync(&mut registry, 106).await.unwrap();
+    assert_eq!(node.chain().calls, 0, "without new answers, the checks end after one rotation");
+}
+
+#[tokio::test]
+async fn silently_pruned_history_is_named_and_read_when_it_is_back() {
+    let node = Node::limited(1_100, 100).await;
+    let mut registry = Registry::new(Address::ZERO, 0);
+    node.chain().published = vec![(20, 1), (30, 2), (950, 3)];
+    node.chain().cancelled = vec![(960, 2)];
+    node.chain().silent = 0..900;
+    let error = node.sync(&mut registry, 1_000).await.unwrap_err().to_string();
+    assert!(error.contains("`registry_first_block` (now 0)") && error.contains("pruned"), "{error}");
+    node.chain().asked.clear();
+    node.sync(&mut registry, 1_001).await.unwrap_err();
+    assert_eq!(node.chain().asked, [(1_001, 1_001), (902, 1_001)], "the history is not searched in every slot");
+    node.chain().silent = 0..0;
+    assert_eq!(node.sync(&mut registry, 1_010).await.unwrap().0, [1, 3]);
+}
+
+#[tokio::test]
+async fn a_wrong_first_block_is_named() {
+    let node = Node::start(100).await;
+    node.chain().published = vec![(50, 1), (70, 2)];
+    node.chain().pruned_before = 40;
+    let head = BlockNumHash { number: 100, hash: node.chain().hash(100) };
+    let probe = |first| Registry::new(Address::ZERO, first).probe(&node.batcher, head);
+    for first in [0, 60, 80, 500] {
+        let error = node.sync(&mut Registry::new(Address::ZERO, first), 100).await.unwrap_err().to_string();
+        assert!(error.contains(&format!("`registry_first_block` (now {first})")), "{error}");
+        match probe(first).await {
+            Ok(found) => assert_eq!(found, FirstEvents::Missing),
+            Err(error) => assert!(first == 0 && error.is_pruned(), "{error}"),
+        }
+    }
+    assert_eq!(node.sync(&mut Registry::new(Address::ZERO, 40), 100).await.unwrap().0, [1, 2]);
+    assert_eq!(probe(40).await.unwrap(), FirstEvents::Present);
+}
+
+#[tokio::test]
+async fn the_probe_is_bounded_and_accepts_an_empty_registry() {
+    let node = Node::limited(1_000, 10).await;
+    let head = BlockNumHash { number: 1_000, hash: node.chain().hash(1_000) };
+    let probe = || Registry::new(Address::ZERO, 0).probe(&node.batcher, head);
+    assert_eq!(probe().await.unwrap(), FirstEvents::Present);
+    node.chain().published = vec![(900, 1)];
+    assert_eq!(probe().await.unwrap(), FirstEvents::NotReached { searched_to: 159 });
 }
 
 #[tokio::test]

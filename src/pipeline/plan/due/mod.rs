@@ -82,6 +82,8 @@ pub struct Occurrences {
     network: Arc<NetworkConfig>,
     configs: Arc<BTreeMap<u64, ChainConfig>>,
     reads: Arc<ReadCache>,
+    /// The target chain.
+    node: Batcher,
     blocks: Blocks,
     executions: Executions,
     entry_point: Address,
@@ -106,6 +108,7 @@ impl Occurrences {
     ) -> Self {
         let ContractsConfig { entry_point, validator_module: module, .. } = contracts;
         Self {
+            node: node.clone(),
             network,
             configs,
             blocks: Blocks::new(reads.clone()),

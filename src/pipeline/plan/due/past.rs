@@ -7,14 +7,14 @@
 use std::collections::{HashMap, HashSet};
 use std::pin::pin;
 
+use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolEvent;
-use ditto_chain::LogEntry;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::{LogEntry, LogFilter, OutcomeDecoder};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
 use ditto_protocol::userop::lane_keys;
-use ditto_sandbox::{LOG_RANGE_BLOCKS, Read, ReadAnswer};
 use ditto_workflow::registry::REVERTS;
 use parking_lot::Mutex;
 
@@ -172,35 +172,30 @@ impl Occurrences {
             self.blocks.at(pin, self.pinned_at(&schedule, chain_id, occurrence.slot)),
             self.blocks.at(pin, self.network.valid_until(occurrence.slot)),
         )?;
-        let last = last.ok_or(Unknown)?.number;
-        let mut from = after.map_or(0, |after| after.number.saturating_add(1));
-        while from <= last {
-            let to = last.min(from.saturating_add(LOG_RANGE_BLOCKS - 1));
-            let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
-            let read =
-                Read::Logs { address: vec![self.entry_point], topics, from_block: Some(from), to_block: Some(to) };
-            let mut logs: Vec<LogEntry> = match self.reads.at(pin, read).await {
-                ReadAnswer::Ok(json) => serde_json::from_str(&json).map_err(|_| Unknown)?,
-                ReadAnswer::Reverted(_) | ReadAnswer::Failed => return Err(Unknown),
-            };
-            logs.sort_by_key(|log| (log.block_number, log.log_index));
-            if let Some(success) = logs.iter().find_map(|log| self.outcome_in(log, occurrence)) {
-                self.outcomes.note(occurrence, success, context.slot);
-                return Ok(success);
-            }
-            from = to + 1;
-        }
-        // The bit is set, so there was an event, and the endpoint's answer is incomplete.
-        Err(Unknown)
+        let filter = LogFilter {
+            address: vec![self.entry_point],
+            topics: vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]],
+            from: after.map_or(0, |after| after.number.saturating_add(1)),
+            to: last.ok_or(Unknown)?.number,
+        };
+        let anchor = BlockNumHash { number: pin.number, hash: pin.hash };
+        let logs = self.node.logs(anchor, &filter).await.map_err(|error| {
+            tracing::warn!(workflow = occurrence.workflow, %error, "cannot read the result of an execution");
+            Unknown
+        })?;
+        // The bit is set, so there was an event. Without one, the endpoint's answer is incomplete.
+        let success = logs.iter().find_map(|log| self.outcome_in(log, occurrence)).ok_or(Unknown)?;
+        self.outcomes.note(occurrence, success, context.slot);
+        Ok(success)
     }
 
     /// The result in a log for an occurrence's operation. The first one in the workflow's lane belongs to it,
     /// because the next operation in that lane is decided only when this one is visible.
     fn outcome_in(&self, log: &LogEntry, occurrence: Occurrence) -> Option<bool> {
-        let event = UserOperationEvent::decode_raw_log(log.topics.iter().copied(), &log.data).ok()?;
-        let key: U256 = event.nonce >> 64;
+        let outcome = OutcomeDecoder::default().decode(&log.topics, &log.data)?;
+        let key: U256 = outcome.nonce >> 64;
         let is_in = |lane| lane_keys(self.module, lane).contains(&key);
-        (is_in(occurrence.workflow_lane()) || is_in(occurrence.lane())).then_some(event.success)
+        (is_in(occurrence.workflow_lane()) || is_in(occurrence.lane())).then_some(outcome.failure.is_none())
     }
 }
 

@@ -145,6 +145,13 @@ impl Chain {
                 let content = self.terms.contents.get(&call.codeHash).ok_or_else(Bytes::new)?;
                 WorkflowRegistry::codeOfCall::abi_encode_returns(content)
             }
+            WorkflowRegistry::countCall::SELECTOR if to == contracts.registry => {
+                WorkflowRegistry::countCall::abi_encode_returns(&state.published)
+            }
+            WorkflowRegistry::isCancelledCall::SELECTOR if to == contracts.registry => {
+                let id = decoded::<WorkflowRegistry::isCancelledCall>(data)?.id;
+                WorkflowRegistry::isCancelledCall::abi_encode_returns(&state.cancelled.contains(&id))
+            }
             Module::spentCall::SELECTOR => {
                 let call = decoded::<Module::spentCall>(data)?;
                 let asked = call.accounts.into_iter().zip(call.sessionNonces);

@@ -55,6 +55,10 @@ pub struct State {
     pub spent: BTreeSet<(Address, U256)>,
     /// Settled tasks of batches.
     pub done: BTreeMap<(B256, u16), U256>,
+    /// The highest published workflow id.
+    pub published: u64,
+    /// The cancelled workflows.
+    pub cancelled: BTreeSet<u64>,
     /// The operator sets; the first has id 1.
     pub sets: Vec<Set>,
     /// The controllers of jailed operators.
@@ -95,12 +99,14 @@ impl State {
     ) -> Option<Log> {
         let (address, data): (Address, LogData) = match action {
             AdminAction::Publish(id, workflow) => {
+                self.published = self.published.max(*id);
                 let (account, code) = (workflow.account, workflow.codeHash);
                 let workflow = WorkflowRegistry::Workflow::clone(workflow);
                 let event = WorkflowRegistry::WorkflowPublished { id: *id, account, codeHash: code, workflow };
                 (terms.contracts.registry, event.encode_log_data())
             }
             AdminAction::Cancel(id) => {
+                self.cancelled.insert(*id);
                 (terms.contracts.registry, WorkflowRegistry::WorkflowCancelled { id: *id }.encode_log_data())
             }
             AdminAction::Ring(number) => (BELL, ring(*number)),

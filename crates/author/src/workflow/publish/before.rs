@@ -12,12 +12,13 @@ use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
-use ditto_chain::{ContractsConfig, Request, Rpc, RpcError};
+use ditto_chain::{ContractsConfig, OutcomeDecoder, Request, Rpc, RpcError};
 use serde::Deserialize;
 use serde_json::json;
 
 use super::onchain::Wanted;
 use crate::workflow::nodes::Block;
+use crate::workflow::watch::logs::logs;
 use ditto_workflow::registry::options::Successes;
 
 /// The number of transactions that are read at the same time.
@@ -35,11 +36,8 @@ pub async fn successes(
     wanted: &Wanted,
 ) -> Result<Successes, RpcError> {
     let Wanted { account, session_key, .. } = *wanted;
-    let to = format!("{:#x}", block.number);
-    let ask = async |filter| rpc.ask_for::<Vec<Log>>(Request::new("eth_getLogs", &json!([filter]))).await;
-    let published = json!({
-        "fromBlock": "0x0", "toBlock": to, "topics": [WorkflowPublished::SIGNATURE_HASH, null, account.into_word()],
-    });
+    let ask = async |filter| logs(rpc, &filter, (0, block.number), 0).await.map(|found| found.logs);
+    let published = json!({ "topics": [WorkflowPublished::SIGNATURE_HASH, null, account.into_word()] });
     let elsewhere = ask(published).await?.into_iter().any(|log| {
         let event = WorkflowPublished::decode_log(&log.inner);
         log.address() != contracts.registry && event.is_ok_and(|event| event.workflow.sessionKey == session_key)
@@ -48,7 +46,7 @@ pub async fn successes(
         return Ok(Successes::default());
     }
     let executed = json!({
-        "fromBlock": "0x0", "toBlock": to, "address": contracts.entry_point,
+        "address": contracts.entry_point,
         "topics": [UserOperationEvent::SIGNATURE_HASH, null, account.into_word()],
     });
     let mut by_transaction: BTreeMap<B256, Vec<Log>> = BTreeMap::new();
@@ -88,11 +86,12 @@ async fn made_at(rpc: &Rpc, log: &Log) -> Result<u64, RpcError> {
 
 /// The number of a transaction's operations that succeeded under a session.
 fn of_session(input: &[u8], account: Address, session_key: Address, events: &[Log]) -> u64 {
-    let decoded = events.iter().filter_map(|log| Some(UserOperationEvent::decode_log(&log.inner).ok()?.data));
+    let mut decoder = OutcomeDecoder::default();
+    let decoded = events.iter().filter_map(|log| decoder.decode(log.topics(), &log.data().data));
     let mut places: Vec<(usize, bool)> = decoded
         .filter_map(|event| {
             let head = [account.into_word().as_slice(), &event.nonce.to_be_bytes::<32>()].concat();
-            Some((find(input, &head)?, event.success))
+            Some((find(input, &head)?, event.failure.is_none()))
         })
         .collect();
     places.sort_unstable();

@@ -9,10 +9,10 @@ use alloy::rpc::types::TransactionReceipt;
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol;
-use alloy::sol_types::{SolCall, SolError, SolEvent};
+use alloy::sol_types::{SolCall, SolError};
 use anyhow::{Context, bail};
 use ditto_chain::bindings::EntryPoint as EntryPointReads;
-use ditto_chain::{ContractsConfig, Request, Rpc, RpcError};
+use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Request, Rpc, RpcError};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::userop::{UserOperation, handleOpsCall};
 use ditto_sandbox::Call;
@@ -142,18 +142,17 @@ impl Signed {
     /// # Errors
     /// When the calls reverted. The error gives the reason.
     pub fn succeeded(&self, receipt: &TransactionReceipt, known: &Decoder) -> anyhow::Result<()> {
-        let logs = || receipt.logs().iter().filter(|log| log.address() == self.entry_point);
-        let event = logs()
-            .filter_map(|log| EntryPointReads::UserOperationEvent::decode_log(&log.inner).ok())
-            .find(|event| event.userOpHash == self.hash)
+        let mut decoder = OutcomeDecoder::default();
+        let logs = receipt.logs().iter().filter(|log| log.address() == self.entry_point);
+        let outcome = logs
+            .filter_map(|log| decoder.decode(log.topics(), &log.data().data))
+            .find(|outcome| outcome.operation == self.hash)
             .context("the receipt holds no result of the operation from the EntryPoint")?;
-        if event.success {
-            return Ok(());
-        }
-        let reason = logs()
-            .filter_map(|log| EntryPointReads::UserOperationRevertReason::decode_log(&log.inner).ok())
-            .find(|event| event.userOpHash == self.hash);
-        let why = reason.map_or_else(|| "it ran out of gas".to_owned(), |event| known.revert(&event.revertReason));
+        let why = match outcome.failure {
+            None => return Ok(()),
+            Some(OperationFailure::Calls(data) | OperationFailure::Paymaster(data)) => known.revert(&data),
+            Some(OperationFailure::NoReason) => "it ran out of gas".to_owned(),
+        };
         bail!("{}: the account's calls reverted: {why}", self.intent.what)
     }
 }

@@ -8,13 +8,10 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::rpc::types::Log;
-use alloy::sol_types::{SolCall, SolError, SolEvent};
+use alloy::sol_types::SolCall;
 use anyhow::Context;
-use ditto_chain::bindings::EntryPoint::{
-    PostOpRevertReason, PostOpReverted, UserOperationEvent, UserOperationRevertReason,
-};
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_chain::{Request, RpcError};
+use ditto_chain::{OperationFailure, OperationOutcome, OutcomeDecoder, Request, RpcError};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{ConsentTerms, Occurrence, Region, Share, WorkflowId};
 use serde::{Deserialize, Serialize};
@@ -104,7 +101,8 @@ pub async fn occurrences(
 /// Reads the EntryPoint's events of an account's operations.
 pub struct Operations {
     account: Address,
-    events: Vec<Log>,
+    /// The outcomes, each with the log that ended its operation.
+    outcomes: Vec<(Log, OperationOutcome)>,
     inputs: BTreeMap<B256, Bytes>,
 }
 
@@ -117,11 +115,7 @@ impl Operations {
         let chain = network.rpc.chain();
         let at: [BlockFlag; 0] = [];
         let since = nodes::blocks(&[(chain, network.rpc.clone())].into(), chain, At::Time(second), &at).await?;
-        let topics = [
-            UserOperationEvent::SIGNATURE_HASH,
-            UserOperationRevertReason::SIGNATURE_HASH,
-            PostOpRevertReason::SIGNATURE_HASH,
-        ];
+        let topics = OutcomeDecoder::EVENTS;
         let filter = json!({ "address": network.contracts.entry_point, "topics": [topics, null, account.into_word()] });
         let events = match logs(&network.rpc, &filter, (since[&chain].number, network.block.number), MAX_REQUESTS).await
         {
@@ -129,7 +123,7 @@ impl Operations {
             Err(error) => return Err(error).context("cannot fetch the EntryPoint's events"),
         };
         let inputs = inputs(network, &events).await;
-        Ok(Self { account, events, inputs })
+        Ok(Self { account, outcomes: outcomes(events), inputs })
     }
 
     /// The result of an occurrence's execution under this session.
@@ -146,7 +140,7 @@ impl Operations {
             terms.encode(occurrence)[..52].to_vec()
         });
         let found = self.inputs.iter().find_map(|(hash, input)| {
-            let of = || self.events.iter().filter(|log| log.transaction_hash == Some(*hash));
+            let of = || self.outcomes.iter().filter(|(log, _)| log.transaction_hash == Some(*hash));
             marks.iter().find_map(|mark| operation(input, mark, self.account, of()))
         });
         let mut execution = Execution {
@@ -159,30 +153,32 @@ impl Operations {
             at: None,
             cost_wei: None,
         };
-        if let Some((log, event)) = found {
-            execution.ended = if event.success { Ended::Succeeded } else { Ended::Reverted };
+        if let Some((log, outcome)) = found {
+            execution.ended = if outcome.failure.is_none() { Ended::Succeeded } else { Ended::Reverted };
             (execution.transaction, execution.at) = (log.transaction_hash, log.block_timestamp);
-            execution.cost_wei = Some(event.actualGasCost);
-            execution.reason = (!event.success).then(|| self.reason(event.userOpHash, known));
+            execution.cost_wei = Some(outcome.gas_cost);
+            execution.reason = outcome.failure.as_ref().map(|failure| reason(failure, known));
         }
         execution
     }
+}
 
-    /// Why an operation reverted.
-    fn reason(&self, operation: B256, known: &Decoder) -> String {
-        let mut of_calls = self.events.iter().filter_map(|log| UserOperationRevertReason::decode_log(&log.inner).ok());
-        if let Some(reason) = of_calls.find(|reason| reason.userOpHash == operation) {
-            return known.revert(&reason.revertReason);
+/// The outcomes in the EntryPoint's logs, each with the log that ended its operation.
+fn outcomes(logs: Vec<Log>) -> Vec<(Log, OperationOutcome)> {
+    let mut decoder = OutcomeDecoder::default();
+    logs.into_iter()
+        .filter_map(|log| decoder.decode(log.topics(), &log.data().data).map(|outcome| (log, outcome)))
+        .collect()
+}
+
+/// Why an operation reverted.
+fn reason(failure: &OperationFailure, known: &Decoder) -> String {
+    match failure {
+        OperationFailure::Calls(data) => known.revert(data),
+        OperationFailure::Paymaster(data) => {
+            format!("the paymaster failed after the calls, and that undid them: {}", known.revert(data))
         }
-        let mut of_paymaster = self.events.iter().filter_map(|log| PostOpRevertReason::decode_log(&log.inner).ok());
-        match of_paymaster.find(|reason| reason.userOpHash == operation) {
-            Some(reason) => {
-                let inner = PostOpReverted::abi_decode(&reason.revertReason).map(|error| error.returnData);
-                let told = known.revert(&inner.unwrap_or(reason.data.revertReason));
-                format!("the paymaster failed after the calls, and that undid them: {told}")
-            }
-            None => "it ran out of gas".into(),
-        }
+        OperationFailure::NoReason => "it ran out of gas".into(),
     }
 }
 
@@ -204,21 +200,19 @@ async fn inputs(network: &Network, events: &[Log]) -> BTreeMap<B256, Bytes> {
     read.collect()
 }
 
-/// The event of the operation whose signature begins with this mark: the last one before it in the input.
+/// The outcome of the operation whose signature begins with this mark: the last one before it in the input.
 fn operation<'a>(
     input: &[u8],
     mark: &[u8],
     account: Address,
-    events: impl Iterator<Item = &'a Log>,
-) -> Option<(&'a Log, UserOperationEvent)> {
+    outcomes: impl Iterator<Item = &'a (Log, OperationOutcome)>,
+) -> Option<&'a (Log, OperationOutcome)> {
     let signed = find(input, mark)?;
-    let before = events.filter_map(|log| {
-        let event = UserOperationEvent::decode_log(&log.inner).ok()?.data;
-        let head = [account.into_word().as_slice(), &event.nonce.to_be_bytes::<32>()].concat();
-        let at = find(input, &head).filter(|at| *at < signed)?;
-        Some((at, log, event))
+    let before = outcomes.filter_map(|found| {
+        let head = [account.into_word().as_slice(), &found.1.nonce.to_be_bytes::<32>()].concat();
+        Some((find(input, &head).filter(|at| *at < signed)?, found))
     });
-    before.max_by_key(|(at, ..)| *at).map(|(_, log, event)| (log, event))
+    before.max_by_key(|(at, _)| *at).map(|(_, found)| found)
 }
 
 fn find(bytes: &[u8], part: &[u8]) -> Option<usize> {
@@ -230,6 +224,8 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
     use alloy::primitives::Log as Inner;
+    use alloy::sol_types::SolEvent;
+    use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 
     const ACCOUNT: Address = Address::repeat_byte(0xaa);
     const KEY: Address = Address::repeat_byte(0xbb);
@@ -257,8 +253,9 @@ mod tests {
         };
         // Two operations of one account in one transaction.
         let input = [one(1, 70), one(2, 60)].concat();
-        let events = [event(2, false), event(1, true)];
-        let ended = |slot| operation(&input, &mark(slot), ACCOUNT, events.iter()).map(|(_, event)| event.success);
+        let events = outcomes(vec![event(2, false), event(1, true)]);
+        let ended =
+            |slot| operation(&input, &mark(slot), ACCOUNT, events.iter()).map(|(_, outcome)| outcome.failure.is_none());
         assert_eq!([ended(70), ended(60), ended(61)], [Some(true), Some(false), None]);
     }
 }

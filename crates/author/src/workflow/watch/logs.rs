@@ -1,12 +1,9 @@
-//! Reads a contract's logs over many blocks: at once if the endpoint allows it, otherwise in parts, the newest
-//! first.
+//! Searches a contract's logs over many blocks, with the chain's log reader ([`Rpc::newest_logs`]).
 
-use alloy::rpc::types::Log;
-use ditto_chain::{Request, Rpc, RpcError};
-use serde_json::{Value, json};
-
-/// Parts that are requested together.
-const CONCURRENCY: usize = 8;
+use alloy::rpc::types::{Filter, Log};
+use ditto_chain::{LogFilter, Rpc, RpcError};
+use serde::Deserialize;
+use serde_json::Value;
 
 /// Logs, and how far back the search reached.
 pub struct Found {
@@ -16,36 +13,40 @@ pub struct Found {
     pub from: u64,
 }
 
-/// Reads the logs with these topics, in at most `questions` parts.
+/// Reads the logs of a filter in the form of `eth_getLogs`: at once if the endpoint allows it, otherwise the newest
+/// `pages` pages.
 ///
 /// # Errors
-/// When the endpoint returns none of them.
-pub async fn logs(rpc: &Rpc, filter: &Value, (from, to): (u64, u64), questions: usize) -> Result<Found, RpcError> {
-    let request = |from: u64, to: u64| {
-        let mut filter = filter.clone();
-        filter["fromBlock"] = json!(format!("0x{from:x}"));
-        filter["toBlock"] = json!(format!("0x{to:x}"));
-        Request::new("eth_getLogs", &json!([filter]))
-    };
-    if let Ok(logs) = rpc.ask_for(request(from, to)).await {
-        return Ok(Found { logs, from });
+/// When the endpoint does not return them.
+pub async fn logs(rpc: &Rpc, filter: &Value, (from, to): (u64, u64), pages: usize) -> Result<Found, RpcError> {
+    let filter = parse(filter, from, to).map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))?;
+    let (from, logs) = rpc.newest_logs(rpc.log_anchor(to).await?, &filter, pages).await?;
+    Ok(Found { logs, from })
+}
+
+fn parse(filter: &Value, from: u64, to: u64) -> Result<LogFilter, serde_json::Error> {
+    let Filter { address, topics, .. } = Filter::deserialize(filter)?;
+    let mut topics: Vec<Vec<_>> = topics.iter().map(|topic| topic.iter().copied().collect()).collect();
+    // Nodes return only logs that have as many topics as the filter.
+    topics.truncate(filter["topics"].as_array().map_or(0, Vec::len));
+    Ok(LogFilter { address: address.iter().copied().collect(), topics, from, to })
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use alloy::primitives::{Address, B256};
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn single_values_lists_and_wildcards_are_parsed() {
+        let (address, one, two) = (Address::repeat_byte(1), B256::repeat_byte(2), B256::repeat_byte(3));
+        let parsed = parse(&json!({ "address": address, "topics": [[one], null, two] }), 4, 5).unwrap();
+        let topics = vec![vec![one], vec![], vec![two]];
+        assert_eq!(parsed, LogFilter { address: vec![address], topics, from: 4, to: 5 });
+        let parsed = parse(&json!({ "topics": [one] }), 0, 0).unwrap();
+        assert_eq!(parsed, LogFilter { topics: vec![vec![one]], ..LogFilter::default() });
     }
-    // Many endpoints answer for a limited range only.
-    let range = rpc.limits().log_blocks;
-    let (mut parts, mut open, mut left) = (Vec::new(), Some(to), questions);
-    while let Some(last) = open.filter(|_| left > 0) {
-        let ends = std::iter::successors(Some(last), |end| end.checked_sub(range).filter(|end| *end >= from));
-        let ranges: Vec<(u64, u64)> =
-            ends.take(CONCURRENCY.min(left)).map(|end| (from.max((end + 1).saturating_sub(range)), end)).collect();
-        let asked = ranges.iter().map(|(from, to)| request(*from, *to)).collect();
-        for answer in rpc.ask_all(asked).await {
-            let logs: Vec<Log> = serde_json::from_str(answer?.get())
-                .map_err(|error| RpcError::Shape { chain: rpc.chain(), cause: error.to_string() })?;
-            parts.push(logs);
-        }
-        left -= ranges.len();
-        open = ranges.last().and_then(|(first, _)| first.checked_sub(1)).filter(|end| *end >= from);
-    }
-    let reached = open.map_or(from, |end| end + 1);
-    Ok(Found { logs: parts.into_iter().rev().flatten().collect(), from: reached })
 }

@@ -1,0 +1,207 @@
+//! Verifies an answer against the blooms of recent headers.
+//!
+//! Providers often have a block before its logs, and then leave them out without an error. If a header's bloom has a
+//! value of the filter that the answer's logs of that block do not have, either logs are missing or the bloom gave a
+//! false positive. All logs of the block decide this, because they are complete only if they reproduce the bloom. They
+//! come from an unfiltered `eth_getLogs` or else from the receipts, once per block for all searches.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::time::Duration;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{B256, Bloom, BloomInput};
+use alloy::rpc::types::Log;
+use backon::{BackoffBuilder, ExponentialBuilder};
+use futures::{StreamExt, TryStreamExt};
+use parking_lot::Mutex;
+use serde::Deserialize;
+use tokio::sync::OnceCell;
+
+use super::{LogFilter, Reader};
+use crate::headers::BlockBloom;
+use crate::{Anchor, Request, RpcError};
+
+/// Blocks up to the anchor that are verified: far more than providers are late.
+const RECENT: u64 = 64;
+/// Cached blocks: the recent ones of several anchors.
+const CACHED_BLOCKS: usize = 2 * RECENT as usize;
+/// Size of the cached logs. The recent blocks of Ethereum need about half of it.
+const CACHED_BYTES: usize = 64 << 20;
+/// Blocks that one search fetches concurrently. Each may have a megabyte of logs.
+const AT_ONCE: usize = 4;
+/// Longest pause while waiting for a block's logs, which usually follow within a second or two.
+const LONGEST_PAUSE: Duration = Duration::from_millis(500);
+
+/// All logs of a block. `None` if the endpoint refuses both ways to get them; then its answers cannot be verified.
+type AllLogs = Option<Arc<[Log]>>;
+
+/// The complete logs of recent blocks, the oldest entry first.
+#[derive(Debug, Default)]
+pub(crate) struct BlockLogs(Mutex<VecDeque<(B256, Arc<OnceCell<Cached>>)>>);
+
+#[derive(Debug)]
+struct Cached {
+    logs: AllLogs,
+    bytes: usize,
+}
+
+impl Cached {
+    fn new(logs: AllLogs) -> Self {
+        let size = |log: &Log| size_of::<Log>() + size_of_val(log.topics()) + log.data().data.len();
+        Self { bytes: logs.as_deref().unwrap_or_default().iter().map(size).sum(), logs }
+    }
+}
+
+impl BlockLogs {
+    /// A block's entry, which concurrent searches share.
+    fn entry(&self, block: B256) -> Arc<OnceCell<Cached>> {
+        let mut entries = self.0.lock();
+        if let Some((_, entry)) = entries.iter().find(|(hash, _)| *hash == block) {
+            return entry.clone();
+        }
+        let size = |(_, entry): &(B256, Arc<OnceCell<Cached>>)| entry.get().map_or(0, |cached| cached.bytes);
+        while entries.len() >= CACHED_BLOCKS || entries.iter().map(size).sum::<usize>() > CACHED_BYTES {
+            entries.pop_front();
+        }
+        let entry = Arc::<OnceCell<Cached>>::default();
+        entries.push_back((block, entry.clone()));
+        entry
+    }
+}
+
+/// The result of one attempt to fetch all logs of a block.
+enum Fetched {
+    Complete(Vec<Log>),
+    Incomplete,
+    Refused,
+}
+
+impl Reader<'_> {
+    /// Adds the logs that the answer to a filter left out of recent blocks.
+    pub(super) async fn complete(&self, filter: &LogFilter, mut logs: Vec<Log>) -> Result<Vec<Log>, RpcError> {
+        let from = filter.from.max(self.anchor.number.saturating_sub(RECENT - 1));
+        if from > filter.to {
+            return Ok(logs);
+        }
+        let mut suspects = self.rpc.headers.blooms(self.anchor, from);
+        suspects.retain(|header| {
+            header.block.number <= filter.to && expects_more(header, filter, &logs[of_block(&logs, header.block)])
+        });
+        let fetch =
+            |header: BlockBloom| async move { Ok::<_, RpcError>((header.block, self.all_logs(&header).await?)) };
+        let blocks: Vec<_> = futures::stream::iter(suspects).map(fetch).buffered(AT_ONCE).try_collect().await?;
+        for (block, all) in blocks {
+            let matching = all.as_deref().unwrap_or_default().iter().filter(|log| filter.admits_log(log));
+            let answered = of_block(&logs, block);
+            if matching.clone().count() > answered.len() {
+                tracing::warn!(
+                    chain = self.rpc.chain(),
+                    block = block.number,
+                    "recovered logs that an answer left out"
+                );
+                logs.splice(answered, matching.cloned());
+            }
+        }
+        Ok(logs)
+    }
+
+    async fn all_logs(&self, header: &BlockBloom) -> Result<AllLogs, RpcError> {
+        let entry = self.rpc.block_logs.entry(header.block.hash);
+        // Boxed, because few searches get here.
+        let cached = entry.get_or_try_init(|| Box::pin(self.wait_for(header))).await?;
+        Ok(cached.logs.clone())
+    }
+
+    /// Fetches a block's logs until they are complete, for at most `patience_ms`.
+    async fn wait_for(&self, header: &BlockBloom) -> Result<Cached, RpcError> {
+        let limits = self.rpc.limits();
+        let mut pauses = ExponentialBuilder::new()
+            .with_min_delay(Duration::from_millis(limits.backoff_ms).min(LONGEST_PAUSE))
+            .with_max_delay(LONGEST_PAUSE)
+            .with_total_delay(Some(Duration::from_millis(limits.patience_ms)))
+            .without_max_times()
+            .build();
+        loop {
+            match self.fetch(header).await? {
+                Fetched::Complete(logs) => return Ok(Cached::new(Some(logs.into()))),
+                Fetched::Refused => return Ok(Cached::new(None)),
+                Fetched::Incomplete => {}
+            }
+            let Some(pause) = pauses.next() else {
+                let cause =
+                    format!("it has block {} but not all of its logs, by the header's bloom", header.block.number);
+                return Err(RpcError::shape(self.rpc.chain(), cause));
+            };
+            tokio::time::sleep(pause).await;
+        }
+    }
+
+    async fn fetch(&self, header: &BlockBloom) -> Result<Fetched, RpcError> {
+        let (chain, block) = (self.rpc.chain(), header.block);
+        let all = LogFilter { from: block.number, to: block.number, ..LogFilter::default() };
+        let answer = self.rpc.ask(all.request(self.anchor)).await;
+        let unfiltered = match answer.and_then(|json| all.read(chain, block, json.get())) {
+            // Where the bloom's meaning is not certain, any log shows that the block is indexed.
+            Ok(logs) if covers(&logs, &header.bloom) || (!header.is_exact && !logs.is_empty()) => {
+                return Ok(Fetched::Complete(logs));
+            }
+            Ok(_) => Ok(Fetched::Incomplete),
+            // Some providers require an address, or limit the number of logs.
+            Err(RpcError::Node { .. } | RpcError::TooLarge { .. }) => Ok(Fetched::Refused),
+            Err(error) => Err(error),
+        };
+
+        #[derive(Deserialize)]
+        struct Receipt {
+            logs: Vec<Log>,
+        }
+        let request = Request::new("eth_getBlockReceipts", &serde_json::json!([block.hash]));
+        let Ok(receipts) = self.rpc.ask_for::<Vec<Receipt>>(request.anchored(Anchor::Hash(block.hash))).await else {
+            return unfiltered;
+        };
+        let has_receipts = !receipts.is_empty();
+        match all.validate(chain, block, receipts.into_iter().flat_map(|receipt| receipt.logs).collect()) {
+            Ok(logs) if covers(&logs, &header.bloom) || (!header.is_exact && has_receipts) => {
+                Ok(Fetched::Complete(logs))
+            }
+            Ok(_) => Ok(Fetched::Incomplete),
+            Err(_) => unfiltered,
+        }
+    }
+}
+
+/// The positions of a block's logs among sorted logs.
+fn of_block(logs: &[Log], block: BlockNumHash) -> std::ops::Range<usize> {
+    let number = Some(block.number);
+    logs.partition_point(|log| log.block_number < number)..logs.partition_point(|log| log.block_number <= number)
+}
+
+/// Whether the block may have a matching log with an address or topic that none of these logs has.
+fn expects_more(header: &BlockBloom, filter: &LogFilter, logs: &[Log]) -> bool {
+    if !filter.may_match(&header.bloom) {
+        return false;
+    }
+    let addresses = filter.address.iter().map(|address| address.as_slice());
+    let values = addresses.chain(filter.topics.iter().flatten().map(|topic| topic.as_slice()));
+    if values.clone().next().is_none() {
+        return !covers(logs, &header.bloom);
+    }
+    let found = bloom_of(logs);
+    let has = |bloom: &Bloom, value: &[u8]| bloom.contains_input(BloomInput::Raw(value));
+    values.into_iter().any(|value| has(&header.bloom, value) && !has(&found, value))
+}
+
+/// Whether the logs set every bit of the bloom. They may set more: Polygon's blooms omit system logs.
+fn covers(logs: &[Log], bloom: &Bloom) -> bool {
+    bloom_of(logs).contains(bloom)
+}
+
+fn bloom_of(logs: &[Log]) -> Bloom {
+    let mut bloom = Bloom::ZERO;
+    logs.iter().for_each(|log| bloom.accrue_log(&log.inner));
+    bloom
+}
+
+#[cfg(test)]
+mod tests;

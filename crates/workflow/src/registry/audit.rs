@@ -1,0 +1,144 @@
+//! Verifies the applied events against the contract's state at the pin, because an endpoint may leave out logs without
+//! an error.
+//!
+//! Ids are consecutive, so `count` reveals every missing publication. No counter reveals a missing cancellation, so the
+//! workflows are checked with `isCancelled` in rotation, a fixed number per sync. (`isActive` would also be false
+//! outside a workflow's validity.) Both checks pause while headers prove that the registry has no new events.
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, B256, Bytes};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::registry::WorkflowRegistry::{countCall, isCancelledCall};
+use ditto_chain::{Batcher, Request, Rpc, RpcError};
+use ditto_protocol::task::WorkflowId;
+use futures::future::{join, try_join_all};
+
+use super::Registry;
+use super::published::Change;
+
+/// Workflows that one sync checks for cancellation. With `count`, they fit into one batch.
+pub(super) const SAMPLE: usize = 32;
+/// Most blocks between two searches of the history for a missing publication.
+const LONGEST_BACKOFF: u64 = 256;
+
+/// The checks that are still due.
+#[derive(Debug, Default)]
+pub(super) struct Audit {
+    /// Events were read since the last successful check.
+    is_due: bool,
+    /// Workflows that the rotation has yet to check.
+    unchecked: usize,
+    /// The last workflow that the rotation checked.
+    cursor: WorkflowId,
+    /// The next block of an unfinished search for missing publications.
+    search_from: Option<u64>,
+    /// The history is not searched again before this pin.
+    next_search: u64,
+}
+
+impl Audit {
+    /// Records that the state depends on an answer that is not verified yet.
+    pub(super) fn schedule(&mut self) {
+        self.is_due = true;
+    }
+}
+
+/// The number of workflows ever published in a registry, at a block. Zero before the registry's creation.
+pub(super) async fn published_count(node: &Batcher, registry: Address, block: B256) -> Result<u64, RpcError> {
+    let shape = |cause: String| RpcError::shape(node.rpc().chain(), format!("the registry's `count`: {cause}"));
+    let answer = node.ask(Request::call(registry, &countCall {}.abi_encode(), block)).await?;
+    let returned: Bytes = serde_json::from_str(answer.get()).map_err(|error| shape(error.to_string()))?;
+    if returned.is_empty() {
+        return Ok(0);
+    }
+    countCall::abi_decode_returns(&returned).map_err(|error| shape(error.to_string()))
+}
+
+impl Registry {
+    /// Runs the checks that are due, and repairs the state.
+    pub(super) async fn verify(&mut self, node: &Batcher, pin: BlockNumHash) -> Result<(), RpcError> {
+        self.search(node.rpc(), pin).await?;
+        if self.audit.is_due {
+            self.audit.unchecked = self.published.workflows().count();
+        }
+        let rotation = self.published.ids_after(self.audit.cursor);
+        let sample: Vec<WorkflowId> = rotation.take(self.audit.unchecked.min(SAMPLE)).collect();
+        let count = async {
+            match self.audit.is_due {
+                true => published_count(node, self.address, pin.hash).await,
+                false => Ok(self.published.count()),
+            }
+        };
+        let (count, cancelled) = join(count, self.cancelled(node, &sample, pin)).await;
+        self.match_count(node.rpc(), count?, pin).await?;
+        if !cancelled?.is_empty() {
+            // One missing event suggests more, so check all workflows now.
+            let all: Vec<WorkflowId> = self.published.ids_after(0).collect();
+            let mut cancelled = Vec::new();
+            for some in all.chunks(node.rpc().batch()) {
+                cancelled.extend(self.cancelled(node, some, pin).await?);
+            }
+            tracing::warn!(workflows = cancelled.len(), "the endpoint's logs left out cancellations; applying them");
+            cancelled.into_iter().for_each(|id| self.published.apply(pin.number, Change::Cancelled(id)));
+        }
+        self.audit.is_due = false;
+        self.audit.unchecked = self.audit.unchecked.saturating_sub(SAMPLE);
+        self.audit.cursor = sample.last().copied().unwrap_or(self.audit.cursor);
+        Ok(())
+    }
+
+    /// Those of these workflows that the contract shows as cancelled.
+    async fn cancelled(
+        &self,
+        node: &Batcher,
+        ids: &[WorkflowId],
+        pin: BlockNumHash,
+    ) -> Result<Vec<WorkflowId>, RpcError> {
+        let calls: Vec<isCancelledCall> = ids.iter().map(|id| isCancelledCall { id: *id }).collect();
+        let answers = try_join_all(calls.iter().map(|call| node.call(self.address, call, pin.hash, None))).await?;
+        Ok(ids.iter().zip(answers).filter_map(|(id, is_cancelled)| is_cancelled.then_some(*id)).collect())
+    }
+
+    /// Searches for missing publications: in the newest blocks, and then in all since the last known publication.
+    async fn match_count(&mut self, rpc: &Rpc, count: u64, pin: BlockNumHash) -> Result<(), RpcError> {
+        let page = rpc.limits().log_blocks;
+        let oldest = self.published.last_published_in().max(self.first_block);
+        let recent = oldest.max(pin.number.saturating_sub(page - 1));
+        if self.published.count() < count {
+            tracing::warn!(known = self.published.count(), count, "publications are missing from the logs; rereading");
+            self.audit.search_from = Some(recent);
+            self.search(rpc, pin).await?;
+        }
+        if self.published.count() < count && oldest < recent && pin.number >= self.audit.next_search {
+            // A gap may be permanent, so a long search is repeated less often.
+            self.audit.next_search = pin.number + ((pin.number - oldest) / page).min(LONGEST_BACKOFF);
+            self.audit.search_from = Some(oldest);
+            self.search(rpc, pin).await?;
+        }
+        let known = self.published.count();
+        let cause = match known.cmp(&count) {
+            std::cmp::Ordering::Equal => return Ok(()),
+            std::cmp::Ordering::Less => format!(
+                "the registry is incomplete: it has {count} workflows at block {}, but the logs are missing the \
+                 publication of workflow {}. They may be late. If this persists: {}",
+                pin.number,
+                known + 1,
+                self.remedy()
+            ),
+            std::cmp::Ordering::Greater => {
+                self.published.rewind(pin.number);
+                format!("its logs show {known} workflows, but the registry has {count} at block {}", pin.number)
+            }
+        };
+        Err(RpcError::Shape { chain: rpc.chain(), cause })
+    }
+
+    /// Continues a search up to the pin. Events that are already applied change nothing.
+    async fn search(&mut self, rpc: &Rpc, pin: BlockNumHash) -> Result<(), RpcError> {
+        while let Some(from) = self.audit.search_from.filter(|from| *from <= pin.number) {
+            self.audit.search_from = Some(self.apply_page(rpc, from, pin).await?.number + 1);
+        }
+        self.audit.search_from = None;
+        Ok(())
+    }
+}

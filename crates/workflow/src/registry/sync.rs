@@ -1,0 +1,161 @@
+//! Reads the registry's events up to a pin. An applied page stays, even if the next one fails.
+
+use std::collections::{BTreeSet, HashMap};
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::B256;
+use alloy::rpc::types::Log;
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowCancelled, WorkflowPublished};
+use ditto_chain::{Anchor, Batcher, LogFilter, Request, Rpc, RpcError};
+use ditto_protocol::proposal::Pin;
+use serde::Deserialize;
+
+use super::Registry;
+use super::published::Change;
+
+/// Rewinds per sync before it fails: to the oldest checkpoint, and to the beginning.
+const REWINDS: u32 = 2;
+
+/// The events that change the set of published workflows.
+const EVENTS: [B256; 2] = [WorkflowPublished::SIGNATURE_HASH, WorkflowCancelled::SIGNATURE_HASH];
+
+impl Registry {
+    /// Updates the workflows to the state at a pin, forwards or backwards, and verifies them against the contract. The
+    /// first sync may take long: `on_progress` receives a block number while more than one request is left.
+    ///
+    /// # Errors
+    /// When no endpoint answers or has the pin, or while publications are missing; the state keeps its progress.
+    pub async fn sync(&mut self, node: &Batcher, pin: Pin, on_progress: impl Fn(u64)) -> Result<(), RpcError> {
+        let pin = BlockNumHash { number: pin.number, hash: pin.hash };
+        let rpc = node.rpc();
+        self.rewind_to_ancestor(rpc, pin).await?;
+        let mut from = self.published.synced().map_or(self.first_block, |(number, _)| number + 1);
+        if from > pin.number && self.published.synced().is_none() {
+            // `first_block` may be wrong.
+            self.audit.schedule();
+        }
+        while from <= pin.number {
+            let last = if rpc.headers_exclude(pin, &self.filter(from, pin)) && self.published.synced().is_some() {
+                pin
+            } else {
+                self.audit.schedule();
+                self.apply_page(rpc, from, pin).await?
+            };
+            self.published.reached(last.number, last.hash);
+            if pin.number - last.number > rpc.limits().log_blocks {
+                on_progress(last.number);
+            }
+            from = last.number + 1;
+        }
+        self.verify(node, pin).await
+    }
+
+    /// Rewinds until the last applied block is on the pin's chain.
+    async fn rewind_to_ancestor(&mut self, rpc: &Rpc, pin: BlockNumHash) -> Result<(), RpcError> {
+        for _ in 0..REWINDS {
+            let Some((number, hash)) = self.published.synced() else { break };
+            let synced = BlockNumHash { number, hash };
+            let is_ancestor = match rpc.descends(pin, synced) {
+                Some(known) => known,
+                None => rpc.ancestor(pin, number).await? == synced,
+            };
+            if is_ancestor {
+                break;
+            }
+            self.audit.schedule();
+            match self.published.rewind(pin.number) {
+                Some(to) => {
+                    tracing::info!(synced = number, to, "the chain was reorganised; rereading from an earlier block");
+                }
+                None => tracing::warn!(
+                    synced = number,
+                    "the chain was reorganised deeper than the oldest checkpoint; rereading everything"
+                ),
+            }
+        }
+        Ok(())
+    }
+
+    /// Applies the events of one page from this block on, and returns the page's last block.
+    pub(super) async fn apply_page(
+        &mut self,
+        rpc: &Rpc,
+        from: u64,
+        pin: BlockNumHash,
+    ) -> Result<BlockNumHash, RpcError> {
+        let filter = self.filter(from, pin);
+        let page = self.pager.page(rpc, pin, &filter).await.map_err(|error| self.explain(rpc, from, error))?;
+        let times = block_times(rpc, &page.logs).await?;
+        for log in &page.logs {
+            // The reader returns only logs with a block.
+            let (number, hash) = log.block_number.zip(log.block_hash).unwrap_or_default();
+            let time = reported_time(log).or_else(|| times.get(&hash).copied()).unwrap_or_default();
+            match Change::read(log, time) {
+                // Ids are consecutive. An earlier one is known, and a later one is read again when the gap is filled.
+                Some(Change::Published(workflow)) if workflow.id != self.published.count() + 1 => {}
+                Some(change) => {
+                    if let Change::Published(workflow) = &change
+                        && let Err(error) = &workflow.triggers
+                    {
+                        tracing::warn!(workflow = workflow.id, %error, "a published workflow can never be due");
+                    }
+                    self.published.apply(number, change);
+                }
+                None => {}
+            }
+        }
+        Ok(page.last)
+    }
+
+    fn filter(&self, from: u64, pin: BlockNumHash) -> LogFilter {
+        LogFilter { address: vec![self.address], topics: vec![EVENTS.to_vec()], from, to: pin.number }
+    }
+
+    /// Adds the remedy to an error that may be caused by pruned history.
+    fn explain(&self, rpc: &Rpc, from: u64, error: RpcError) -> RpcError {
+        let is_refused = matches!(error, RpcError::Node { .. } | RpcError::NoBlock { .. });
+        if !(error.is_pruned() || (is_refused && from == self.first_block)) {
+            return error;
+        }
+        let cause = format!("cannot read the registry's events from block {from} on ({error}). {}", self.remedy());
+        RpcError::Shape { chain: rpc.chain(), cause }
+    }
+
+    pub(super) fn remedy(&self) -> String {
+        format!(
+            "Set `registry_first_block` (now {}) to the block in which the registry was created, and use an endpoint \
+             that has not pruned the history since then",
+            self.first_block
+        )
+    }
+}
+
+/// Fetches the block times of logs that have none.
+async fn block_times(rpc: &Rpc, logs: &[Log]) -> Result<HashMap<B256, u64>, RpcError> {
+    #[derive(Deserialize)]
+    struct Block {
+        #[serde(with = "alloy::serde::quantity")]
+        timestamp: u64,
+    }
+    let unknown: BTreeSet<B256> =
+        logs.iter().filter(|log| reported_time(log).is_none()).filter_map(|log| log.block_hash).collect();
+    let request = |hash: &B256| Request::new("eth_getBlockByHash", &serde_json::json!([hash, false]));
+    // Without anchors they share batches.
+    let answers = rpc.ask_all(unknown.iter().map(request).collect()).await;
+    let mut times = HashMap::new();
+    for (hash, answer) in unknown.into_iter().zip(answers) {
+        let block: Block = match serde_json::from_str(answer?.get()) {
+            Ok(block) => block,
+            // The anchor makes it retry past a lagging backend.
+            Err(_) => rpc.ask_for(request(&hash).anchored(Anchor::Hash(hash))).await?,
+        };
+        times.insert(hash, block.timestamp);
+    }
+    Ok(times)
+}
+
+/// The time of a log's block, if the node provides it. Some nodes return 0 for an unknown time.
+fn reported_time(log: &Log) -> Option<u64> {
+    log.block_timestamp.filter(|time| *time > 0)
+}
