@@ -142,7 +142,9 @@ mod tests {
                     "eth_getBlockByNumber" => Value::Null,
                     _ => {
                         noted.lock().push(request["params"][0].clone());
-                        json!(logs)
+                        let mut logs = json!(logs);
+                        logs.as_array_mut().unwrap().iter_mut().for_each(|log| log["transactionIndex"] = json!("0x0"));
+                        logs
                     }
                 };
                 json!({ "jsonrpc": "2.0", "id": request["id"], "result": result })

@@ -122,6 +122,7 @@ impl Reader<'_> {
             .with_total_delay(Some(Duration::from_millis(limits.patience_ms)))
             .without_max_times()
             .build();
+        let mut turn = 0;
         loop {
             match self.fetch(header).await? {
                 Fetched::Complete(logs) => return Ok(Cached::new(Some(logs.into()))),
@@ -134,6 +135,8 @@ impl Reader<'_> {
                 return Err(RpcError::shape(self.rpc.chain(), cause));
             };
             tokio::time::sleep(pause).await;
+            turn += 1;
+            self.rpc.rotate(self.anchor.hash, turn);
         }
     }
 
@@ -183,13 +186,13 @@ fn expects_more(header: &BlockBloom, filter: &LogFilter, logs: &[Log]) -> bool {
         return false;
     }
     let addresses = filter.address.iter().map(|address| address.as_slice());
-    let values = addresses.chain(filter.topics.iter().flatten().map(|topic| topic.as_slice()));
+    let mut values = addresses.chain(filter.topics.iter().flatten().map(|topic| topic.as_slice()));
     if values.clone().next().is_none() {
         return !covers(logs, &header.bloom);
     }
     let found = bloom_of(logs);
     let has = |bloom: &Bloom, value: &[u8]| bloom.contains_input(BloomInput::Raw(value));
-    values.into_iter().any(|value| has(&header.bloom, value) && !has(&found, value))
+    values.any(|value| has(&header.bloom, value) && !has(&found, value))
 }
 
 /// Whether the logs set every bit of the bloom. They may set more: Polygon's blooms omit system logs.

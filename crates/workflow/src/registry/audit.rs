@@ -30,10 +30,22 @@ pub(super) struct Audit {
     unchecked: usize,
     /// The last workflow that the rotation checked.
     cursor: WorkflowId,
-    /// The next block of an unfinished search for missing publications.
-    search_from: Option<u64>,
+    /// An unfinished search for missing publications.
+    search: Option<Search>,
+    /// The number of searches of the newest blocks so far.
+    recent_searches: usize,
+    /// The number of searches of the history so far.
+    history_searches: usize,
     /// The history is not searched again before this pin.
     next_search: u64,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Search {
+    /// The next block to read.
+    from: u64,
+    /// Selects the endpoint: each search asks another one.
+    turn: usize,
 }
 
 impl Audit {
@@ -106,13 +118,15 @@ impl Registry {
         let recent = oldest.max(pin.number.saturating_sub(page - 1));
         if self.published.count() < count {
             tracing::warn!(known = self.published.count(), count, "publications are missing from the logs; rereading");
-            self.audit.search_from = Some(recent);
+            self.audit.recent_searches += 1;
+            self.audit.search = Some(Search { from: recent, turn: self.audit.recent_searches });
             self.search(rpc, pin).await?;
         }
         if self.published.count() < count && oldest < recent && pin.number >= self.audit.next_search {
             // A gap may be permanent, so a long search is repeated less often.
             self.audit.next_search = pin.number + ((pin.number - oldest) / page).min(LONGEST_BACKOFF);
-            self.audit.search_from = Some(oldest);
+            self.audit.history_searches += 1;
+            self.audit.search = Some(Search { from: oldest, turn: self.audit.history_searches });
             self.search(rpc, pin).await?;
         }
         let known = self.published.count();
@@ -135,10 +149,14 @@ impl Registry {
 
     /// Continues a search up to the pin. Events that are already applied change nothing.
     async fn search(&mut self, rpc: &Rpc, pin: BlockNumHash) -> Result<(), RpcError> {
-        while let Some(from) = self.audit.search_from.filter(|from| *from <= pin.number) {
-            self.audit.search_from = Some(self.apply_page(rpc, from, pin).await?.number + 1);
+        while let Some(Search { from, turn }) = self.audit.search.filter(|search| search.from <= pin.number) {
+            rpc.rotate(pin.hash, turn);
+            // The next sync continues with another endpoint if this one fails.
+            self.audit.search = Some(Search { from, turn: turn + 1 });
+            let last = self.apply_page(rpc, from, pin).await?;
+            self.audit.search = Some(Search { from: last.number + 1, turn });
         }
-        self.audit.search_from = None;
+        self.audit.search = None;
         Ok(())
     }
 }

@@ -161,6 +161,7 @@ impl Chain {
 /// An endpoint of a simulated chain, over HTTP.
 struct Node {
     chain: Arc<Mutex<Chain>>,
+    url: String,
     batcher: Batcher,
 }
 
@@ -183,10 +184,10 @@ impl Node {
         };
         let router = axum::Router::new().route("/", axum::routing::post(answers)).with_state(chain.clone());
         tokio::spawn(async move { axum::serve(listener, router).await });
-        let mut config = ChainConfig::new(vec![url.into()]);
+        let mut config = ChainConfig::new(vec![url.clone().into()]);
         config.limits.log_blocks = log_blocks;
         config.evm.calls = CallsAt::Node;
-        Self { chain, batcher: Batcher::start(Arc::new(Rpc::new(1, &config).unwrap()), 100) }
+        Self { chain, url, batcher: Batcher::start(Arc::new(Rpc::new(1, &config).unwrap()), 100) }
     }
 
     fn chain(&self) -> MutexGuard<'_, Chain> {
@@ -369,6 +370,21 @@ async fn silently_pruned_history_is_named_and_read_when_it_is_back() {
     assert_eq!(node.chain().asked, [(1_001, 1_001), (902, 1_001)], "the history is not searched in every slot");
     node.chain().silent = 0..0;
     assert_eq!(node.sync(&mut registry, 1_010).await.unwrap().0, [1, 3]);
+}
+
+#[tokio::test]
+async fn another_endpoint_fills_the_gap_of_a_pruned_one() {
+    let (pruned, whole) = (Node::start(100).await, Node::start(100).await);
+    for node in [&pruned, &whole] {
+        node.chain().published = vec![(20, 1), (90, 2)];
+    }
+    pruned.chain().silent = 0..50;
+    let mut config = ChainConfig::new(vec![pruned.url.clone().into(), whole.url.clone().into()]);
+    config.evm.calls = CallsAt::Node;
+    let both = Batcher::start(Arc::new(Rpc::new(1, &config).unwrap()), 100);
+    let (mut registry, pin) = (Registry::new(Address::ZERO, 0), whole.chain().pin(100));
+    registry.sync(&both, pin, |_| ()).await.unwrap();
+    assert_eq!(registry.workflows().count(), 2);
 }
 
 #[tokio::test]

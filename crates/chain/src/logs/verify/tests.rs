@@ -181,6 +181,22 @@ async fn a_search_fails_while_logs_are_missing_and_succeeds_afterwards() {
 }
 
 #[tokio::test]
+async fn another_endpoint_supplies_logs_that_the_first_one_never_has() {
+    #[derive(Debug)]
+    struct Two([Arc<Node>; 2]);
+    impl MockTransport for Two {
+        fn answer<'a>(&'a self, url: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+            self.0[usize::from(url.host_str() == Some("second.test"))].answer(url, body)
+        }
+    }
+    let nodes =
+        [Some((7, 0)), None].map(|indexed| Node::new(1, Habits { indexed, no_receipts: true, ..Habits::default() }));
+    let config = ChainConfig::new(vec!["http://first.test".into(), "http://second.test".into()]);
+    let rpc = Rpc::with_transport(1, &config, Arc::new(Two(nodes))).unwrap();
+    assert_eq!(search(&rpc, rpc.log_anchor(HEAD).await.unwrap()).await.unwrap(), ALL);
+}
+
+#[tokio::test]
 async fn a_node_that_refuses_to_list_a_block_s_logs_still_works() {
     let node = Node::new(1, Habits { no_receipts: true, needs_address: true, ..Habits::default() });
     let (rpc, anchor) = node.connect().await;
