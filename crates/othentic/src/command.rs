@@ -5,7 +5,7 @@ mod attester;
 mod options;
 
 use alloy::primitives::Bytes;
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use clap::{Parser, Subcommand};
 use ditto_core::hardening::forbid_dumps;
 
@@ -49,6 +49,7 @@ impl Cli {
                 .build()?
                 .block_on(aggregator::submit(options)),
             Command::Explain { data } => {
+                ensure!(!(1..4).contains(&data.len()), "an error's selector has 4 bytes, such as 0x8a206046");
                 println!("{}", explain(&data));
                 Ok(())
             }

@@ -50,8 +50,9 @@ pub(super) struct SubmitOptions {
 
 pub(super) async fn submit(options: SubmitOptions) -> anyhow::Result<()> {
     let (TaskFile { task, signature, .. }, deployment) = options.task.read()?;
-    let signature = signature
-        .with_context(|| format!("{}: `signature` is missing: the performer must sign", shown(&options.task.task)))?;
+    let signature = signature.with_context(|| {
+        format!("{}: `signature` is missing: add the performer's signature", shown(&options.task.task))
+    })?;
     let entries = read_votes(&options.votes)?;
     let key = options.key.map(|file| PrivateKey::load(&file, options.password_file.as_deref())).transpose()?;
     let signer = key.map(|key| key.signer);

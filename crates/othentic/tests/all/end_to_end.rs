@@ -191,6 +191,23 @@ async fn a_third_rejects_the_task_of_a_bls_performer() {
 }
 
 #[tokio::test]
+async fn approval_wins_if_both_verdicts_have_a_quorum_and_a_double_vote_is_named() {
+    let network = Network::start().await;
+    let (home, center) = (&network.home, network.center.address());
+    network.propose(&task("proof", 0), 1);
+    network.vote("approve", &[1, 2, 3]);
+    network.vote("reject", &[4]);
+    let second =
+        format!("vote reject --task task.json --attestation-center {center} --key 3.key --state-dir elsewhere");
+    home.write("second.json", home.succeeds(&second));
+
+    let report = home.succeeds(&network.submit("4.json second.json 1.json 2.json 3.json"));
+    assert_contains(&report, "operator 3 signed both verdicts");
+    assert_contains(&report, "Power to reject: 35 of 100; the quorum is 33.");
+    assert_contains(&report, "Verdict: approve");
+}
+
+#[tokio::test]
 async fn a_definitions_rules_apply_in_both_versions_of_the_contract() {
     let network = Network::start().await;
     let (home, center) = (&network.home, &network.center);
