@@ -30,8 +30,6 @@ const SEND_TASK: [&str; 7] =
 pub(crate) enum FileError {
     #[error("cannot read {file}: {cause}")]
     Read { file: String, cause: io::Error },
-    #[error("{file} is larger than {} MiB, the limit for tasks and votes", MAX_FILE_BYTES >> 20)]
-    TooLarge { file: String },
     #[error("{file} brings the number of votes above the limit of {MAX_VOTES}")]
     TooManyVotes { file: String },
     #[error("{file}: {cause}")]
@@ -60,8 +58,16 @@ pub(crate) fn read_task(path: &Path) -> Result<TaskFile, FileError> {
 pub(crate) fn read_votes(paths: &[impl AsRef<Path>]) -> Result<Vec<VoteEntry>, FileError> {
     let mut entries = Vec::new();
     for path in paths {
-        // Concatenated files have byte order marks in the middle.
-        let (text, file) = (read(path.as_ref())?.replace('\u{feff}', ""), shown(path.as_ref()));
+        let file = shown(path.as_ref());
+        let text = match read(path.as_ref()) {
+            // Concatenated files have byte order marks in the middle.
+            Ok(text) => text.replace('\u{feff}', ""),
+            Err(FileError::Format { cause, .. }) => {
+                entries.push(VoteEntry { origin: file, vote: Err(cause) });
+                continue;
+            }
+            Err(error) => return Err(error),
+        };
         let votes: Vec<_> = split_votes(&text).take(MAX_VOTES + 1).collect();
         if entries.len() + votes.len() > MAX_VOTES {
             return Err(FileError::TooManyVotes { file });
@@ -92,12 +98,13 @@ pub(crate) fn vote_json(task: &Task, center: Deployment, verdict: Verdict, by: A
 
 fn read(path: &Path) -> Result<String, FileError> {
     let failed = |cause| FileError::Read { file: shown(path), cause };
+    let malformed = |cause| FileError::Format { file: shown(path), cause };
     let mut bytes = Vec::new();
     File::open(path).and_then(|file| file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)).map_err(failed)?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
-        return Err(FileError::TooLarge { file: shown(path) });
+        return Err(malformed(FormatError::TooLarge));
     }
-    ditto_core::text::of(&bytes).map_err(failed)
+    ditto_core::text::of(&bytes).map_err(|cause| malformed(FormatError::Encoding(cause)))
 }
 
 /// Reads an object with named fields, a `sendTask` request, or that request's parameters.

@@ -1,6 +1,7 @@
 //! The aggregator's command, `submit`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, Write};
 use std::path::PathBuf;
 
 use alloy::primitives::{Address, Bytes, U256};
@@ -61,9 +62,9 @@ pub(super) async fn submit(options: SubmitOptions) -> anyhow::Result<()> {
     let rules = center.rules(task.definition).await?;
     let operators = read_attesters(&center, &entries).await?;
 
-    println!("Task {} on chain {}\n", task.hash(), deployment.chain_id);
+    report(&format!("Task {} on chain {}\n", task.hash(), deployment.chain_id))?;
     let mut tally = Tally::new(&rules, deployment, &task);
-    count(&mut tally, &entries, &operators);
+    count(&mut tally, &entries, &operators)?;
     let certificate = choose(&tally, &rules, options.verdict)?;
 
     let attester = operators.iter().find(|(_, operator)| certificate.votes.contains_key(&operator.id));
@@ -71,7 +72,7 @@ pub(super) async fn submit(options: SubmitOptions) -> anyhow::Result<()> {
     let from = from.or(attester.map(|(address, _)| *address)).unwrap_or_default();
     let data = certificate.call_data(&task, &signature);
     center.dry_run(from, &data).await?;
-    println!("The dry run from {from} succeeds.");
+    report(&format!("The dry run from {from} succeeds."))?;
 
     match signer.filter(|_| options.send) {
         Some(signer) => send(&center, signer, deployment.address, data).await,
@@ -79,6 +80,15 @@ pub(super) async fn submit(options: SubmitOptions) -> anyhow::Result<()> {
             println!("Call data: {data}\nNothing was sent. To send it, pass `--send` and `--key FILE`.");
             Ok(())
         }
+    }
+}
+
+/// Prints a line while the outcome is still open. If the reader has ended, as `head` does, `println!` would exit with 0
+/// although there may be no quorum and nothing was sent.
+fn report(line: &str) -> anyhow::Result<()> {
+    match writeln!(io::stdout(), "{line}") {
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+        written => written.context("cannot write to standard output, so nothing was sent"),
     }
 }
 
@@ -94,41 +104,43 @@ async fn read_attesters(center: &Center, entries: &[VoteEntry]) -> Result<BTreeM
 }
 
 /// Adds the votes to the tally, and prints a line for each.
-fn count(tally: &mut Tally<'_>, entries: &[VoteEntry], operators: &BTreeMap<Address, Operator>) {
+fn count(tally: &mut Tally<'_>, entries: &[VoteEntry], operators: &BTreeMap<Address, Operator>) -> anyhow::Result<()> {
     for VoteEntry { origin, vote } in entries {
         let vote = match vote {
             Ok(vote) => vote,
             Err(error) => {
-                println!("invalid  {origin}: {error}");
+                report(&format!("invalid  {origin}: {error}"))?;
                 continue;
             }
         };
         let (attester, verdict) = (vote.attester, vote.verdict);
         match tally.add(vote, operators.get(&attester).copied()) {
             Ok(Operator { id, power, .. }) => {
-                println!("{:<9}{origin}: {attester}, operator {id}, power {power}", verdict.to_string());
+                report(&format!("{:<9}{origin}: {attester}, operator {id}, power {power}", verdict.to_string()))?;
                 if tally.has_vote(id, verdict.opposite()) {
-                    println!(
+                    report(&format!(
                         "warning  operator {id} signed both verdicts. Keep both votes: they prove double attestation"
-                    );
+                    ))?;
                 }
             }
-            Err(reason) => println!("invalid  {origin}: {attester}: {reason}"),
+            Err(reason) => report(&format!("invalid  {origin}: {attester}: {reason}"))?,
         }
     }
+    Ok(())
 }
 
 /// Prints each verdict's power, and returns the certificate to submit.
 fn choose(tally: &Tally<'_>, rules: &Rules, only: Option<Verdict>) -> anyhow::Result<Certificate> {
     // Approval comes first. Both can have a quorum, and a rejection blocks the task for good.
     let verdicts = [Verdict::Approve, Verdict::Reject];
-    println!();
+    report("")?;
     for verdict in verdicts {
         let (power, required, total) = (tally.certificate(verdict).1, rules.required(verdict), rules.total_power);
-        println!("Power to {verdict}: {power} of {total}; the quorum is {required}.");
+        report(&format!("Power to {verdict}: {power} of {total}; the quorum is {required}."))?;
     }
     if rules.max_attesters > 0 {
-        println!("The task definition allows {} attesters, so only the most powerful count.", rules.max_attesters);
+        let limit = rules.max_attesters;
+        report(&format!("The task definition allows {limit} attesters, so only the most powerful count."))?;
     }
     let mut allowed = verdicts.into_iter().filter(|verdict| only.is_none_or(|only| only == *verdict));
     let Some(certificate) = allowed.find_map(|verdict| tally.quorum(verdict)) else {
@@ -136,9 +148,9 @@ fn choose(tally: &Tally<'_>, rules: &Rules, only: Option<Verdict>) -> anyhow::Re
         bail!("there is no quorum{wanted}, so nothing was sent: collect more valid votes");
     };
     let ids: Vec<_> = certificate.votes.keys().map(U256::to_string).collect();
-    println!("Verdict: {}, by operators {}.", certificate.verdict, ids.join(", "));
+    report(&format!("Verdict: {}, by operators {}.", certificate.verdict, ids.join(", ")))?;
     if certificate.verdict == Verdict::Reject {
-        println!("A submitted rejection is final: the task can never be approved.");
+        report("A submitted rejection is final: the task can never be approved.")?;
     }
     Ok(certificate)
 }

@@ -12,6 +12,10 @@ use serde_json::value::RawValue;
 pub(crate) enum FormatError {
     #[error("it is not JSON: {0}")]
     Syntax(#[from] serde_json::Error),
+    #[error("it is larger than {} MiB, the limit for tasks and votes", super::MAX_FILE_BYTES >> 20)]
+    TooLarge,
+    #[error(transparent)]
+    Encoding(std::io::Error),
     #[error("it is empty")]
     Empty,
     #[error("`{0}` is missing")]

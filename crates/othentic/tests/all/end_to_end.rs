@@ -176,6 +176,21 @@ async fn five_attesters_approve_a_task_although_one_lies_and_one_is_absent() {
 }
 
 #[tokio::test]
+async fn a_closed_pipe_changes_neither_the_outcome_nor_the_exit_code() {
+    let network = Network::start().await;
+    network.propose(&task("proof", 0), 1);
+    network.vote("approve", &[1, 2, 3]);
+    for (votes, code) in [("1.json", 1), ("1.json 2.json 3.json", 0)] {
+        let (reader, writer) = std::io::pipe().unwrap();
+        drop(reader);
+        let send = network.submit(&format!("{votes} --send --key 1.key"));
+        let output = network.home.command(&send).stdout(writer).output().unwrap();
+        assert_eq!(output.status.code(), Some(code), "{output:?}");
+    }
+    assert_eq!(network.submitted().await, [vec![vec![1, 2, 3]], vec![]]);
+}
+
+#[tokio::test]
 async fn a_third_rejects_the_task_of_a_bls_performer() {
     let network = Network::start().await;
     let (home, task) = (&network.home, task("proof", 0));
