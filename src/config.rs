@@ -34,7 +34,7 @@ const MAX_CATCH_UP: u64 = 7_200;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OperatorConfig {
-    /// Directory of the journal and the p2p key.
+    /// Directory of the journal and the history.
     #[serde(default = "OperatorConfig::default_state_dir")]
     pub state_dir: PathBuf,
     /// The network's rules: the same on every node.

@@ -14,9 +14,9 @@ use ditto_core::keystore::KeyKind;
 use ditto_core::telemetry::status::{ChainStatus, Status};
 use ditto_core::telemetry::{Check, Metrics, Readiness, StatusFn, TelemetryConfig, disk, log, serve, supervisor};
 use ditto_executor::config::ExecutorConfig;
-use ditto_executor::hindrance::Hindrance;
 use ditto_executor::node::Node;
 use ditto_executor::service::Executor;
+use ditto_executor::skip_reason::SkipReason;
 use ditto_protocol::clock::{Clock, SystemClock};
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
@@ -40,7 +40,7 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 pub enum NotConnected {
     /// The address is not a `DittoEntryPoint`.
     #[error("{0}")]
-    Elsewhere(Hindrance),
+    Elsewhere(SkipReason),
     #[error(transparent)]
     Node(RpcError),
 }
@@ -70,7 +70,7 @@ impl ExecutorTarget {
         let chain = Batcher::start(rpc, self.endpoints.batch);
         Node::connect(chain, self.entry_point, signer).await.map_err(|error| match error {
             RpcError::Reverted(_) | RpcError::Shape { .. } => {
-                NotConnected::Elsewhere(Hindrance::NoEntryPoint(self.entry_point))
+                NotConnected::Elsewhere(SkipReason::NoEntryPoint(self.entry_point))
             }
             error => NotConnected::Node(error),
         })

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use ditto_chain::RpcError;
 use ditto_executor::config::ExecutorConfig;
-use ditto_executor::hindrance::Hindrance;
 use ditto_executor::service::{Executor, Shared, StartError};
+use ditto_executor::skip_reason::SkipReason;
 
 /// Pause between two attempts to reach the contract.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -25,14 +25,14 @@ pub async fn start(config: &ExecutorConfig, shared: Shared) -> Option<Executor> 
                 return Some(executor);
             }
             Err(StartError::Node(RpcError::Reverted(_) | RpcError::Shape { .. })) => {
-                let why = Hindrance::NoEntryPoint(entry_point);
+                let why = SkipReason::NoEntryPoint(entry_point);
                 tracing::error!("{why}");
                 shared.turn.blind(why);
                 return None;
             }
             Err(error) => error,
         };
-        shared.turn.blind(Hindrance::Silent(why.to_string()));
+        shared.turn.blind(SkipReason::Silent(why.to_string()));
         tokio::time::sleep(PAUSE).await;
     }
 }

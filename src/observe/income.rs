@@ -30,7 +30,7 @@ const UNCERTIFIED: &str = "ditto_operator_uncertified_epochs";
 const FUNDED: &str = "ditto_operator_funded_epochs";
 
 pub(crate) fn describe() {
-    describe_gauge!(EARNED, "All that the operators certified as this operator's earnings, in wei.");
+    describe_gauge!(EARNED, "This operator's total certified earnings, in wei.");
     describe_gauge!(CLAIMABLE, "The part of this operator's certified earnings that was not paid yet, in wei.");
     describe_gauge!(
         UNPAID,

@@ -43,7 +43,7 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_operator_put_off_total",
-        "Occurrences that this operator had no time for in a slot; some of them may not have been due."
+        "Occurrences that this operator deferred because of load; some of them may not have been due."
     );
     describe_gauge!(
         "ditto_operator_quota",
@@ -69,7 +69,7 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_operator_early_plans_total",
-        "Slots whose work began before the slot did, by outcome: used, or done again because of other_pins or because it failed."
+        "Slots whose work began before the slot did, by outcome: used, other_pins or failed; the last two are planned again."
     );
     describe_counter!(
         "ditto_operator_parked_proposals_total",
@@ -113,7 +113,7 @@ pub fn describe() {
         "Batches on which this operator could have voted but did not, by reason: abstained from every task \
          (abstained), no plan of the slot, a failed journal, or a vote that was refused or not delivered."
     );
-    describe_gauge!("ditto_operator_total_power", "Total voting power of that set.");
+    describe_gauge!("ditto_operator_total_power", "Total voting power of the last planned slot's operator set.");
     crate::observe::agreement::describe();
     crate::duties::attention::describe();
     crate::observe::income::describe();

@@ -18,11 +18,11 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_rpc_failures_total",
-        "JSON-RPC batches that an endpoint did not answer as it should, by chain, endpoint and kind."
+        "JSON-RPC batches without a valid response, by chain, endpoint and kind."
     );
     describe_counter!(
         "ditto_rpc_paced_total",
-        "JSON-RPC batches that had to wait for limits.requests_per_second, by chain and endpoint. ditto_rpc_seconds does not have that time."
+        "JSON-RPC batches that had to wait for limits.requests_per_second, by chain and endpoint. ditto_rpc_seconds excludes that time."
     );
     describe_histogram!("ditto_rpc_seconds", Unit::Seconds, "Time of a JSON-RPC batch, by chain and endpoint.");
     describe_histogram!("ditto_rpc_batch_requests", "Requests in a JSON-RPC batch.");
@@ -41,16 +41,16 @@ pub fn describe() {
     describe_counter!("ditto_evm_calls_total", "Calls at pins that ran in this process, by chain.");
     describe_counter!(
         "ditto_evm_repeated_total",
-        "Times that a call ran again in this process because it had lacked state, by chain."
+        "Calls that ran again in this process because state was missing, by chain."
     );
     describe_counter!(
         "ditto_evm_node_calls_total",
         "Calls by block hash that the node had to run, by chain and reason: the block is no recent pin (block), not all state came in time \
-         (state), they took long before (slow), or the process lacks something for them."
+         (state), they were slow before (slow), or the local EVM does not support them."
     );
     describe_counter!(
         "ditto_evm_state_requests_total",
-        "Requests for the state on which calls run in this process, by chain. ditto_rpc_requests_total has them too."
+        "Requests for the state on which calls run in this process, by chain. ditto_rpc_requests_total includes them."
     );
     describe_counter!(
         "ditto_evm_compared_total",
@@ -62,7 +62,7 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_evm_false_state_total",
-        "Times that an endpoint gave state which the block's header contradicts, by chain and endpoint. No state is taken from it any more."
+        "State responses that contradict the block's header, by chain and endpoint. That endpoint is no longer used for state."
     );
     describe_gauge!("ditto_chain_head_number", "Number of the latest block seen, by chain.");
     describe_gauge!("ditto_chain_head_timestamp_seconds", Unit::Seconds, "Time of the latest block seen, by chain.");

@@ -15,12 +15,11 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_executor_turns_total",
-        "This executor's turns, by result: ran (it sent a transaction), nothing_due, or missed (something was due, or \
-         could not be found out, and nothing was sent)."
+        "This executor's turns, by result: ran (it sent a transaction), nothing_due, or missed (a workflow was due or unknown, and nothing was sent)."
     );
     describe_gauge!(
         "ditto_executor_hindered",
-        "1 while a cause keeps this executor from running what is due, or made it miss its last turn; by reason and signer."
+        "1 while a cause keeps this executor from running due workflows, or made it miss its last turn; by reason and signer."
     );
     describe_gauge!("ditto_executor_workflows", "Active workflows at the DittoEntryPoint.");
     describe_gauge!("ditto_executor_balance_wei", "Balance of the executor's signer, in wei.");

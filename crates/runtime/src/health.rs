@@ -77,11 +77,11 @@ pub struct CheckStatus {
 
 /// Registers the help texts of the metrics.
 pub fn describe() {
-    describe_gauge!("ditto_ready", Unit::Count, "Is the component able to do its work (1) or not (0), by check.");
+    describe_gauge!("ditto_ready", Unit::Count, "1 if the component can do its work, by check.");
     describe_gauge!(
         WARNING,
         Unit::Count,
-        "Does a component that works need attention (1) or not (0), by check; the reason is in `/health/ready`."
+        "1 if a working component needs attention, by check; the reason is in `/health/ready`."
     );
 }
 

@@ -104,7 +104,7 @@ async fn counted(
         set.total_power
     );
     if member.power == 0 {
-        let fix = "It is jailed, or nobody stakes with it: its votes count nothing. Ask the network's governance.";
+        let fix = "It is jailed, or nobody stakes with it: its votes do not count. Ask the network's governance.";
         findings.fail(SECTION, "registration", detail, fix);
     } else {
         findings.ok(SECTION, "registration", detail);

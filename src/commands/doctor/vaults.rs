@@ -8,8 +8,8 @@ use ditto_chain::{Head, Rpc};
 use ditto_core::doctor::Findings;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_executor::config::ExecutorConfig;
-use ditto_executor::hindrance::Hindrance;
 use ditto_executor::situation::{Role, Situation};
+use ditto_executor::skip_reason::SkipReason;
 use ditto_executor::standing::operator_of;
 
 use crate::commands::executor::{ExecutorTarget, NotConnected};
@@ -111,13 +111,13 @@ fn activity(findings: &mut Findings, config: &ExecutorConfig, now: &Situation) {
 
 fn funds(findings: &mut Findings, config: &ExecutorConfig, signer: Address, now: &Situation) {
     const WHAT: &str = "funds";
-    match Hindrance::foreseen(now, config, signer) {
+    match SkipReason::foreseen(now, config, signer) {
         None => findings.ok(
             SECTION,
             WHAT,
             format!("{signer} has {} ether, enough to run workflows", format_ether(now.balance)),
         ),
-        Some(why @ Hindrance::TooDear { .. }) => findings.warn(SECTION, WHAT, why.cause(), sentence(&why.remedy())),
+        Some(why @ SkipReason::TooDear { .. }) => findings.warn(SECTION, WHAT, why.cause(), sentence(&why.remedy())),
         Some(why) => findings.fail(SECTION, WHAT, why.cause(), sentence(&why.remedy())),
     }
 }

@@ -165,7 +165,7 @@ impl ConsensusStatus {
         yes("active", *active, "`ditto-operator activate --send`");
         if *jailed {
             println!(
-                "  {:<12} {WARNING}yes{WARNING:#}  {DIM}its votes count nothing: `ditto-operator doctor` says why{DIM:#}",
+                "  {:<12} {WARNING}yes{WARNING:#}  {DIM}its votes do not count: `ditto-operator doctor` says why{DIM:#}",
                 "jailed"
             );
         }

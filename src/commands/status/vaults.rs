@@ -7,7 +7,7 @@ use chrono::DateTime;
 use ditto_chain::Still;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_executor::config::ExecutorConfig;
-use ditto_executor::hindrance::Hindrance;
+use ditto_executor::skip_reason::SkipReason;
 use ditto_executor::standing::Standing;
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ pub struct VaultsStatus<'a> {
     signer: Address,
     standing: Standing,
     /// The on-chain problem that prevents runs, if any.
-    hindrance: Option<Hindrance>,
+    hindrance: Option<SkipReason>,
     /// The local executor's statistics, if it has this signer.
     counted: Option<ExecutorStatus>,
 }
@@ -42,7 +42,7 @@ impl<'a> VaultsStatus<'a> {
         let head = heads.latest().context("the node reports no block")?;
         let present = still.map_or(head.number, |still| still.expected.max(head.number));
         let standing = Standing::read(&node, head, present).await?;
-        let hindrance = Hindrance::foreseen(&standing.now, config, signer);
+        let hindrance = SkipReason::foreseen(&standing.now, config, signer);
         let counted = counted.filter(|counted| counted.executor == signer.to_string());
         Ok(Self { place, signer, standing, hindrance, counted })
     }

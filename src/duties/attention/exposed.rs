@@ -25,7 +25,7 @@ const MOST: usize = 16;
 pub(crate) fn describe() {
     metrics::describe_counter!(
         EXPOSURES,
-        "Batches that this operator signed although it had to stay silent, as others showed on the chain."
+        "Batches that this operator signed although an attention check required silence, as proven on the chain."
     );
     metrics::counter!(EXPOSURES).increment(0);
 }

@@ -26,7 +26,7 @@ pub fn describe() {
     );
     describe_counter!(
         ROUNDS,
-        "Rounds in which operators certify what follows from L1, by outcome: nothing to certify (idle), certified, \
+        "Rounds that certify changes from L1, by outcome: nothing to certify (idle), certified, \
          not certified in time (no_quorum), or this operator abstained."
     );
     describe_counter!(ABSTENTIONS, "Rounds in which this operator signed nothing, by reason.");
@@ -41,7 +41,7 @@ pub fn describe() {
     );
     describe_gauge!(
         CONVICTED,
-        "1 while this operator is convicted, or barred on L1: its votes count nothing. Otherwise 0."
+        "1 while this operator is convicted, or barred on L1: its votes do not count. Otherwise 0."
     );
     describe_gauge!(
         STAKER_PAYMENTS,
@@ -115,7 +115,7 @@ impl Report {
         let before = std::mem::replace(&mut self.lock().convicted, found);
         if found.own && !before.own {
             tracing::error!(
-                "this operator is convicted or barred, and its votes count nothing: stop it, and see `doctor`"
+                "this operator is convicted or barred, and its votes do not count: stop it, and see `doctor`"
             );
         }
     }

@@ -22,7 +22,7 @@ pub fn describe_metrics() {
     describe_gauge!(ZYGOTES, Unit::Count, "Zygotes that can fork; one per worker (sandbox.workers).");
     describe_counter!(LOST, Unit::Count, "Zygotes that died, hung or did not start; each was replaced.");
     describe_gauge!(CHILDREN, Unit::Count, "Runs that have a process or wait for it.");
-    describe_gauge!(CHILDREN_LIMIT, Unit::Count, "Most of these runs at once.");
+    describe_gauge!(CHILDREN_LIMIT, Unit::Count, "The limit of ditto_sandbox_children.");
     describe_counter!(
         FORKS,
         Unit::Count,
