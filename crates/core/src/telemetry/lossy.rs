@@ -96,7 +96,7 @@ mod tests {
 
     #[test]
     fn a_closed_full_or_stalled_output_drops_and_counts_lines() {
-        let dropped = || measured(DROPPED, &[]) as usize;
+        let dropped = || measured("ditto_log_dropped_total", &[]) as usize;
         assert_eq!(dropped(), 0);
 
         let (_, closed) = io::pipe().unwrap();
