@@ -19,8 +19,8 @@ for arg in "$@"; do
   previous="$arg"
   args+=("$arg")
 done
-# Cargo asks for the compiler's version, and runs build scripts.
-if [ -z "$out" ] || [[ "$name" == build_script_* ]]; then
+# Cargo asks for the compiler's version, and runs build scripts, which link ditto_package_files.
+if [ -z "$out" ] || [[ "$name" == build_script_* || "$name" == ditto_package_files ]]; then
   exec clippy-driver "$@" -Dwarnings
 fi
 if [ "$kind" = lib ] && ! grep -rqF 'not(test)' "$CARGO_MANIFEST_DIR/src"; then
