@@ -133,6 +133,10 @@ impl FreeSpace {
     }
 }
 
+// Released names.
+#[doc(hidden)]
+pub use wait_for_space as wait_for_room;
+
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
@@ -165,7 +169,3 @@ mod tests {
         assert!(FreeSpace::least(state_dir.path(), |_| None).is_none());
     }
 }
-
-// Released names.
-#[doc(hidden)]
-pub use wait_for_space as wait_for_room;

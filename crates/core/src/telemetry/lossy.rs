@@ -24,6 +24,7 @@ pub(super) fn describe() {
         Unit::Count,
         "Log lines that were dropped because the output was closed, full or stalled."
     );
+    counter!(DROPPED).increment(0);
 }
 
 /// An output that takes one line in each write, and never fails. Clones write to the same output.
