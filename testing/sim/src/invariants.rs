@@ -135,6 +135,10 @@ impl InvariantChecker {
         }
     }
 
+    fn was_rejected_dishonestly(&self, task: &TaskRecord) -> bool {
+        self.said.iter().any(|((from, ..), said)| !self.is_honest(*from) && said.rejected.contains(&task.user_op_hash))
+    }
+
     fn proposes(&mut self, from: usize, batch: ProposedBatch) {
         let (id, slot) = (batch.id(&self.domain), batch.proposal.slot);
         let first = *self.proposed.entry((from, slot)).or_insert(id.proposal);
@@ -262,6 +266,8 @@ impl InvariantChecker {
             let right = match &task.state {
                 TaskState::Executed { .. } => shown == Some(&true),
                 TaskState::FailedOnChain { reason } => !reason.is_empty() && shown != Some(&true),
+                // A dishonest member that signs both verdicts can complete both quorums: a third, and more than two thirds.
+                TaskState::Rejected { reason } if self.was_rejected_dishonestly(task) => !reason.is_empty(),
                 TaskState::Rejected { reason } | TaskState::Expired { reason } => !reason.is_empty() && shown.is_none(),
                 // The same operation executed in another batch, or another operation used its nonce.
                 TaskState::Superseded { .. } => true,
