@@ -37,6 +37,19 @@ macro_rules! targets {
 }
 
 impl Target {
+    /// Writes the target's examples into its directory below `root`.
+    ///
+    /// # Errors
+    /// When a file cannot be written.
+    pub fn write_seeds(&self, root: &std::path::Path) -> std::io::Result<()> {
+        let directory = root.join(self.name);
+        std::fs::create_dir_all(&directory)?;
+        for (index, seed) in (self.examples)().into_iter().enumerate() {
+            std::fs::write(directory.join(format!("{index:02}")), seed)?;
+        }
+        Ok(())
+    }
+
     /// Every target, ordered by name.
     pub const ALL: &[Target] = targets![
         config_layers,
