@@ -17,7 +17,6 @@ use ditto_p2p::{self as p2p, Event, Keypair, Network, Topic, Transport};
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Clock, SlotClock};
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::network::Edition;
 use ditto_protocol::operators::OperatorSet;
 use ditto_runtime::stage::Pipeline;
 use ditto_runtime::store::StoreError;
@@ -141,6 +140,8 @@ impl Node {
         let stats = Arc::new(SlotStats::new(history.clone()));
         let time = clock.clone();
         let clock = SlotClock::new(config.network.schedule(), clock);
+        let (triggers_ready, trials_ready) = (readiness.check("triggers"), readiness.check("trials"));
+        tokio::spawn(stats.failures.clone().watch(clock.clone(), triggers_ready, trials_ready, stop.clone()));
         let status = StatusSource::new(&config, &clock, &stats, &readiness, &keys);
         let serving = serve(&config.telemetry, metrics, readiness.clone(), status.answers()).await?;
 
@@ -201,7 +202,7 @@ impl Node {
             compared,
         };
         rules.adopt(stop.clone()).await;
-        if in_force < Edition::NEWEST && config.network.later().edition_2_from.is_some() {
+        if !in_force.rules().second_sdk && config.network.later().edition_2_from.is_some() {
             // An announced edition begins without an interruption.
             sandbox.ready(ditto_sandbox::Edition::Two);
         }

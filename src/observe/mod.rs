@@ -6,6 +6,7 @@
 
 pub mod agreement;
 pub mod checks;
+pub mod failures;
 pub mod history;
 pub mod income;
 pub mod metrics;

@@ -16,6 +16,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::load::control::DEFERRED;
 use crate::observe::agreement::Agreement;
+use crate::observe::failures::Failures;
 use crate::observe::history::{Event, History};
 use crate::observe::performances::Performances;
 use ditto_workflow::slot::begins;
@@ -107,6 +108,8 @@ pub struct SlotStats {
     pub agreement: Arc<Agreement>,
     /// Its verdicts on other performers' proposals.
     pub performances: Arc<Performances>,
+    /// The work that keeps failing.
+    pub failures: Arc<Failures>,
 }
 
 impl SlotStats {

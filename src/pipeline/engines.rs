@@ -1,6 +1,6 @@
 //! The identities of this operator's JavaScript engines.
 
-use alloy::primitives::B256;
+use alloy::primitives::{B256, keccak256};
 use ditto_protocol::network::Edition;
 use ditto_sandbox::Limits;
 
@@ -27,6 +27,9 @@ impl Engines {
         match edition {
             Edition::One => self.one,
             Edition::Two => self.two,
+            // The SDK is the second one. With its own id, operators on older rules ignore its proposals instead of
+            // rejecting them.
+            Edition::Three => keccak256([self.two.as_slice(), b"edition 3"].concat()),
         }
     }
 }

@@ -83,7 +83,7 @@ use self::attest::{Cast, Judge, Sign};
 use self::build::Build;
 use self::engines::Engines;
 use self::in_flight::InFlight;
-use self::plan::due::Occurrences;
+use self::plan::due::{IndexOptions, Occurrences, open_index};
 use self::plan::{Admission, Ahead, Checks, Finder, Opener, Plan};
 use self::propose::Propose;
 use self::simulate::{Runs, Simulate};
@@ -229,19 +229,25 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let configs = Arc::new(config.chains.clone());
     let costs = Arc::new(Costs::new(config.sandbox.workers));
     let offers = Offers::new(transport.clone(), admitted.clone(), clock.clone());
+    let (store, first_block) = (open_index(&config.state_dir, &network, contracts), config.registry_first_block);
+    let registry = match store.clone() {
+        Some(store) => Registry::stored(contracts.registry, first_block, store),
+        None => Registry::new(contracts.registry, first_block),
+    };
     let planning = Arc::new(Plan {
         finder: Finder {
             network: network.clone(),
             contracts,
             target: target.clone(),
-            registry: Mutex::new(Registry::new(contracts.registry, config.registry_first_block)),
-            occurrences: Occurrences::new(
+            registry: Mutex::new(registry),
+            occurrences: Occurrences::with_index(
                 network.clone(),
                 configs.clone(),
                 reads.clone(),
                 target.clone(),
                 contracts,
                 in_flight.clone(),
+                IndexOptions { first_block, store, failures: stats.failures.clone() },
             ),
             stats: stats.clone(),
         },

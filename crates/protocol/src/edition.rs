@@ -11,6 +11,8 @@ pub enum Edition {
     One,
     /// A workflow has one operation in flight, unless it asks for several.
     Two,
+    /// An edit keeps the runs that are owed, and a script can discard events.
+    Three,
 }
 
 /// The rules that differ between editions.
@@ -37,16 +39,28 @@ pub struct Rules {
     pub skips_paused_chains: bool,
     /// Runs receive their events and the priority fee, and new workflows use the second SDK.
     pub second_sdk: bool,
+    /// A new version of a workflow can take over its predecessor's open due time and waiting events.
+    pub takeovers: bool,
+    /// A scheduled workflow's `interval` counts from the due time that a run served, however late the run was.
+    pub interval_from_due_time: bool,
+    /// A script can discard its events with an operation that makes no call.
+    pub discards: bool,
+    /// The common work order takes payers in turn.
+    pub fair_order: bool,
+    /// A missed due time is retried in every period at first, in a slot that depends on its workflow.
+    pub staggered_retries: bool,
 }
 
 impl Edition {
     /// The edition that new networks and tools without a network assume.
-    pub const NEWEST: Self = Self::Two;
+    pub const NEWEST: Self = Self::Three;
+    /// All editions, in order.
+    pub const ALL: [Self; 3] = [Self::One, Self::Two, Self::Three];
 
     /// The rules of this edition.
     #[must_use]
     pub fn rules(self) -> Rules {
-        let second = self >= Self::Two;
+        let (second, third) = (self >= Self::Two, self >= Self::Three);
         Rules {
             one_in_flight: second,
             empty_run_is_final: second,
@@ -58,6 +72,11 @@ impl Edition {
             quotas: second,
             skips_paused_chains: second,
             second_sdk: second,
+            takeovers: third,
+            interval_from_due_time: third,
+            discards: third,
+            fair_order: third,
+            staggered_retries: third,
         }
     }
 }

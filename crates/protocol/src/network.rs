@@ -74,6 +74,9 @@ pub struct NetworkConfig {
     /// run a release that supports it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_2_from: Option<Slot>,
+    /// The first slot under the third edition; unset: none. It never begins before the second.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edition_3_from: Option<Slot>,
     /// Seconds after which a new operator set takes over. They replace [`Self::set_settles_blocks`] for sets that are
     /// committed during the second edition, so that a chain with a new time between blocks changes nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -99,6 +102,8 @@ pub struct NetworkConfig {
 pub struct Later {
     /// [`NetworkConfig::edition_2_from`].
     pub edition_2_from: Option<Slot>,
+    /// [`NetworkConfig::edition_3_from`].
+    pub edition_3_from: Option<Slot>,
     /// [`NetworkConfig::set_settles_seconds`].
     pub set_settles_seconds: Option<u64>,
     /// [`NetworkConfig::edition_2_verification_gas`].
@@ -107,6 +112,18 @@ pub struct Later {
     pub edition_2_pre_verification_gas: Option<u64>,
     /// [`NetworkConfig::edition_2_priority_fee_wei`].
     pub edition_2_priority_fee_wei: Option<u64>,
+}
+
+impl Later {
+    /// The edition of the protocol for a slot.
+    #[must_use]
+    pub fn edition(&self, slot: Slot) -> Edition {
+        match [self.edition_2_from, self.edition_3_from].map(|from| from.is_some_and(|from| slot >= from)) {
+            [false, _] => Edition::One,
+            [true, false] => Edition::Two,
+            [true, true] => Edition::Three,
+        }
+    }
 }
 
 /// The announced rules from the last check. Clones share them, so that an announcement reaches every part of a
@@ -194,6 +211,7 @@ impl NetworkConfig {
         let adopted = *self.adopted.0.read();
         Later {
             edition_2_from: self.edition_2_from.or(adopted.edition_2_from),
+            edition_3_from: self.edition_3_from.or(adopted.edition_3_from),
             set_settles_seconds: self.set_settles_seconds.or(adopted.set_settles_seconds),
             edition_2_verification_gas: self.edition_2_verification_gas.or(adopted.edition_2_verification_gas),
             edition_2_pre_verification_gas: self
@@ -206,14 +224,16 @@ impl NetworkConfig {
     /// The edition of the protocol for a slot.
     #[must_use]
     pub fn edition(&self, slot: Slot) -> Edition {
-        if self.later().edition_2_from.is_some_and(|from| slot >= from) { Edition::Two } else { Edition::One }
+        self.later().edition(slot)
     }
 
     /// Whether the configured edition for a slot differs from the announced one, so that this node's votes do not count.
     #[must_use]
     pub fn contradicts(&self, slot: Slot) -> bool {
-        let announced = self.adopted.0.read().edition_2_from;
-        announced.is_some_and(|from| (slot >= from) != (self.edition(slot) >= Edition::Two))
+        let (announced, own) = (*self.adopted.0.read(), self.later());
+        let edition_2_from = announced.edition_2_from.or(own.edition_2_from);
+        let edition_3_from = announced.edition_3_from.or(own.edition_3_from);
+        Later { edition_2_from, edition_3_from, ..own }.edition(slot) != own.edition(slot)
     }
 
     /// The time for which operator sets settle.
@@ -234,6 +254,7 @@ impl NetworkConfig {
         let target = target.into();
         let first_release = Self {
             edition_2_from: None,
+            edition_3_from: None,
             edition_2_verification_gas: None,
             edition_2_pre_verification_gas: None,
             edition_2_priority_fee_wei: None,
@@ -386,6 +407,11 @@ mod tests {
         let announced = NetworkConfig { edition_2_from: Some(9), ..network() };
         assert_eq!([8, 9].map(|slot| announced.edition(slot)), [Edition::One, Edition::Two]);
         assert_eq!(network().edition(Slot::MAX), Edition::One);
+        let third = |from| NetworkConfig { edition_3_from: Some(from), ..announced.clone() };
+        assert_eq!([8, 11, 12].map(|slot| third(12).edition(slot)), Edition::ALL);
+        assert_eq!([8, 9].map(|slot| third(0).edition(slot)), [Edition::One, Edition::Three]);
+        let target = TargetChain { contracts: None, pin_lag_seconds: 1 };
+        assert_eq!(third(12).id(target), network().id(target));
     }
 
     #[test]

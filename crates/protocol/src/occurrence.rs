@@ -86,11 +86,37 @@ pub enum Share {
     Part,
     /// As many events as a run can get, without anything to do: the operation makes no call.
     Idle,
+    /// All events, which the script discarded: the operation makes no call.
+    Discarded,
 }
 
 impl Share {
     /// This bit of a number's low 64 bits is set if the operation handled only some events. Slots are far below it.
     const SOME: u64 = 1 << 63;
+    /// Without [`Self::SOME`], this bit is set if the operation discarded its events.
+    const DISCARDED: u64 = 1 << 62;
+
+    /// Whether the operation makes calls. Only those count towards a workflow's limit.
+    #[must_use]
+    pub fn makes_calls(self) -> bool {
+        matches!(self, Self::Whole | Self::Part)
+    }
+
+    /// Whether the next run continues with events from before this one's pin.
+    #[must_use]
+    pub fn leaves_events(self) -> bool {
+        matches!(self, Self::Part | Self::Idle)
+    }
+
+    /// The part of the bitmap that records such operations.
+    #[must_use]
+    pub fn region(self) -> Region {
+        match self {
+            Self::Whole => Region::Whole,
+            Self::Part | Self::Idle => Region::Parts,
+            Self::Discarded => Region::Discards,
+        }
+    }
 
     /// The low 64 bits of the number that an operation of this slot spends: the slot, or two bits for each slot after
     /// [`Self::SOME`].
@@ -100,6 +126,7 @@ impl Share {
             Self::Whole => slot,
             Self::Part => Self::SOME | (slot << 1) | 1,
             Self::Idle => Self::SOME | (slot << 1),
+            Self::Discarded => Self::DISCARDED | slot,
         }
     }
 
@@ -107,6 +134,7 @@ impl Share {
     #[must_use]
     pub fn read(code: u64) -> (Slot, Self) {
         match (code & Self::SOME, code & 1) {
+            (0, _) if code & Self::DISCARDED != 0 => (code & !Self::DISCARDED, Self::Discarded),
             (0, _) => (code, Self::Whole),
             (_, 1) => ((code & !Self::SOME) >> 1, Self::Part),
             _ => ((code & !Self::SOME) >> 1, Self::Idle),
@@ -121,6 +149,8 @@ pub enum Region {
     Whole,
     /// Operations that left events to the next run: two bits for each slot.
     Parts,
+    /// Operations that discarded all waiting events: one bit for each slot.
+    Discards,
 }
 
 impl Region {
@@ -128,7 +158,7 @@ impl Region {
     #[must_use]
     pub fn slots(self) -> u64 {
         match self {
-            Self::Whole => 256,
+            Self::Whole | Self::Discards => 256,
             Self::Parts => 128,
         }
     }
@@ -136,20 +166,22 @@ impl Region {
     /// The module's number of the word that begins with slot `index * slots()`.
     #[must_use]
     pub fn word(self, workflow: WorkflowId, index: u64) -> U256 {
-        let first = index.saturating_mul(self.slots());
-        let code = match self {
-            Self::Whole => Share::Whole.code(first),
-            Self::Parts => Share::Idle.code(first),
+        ((U256::from(workflow) << 64) | U256::from(self.first_code(index))) >> 8
+    }
+
+    /// The code of a word's lowest bit.
+    fn first_code(self, index: u64) -> u64 {
+        let share = match self {
+            Self::Whole => Share::Whole,
+            Self::Parts => Share::Idle,
+            Self::Discards => Share::Discarded,
         };
-        ((U256::from(workflow) << 64) | U256::from(code)) >> 8
+        share.code(index.saturating_mul(self.slots()))
     }
 
     /// The executions in such a word, in the order of their slots.
     pub fn executed(self, index: u64, bits: U256) -> impl Iterator<Item = (Slot, Share)> {
-        let first = match self {
-            Self::Whole => Share::Whole.code(index * 256),
-            Self::Parts => Share::Idle.code(index * 128),
-        };
+        let first = self.first_code(index);
         (0..256u64).filter(move |bit| bits.bit(usize::try_from(*bit).unwrap_or_default())).map(move |bit| {
             // A word begins where its code has eight zeros.
             Share::read(first | bit)
@@ -173,9 +205,8 @@ mod tests {
 
         #[test]
         fn a_word_shows_which_operations_spent_it(workflow: u64, slot in 0..1u64 << 40) {
-            for (share, region) in
-                [(Share::Whole, Region::Whole), (Share::Part, Region::Parts), (Share::Idle, Region::Parts)]
-            {
+            for share in [Share::Whole, Share::Part, Share::Idle, Share::Discarded] {
+                let region = share.region();
                 prop_assert_eq!(Share::read(share.code(slot)), (slot, share));
                 let number: U256 = (U256::from(workflow) << 64) | U256::from(share.code(slot));
                 let index = slot / region.slots();

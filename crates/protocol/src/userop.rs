@@ -180,6 +180,13 @@ pub fn lane_keys(module: Address, lane: u32) -> [U256; 2] {
     [lane_key(module, lane), of_nexus]
 }
 
+/// The lane in a nonce key of either [layout](lane_keys); `None` if the key does not name the module.
+#[must_use]
+pub fn lane_of(module: Address, key: U256) -> Option<u32> {
+    let lanes: [u32; 2] = [key.wrapping_to(), (key >> 168_usize).wrapping_to()];
+    (0..lanes.len()).find(|layout| lane_keys(module, lanes[*layout])[*layout] == key).map(|layout| lanes[layout])
+}
+
 fn pair(high: u128, low: u128) -> B256 {
     let mut bytes = [0; 32];
     bytes[..16].copy_from_slice(&high.to_be_bytes());

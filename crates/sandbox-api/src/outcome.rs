@@ -18,7 +18,7 @@ pub struct Call {
 /// All possible outcomes of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
-    /// At least one call.
+    /// The calls. There are none only if `run` returned `"discard"`, which consumes its events without acting on them.
     Calls(Vec<Call>),
     /// `run` returned nothing, or an empty array.
     NothingToDo,

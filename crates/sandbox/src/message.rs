@@ -318,7 +318,7 @@ fn calls(mut body: &[u8], limit: usize) -> Result<Vec<Call>, MessageError> {
         calls.push(Call { to: *to, value: *value, data: data.to_vec() });
         body = rest;
     }
-    if calls.is_empty() { Err(short()) } else { Ok(calls) }
+    Ok(calls)
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use ditto_core::telemetry::spans;
 use ditto_p2p::{Acceptance, MessageToken, PeerId, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
@@ -349,11 +349,10 @@ impl Judge {
     fn is_of_other_engine(&self, batch: &ProposedBatch) -> bool {
         let ours = self.engines.of(self.network.edition(batch.proposal.slot));
         let other = batch.engine_id != ours;
-        let editions = [self.engines.one, self.engines.two];
-        if other && editions.contains(&batch.engine_id) {
+        if other && Edition::ALL.iter().any(|edition| self.engines.of(*edition) == batch.engine_id) {
             tracing::warn!(
-                "a proposal by another edition of the protocol: `network.edition_2_from` is not what the network announced, here or \
-                 there. `ditto-operator doctor` compares"
+                "a proposal by another edition of the protocol: `network.edition_2_from` or `edition_3_from` is not what the \
+                 network announced, here or there. `ditto-operator doctor` compares"
             );
         } else if other {
             tracing::warn!(

@@ -9,6 +9,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, keccak256};
+use alloy::sol_types::{Revert, SolError};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{Batcher, ContractsConfig, RpcError};
 use ditto_protocol::consent::SigningDomain;
@@ -24,6 +25,7 @@ use parking_lot::Mutex;
 
 use crate::duties::attention::Attention;
 use crate::eviction::keep_most;
+use crate::observe::failures::Work;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
@@ -93,13 +95,8 @@ impl Handler for Build {
 
     async fn handle(&self, simulated: Simulated, _deadline: Deadline) -> Outcome {
         let Simulated { due, outcome, reads, permit } = simulated;
-        // A run without anything to do about some of the events records this on the chain, so that the next run
-        // continues after them.
-        let outcome = match outcome {
-            Ok(ditto_sandbox::Outcome::NothingToDo) if due.events.part => Ok(ditto_sandbox::Outcome::Calls(Vec::new())),
-            outcome => outcome,
-        };
-        let result = match outcome {
+        self.count_run(&outcome, &due);
+        let result = match outcome.map(|outcome| with_events(outcome, &due)) {
             Err(trouble) => LocalResult::Trouble(trouble),
             Ok(ditto_sandbox::Outcome::Calls(calls)) => {
                 // Later results are not used, and the next slot's operations need the capacity.
@@ -107,6 +104,7 @@ impl Handler for Build {
                     Some(Ok(result)) => result,
                     Some(Err(error)) => {
                         tracing::warn!(%error, "no operation: the endpoint failed");
+                        self.stats.failures.failed(Work::Trials, due.context.slot, &error);
                         LocalResult::Trouble(Trouble::Rpc)
                     }
                     None => LocalResult::Trouble(Trouble::Late),
@@ -130,6 +128,7 @@ impl Handler for Build {
         }
         if has_operation {
             self.stats.note(due.context.slot, |counts| counts.operations += 1);
+            self.stats.failures.count(Work::Trials, due.context.slot, 1, 0);
         }
         self.stats.record(due.occurrence, due.context.slot, || result.event());
         drop(permit);
@@ -141,6 +140,21 @@ impl Handler for Build {
 }
 
 impl Build {
+    /// Counts a run for the readiness check.
+    fn count_run(&self, outcome: &Result<ditto_sandbox::Outcome, Trouble>, due: &Due) {
+        let (failures, slot) = (&self.stats.failures, due.context.slot);
+        match outcome {
+            Ok(ditto_sandbox::Outcome::ReadFailed) => {
+                failures.failed(Work::Runs, slot, &"the endpoint fails their reads")
+            }
+            Ok(ditto_sandbox::Outcome::Crashed) | Err(Trouble::Crashed) => {
+                failures.failed(Work::Runs, slot, &"the sandbox's processes crash");
+            }
+            Ok(_) => failures.count(Work::Runs, slot, 1, 0),
+            Err(_) => {}
+        }
+    }
+
     /// "Nothing to do" ends the occurrence: a later attempt would use a state that the occurrence was not about.
     async fn settle(&self, due: &Due) {
         let Due { context, workflow, occurrence, due_slot, .. } = due;
@@ -235,7 +249,11 @@ impl Build {
         let (limited, whole) = tokio::try_join!(limited, self.dry_runs.dry_run(&self.domain, &task, block))?;
         for trial in limited.into_iter().chain([whole]) {
             if let Trial::Fails(data) = trial {
-                return Ok(self.refuse(due, Reason::Reverts, &ditto_workflow::dry_run::decode_revert(&data)));
+                let cause = ditto_workflow::dry_run::decode_revert(&data);
+                if is_fault_of_bundle(&data) {
+                    self.stats.failures.failed(Work::Trials, context.slot, &cause);
+                }
+                return Ok(self.refuse(due, Reason::Reverts, &cause));
             }
         }
         let hash = self.domain.user_op_hash(&task);
@@ -322,13 +340,33 @@ impl Build {
     }
 }
 
+/// Whether the EntryPoint blames the bundle or its beneficiary (ERC-4337's codes AA9x), not the account or its paymaster.
+fn is_fault_of_bundle(revert: &[u8]) -> bool {
+    Revert::abi_decode(revert).is_ok_and(|revert| revert.reason.starts_with("AA9"))
+}
+
+/// Decides whether a run without calls needs an operation, which records on the chain that its events are handled.
+fn with_events(outcome: ditto_sandbox::Outcome, due: &Due) -> ditto_sandbox::Outcome {
+    use ditto_sandbox::Outcome::{BadOutput, Calls, NothingToDo};
+    match outcome {
+        // Otherwise these events would hide the later ones.
+        NothingToDo if due.events.part => Calls(Vec::new()),
+        Calls(calls) if calls.is_empty() && !due.context.edition.rules().discards => {
+            BadOutput { message: "\"discard\" needs the third edition".to_owned() }
+        }
+        Calls(calls) if calls.is_empty() && due.events.logs.is_empty() => NothingToDo,
+        outcome => outcome,
+    }
+}
+
 /// The share of the waiting events that an operation with these calls handles. Declared calls do not depend on single
 /// events: one execution covers all waiting ones.
 fn share(due: &Due, calls: &[Call]) -> Share {
-    match calls {
-        _ if !due.events.part || declared_calls(&due.code).is_some() => Share::Whole,
-        [] => Share::Idle,
-        _ => Share::Part,
+    match (calls, due.events.part && declared_calls(&due.code).is_none()) {
+        ([], true) => Share::Idle,
+        ([], false) => Share::Discarded,
+        (_, true) => Share::Part,
+        (_, false) => Share::Whole,
     }
 }
 

@@ -4,7 +4,7 @@
 //! occurrence whose check is pending counts as due, and gets its result later, even if that is "not due". So no operator
 //! is judged wrong for knowing it sooner.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -14,16 +14,18 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::Occurrence;
 use ditto_workflow::registry::Registry;
-use futures::stream::BoxStream;
+use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt};
 use tokio::sync::{Mutex, MutexGuard};
 
-use super::due::{Candidate, Checked, Occurrences, Position, TriggerCheck};
+use super::due::{Candidate, Checked, Occurrences, Position, Screened, TriggerCheck};
 use super::funds;
+use crate::load::control;
+use crate::observe::failures::Work;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::messages::SlotContext;
 
-/// Workflows that are checked at the same time, because each may wait for an endpoint.
+/// Workflows of one queue that are checked at the same time, because each may wait for an endpoint.
 const CONCURRENT: usize = 256;
 /// The plan waits for all triggers during this part of a slot, from the start of the checks. An honest endpoint
 /// needs some milliseconds, and due workflows must then be simulated, built and proposed.
@@ -49,9 +51,12 @@ pub struct Finder {
 pub(super) struct Search<'a> {
     finder: &'a Finder,
     context: &'a SlotContext,
-    occurrences: BTreeSet<Occurrence>,
-    results: BoxStream<'a, Checked>,
+    /// The occurrences without a result so far.
+    pending: HashSet<Occurrence>,
+    results: Results<'a>,
 }
+
+type Results<'a> = BoxStream<'a, Checked>;
 
 impl Finder {
     /// The registry at the slot's pin. A long synchronisation shows its progress in `check`.
@@ -72,13 +77,38 @@ impl Finder {
         Ok(registry)
     }
 
-    /// Starts these checks.
-    pub(super) fn search<'a>(&'a self, checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Search<'a> {
-        let occurrences = checks.iter().map(|check| check.occurrence).collect();
+    /// Starts these checks. Each kind of work has its own queue, so slow logs or heavy conditions delay no schedule.
+    pub(super) fn search<'a>(&'a self, mut checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Search<'a> {
+        let pending = checks.iter().map(|check| check.occurrence).collect();
+        let queues = [Work::Conditions, Work::Events, Work::Schedules].map(|work| {
+            let checks = checks.extract_if(.., |check| check.work() == work).collect();
+            stream::once(self.results(work, checks, context)).flatten().boxed()
+        });
+        Search { finder: self, context, pending, results: stream::select_all(queues).boxed() }
+    }
+
+    /// The results of checks of one kind.
+    async fn results<'a>(&'a self, work: Work, checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Results<'a> {
+        let Screened { idle, likely, mut costly } = self.occurrences.screen(work, checks, context).await;
+        let costly = async move {
+            let unfunded = funds::take_unfunded(&self.target, self.contracts, &mut costly, context).await;
+            stream::iter(unfunded).map(|check| (check.occurrence, None)).chain(self.evaluate(costly, context))
+        };
+        let evaluated = stream::select(self.evaluate(likely, context), stream::once(costly).flatten());
+        stream::iter(idle).map(|occurrence| (occurrence, None)).chain(evaluated).boxed()
+    }
+
+    /// Evaluates checks in the slot's order, until its end. So overloaded operators complete the same ones, and other
+    /// ones in every slot.
+    fn evaluate<'a>(&'a self, mut checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Results<'a> {
+        let schedule = self.network.schedule();
+        checks.sort_by_cached_key(|check| {
+            (Position::of(&check.workflow, check.occurrence, context, &schedule), context.seed(check.workflow.id))
+        });
+        let in_time = checks.into_iter().take_while(|_| !context.end.expired());
         // Boxed, because the stream moves each future several times.
         let evaluate = move |check| Box::pin(self.occurrences.evaluate(check, context));
-        let results = futures::stream::iter(checks).map(evaluate).buffer_unordered(CONCURRENT).boxed();
-        Search { finder: self, context, occurrences, results }
+        stream::iter(in_time).map(evaluate).buffer_unordered(CONCURRENT).boxed()
     }
 
     /// Keeps the slot's own occurrences, and carried-over ones that the chain does not show as executed.
@@ -105,24 +135,35 @@ impl Search<'_> {
     pub(super) async fn first_results(&mut self) -> (Vec<Candidate>, BTreeSet<Occurrence>) {
         let Self { finder, context, .. } = *self;
         let wait = Duration::from_millis(finder.network.slot_seconds * 10 * TRIGGERS_PERCENT);
-        let (mut pending, mut found) = (std::mem::take(&mut self.occurrences), Vec::new());
+        let mut found = Vec::new();
         for (occurrence, candidate) in collect_until(Instant::now() + wait, &mut self.results).await {
-            pending.remove(&occurrence);
+            self.pending.remove(&occurrence);
             found.extend(candidate);
         }
         let due = finder.not_executed(found, context).await;
         let mut due = funds::affordable(&finder.target, finder.contracts, due, context).await;
         finder.sort(&mut due, context);
-        (due, pending)
+        (due, self.pending.iter().copied().collect())
     }
 
     /// The next results of pending checks: the due occurrences in order, and the others. `None` after the last one.
     ///
     /// Results that arrive together are returned together. Otherwise a slow endpoint would get a request for each.
     pub(super) async fn late_results(&mut self) -> Option<(Vec<Candidate>, BTreeSet<Occurrence>)> {
-        let checked = self.results.by_ref().ready_chunks(CONCURRENT).next().await?;
+        let Self { finder, context, .. } = *self;
+        let Some(checked) = self.results.by_ref().ready_chunks(CONCURRENT).next().await else {
+            // There was no time to begin these checks, which counts as overload.
+            control::count_deferred(self.pending.len());
+            finder.stats.due(context.slot, self.pending.len());
+            finder.stats.deferred(context.slot, self.pending.drain());
+            return None;
+        };
+        for (occurrence, _) in &checked {
+            self.pending.remove(occurrence);
+        }
         let (mut not_due, found): (BTreeSet<Occurrence>, Vec<Option<Candidate>>) = checked.into_iter().unzip();
-        let mut due = self.finder.not_executed(found.into_iter().flatten().collect(), self.context).await;
+        let due = finder.not_executed(found.into_iter().flatten().collect(), context).await;
+        let mut due = funds::affordable(&finder.target, finder.contracts, due, context).await;
         self.finder.sort(&mut due, self.context);
         for candidate in &due {
             not_due.remove(&candidate.occurrence);

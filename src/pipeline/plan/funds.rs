@@ -7,7 +7,7 @@ use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{Batcher, ContractsConfig};
 use ditto_protocol::paymaster::Payer;
 
-use super::due::Candidate;
+use super::due::{Candidate, TriggerCheck};
 use crate::pipeline::messages::SlotContext;
 
 /// Payers whose funds are read in one call: a tenth of the number that its gas allows.
@@ -21,11 +21,38 @@ pub(super) async fn affordable(
     mut due: Vec<Candidate>,
     context: &SlotContext,
 ) -> Vec<Candidate> {
-    if !context.edition.rules().checks_funds || due.is_empty() {
-        return due;
-    }
     let payer = |candidate: &Candidate| candidate.workflow.payer(context.edition);
-    let payers: BTreeSet<Payer> = due.iter().map(payer).collect();
+    let Some(funds) = read(node, contracts, due.iter().map(payer).collect(), context).await else { return due };
+    let least = least_prefund(context);
+    due.retain(|candidate| funds.get(&payer(candidate)).is_none_or(|funds| *funds >= least));
+    // Only the slot's first results set it.
+    drop(context.funds.set(funds));
+    due
+}
+
+/// Removes and returns the checks whose payers cannot pay for an operation.
+pub(super) async fn take_unfunded(
+    node: &Batcher,
+    contracts: ContractsConfig,
+    checks: &mut Vec<TriggerCheck>,
+    context: &SlotContext,
+) -> Vec<TriggerCheck> {
+    let payer = |check: &TriggerCheck| check.workflow.payer(context.edition);
+    let funds = read(node, contracts, checks.iter().map(payer).collect(), context).await.unwrap_or_default();
+    let least = least_prefund(context);
+    checks.extract_if(.., |check| funds.get(&payer(check)).is_some_and(|funds| *funds < least)).collect()
+}
+
+/// The payers' funds at the pin; `None` if they do not matter, or cannot be read.
+async fn read(
+    node: &Batcher,
+    contracts: ContractsConfig,
+    payers: BTreeSet<Payer>,
+    context: &SlotContext,
+) -> Option<BTreeMap<Payer, U256>> {
+    if !context.edition.rules().checks_funds || payers.is_empty() {
+        return None;
+    }
     let payers: Vec<Payer> = payers.into_iter().collect();
     let (hook, entry_point) = (contracts.hook, contracts.entry_point);
     let asking = payers.chunks(PAYERS_PER_CALL).map(|payers| async move {
@@ -33,21 +60,15 @@ pub(super) async fn affordable(
         let call = DryRun::fundsCall { entryPoint: entry_point, accounts };
         node.call(hook, &call, context.head.hash, Some(&DryRun::DEPLOYED_BYTECODE)).await
     });
-    let held = match futures::future::try_join_all(asking).await {
+    let held = match context.results_until.within(futures::future::try_join_all(asking)).await? {
         Ok(held) => held.concat(),
         Err(error) => {
             // Without funds, the dry run of the operation fails.
             tracing::debug!(%error, "cannot read the funds of accounts and paymasters");
-            return due;
+            return None;
         }
     };
-    let funds: BTreeMap<Payer, U256> =
-        payers.into_iter().zip(held).map(|(payer, held)| (payer, available(payer, &held))).collect();
-    let least = least_prefund(context);
-    due.retain(|candidate| funds.get(&payer(candidate)).is_none_or(|funds| *funds >= least));
-    // A slot is planned once, so nothing else sets it.
-    drop(context.funds.set(funds));
-    due
+    Some(payers.into_iter().zip(held).map(|(payer, held)| (payer, available(payer, &held))).collect())
 }
 
 fn address(payer: &Payer) -> Address {

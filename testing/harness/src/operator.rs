@@ -161,6 +161,7 @@ impl Fixture {
             triggers: Ok(Vec::new()),
             trigger_hash: B256::ZERO,
             script_args: OnceLock::new(),
+            predecessors: Vec::new(),
             args: "{}".into(),
             options: Ok(ditto_workflow::registry::options::Options::default()),
             valid_after: 0,

@@ -324,8 +324,9 @@ impl Evm {
             Ok(pinned)
         };
         let calls: Vec<_> = calls.into_iter().map(Arc::new).collect();
+        let are_trials = calls.iter().any(|call| !call.overrides.is_empty());
         let ended = match pinned.await {
-            Ok(pinned) => self.rounds(&source, &pinned, &calls, Rounds { most: ROUNDS, are_trials: true }).await,
+            Ok(pinned) => self.rounds(&source, &pinned, &calls, Rounds { most: ROUNDS, are_trials }).await,
             Err(reason) => calls.iter().map(|_| Err(reason)).collect(),
         };
         let returned = |(ended, call): (Ended, &Arc<Call>)| match ended {

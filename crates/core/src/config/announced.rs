@@ -79,9 +79,10 @@ impl Layers {
 }
 
 /// The rules that were added after the first release.
-const LATER_RULES: [&str; 5] = [
+const LATER_RULES: [&str; 6] = [
     "network.set_settles_seconds",
     "network.edition_2_from",
+    "network.edition_3_from",
     "network.edition_2_verification_gas",
     "network.edition_2_pre_verification_gas",
     "network.edition_2_priority_fee_wei",

@@ -112,7 +112,7 @@ fn the_largest_messages_are_as_large_as_their_bounds() {
 #[test]
 fn messages_survive_the_wire() {
     assert_eq!(Vote::decode(&sample_vote().encode().unwrap()).unwrap(), sample_vote());
-    for share in [Share::Whole, Share::Part, Share::Idle] {
+    for share in [Share::Whole, Share::Part, Share::Idle, Share::Discarded] {
         let mut batch = sample_batch();
         batch.tasks[0].terms.share = share;
         assert_eq!(decode_batch(&encode_batch(&batch).unwrap()).unwrap(), batch);

@@ -315,6 +315,7 @@ fn op_end(scope: &mut v8::PinScope<'_, '_>, #[string] kind: String, #[string] de
     end_if_rejected(scope);
     let outcome = match kind.as_str() {
         "nothing" => Outcome::NothingToDo,
+        "discard" => Outcome::Calls(Vec::new()),
         "too_large" => Outcome::OutputTooLarge,
         "unsupported_chain" => match detail.parse() {
             Ok(id) => Outcome::UnsupportedChain { id },

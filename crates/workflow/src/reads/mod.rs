@@ -123,6 +123,12 @@ impl ReadCache {
         Arc::new(Self { chains, answers, prefetch, used, meters: Meters::new() })
     }
 
+    /// The chains that it reads.
+    #[must_use]
+    pub fn chains(&self) -> &Chains {
+        &self.chains
+    }
+
     /// The reads of a slot at its pins.
     #[must_use]
     pub fn slot(self: &Arc<Self>, slot: Slot, pins: &[Pin]) -> SlotReads {

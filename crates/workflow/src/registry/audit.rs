@@ -91,7 +91,7 @@ impl Registry {
                 cancelled.extend(self.cancelled(node, some, pin).await?);
             }
             tracing::warn!(workflows = cancelled.len(), "the endpoint's logs left out cancellations; applying them");
-            cancelled.into_iter().for_each(|id| self.published.apply(pin.number, Change::Cancelled(id)));
+            cancelled.into_iter().for_each(|id| self.apply(pin.number, Change::Cancelled(id), &Bytes::new()));
         }
         self.audit.is_due = false;
         self.audit.unchecked = self.audit.unchecked.saturating_sub(SAMPLE);
@@ -140,7 +140,7 @@ impl Registry {
                 self.remedy()
             ),
             std::cmp::Ordering::Greater => {
-                self.published.rewind(pin.number);
+                self.rewind(pin.number);
                 format!("its logs show {known} workflows, but the registry has {count} at block {}", pin.number)
             }
         };

@@ -5,7 +5,8 @@ use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::network::Edition;
 
 use super::Workflow;
-use super::triggers::Trigger;
+use super::options::Takeover;
+use super::triggers::{Span, Trigger};
 
 const HOUR: u64 = 3_600;
 /// How far to search for times of a cron schedule, in minutes: a year and a day.
@@ -41,10 +42,56 @@ impl Pace {
 }
 
 impl Workflow {
-    /// The first slot that can make it due: its pin shows the publication, and the validity has begun.
+    /// Its option `takes_over`.
+    #[must_use]
+    pub fn takeover(&self) -> Option<Takeover> {
+        self.options.as_ref().ok()?.takes_over
+    }
+
+    /// The Unix time of its oldest predecessor. A takeover reaches back no further, because the executions of versions
+    /// that are no longer listed are unknown.
+    fn known_since(&self) -> u64 {
+        self.predecessors.iter().map(|publication| publication.published_at).min().unwrap_or_default()
+    }
+
+    /// The Unix time after which events count, until its first success.
+    #[must_use]
+    pub fn events_since(&self) -> u64 {
+        let since = self.takeover().and_then(|takeover| takeover.events_since);
+        since.map_or(self.published_at, |since| since.max(self.known_since()))
+    }
+
+    /// The first slot whose pin shows the publication, and in which the validity has begun.
+    fn first_slot(&self, pace: &Pace) -> Slot {
+        pace.slot_from(self.published_at.saturating_add(pace.pin_lag).max(self.valid_after))
+    }
+
+    /// The first slot that can make it due. It precedes the publication if the workflow takes over a due time.
     #[must_use]
     pub fn first_due_time(&self, pace: &Pace) -> Slot {
-        pace.slot_from(self.published_at.saturating_add(pace.pin_lag).max(self.valid_after))
+        let Some(since) = self.takeover().and_then(|takeover| takeover.due_since) else { return self.first_slot(pace) };
+        let known = self.known_since().saturating_add(pace.pin_lag);
+        pace.slot_from(since.max(known).max(self.valid_after)).min(self.first_slot(pace))
+    }
+
+    /// The slot from which the attempts at a due time back off. A corrected version does not inherit the back-off.
+    #[must_use]
+    pub fn first_attempt(&self, due_time: Slot, pace: &Pace) -> Slot {
+        if self.takeover().is_some() { due_time.max(self.first_turn(pace)) } else { due_time }
+    }
+
+    /// The last slot from `first` to `last` that matches all of its schedules.
+    #[must_use]
+    pub fn last_due_time(&self, first: Slot, mut last: Slot, schedule: &SlotSchedule) -> Option<Slot> {
+        while first <= last {
+            let earlier = |last, trigger: &Trigger| trigger.last_in(Span { first, last }, schedule);
+            let candidate = self.triggers().iter().try_fold(last, earlier)?;
+            if candidate == last {
+                return Some(last);
+            }
+            last = candidate;
+        }
+        None
     }
 
     // Released name.
@@ -58,8 +105,7 @@ impl Workflow {
     /// operation in flight until a period after its own publication.
     #[must_use]
     pub fn first_turn(&self, pace: &Pace) -> Slot {
-        let continues = self.options.as_ref().is_ok_and(|options| !options.replaces.is_empty());
-        self.first_due_time(pace).saturating_add(if continues { pace.attempt_every } else { 0 })
+        self.first_slot(pace).saturating_add(if self.replaces().is_empty() { 0 } else { pace.attempt_every })
     }
 
     /// For how many slots a missed due time stays open.
@@ -72,12 +118,43 @@ impl Workflow {
     /// Whether a due time is still open after the last whole success, and far enough from the last success.
     #[must_use]
     pub fn allows(&self, due_time: Slot, whole: Option<Slot>, success: Option<Slot>, schedule: &SlotSchedule) -> bool {
-        let served = whole.is_some_and(|success| success >= due_time);
-        let interval = self.limit().unwrap_or_default().interval_seconds;
+        let start = |slot| schedule.start_seconds(slot);
+        whole < Some(due_time) && self.keeps_interval(start(due_time), success.map(start))
+    }
+
+    /// As [`Self::allows`], by an edition's rules.
+    #[must_use]
+    pub fn allows_in(
+        &self,
+        edition: Edition,
+        due_time: Slot,
+        whole: Option<Slot>,
+        success: Option<Slot>,
+        pace: &Pace,
+    ) -> bool {
+        let schedule = &pace.schedule;
+        if !edition.rules().interval_from_due_time || !self.is_serial(edition) || self.limit().is_none() {
+            return self.allows(due_time, whole, success, schedule);
+        }
+        // A slot may begin before its scheduled minute, by a different amount each time.
+        let unit = if self.has_cron() { 60 } else { 1 };
+        let time = |slot| schedule.start_seconds(slot).next_multiple_of(unit);
+        let served = |success: Slot| {
+            let first = self.first_due_time(pace).max(success.saturating_sub(self.late_slots(schedule)));
+            self.last_due_time(first, success, schedule).map_or(schedule.start_seconds(success), time)
+        };
+        whole < Some(due_time) && self.keeps_interval(time(due_time), success.map(served))
+    }
+
+    /// Whether a run at this Unix time is far enough from the last success.
+    fn keeps_interval(&self, time: u64, last: Option<u64>) -> bool {
         let earlier = self.options.as_ref().map_or(0, |options| options.earlier.last);
-        let last = success.map_or(earlier, |success| schedule.start_seconds(success).max(earlier));
-        let soon = last != 0 && schedule.start_seconds(due_time) < last.saturating_add(interval);
-        !served && !soon
+        let last = last.unwrap_or_default().max(earlier);
+        last == 0 || time >= last.saturating_add(self.limit().unwrap_or_default().interval_seconds)
+    }
+
+    fn has_cron(&self) -> bool {
+        self.triggers().iter().any(|trigger| matches!(trigger, Trigger::Cron(_)))
     }
 
     /// Whether it may execute in a slot, if it has a limit and is not serial.
@@ -90,7 +167,7 @@ impl Workflow {
     /// `None` if a chain decides too.
     ///
     /// Later attempts at a missed due time are left out, because they depend on how its runs end. The exception is a
-    /// due time at which an edit still waited for operations of the earlier version.
+    /// due time at which an edit still waited for operations of the earlier version, or that it takes over.
     #[must_use]
     pub fn due_slots(&self, pace: &Pace, edition: Edition, done: Done, from: Slot, count: usize) -> Option<Vec<Slot>> {
         if self.chains().next().is_some() || !self.is_scheduled() {
@@ -102,6 +179,11 @@ impl Workflow {
         let first = self.first_due_time(pace);
         let from = from.max(first);
         let (open, earliest) = match is_serial {
+            true if self.takeover().is_some() && from <= self.first_turn(pace) => {
+                let open = self.first_turn(pace);
+                let oldest = first.max(open.saturating_sub(self.late_slots(schedule)));
+                (open, self.last_due_time(oldest, open, schedule).unwrap_or(open))
+            }
             true => (self.first_turn(pace), first.max(from.saturating_sub(period))),
             // A period may begin before the publication.
             false if by_periods => (0, from.saturating_sub(period - 1)),
@@ -116,7 +198,9 @@ impl Workflow {
         while found.len() < count
             && let Some(due_time) = due_times.next()
         {
-            let slot = if due_time < open {
+            let slot = if due_time < open && self.takeover().is_some() {
+                open
+            } else if due_time < open {
                 let again = due_time.saturating_add(period);
                 if period > self.late_slots(schedule) || due_times.peek().is_some_and(|next| *next <= again) {
                     continue;
@@ -131,7 +215,7 @@ impl Workflow {
             if self.valid_until != 0 && schedule.start_seconds(slot) > self.valid_until {
                 break;
             }
-            let allowed = self.allows(if is_serial { due_time } else { slot }, last, last, schedule);
+            let allowed = self.allows_in(edition, if is_serial { due_time } else { slot }, last, last, pace);
             if slot < from || !allowed || found.last() == Some(&slot) {
                 continue;
             }
@@ -139,9 +223,9 @@ impl Workflow {
             last = Some(slot);
             if limit.interval_seconds > 0 {
                 // Nothing before the interval's end is allowed, and it may be months away.
-                let rested = pace.slot_from(schedule.start_seconds(slot).saturating_add(limit.interval_seconds));
-                let next = if by_periods { rested.saturating_sub(period - 1) } else { rested };
-                due_times = self.due_times(next.max(due_time.saturating_add(1)), *schedule).peekable();
+                let end = pace.slot_from(schedule.start_seconds(due_time).saturating_add(limit.interval_seconds));
+                due_times =
+                    self.due_times(end.saturating_sub(period).max(due_time.saturating_add(1)), *schedule).peekable();
             }
         }
         Some(found)
@@ -149,8 +233,7 @@ impl Workflow {
 
     /// The slots from `from` on that match all of its schedules, within a year.
     fn due_times(&self, from: Slot, schedule: SlotSchedule) -> impl Iterator<Item = Slot> {
-        let by_minutes = self.triggers().iter().any(|trigger| matches!(trigger, Trigger::Cron(_)));
-        let candidates: Box<dyn Iterator<Item = Slot>> = if by_minutes {
+        let candidates: Box<dyn Iterator<Item = Slot>> = if self.has_cron() {
             let first = schedule.start_seconds(from).div_ceil(60);
             let minutes = first..first.saturating_add(MINUTES);
             let mut last = None;

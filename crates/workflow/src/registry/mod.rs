@@ -12,7 +12,9 @@ pub mod options;
 mod probe;
 mod published;
 mod running;
+mod store;
 mod sync;
+mod takeover;
 pub mod triggers;
 
 use std::collections::{HashMap, HashSet};
@@ -28,7 +30,7 @@ use audit::Audit;
 pub use declared::{DeclaredError, declared_calls};
 pub use probe::FirstEvents;
 use published::Published;
-pub use published::Workflow;
+pub use published::{Publication, Workflow};
 pub use running::Code;
 pub use triggers::{PublishedTrigger, Trigger, TriggerError};
 
@@ -46,6 +48,7 @@ pub struct Registry {
     pager: LogPager,
     audit: Audit,
     published: Published,
+    store: Option<store::EventStore>,
     codes: HashMap<B256, Arc<[u8]>>,
     /// The code last in force for workflows that follow a curator, by their own code hash.
     followed: HashMap<B256, B256>,
@@ -79,6 +82,7 @@ impl Registry {
             pager: LogPager::default(),
             audit: Audit::default(),
             published: Published::default(),
+            store: None,
             codes: HashMap::new(),
             followed: HashMap::new(),
         }

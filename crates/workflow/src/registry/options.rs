@@ -43,6 +43,26 @@ pub struct Options {
     /// Its author's name for it, which has no effect.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub name: String,
+    /// The runs that it takes over from the publications that it replaces. Invalid in the second edition.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_null")]
+    pub takes_over: Option<Takeover>,
+}
+
+/// The Unix times from which a new version's triggers count, in place of its publication.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Takeover {
+    /// For its schedules.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub due_since: Option<u64>,
+    /// For its event triggers.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub events_since: Option<u64>,
+}
+
+/// Released operators refuse the key with any value, so `null` must not read as its absence.
+fn not_null<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Takeover>, D::Error> {
+    Takeover::deserialize(deserializer).map(Some)
 }
 
 /// The successes of a workflow.
@@ -81,7 +101,16 @@ pub enum OptionsError {
 impl Default for Options {
     fn default() -> Self {
         let (replaces, earlier, name) = (Vec::new(), Successes::default(), String::new());
-        Self { replaces, earlier, overlap: false, any_event: false, late_hours: 24, paymaster: None, name }
+        Self {
+            replaces,
+            takes_over: None,
+            earlier,
+            overlap: false,
+            any_event: false,
+            late_hours: 24,
+            paymaster: None,
+            name,
+        }
     }
 }
 
@@ -99,6 +128,9 @@ impl Options {
         }
         if options.late_hours > MAX_LATE_HOURS {
             return Err(OptionsError::Late(options.late_hours));
+        }
+        if options.overlap && options.takes_over.is_some() {
+            return Err(OptionsError::Shape("`takes_over` cannot be combined with `overlap`".to_owned()));
         }
         // A paymaster that cannot be encoded would not be the same for all operators.
         if options.paymaster.as_ref().is_some_and(|one| Paymaster::decode(&one.encode()).is_none()) {
@@ -142,8 +174,9 @@ mod tests {
         let earlier = Successes { count: 3, last: 1_790_000_000 };
         let options = Options {
             replaces: vec![4, 2],
+            takes_over: Some(Takeover { due_since: Some(1_790_000_060), events_since: None }),
             earlier,
-            overlap: true,
+            overlap: false,
             any_event: true,
             late_hours: 48,
             paymaster: Some(Paymaster {
@@ -181,6 +214,8 @@ mod tests {
                 "address",
             ),
             ("7", "invalid type"),
+            (r#"{"takes_over":null}"#, "invalid type"),
+            (r#"{"takes_over":{},"overlap":true}"#, "cannot be combined"),
         ] {
             let told = Options::read(&format!(r#"{{"$ditto":{options}}}"#)).unwrap_err().to_string();
             assert!(told.contains(cause), "{told}");

@@ -48,6 +48,21 @@ pub struct Workflow {
     pub valid_until: u64,
     /// Unix time of the publication's block.
     pub published_at: u64,
+    /// The account's earlier publications among those that it replaces. Only a followed registry fills this in.
+    pub predecessors: Vec<Publication>,
+}
+
+/// The facts about a publication that its successors need, also after its cancellation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Publication {
+    pub id: WorkflowId,
+    pub account: Address,
+    /// Unix time of its block.
+    pub published_at: u64,
+    /// Whether it has the option `overlap`.
+    pub overlap: bool,
+    /// Whether it has an event trigger.
+    pub has_events: bool,
 }
 
 impl Workflow {
@@ -68,7 +83,22 @@ impl Workflow {
             valid_after: 0,
             valid_until: 0,
             published_at: 0,
+            predecessors: Vec::new(),
         }
+    }
+
+    /// This publication, as its successors see it.
+    #[must_use]
+    pub fn publication(&self) -> Publication {
+        let overlap = self.options.as_ref().is_ok_and(|options| options.overlap);
+        let has_events = self.events().next().is_some();
+        Publication { id: self.id, account: self.account, published_at: self.published_at, overlap, has_events }
+    }
+
+    /// The ids of the publications whose executions count as its own.
+    #[must_use]
+    pub fn replaces(&self) -> &[WorkflowId] {
+        self.options.as_ref().map_or(&[], |options| &options.replaces)
     }
 
     /// The same workflow with the code that runs for it.
@@ -218,6 +248,7 @@ impl Workflow {
             valid_after: published.validAfter.to(),
             valid_until: published.validUntil.to(),
             published_at,
+            predecessors: Vec::new(),
         }
     }
 }
@@ -256,6 +287,8 @@ pub struct Published {
     entries: BTreeMap<WorkflowId, Entry>,
     /// The checkpoints: the last one at least [`DEPTH`] below the newest, and all above it.
     checkpoints: BTreeMap<u64, B256>,
+    /// Every publication, including cancelled ones, in 40 bytes each.
+    publications: BTreeMap<WorkflowId, Publication>,
     /// The highest published id.
     count: WorkflowId,
     /// The block of that publication, or an earlier one.
@@ -267,6 +300,16 @@ impl Published {
     #[must_use]
     pub fn synced(&self) -> Option<(u64, B256)> {
         self.checkpoints.last_key_value().map(|(number, hash)| (*number, *hash))
+    }
+
+    /// Number and hash of the block to which a reorganisation rewinds.
+    pub(super) fn oldest_checkpoint(&self) -> Option<(u64, B256)> {
+        self.checkpoints.first_key_value().map(|(number, hash)| (*number, *hash))
+    }
+
+    /// Removes a workflow that was cancelled before the oldest checkpoint.
+    pub(super) fn remove(&mut self, id: WorkflowId) {
+        self.entries.remove(&id);
     }
 
     /// The workflows that are published and not cancelled.
@@ -295,7 +338,14 @@ impl Published {
     /// Applies an event. Repeating an event changes nothing.
     pub fn apply(&mut self, block: u64, change: Change) {
         match change {
-            Change::Published(workflow) => {
+            Change::Published(mut workflow) => {
+                if !workflow.replaces().is_empty() {
+                    let earlier = workflow.replaces().iter().filter(|id| **id < workflow.id);
+                    let known = earlier.filter_map(|id| self.publications.get(id).copied());
+                    let own = known.filter(|publication| publication.account == workflow.account).collect();
+                    Arc::make_mut(&mut workflow).predecessors = own;
+                }
+                self.publications.insert(workflow.id, workflow.publication());
                 if workflow.id > self.count {
                     (self.count, self.last_published_in) = (workflow.id, block);
                 }

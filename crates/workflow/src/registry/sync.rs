@@ -43,6 +43,7 @@ impl Registry {
                 self.apply_page(rpc, from, pin).await?
             };
             self.published.reached(last.number, last.hash);
+            self.save().await;
             if pin.number - last.number > rpc.limits().log_blocks {
                 on_progress(last.number);
             }
@@ -64,7 +65,7 @@ impl Registry {
                 break;
             }
             self.audit.schedule();
-            match self.published.rewind(pin.number) {
+            match self.rewind(pin.number) {
                 Some(to) => {
                     tracing::info!(synced = number, to, "the chain was reorganised; rereading from an earlier block");
                 }
@@ -100,7 +101,7 @@ impl Registry {
                     {
                         tracing::warn!(workflow = workflow.id, %error, "a published workflow can never be due");
                     }
-                    self.published.apply(number, change);
+                    self.apply(number, change, &log.data().data);
                 }
                 None => {}
             }

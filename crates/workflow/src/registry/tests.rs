@@ -17,6 +17,8 @@ use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
 use serde_json::{Value, json};
 
+mod stored;
+
 /// A simulated chain.
 #[derive(Default)]
 struct Chain {

@@ -1,24 +1,39 @@
 //! Finds the last block at a given time, among the ancestors of a pin.
 //!
 //! Ancestors are read by number, anchored at the pin: only an endpoint with the pin in its chain answers. The
-//! position of an earlier result is tried first. Every result is checked again for every pin, so a reorganisation
+//! position of an earlier result is tried first. A recent result is checked again for every pin, so a reorganisation
 //! leaves no stale data.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::sync::Arc;
 
+use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use alloy::serde::quantity;
+use ditto_chain::{Rpc, RpcError};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
 use parking_lot::Mutex;
 use serde::Deserialize;
 
 use super::Unknown;
+use crate::eviction::keep_most;
 use ditto_workflow::reads::ReadCache;
 
-/// Most remembered positions: more than a day's slots of a few chains.
-const MAX_CACHED_BLOCKS: usize = 4_096;
+/// Blocks behind the pin that a reorganisation may still replace; the registry uses the same number.
+pub(super) const REORG_DEPTH: u64 = 64;
+/// A result this far behind its pin is not checked again. Until then the check needs only cached headers.
+const FINAL_DEPTH: u64 = 8 * REORG_DEPTH;
+/// Most remembered positions, in some 15 MB: a day's slots of two chains.
+const MAX_CACHED_BLOCKS: usize = 100_000;
+
+/// Whether a block is on the chain that ends in a pin.
+pub(super) async fn is_ancestor(rpc: &Rpc, block: BlockNumHash, pin: BlockNumHash) -> Result<bool, RpcError> {
+    match rpc.descends(pin, block) {
+        Some(known) => Ok(known),
+        None => Ok(rpc.ancestor(pin, block.number).await? == block),
+    }
+}
 
 #[derive(Clone, Copy, Deserialize)]
 struct Block {
@@ -69,7 +84,7 @@ where
 pub(super) struct Blocks {
     reads: Arc<ReadCache>,
     /// By time and chain: the last block at that time.
-    cache: Mutex<BTreeMap<(u64, u64), CachedBlock>>,
+    cache: Mutex<HashMap<(u64, u64), CachedBlock>>,
 }
 
 #[derive(Clone, Copy)]
@@ -77,6 +92,7 @@ struct CachedBlock {
     block: Pin,
     /// The pin among whose ancestors it was found. For that one it need not be checked again.
     found_from: Option<B256>,
+    is_final: bool,
 }
 
 impl Blocks {
@@ -86,40 +102,39 @@ impl Blocks {
 
     /// Remembers the position of the last block at a time.
     pub(super) fn note(&self, block: &Pin, seconds: u64) {
-        self.keep(CachedBlock { block: *block, found_from: None }, seconds);
+        self.keep(CachedBlock { block: *block, found_from: None, is_final: false }, seconds);
     }
 
-    fn keep(&self, place: CachedBlock, seconds: u64) {
+    fn keep(&self, cached: CachedBlock, seconds: u64) {
         let mut cache = self.cache.lock();
-        cache.insert((seconds, place.block.chain_id), place);
-        while cache.len() > MAX_CACHED_BLOCKS {
-            cache.pop_first();
+        if cache.len() >= MAX_CACHED_BLOCKS {
+            let mut keep = keep_most();
+            cache.retain(|_, _| keep());
         }
+        cache.insert((seconds, cached.block.chain_id), cached);
     }
 
     /// The last block at or before `seconds`; `None` when the chain did not exist yet.
     pub(super) async fn at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
-        let place = {
-            let cache = self.cache.lock();
-            cache.get(&(seconds, pin.chain_id)).copied()
-        };
-        if let Some(place) = place.filter(|place| place.found_from == Some(pin.hash)) {
-            return Ok(Some(place.block));
+        let cached = self.cache.lock().get(&(seconds, pin.chain_id)).copied();
+        if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == Some(pin.hash)) {
+            return Ok(Some(cached.block));
         }
-        let found = match self.around(pin, place.map(|place| place.block.number), seconds).await? {
+        let found = match self.around(pin, cached.map(|cached| cached.block.number), seconds).await? {
             Some(found) => Some(found),
             None => self.search(pin, seconds).await?,
         };
         let found = found.map(|block| Pin { chain_id: pin.chain_id, number: block.number, hash: block.hash });
         if let Some(block) = found {
-            self.keep(CachedBlock { block, found_from: Some(pin.hash) }, seconds);
+            let is_final = block.number + FINAL_DEPTH <= pin.number;
+            self.keep(CachedBlock { block, found_from: Some(pin.hash), is_final }, seconds);
         }
         Ok(found)
     }
 
     /// The block at the remembered position, if it is still the right one.
-    async fn around(&self, pin: Pin, place: Option<u64>, seconds: u64) -> Result<Option<Block>, Unknown> {
-        let Some(number) = place.filter(|number| *number <= pin.number) else { return Ok(None) };
+    async fn around(&self, pin: Pin, cached: Option<u64>, seconds: u64) -> Result<Option<Block>, Unknown> {
+        let Some(number) = cached.filter(|number| *number <= pin.number) else { return Ok(None) };
         let later = async {
             // Every block after the pin is later than `seconds`, so the pin itself may be the last block.
             if number == pin.number { Ok(true) } else { Ok(self.block(pin, number + 1).await?.timestamp > seconds) }

@@ -45,7 +45,7 @@ impl DueSlots {
         // After the clock was set back, compute it again.
         let known = all.get(&workflow.id).copied().filter(|known| known.until <= slot);
         let from = known.map_or(earliest, |known| earliest.max(known.until.saturating_add(1)));
-        let fired = (from..=slot).rev().find(|slot| workflow.schedule_names(*slot, schedule));
+        let fired = workflow.last_due_time(from, slot, schedule);
         let last = fired.or(known.and_then(|known| known.last));
         if all.len() >= MAX_CACHED_WORKFLOWS && !all.contains_key(&workflow.id) {
             let mut keep = keep_most();
@@ -65,6 +65,15 @@ pub(super) fn is_attempt(due_slot: Slot, slot: Slot, every: u64) -> bool {
         || (behind.is_multiple_of(every) && (periods.is_power_of_two() || periods.is_multiple_of(MAX_BACKOFF_PERIODS)))
 }
 
+/// As [`is_attempt`], in the third edition: once in each of the first 64 periods, then once in 64. The slot depends on the
+/// workflow, so the retries of a burst use all slots.
+pub(super) fn is_staggered_attempt(workflow: WorkflowId, due_slot: Slot, slot: Slot, every: u64) -> bool {
+    let Some(behind) = slot.checked_sub(due_slot) else { return false };
+    let longest = every.saturating_mul(MAX_BACKOFF_PERIODS);
+    let pause = if behind <= longest { every } else { longest };
+    behind == 0 || (behind >= every && behind.wrapping_add(workflow).is_multiple_of(pause))
+}
+
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
@@ -80,6 +89,16 @@ mod tests {
         let attempts: Vec<Slot> = (7..2_000).filter(|slot| is_attempt(7, *slot, 5)).map(|slot| slot - 7).collect();
         assert_eq!(attempts, [0, 5, 10, 20, 40, 80, 160, 320, 640, 960, 1_280, 1_600, 1_920]);
         assert!(!is_attempt(8, 7, 5));
+    }
+
+    #[test]
+    fn staggered_retries_spread_a_burst_evenly_and_never_overlap() {
+        let attempted = |behind: u64| (0..640).filter(|id| is_staggered_attempt(*id, 7, 7 + behind, 5)).count();
+        assert_eq!([0, 1, 4, 5, 6, 320, 321, 9_999].map(attempted), [640, 0, 0, 128, 128, 128, 2, 2]);
+        for id in 0..640 {
+            let slots: Vec<Slot> = (0..1_000).filter(|slot| is_staggered_attempt(id, 7, *slot, 5)).collect();
+            assert!(slots.windows(2).all(|pair| (5..=320).contains(&(pair[1] - pair[0]))), "{slots:?}");
+        }
     }
 
     #[test]

@@ -16,11 +16,12 @@
 
 mod blocks;
 mod due_slots;
+mod events;
 mod executions;
 mod logs;
 mod order;
 mod past;
-mod pending;
+mod screen;
 mod serial;
 mod waiting;
 
@@ -37,6 +38,7 @@ use ditto_protocol::task::{Occurrence, Region};
 use ditto_runtime::stage::Deadline;
 use ditto_sandbox::{Read, ReadAnswer};
 
+use crate::observe::failures::{Failures, Work};
 pub use crate::pipeline::in_flight::InFlight;
 pub use crate::pipeline::messages::Events;
 use crate::pipeline::messages::SlotContext;
@@ -46,10 +48,12 @@ pub use ditto_workflow::registry::REVERTS;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::{Condition, Limit, Span};
 use due_slots::DueSlots;
+use events::EventIndex;
 use executions::Executions;
+pub(crate) use executions::{IndexOptions, open_index};
 pub use order::Position;
 use past::{Ended, Outcomes};
-use pending::Pending;
+pub(super) use screen::Screened;
 
 /// An endpoint did not answer in time, so it is unknown whether a workflow is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -90,13 +94,15 @@ pub struct Occurrences {
     module: Address,
     due_slots: DueSlots,
     outcomes: Outcomes,
-    pending: Pending,
+    /// By chain.
+    events: BTreeMap<u64, EventIndex>,
+    failures: Arc<Failures>,
     ended: Ended,
     in_flight: Arc<InFlight>,
 }
 
 impl Occurrences {
-    /// `node` is the target chain's endpoint.
+    /// `node` is the target chain's endpoint. Needs a tokio runtime.
     #[must_use]
     pub fn new(
         network: Arc<NetworkConfig>,
@@ -106,19 +112,33 @@ impl Occurrences {
         contracts: ContractsConfig,
         in_flight: Arc<InFlight>,
     ) -> Self {
+        Self::with_index(network, configs, reads, node, contracts, in_flight, IndexOptions::default())
+    }
+
+    /// As [`Self::new`], with a stored index of executions.
+    pub(crate) fn with_index(
+        network: Arc<NetworkConfig>,
+        configs: Arc<BTreeMap<u64, ChainConfig>>,
+        reads: Arc<ReadCache>,
+        node: Batcher,
+        contracts: ContractsConfig,
+        in_flight: Arc<InFlight>,
+        index: IndexOptions,
+    ) -> Self {
         let ContractsConfig { entry_point, validator_module: module, .. } = contracts;
         Self {
             node: node.clone(),
+            failures: index.failures.clone(),
+            executions: Executions::start(network.clone(), node, contracts, index),
+            events: reads.chains().iter().map(|(id, node)| (*id, EventIndex::new(node.clone()))).collect(),
             network,
             configs,
             blocks: Blocks::new(reads.clone()),
             reads,
-            executions: Executions::new(node, module),
             entry_point,
             module,
             due_slots: DueSlots::default(),
             outcomes: Outcomes::default(),
-            pending: Pending::default(),
             ended: Ended::default(),
             in_flight,
         }
@@ -141,6 +161,9 @@ impl Occurrences {
         workflows: impl Iterator<Item = &'a Arc<Workflow>>,
         context: &SlotContext,
     ) -> Vec<TriggerCheck> {
+        if context.edition.rules().one_in_flight {
+            self.executions.follow(context);
+        }
         let start = context.start_seconds;
         for pin in &context.pins {
             self.blocks.note(pin, start.saturating_sub(self.lag(pin.chain_id)));
@@ -156,13 +179,8 @@ impl Occurrences {
         if context.edition.rules().suspends_after_reverts && self.is_suspended(&check.workflow, context).await {
             return (check.occurrence, None);
         }
-        let checked = match context.end.remaining() {
-            Some(left) => tokio::time::timeout(left, self.check(&check, context)).await.unwrap_or(Err(Unknown)),
-            None => self.check(&check, context).await,
-        };
-        if checked.is_err() {
-            metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
-        }
+        let checked = context.end.within(self.check(&check, context)).await.unwrap_or(Err(Unknown));
+        self.count(&check, context.slot, checked.is_ok());
         let TriggerCheck { occurrence, workflow, .. } = check;
         let evidence = checked.transpose().map(|evidence| evidence.map(Arc::from));
         let (due_slot, events, in_flight) = (occurrence.slot, Events::default(), false);
@@ -170,10 +188,18 @@ impl Occurrences {
         (occurrence, evidence.map(candidate))
     }
 
+    /// Counts a finished check.
+    fn count(&self, check: &TriggerCheck, slot: Slot, is_known: bool) {
+        self.failures.count(check.work(), slot, is_known.into(), (!is_known).into());
+        if !is_known {
+            metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
+        }
+    }
+
     /// Returns those carried-over occurrences that the target chain does not show as executed at this block.
     /// Without an answer in time, this is unknown.
     pub async fn unspent(&self, carried: Vec<Candidate>, block: B256, until: Deadline) -> Vec<Candidate> {
-        self.executions.unspent(&carried, block, until).await
+        self.executions.bitmap.unspent(&carried, block, until).await
     }
 
     /// The occurrences to check for a workflow in a slot.
@@ -189,7 +215,7 @@ impl Occurrences {
         if let Some(limit) = workflow.limit() {
             // Most workflows with a count have used it up, and stay in the registry.
             if !workflow.has_period_until(slot, self.network.attempt_every())
-                || self.executions.are_used_up(workflow, limit)
+                || self.executions.bitmap.are_used_up(workflow, limit)
             {
                 return Vec::new();
             }
@@ -244,11 +270,12 @@ impl Occurrences {
     ) -> Result<bool, Unknown> {
         let schedule = self.network.schedule();
         let (id, account, since) = (workflow.id, workflow.account, workflow.published_at);
-        let executed = self.executions.of((id, Region::Whole), account, since, &schedule, context).await?;
-        let served = executed.last.is_some_and(|last| last >= span.last);
+        let executed = self.executions.bitmap.of((id, Region::Whole), account, since, &schedule, context).await?;
+        let last = executed.recent.last().map(|execution| execution.slot);
+        let served = last.is_some_and(|last| last >= span.last);
         let spent = limit.count != 0 && executed.count >= limit.count;
         let after = |last| schedule.start_seconds(last).saturating_add(limit.interval_seconds);
-        let soon = executed.last.is_some_and(|last| schedule.start_seconds(span.last) < after(last));
+        let soon = last.is_some_and(|last| schedule.start_seconds(span.last) < after(last));
         Ok(!served && !spent && !soon)
     }
 
@@ -289,7 +316,10 @@ impl Occurrences {
         // A chain that no operator reads never triggers anything, for all operators alike.
         let Some(pin) = pin_of(context, condition.chain_id) else { return Ok(None) };
         let read = Read::Call { to: condition.target, data: condition.data.clone() };
-        let now = returned(context.reads.read(condition.chain_id, read.clone()).await)?;
+        let now = returned(context.reads.read(condition.chain_id, read.clone()).await).inspect_err(|_| {
+            let call = format!("the endpoint of chain {} fails `eth_call` to {}", condition.chain_id, condition.target);
+            self.failures.explain("cannot evaluate a condition", &call);
+        })?;
         if !condition.holds(&now) {
             return Ok(None);
         }
@@ -326,6 +356,17 @@ pub struct TriggerCheck {
     pub occurrence: Occurrence,
     pub workflow: Arc<Workflow>,
     spans: Vec<Span>,
+}
+
+impl TriggerCheck {
+    /// The kind of reads that it depends on.
+    pub(super) fn work(&self) -> Work {
+        match (self.workflow.events().next(), self.workflow.conditions().next()) {
+            (Some(_), _) => Work::Events,
+            (None, Some(_)) => Work::Conditions,
+            (None, None) => Work::Schedules,
+        }
+    }
 }
 
 fn pin_of(context: &SlotContext, chain_id: u64) -> Option<Pin> {

@@ -1,8 +1,7 @@
 //! Finds out which executions of a workflow succeeded and which reverted.
 //!
-//! The module's bitmap shows for which slots an operation was validated, and the EntryPoint's events show its
-//! result. An operation executes after its slot's pin and within its validity, so its event is searched in these
-//! few blocks, once.
+//! An execution from the module's bitmap has no result yet. An operation executes after its slot's pin and within its
+//! validity, so its event is searched in these few blocks, once.
 
 use std::collections::{HashMap, HashSet};
 use std::pin::pin;
@@ -13,15 +12,15 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::{LogEntry, LogFilter, OutcomeDecoder};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
+use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_protocol::userop::lane_keys;
-use ditto_workflow::registry::REVERTS;
+use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 use parking_lot::Mutex;
 
+use super::executions::Execution;
 use super::{Occurrences, Unknown, pin_of};
 use crate::eviction::keep_most;
 use crate::pipeline::messages::SlotContext;
-use ditto_workflow::registry::Workflow;
 
 /// Most results that are kept, in some 10 MB.
 const MAX_CACHED_OUTCOMES: usize = 262_144;
@@ -78,28 +77,23 @@ impl Outcomes {
 impl Occurrences {
     /// The results of a workflow's executions, at the slot's pin.
     pub(super) async fn past(&self, workflow: &Workflow, context: &SlotContext) -> Result<Past, Unknown> {
-        let schedule = self.network.schedule();
-        let continued = workflow.options.as_ref().map_or(&[][..], |options| options.replaces.as_slice());
-        let publications = std::iter::once((workflow.id, workflow.published_at))
-            // It is unknown when an earlier one was published.
-            .chain(continued.iter().map(|earlier| (*earlier, 0)));
-        // Only runs with events can leave some, and only since the second edition.
-        let second = schedule.start_seconds(self.network.later().edition_2_from.unwrap_or_default());
-        let parts = workflow.events().next().map(|_| (Region::Parts, second));
-        let regions = std::iter::once((Region::Whole, 0)).chain(parts);
-        let counting = publications.flat_map(|(id, published)| regions.clone().map(move |of| (id, published, of))).map(
-            |(id, published, (region, since))| async move {
-                let since = since.max(published);
-                let executed = self.executions.of((id, region), workflow.account, since, &schedule, context).await?;
-                Ok::<_, Unknown>((id, executed))
-            },
-        );
-        let counted = futures::future::try_join_all(counting).await?;
-        let mut executed: Vec<(Occurrence, Share)> = counted
+        let predecessor = |id: &WorkflowId| {
+            // Without facts about it, the whole bitmap is read.
+            let unknown = Publication { id: *id, published_at: 0, overlap: true, ..workflow.publication() };
+            workflow.predecessors.iter().find(|known| known.id == *id).copied().unwrap_or(unknown)
+        };
+        let counting = workflow
+            .replaces()
+            .iter()
+            .map(predecessor)
+            .chain([workflow.publication()])
+            .map(|of| async move { self.executions.of(of, context).await.map(|executed| (of.id, executed)) });
+        // A failed read does not cancel the others, which keep their progress.
+        let counted = futures::future::join_all(counting).await.into_iter().collect::<Result<Vec<_>, _>>()?;
+        let mut executed: Vec<(Occurrence, Execution)> = counted
             .iter()
             .flat_map(|(id, executed)| {
-                let occurrence = |slot| Occurrence { workflow: *id, slot };
-                executed.recent.iter().map(move |(slot, share)| (occurrence(*slot), *share))
+                executed.recent.iter().map(|execution| (Occurrence { workflow: *id, slot: execution.slot }, *execution))
             })
             .collect();
         executed.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
@@ -110,25 +104,32 @@ impl Occurrences {
         let successes = total.saturating_add(earlier);
         let last = executed.last().map(|(occurrence, _)| occurrence.slot);
         let mut past = Past { last, successes, ..Past::default() };
-        for (occurrence, share) in executed.into_iter().rev() {
+        for (occurrence, Execution { share, success, .. }) in executed.into_iter().rev() {
             // The last complete success is known, and whether the count is used up.
-            if past.whole.is_some() && (count == 0 || past.successes < count) {
+            if past.whole.is_some() && past.success.is_some() && (count == 0 || past.successes < count) {
                 break;
             }
-            if self.succeeded(occurrence, workflow.account, context).await? {
+            if past.whole.is_some() && !share.makes_calls() {
+                continue;
+            }
+            let success = match success {
+                Some(success) => success,
+                None => self.succeeded(occurrence, workflow.account, context).await?,
+            };
+            if success {
                 if past.whole.is_none() {
-                    match share {
-                        Share::Whole => past.whole = Some(occurrence.slot),
-                        Share::Part | Share::Idle => past.parts.push(occurrence.slot),
+                    match share.leaves_events() {
+                        false => past.whole = Some(occurrence.slot),
+                        true => past.parts.push(occurrence.slot),
                     }
                 }
                 // An operation without calls does not count for a limit.
-                if share != Share::Idle {
+                if share.makes_calls() {
                     past.success = past.success.or(Some(occurrence.slot));
                 }
                 continue;
             }
-            past.successes -= u64::from(share != Share::Idle);
+            past.successes -= u64::from(share.makes_calls());
             if past.whole.is_none() && past.parts.is_empty() && occurrence.workflow == workflow.id {
                 past.reverted += 1;
                 if past.reverted >= REVERTS {
@@ -182,11 +183,16 @@ impl Occurrences {
         };
         let anchor = BlockNumHash { number: pin.number, hash: pin.hash };
         let logs = self.node.logs(anchor, &filter).await.map_err(|error| {
-            tracing::warn!(workflow = occurrence.workflow, %error, "cannot read the result of an execution");
+            self.failures.explain("cannot read the result of an execution", &error);
             Unknown
         })?;
         // The bit is set, so there was an event. Without one, the endpoint's answer is incomplete.
-        let success = logs.iter().find_map(|log| self.outcome_in(log, occurrence)).ok_or(Unknown)?;
+        let success = logs.iter().find_map(|log| self.outcome_in(log, occurrence)).ok_or_else(|| {
+            let cause =
+                format!("the endpoint has no log for it in blocks {} to {}; is it pruned?", filter.from, filter.to);
+            self.failures.explain("cannot read the result of an execution", &cause);
+            Unknown
+        })?;
         self.outcomes.note(occurrence, success, context.slot);
         Ok(success)
     }
@@ -207,7 +213,7 @@ impl Occurrences {
 pub(super) struct Ended {
     ended: Mutex<HashMap<WorkflowId, EndReason>>,
     /// Suspended workflows with several operations in flight, by their last check.
-    resting: Mutex<HashSet<WorkflowId>>,
+    suspended: Mutex<HashSet<WorkflowId>>,
 }
 
 /// Why a workflow does not execute any more.
@@ -224,15 +230,15 @@ const SETTLED_SECONDS: u64 = 3_600;
 
 impl Ended {
     fn is_suspended(&self, workflow: WorkflowId) -> bool {
-        self.resting.lock().contains(&workflow)
+        self.suspended.lock().contains(&workflow)
     }
 
     fn set_suspended(&self, workflow: WorkflowId, is_suspended: bool) {
-        let mut resting = self.resting.lock();
+        let mut suspended = self.suspended.lock();
         if is_suspended {
-            resting.insert(workflow)
+            suspended.insert(workflow)
         } else {
-            resting.remove(&workflow)
+            suspended.remove(&workflow)
         };
     }
 

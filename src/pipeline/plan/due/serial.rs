@@ -44,35 +44,48 @@ impl Occurrences {
         if workflow.options.is_err() || !workflow.is_open(slot, &schedule, lag) || !workflow.has_triggers() {
             return None;
         }
-        let pace = Pace { schedule, attempt_every: self.network.attempt_every(), pin_lag: lag };
-        if slot < workflow.first_turn(&pace) {
+        let pace = self.pace();
+        let is_too_new = workflow.takeover().is_some() && !self.network.edition(slot).rules().takeovers;
+        if slot < workflow.first_turn(&pace) || is_too_new {
             return None;
         }
         let earliest = workflow.first_due_time(&pace).max(slot.saturating_sub(workflow.late_slots(&schedule)));
         let due_slot = self.due_slots.last(workflow, earliest, slot, &schedule)?;
-        if !due_slots::is_attempt(due_slot, slot, self.network.attempt_every())
-            || self.in_flight.is_over(workflow.id, due_slot)
-            || self.ended.contains(workflow.id)
-        {
+        if !self.is_attempted(workflow, due_slot, slot) || self.ended.contains(workflow.id) {
             return None;
         }
         let occurrence = Occurrence { workflow: workflow.id, slot };
         Some(TriggerCheck { occurrence, workflow: workflow.clone(), spans: vec![Span::of(due_slot)] })
     }
 
+    /// Whether a due time is attempted in a slot, unless it was served.
+    fn is_attempted(&self, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
+        let pace = self.pace();
+        // A predecessor that had nothing to do at a scheduled time owes nothing. Events keep waiting after such a run.
+        let inherits = workflow.takeover().is_some() && workflow.is_scheduled();
+        let predecessors = workflow.predecessors.iter().filter(|_| inherits).map(|publication| publication.id);
+        let first = workflow.first_attempt(due_slot, &pace);
+        let is_attempt = match self.network.edition(slot).rules().staggered_retries {
+            true => due_slots::is_staggered_attempt(workflow.id, first, slot, pace.attempt_every),
+            false => due_slots::is_attempt(first, slot, pace.attempt_every),
+        };
+        is_attempt && !predecessors.chain([workflow.id]).any(|id| self.in_flight.is_over(id, due_slot))
+    }
+
+    fn pace(&self) -> Pace {
+        let pin_lag = self.lag(self.network.target_chain);
+        Pace { schedule: self.network.schedule(), attempt_every: self.network.attempt_every(), pin_lag }
+    }
+
     /// Checks whether a serial workflow is due. Without an answer by the slot's end, this is unknown.
     pub(super) async fn evaluate_serial(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
         let due_slot = check.spans.first().map_or(context.slot, |span| span.last);
-        let turn = {
-            // Pinned, because each move of this future would add its size to the enclosing future.
-            let turn = pin!(self.turn(&check.workflow, due_slot, context));
-            match context.end.remaining() {
-                Some(left) => tokio::time::timeout(left, turn).await.unwrap_or(Err(Unknown)),
-                None => turn.await,
-            }
-        };
+        // Pinned, because each move of this future would add its size to the enclosing future.
+        let state =
+            context.end.within(pin!(self.due_state(&check.workflow, due_slot, context))).await.unwrap_or(Err(Unknown));
+        self.count(&check, context.slot, state.is_ok());
         let TriggerCheck { occurrence, workflow, .. } = check;
-        let (due_slot, evidence, events, in_flight) = match turn {
+        let (due_slot, evidence, events, in_flight) = match state {
             Ok(DueState::Due(due_slot, evidence, events)) => (due_slot, Ok(evidence.into()), events, false),
             Ok(DueState::InFlight) => (due_slot, Err(Unknown), Events::default(), true),
             Ok(DueState::NotNow) => return (occurrence, None),
@@ -84,22 +97,33 @@ impl Occurrences {
                 }
                 return (occurrence, None);
             }
-            Err(Unknown) => {
-                metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
-                (due_slot, Err(Unknown), Events::default(), false)
-            }
+            Err(Unknown) => (due_slot, Err(Unknown), Events::default(), false),
         };
         (occurrence, Some(Candidate { occurrence, workflow, due_slot, evidence, events, in_flight }))
     }
 
-    async fn turn(&self, workflow: &Workflow, due_slot: Slot, context: &SlotContext) -> Result<DueState, Unknown> {
+    async fn due_state(
+        &self,
+        workflow: &Arc<Workflow>,
+        due_slot: Slot,
+        context: &SlotContext,
+    ) -> Result<DueState, Unknown> {
         // A chain that no operator reads never triggers anything, for all operators alike. A chain without new
         // blocks does not trigger anything yet.
         if workflow.chains().any(|chain| !self.configs.contains_key(&chain)) {
             return Ok(DueState::Nothing);
         }
-        if workflow.chains().any(|chain| pin_of(context, chain).is_none()) {
+        if let Some(chain) = workflow.chains().find(|chain| pin_of(context, *chain).is_none()) {
+            self.failures.explain("triggers wait for a chain", &format!("chain {chain} has no recent block"));
             return Err(Unknown);
+        }
+        // Most watchers are idle, and then their history does not matter.
+        let is_watcher = !workflow.is_scheduled() && workflow.events().next().is_none();
+        if is_watcher && self.conditions(workflow, context).await == Ok(None) {
+            return Ok(DueState::Nothing);
+        }
+        if due_slot < context.slot && self.executions.has_served(workflow, due_slot, context) {
+            return Ok(DueState::NotNow);
         }
         let past = self.past(workflow, context).await?;
         if let Some(why) = ended(workflow, &past) {
@@ -118,7 +142,7 @@ impl Occurrences {
         if self.in_flight.was_just_attempted(workflow.id, context.slot, past.last) {
             return Ok(DueState::InFlight);
         }
-        if !workflow.allows(due_slot, past.whole, past.success, &self.network.schedule()) {
+        if !workflow.allows_in(context.edition, due_slot, past.whole, past.success, &self.pace()) {
             return Ok(DueState::NotNow);
         }
         let Some((seen, events)) = self.waiting(workflow, &past, context).await? else { return Ok(DueState::Nothing) };
@@ -129,16 +153,19 @@ impl Occurrences {
             false if backlog => context.slot,
             false => self.emitted(&events, context).await?,
         };
-        let attempted = due_slots::is_attempt(due_slot, context.slot, self.network.attempt_every());
-        if !attempted || self.in_flight.is_over(workflow.id, due_slot) {
+        if !self.is_attempted(workflow, due_slot, context.slot) {
             return Ok(DueState::NotNow);
         }
+        let fired = all([Ok(Some(seen)), self.conditions(workflow, context).await].into_iter())?;
+        Ok(fired.map_or(DueState::Nothing, |evidence| DueState::Due(due_slot, evidence, events)))
+    }
+
+    /// The result of a workflow's conditions at the slot's pins.
+    async fn conditions(&self, workflow: &Workflow, context: &SlotContext) -> Result<Fired, Unknown> {
         let conditions = workflow
             .conditions()
             .map(|(at, condition)| async move { self.holds(condition, at, context.slot, context).await });
-        let conditions = futures::future::join_all(conditions).await;
-        let fired: Fired = all(std::iter::once(Ok(Some(seen))).chain(conditions))?;
-        Ok(fired.map_or(DueState::Nothing, |evidence| DueState::Due(due_slot, evidence, events)))
+        all(futures::future::join_all(conditions).await.into_iter())
     }
 
     /// The slot whose window contains the last of these events; without any, the present slot.

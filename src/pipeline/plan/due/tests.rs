@@ -23,11 +23,16 @@ use serde_json::{Value, json};
 use super::*;
 use ditto_workflow::reads::{ReadsConfig, SlotReads};
 use ditto_workflow::registry::triggers::{
-    Comparison, EventFilter, KIND_CONDITION, KIND_EVENT, KIND_INTERVAL, Reading, Trigger,
+    Comparison, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading, Trigger,
 };
 
+mod chain;
+mod edits;
 mod executed;
+mod indexes;
 mod serial;
+
+use chain::Chain;
 
 const GENESIS: u64 = 1_000;
 const SLOT_SECONDS: u64 = 4;
@@ -38,147 +43,6 @@ const ORACLE: Address = Address::repeat_byte(2);
 const MODULE: Address = Address::repeat_byte(3);
 const EVENT: B256 = B256::repeat_byte(4);
 const ID: u64 = 9;
-
-#[derive(Debug, Default)]
-struct Chain {
-    /// Blocks from this one on belong to the fork with this number.
-    fork: (u64, u8),
-    /// Blocks with a log, and its topic 1.
-    logs: Vec<(u64, u8)>,
-    /// The oracle's values, each with the block from which it applies.
-    oracle: Vec<(u64, u64)>,
-    /// Spent slots.
-    spent: Vec<u64>,
-    /// Operations in the workflow's lane: slot, block, and whether each succeeded.
-    executed: Vec<(Slot, u64, bool)>,
-    /// The operations that left events to the next run, by slot.
-    shares: HashMap<Slot, Share>,
-    /// Methods for which the endpoint returns an error.
-    fails: Vec<&'static str>,
-    asked: usize,
-    /// The number of further calls that the endpoint answers, if it is limited.
-    calls_left: Option<usize>,
-    /// Block numbers of the hashes that were returned.
-    numbers: RefCell<HashMap<B256, u64>>,
-}
-
-fn number(value: &Value) -> u64 {
-    u64::from_str_radix(value.as_str().unwrap().trim_start_matches("0x"), 16).unwrap()
-}
-
-impl Chain {
-    fn hash(&self, number: u64) -> B256 {
-        let fork = if number >= self.fork.0 { self.fork.1 } else { 0 };
-        let hash = keccak256([&number.to_be_bytes()[..], &[fork]].concat());
-        self.numbers.borrow_mut().insert(hash, number);
-        hash
-    }
-
-    fn block(&self, number: u64) -> Value {
-        json!({
-            "number": format!("{number:#x}"), "hash": self.hash(number), "parentHash": B256::ZERO,
-            "timestamp": format!("{:#x}", GENESIS + number * BLOCK_SECONDS), "gasLimit": "0x1", "gasUsed": "0x1",
-            "baseFeePerGas": "0x1", "miner": Address::ZERO, "mixHash": B256::ZERO,
-        })
-    }
-
-    fn answer(&mut self, request: &Value) -> Value {
-        self.asked += 1;
-        let (id, method, params) = (&request["id"], request["method"].as_str().unwrap(), &request["params"]);
-        let is_beyond_limit = method == "eth_call" && self.calls_left == Some(0);
-        self.calls_left = self.calls_left.map(|left| left.saturating_sub(usize::from(method == "eth_call")));
-        if is_beyond_limit || self.fails.contains(&method) {
-            return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": "not now" } });
-        }
-        let numbered = |hash: &Value| {
-            let hash: B256 = serde_json::from_value(hash.clone()).unwrap();
-            let number = self.numbers.borrow().get(&hash).copied();
-            number.filter(|number| self.hash(*number) == hash)
-        };
-        let result = match method {
-            "eth_getBlockByNumber" => self.block(number(&params[0])),
-            "eth_getBlockByHash" => numbered(&params[0]).map_or(Value::Null, |number| self.block(number)),
-            "eth_getLogs" if params[0]["topics"][0][0] == json!(UserOperationEvent::SIGNATURE_HASH) => {
-                let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));
-                let executed = self.executed.iter().zip(0..).filter(|((_, block, _), _)| (from..=to).contains(block));
-                let emitter = &params[0]["address"][0];
-                executed.map(|(executed, sequence)| self.outcome(emitter, *executed, sequence)).collect()
-            }
-            "eth_getLogs" => {
-                let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));
-                let wanted: Option<Vec<B256>> = serde_json::from_value(params[0]["topics"][1].clone()).unwrap();
-                let logs = self.logs.iter().enumerate().filter(|(_, (block, topic))| {
-                    (from..=to).contains(block)
-                        && wanted.as_ref().is_none_or(|wanted| wanted.contains(&B256::with_last_byte(*topic)))
-                });
-                let log = |(index, (block, topic)): (usize, &(u64, u8))| {
-                    json!({
-                        "address": EMITTER, "topics": [EVENT, B256::with_last_byte(*topic)], "data": "0x",
-                        "blockNumber": format!("{block:#x}"), "blockHash": self.hash(*block),
-                        "transactionHash": B256::ZERO, "transactionIndex": "0x0", "logIndex": format!("{index:#x}"),
-                        "removed": false,
-                    })
-                };
-                logs.map(log).collect()
-            }
-            "eth_call" => match numbered(&params[1]["blockHash"]) {
-                Some(block) => self.call(&params[0], block),
-                None => {
-                    return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32001, "message": "header not found" } });
-                }
-            },
-            _ => json!("0x7"),
-        };
-        json!({ "jsonrpc": "2.0", "id": id, "result": result })
-    }
-
-    /// The EntryPoint's event for an operation.
-    fn outcome(&self, emitter: &Value, (slot, block, success): (Slot, u64, bool), sequence: u64) -> Value {
-        let lane = Occurrence { workflow: ID, slot }.workflow_lane();
-        let event = UserOperationEvent {
-            userOpHash: B256::ZERO,
-            sender: Address::repeat_byte(6),
-            paymaster: Address::ZERO,
-            nonce: (lane_key(MODULE, lane) << 64) | U256::from(sequence),
-            success,
-            actualGasCost: U256::ZERO,
-            actualGasUsed: U256::ZERO,
-        };
-        let data = event.encode_log_data();
-        json!({
-            "address": emitter, "topics": data.topics(), "data": data.data,
-            "blockNumber": format!("{block:#x}"), "blockHash": self.hash(block),
-            "transactionHash": B256::ZERO, "transactionIndex": "0x0", "logIndex": format!("{sequence:#x}"),
-            "removed": false,
-        })
-    }
-
-    fn call(&self, call: &Value, block: u64) -> Value {
-        let to: Address = serde_json::from_value(call["to"].clone()).unwrap();
-        let data: Bytes = serde_json::from_value(call["data"].clone()).unwrap();
-        if to == ORACLE {
-            let says = self.oracle.iter().rev().find(|(from, _)| *from <= block).map_or(0, |(_, says)| *says);
-            return json!(Bytes::from(U256::from(says).abi_encode()));
-        }
-        let asked = DittoValidatorModule::spentWordsCall::abi_decode(&data).unwrap();
-        let count: u64 = asked.count.to();
-        let words: Vec<U256> = (0..count)
-            .map(|word| {
-                let mut bits = U256::ZERO;
-                let executed =
-                    self.executed.iter().filter(|(_, executed, _)| *executed <= block).map(|(slot, ..)| slot);
-                for slot in self.spent.iter().chain(executed) {
-                    let code = self.shares.get(slot).copied().unwrap_or_default().code(*slot);
-                    if ((U256::from(ID) << 64) | U256::from(code)) >> 8 == asked.first + U256::from(word) {
-                        bits |= U256::ONE << (code % 256);
-                    }
-                }
-                bits
-            })
-            .collect();
-        json!(Bytes::from(DittoValidatorModule::spentWordsCall::abi_encode_returns(&words)))
-    }
-}
 
 struct Bench {
     chain: Arc<Mutex<Chain>>,
@@ -220,6 +84,11 @@ impl Bench {
 
     /// An operator on a network with these rules, whose pins lag by this many seconds.
     fn operator_of(&self, network: NetworkConfig, lag: u64) -> Operator {
+        self.operator_in(network, lag, None)
+    }
+
+    /// The same, optionally with a state directory.
+    fn operator_in(&self, network: NetworkConfig, lag: u64, state_dir: Option<&std::path::Path>) -> Operator {
         let chains = Arc::new(BTreeMap::from([(CHAIN, self.batcher.clone())]));
         let reads = ReadCache::new(chains, &ReadsConfig::default());
         let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".to_owned().into()]);
@@ -227,11 +96,14 @@ impl Bench {
         let contracts = serde_json::from_value(json!({
             "attestation_center": Address::ZERO, "obls": Address::ZERO, "hook": Address::ZERO,
             "validator_module": MODULE, "registry": Address::ZERO,
-        }));
+        }))
+        .unwrap();
+        let store = state_dir.map(|state_dir| open_index(state_dir, &network, contracts).unwrap());
+        let index = IndexOptions { store, ..IndexOptions::default() };
         let configs = Arc::new(BTreeMap::from([(CHAIN, config)]));
         let (node, in_flight) = (self.batcher.clone(), Arc::default());
         let occurrences =
-            Occurrences::new(Arc::new(network), configs, reads.clone(), node, contracts.unwrap(), in_flight);
+            Occurrences::with_index(Arc::new(network), configs, reads.clone(), node, contracts, in_flight, index);
         Operator { occurrences, reads, chain: self.chain.clone(), lag }
     }
 }
@@ -254,6 +126,10 @@ impl Operator {
     }
 
     async fn candidates(&self, slot: Slot, workflow: &Arc<Workflow>) -> Vec<Candidate> {
+        self.all_candidates(slot, std::slice::from_ref(workflow)).await
+    }
+
+    async fn all_candidates(&self, slot: Slot, workflows: &[Arc<Workflow>]) -> Vec<Candidate> {
         let pin = {
             let number = (slot * SLOT_SECONDS - self.lag) / BLOCK_SECONDS;
             Pin { chain_id: CHAIN, number, hash: self.chain.lock().unwrap().hash(number) }
@@ -276,7 +152,9 @@ impl Operator {
             ..SlotContext::bare(slot)
         };
         let mut found = Vec::new();
-        for check in self.occurrences.checks([workflow].into_iter(), &context) {
+        let checks = self.occurrences.checks(workflows.iter(), &context);
+        let Screened { likely, costly, .. } = self.occurrences.screen(Work::Events, checks, &context).await;
+        for check in likely.into_iter().chain(costly) {
             found.extend(self.occurrences.evaluate(check, &context).await.1);
         }
         found
@@ -289,6 +167,15 @@ fn network() -> NetworkConfig {
         "aggregator": Address::ZERO,
     }))
     .unwrap()
+}
+
+/// A network that has had the newest edition from its start.
+fn newest() -> NetworkConfig {
+    NetworkConfig { edition_2_from: Some(0), edition_3_from: Some(0), ..network() }
+}
+
+fn limit(count: u64, interval_seconds: u64) -> (u8, Vec<u8>) {
+    (KIND_LIMIT, (count, interval_seconds).abi_encode())
 }
 
 fn workflow(triggers: Vec<(u8, Vec<u8>)>) -> Workflow {

@@ -13,12 +13,14 @@
 //! Otherwise a few hundred worthless events would hide the ones after them.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use ditto_chain::RpcError;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
+use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Event, next_run};
 
-use super::logs::Window;
 use super::past::Past;
 use super::{Occurrences, Unknown, pin_of};
 use crate::pipeline::messages::{Events, SlotContext};
@@ -43,7 +45,7 @@ impl Occurrences {
     /// The events for a workflow's next run, with their evidence; `None` if one of its triggers has no event.
     pub(super) async fn waiting(
         &self,
-        workflow: &Workflow,
+        workflow: &Arc<Workflow>,
         past: &Past,
         context: &SlotContext,
     ) -> Result<Option<(Vec<Observation>, Events)>, Unknown> {
@@ -51,9 +53,12 @@ impl Occurrences {
             return Ok(Some(Default::default()));
         }
         let cursor = &self.cursor(workflow, past, context.slot);
+        let epoch = self.advance_events(self.network.target_chain, context).await?;
         let triggers = workflow.events().map(|(at, event)| async move {
             let window = self.since(workflow, event.chain_id, cursor, context).await?;
-            self.pending.since(&self.reads, workflow.id, (at, event), window, cursor.parts.len() + 1).await
+            let index = self.events.get(&event.chain_id).ok_or(Unknown)?;
+            let logs = index.since(workflow, (at, event), window, cursor.parts.len() + 1, epoch).await;
+            logs.map_err(|error| self.without_logs(&error))
         });
         let waiting = futures::future::try_join_all(triggers).await?;
         let any = workflow.options.as_ref().is_ok_and(|options| options.any_event);
@@ -70,6 +75,17 @@ impl Occurrences {
             evidence.extend(events.logs.iter().filter(meant).take(PER_TRIGGER).map(|log| observed(at, log)));
         }
         Ok(Some((evidence, events)))
+    }
+
+    /// Matches a chain's new blocks against the event triggers, and returns its number of reorganisations.
+    pub(super) async fn advance_events(&self, chain_id: u64, context: &SlotContext) -> Result<u64, Unknown> {
+        let (index, pin) = self.events.get(&chain_id).zip(pin_of(context, chain_id)).ok_or(Unknown)?;
+        index.advance(pin).await.map_err(|error| self.without_logs(&error))
+    }
+
+    fn without_logs(&self, error: &RpcError) -> Unknown {
+        self.failures.explain("cannot read the logs of event triggers", error);
+        Unknown
     }
 
     fn cursor<'a>(&self, workflow: &Workflow, past: &'a Past, slot: Slot) -> Cursor<'a> {
@@ -90,12 +106,12 @@ impl Occurrences {
         chain_id: u64,
         cursor: &Cursor<'_>,
         context: &SlotContext,
-    ) -> Result<Window, Unknown> {
+    ) -> Result<(u64, Pin), Unknown> {
         let Some(pin) = pin_of(context, chain_id) else { return Err(Unknown) };
         let oldest = self.oldest(workflow, cursor.parts.first().copied().unwrap_or(context.slot));
         let seen = cursor.served.map(|slot| self.pinned_at(&self.network.schedule(), chain_id, slot));
-        let after = self.blocks.at(pin, oldest.max(seen.unwrap_or(workflow.published_at))).await?;
-        Ok(Window { after: after.map(|block| block.number), to: Some(pin) })
+        let after = self.blocks.at(pin, oldest.max(seen.unwrap_or(workflow.events_since()))).await?;
+        Ok((after.map_or(0, |block| block.number), pin))
     }
 
     /// The time before which events are too old in a slot. It is in whole hours, so that its block is searched for

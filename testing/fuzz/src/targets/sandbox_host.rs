@@ -212,7 +212,6 @@ pub(super) fn run(data: &[u8]) {
     assert!(report.logs.iter().all(|line| line.len() <= 3 * limits.log_line_bytes as usize));
     match &report.outcome {
         Outcome::Calls(calls) => {
-            assert!(!calls.is_empty());
             assert!(calls.iter().map(|call| 52 + call.data.len()).sum::<usize>() <= limits.output_bytes as usize);
         }
         Outcome::TimedOut => assert!(timed_out, "only the host's clock can end a run as timed out"),

@@ -52,7 +52,6 @@ fn check(tag: u8, payload: &[u8], limits: &Limits) {
         FromChild::End { outcome, consumed, stays } => {
             assert!(!matches!(outcome, Outcome::TimedOut | Outcome::Crashed), "only the host can report this outcome");
             if let Outcome::Calls(calls) = outcome {
-                assert!(!calls.is_empty());
                 assert!(calls.iter().map(|call| 52 + call.data.len()).sum::<usize>() <= limits.output_bytes as usize);
             }
             fuzz_api::write_end(&mut again, outcome, *consumed, *stays);

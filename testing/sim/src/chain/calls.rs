@@ -3,6 +3,7 @@
 use alloy::primitives::aliases::{U48, U96};
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
+use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
@@ -151,6 +152,12 @@ impl Chain {
             WorkflowRegistry::isCancelledCall::SELECTOR if to == contracts.registry => {
                 let id = decoded::<WorkflowRegistry::isCancelledCall>(data)?.id;
                 WorkflowRegistry::isCancelledCall::abi_encode_returns(&state.cancelled.contains(&id))
+            }
+            getNonceCall::SELECTOR if to == contracts.entry_point => {
+                let call = decoded::<getNonceCall>(data)?;
+                let key = U256::from(call.key);
+                let next = state.lanes.get(&(call.sender, key)).copied().unwrap_or_default();
+                getNonceCall::abi_encode_returns(&((key << 64) | U256::from(next)))
             }
             Module::spentCall::SELECTOR => {
                 let call = decoded::<Module::spentCall>(data)?;

@@ -251,6 +251,16 @@ impl Chain {
             return Err(already());
         }
         state.done.insert(name, settled);
+        let handed_over = operations.iter().fold(U256::ZERO, |bits, (place, ..)| bits | (U256::ONE << *place));
+        let event = Center::BatchCertified {
+            proposal: digest,
+            index: batch.index,
+            slot: header.slot,
+            setId: header.setId,
+            signers: call.certificate.signers.clone(),
+            handedOver: handed_over & settled,
+        };
+        written.push((self.terms.contracts.attestation_center, event.encode_log_data()));
         Ok(written)
     }
 }

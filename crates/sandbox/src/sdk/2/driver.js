@@ -146,6 +146,7 @@ export async function drive(evaluated, namespace) {
 
 function settle(result) {
   if (result === undefined || result === null) return raw.op_end("nothing", "");
+  if (result === "discard") return raw.op_end("discard", "");
   let calls;
   try {
     if (!isArray(result)) throw new TypeError(`run must return an array of calls or nothing, not ${show(result)}`);

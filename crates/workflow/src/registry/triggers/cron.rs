@@ -6,10 +6,10 @@
 //! restricted, either suffices, as in crontab(5). UTC has no daylight saving time: no minute is skipped or
 //! repeated.
 
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, Timelike, Utc};
 use croner::Cron;
 use croner::parser::{CronParser, Seconds, Year};
-use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::clock::{Slot, SlotSchedule};
 
 use super::Span;
 
@@ -21,21 +21,21 @@ const WEEKDAYS: [&str; 7] = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 const FIELDS: [(&str, &[&str]); 5] =
     [("minute", &[]), ("hour", &[]), ("day of month", &[]), ("month", &MONTHS), ("day of week", &WEEKDAYS)];
 
-/// Whether the schedule matches a minute in these slots.
-pub(super) fn fires(cron: &Cron, span: Span, schedule: &SlotSchedule) -> bool {
-    minutes_in(span, schedule).any(|second| {
-        let instant = i64::try_from(second).ok().and_then(|second| DateTime::<Utc>::from_timestamp(second, 0));
-        instant.is_some_and(|instant| cron.is_time_matching(&instant).unwrap_or(false))
-    })
-}
-
-/// The full minutes in the slots: a schedule without seconds matches no other instants. Checking each minute is
-/// bounded. Searching for the next match is not, in practice: for a 30th of February, the parser searches three
-/// thousand years day by day.
-fn minutes_in(span: Span, schedule: &SlotSchedule) -> impl Iterator<Item = u64> + use<> {
+/// The last of these slots that contains a minute of the schedule.
+///
+/// The parser's own search has no practical bound: for a 30th of February, it searches three thousand years day by day.
+pub(super) fn last_in(cron: &Cron, span: Span, schedule: &SlotSchedule) -> Option<Slot> {
     let start = schedule.start_seconds(span.first);
-    let end = schedule.start_seconds(span.last).saturating_add(schedule.slot_seconds);
-    start.checked_next_multiple_of(60).into_iter().flat_map(move |first| (first..end).step_by(60))
+    let mut end = schedule.start_seconds(span.last).saturating_add(schedule.slot_seconds);
+    loop {
+        let second = Some(end.checked_sub(1)? / 60 * 60).filter(|second| *second >= start)?;
+        let instant = DateTime::<Utc>::from_timestamp(i64::try_from(second).ok()?, 0)?;
+        if cron.is_time_matching(&instant).unwrap_or(false) {
+            return Some(span.first + (second - start) / schedule.slot_seconds.max(1));
+        }
+        let hour_matches = cron.pattern.hour_match(instant.hour()).unwrap_or(true);
+        end = if hour_matches { second } else { second / 3_600 * 3_600 };
+    }
 }
 
 /// Parses a schedule, or explains why it is invalid.

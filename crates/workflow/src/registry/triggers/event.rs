@@ -69,13 +69,20 @@ impl EventFilter {
     /// The read of matching logs in blocks `first` to `last`.
     #[must_use]
     pub fn read(&self, first: u64, last: u64) -> Read {
+        let topics = self.log_topics();
+        Read::Logs { address: vec![self.emitter], topics, from_block: Some(first), to_block: Some(last) }
+    }
+
+    /// The topics of a search for its logs.
+    #[must_use]
+    pub fn log_topics(&self) -> Vec<Vec<B256>> {
         let mut topics = vec![vec![self.signature]];
         topics.extend(self.topics.iter().cloned());
         // Nodes interpret a trailing "any" as "this topic exists".
         while topics.last().is_some_and(Vec::is_empty) {
             topics.pop();
         }
-        Read::Logs { address: vec![self.emitter], topics, from_block: Some(first), to_block: Some(last) }
+        topics
     }
 
     /// Whether a log matches: nodes' results are checked.

@@ -115,12 +115,11 @@ impl Span {
         Self { first: slot, last: slot }
     }
 
-    /// Whether the remainder of one of its slots, divided by `every`, is `phase`. `phase` is below `every`.
-    fn has_phase(self, every: u64, phase: u64) -> bool {
-        let place = self.last % every;
-        // The distance from the last slot back to the nearest one with this phase.
-        let behind = if place >= phase { place - phase } else { place + (every - phase) };
-        behind <= self.last - self.first
+    /// Its last slot whose remainder, divided by `every`, is `phase`. `phase` is below `every`.
+    fn last_with_phase(self, every: u64, phase: u64) -> Option<Slot> {
+        let remainder = self.last % every;
+        let behind = if remainder >= phase { remainder - phase } else { remainder + (every - phase) };
+        self.last.checked_sub(behind).filter(|slot| *slot >= self.first)
     }
 }
 
@@ -186,10 +185,15 @@ impl Trigger {
     /// Whether it may fire in one of the slots. Triggers that read a chain always may.
     #[must_use]
     pub fn may_fire(&self, span: Span, schedule: &SlotSchedule) -> bool {
+        self.last_in(span, schedule).is_some()
+    }
+
+    /// The last of the slots in which it may fire.
+    pub(super) fn last_in(&self, span: Span, schedule: &SlotSchedule) -> Option<Slot> {
         match self {
-            Self::Interval { every, phase } => span.has_phase(*every, *phase),
-            Self::Cron(cron) => cron::fires(cron, span, schedule),
-            Self::Event(_) | Self::Condition(_) | Self::Limit(_) => true,
+            Self::Interval { every, phase } => span.last_with_phase(*every, *phase),
+            Self::Cron(cron) => cron::last_in(cron, span, schedule),
+            Self::Event(_) | Self::Condition(_) | Self::Limit(_) => Some(span.last),
         }
     }
 }

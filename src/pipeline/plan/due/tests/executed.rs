@@ -1,11 +1,6 @@
 //! How executed occurrences affect which ones are due.
 
 use super::*;
-use ditto_workflow::registry::triggers::KIND_LIMIT;
-
-fn limit(count: u64, interval_seconds: u64) -> (u8, Vec<u8>) {
-    (KIND_LIMIT, (count, interval_seconds).abi_encode())
-}
 
 /// Carried-over occurrences of an earlier slot.
 fn carried(count: usize) -> Vec<Candidate> {

@@ -8,7 +8,6 @@ use rand::{Rng, SeedableRng};
 use super::*;
 use ditto_workflow::registry::due_slots::{Done, Pace};
 use ditto_workflow::registry::options::{Options, Successes};
-use ditto_workflow::registry::triggers::{KIND_CRON, KIND_LIMIT};
 
 const FIRST: Slot = 300;
 /// Some operations are lost until this slot.
@@ -106,10 +105,6 @@ impl<'a> Simulation<'a> {
         let chain = self.bench.chain();
         chain.executed.iter().filter(|(.., success)| *success).map(|(slot, ..)| *slot).collect()
     }
-}
-
-fn limit(count: u64, interval_seconds: u64) -> (u8, Vec<u8>) {
-    (KIND_LIMIT, (count, interval_seconds).abi_encode())
 }
 
 /// Lags of less than a slot, more than one, and two, the first and the last also without memory; each with its own seed.

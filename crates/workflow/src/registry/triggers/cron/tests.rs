@@ -32,22 +32,32 @@ fn fires_at(schedule: &str, instant: &str) -> bool {
 #[test]
 fn a_slot_holds_no_minute_or_one_or_several() {
     let slots = |seconds| SlotSchedule { genesis_seconds: 1_700_000_030, slot_seconds: seconds };
-    let minutes = |slot, seconds| minutes_in(Span::of(slot), &slots(seconds)).collect::<Vec<_>>();
-    assert_eq!(minutes(0, 2), Vec::<u64>::new());
-    assert_eq!(minutes(5, 2), [1_700_000_040], "a slot contains its first second");
-    assert_eq!(minutes(4, 2), Vec::<u64>::new(), "a slot does not contain the next slot's first second");
-    assert_eq!(minutes(0, 150), [1_700_000_040, 1_700_000_100, 1_700_000_160]);
-    assert_eq!(minutes(u64::MAX, 2), Vec::<u64>::new());
+    let has_minute = |slot| fires(&cron("* * * * *"), slot, &slots(2));
+    assert!(has_minute(5), "a slot contains its first second");
+    assert!(!has_minute(4), "a slot does not contain the next slot's first second");
+    assert!(!has_minute(0) && !has_minute(u64::MAX));
+    let in_long_slot = (0..60).filter(|minute| fires(&cron(&format!("{minute} * * * *")), 0, &slots(150)));
+    assert_eq!(in_long_slot.collect::<Vec<_>>(), [14, 15, 16]);
     assert!(fires(&cron("0 12 * * *"), 0, &SlotSchedule { genesis_seconds: 0, slot_seconds: 86_400 }));
 }
 
 #[test]
-fn a_date_that_never_comes_costs_no_more_than_any_other() {
-    let never = cron("0 0 30 2 *");
-    let day = 0..43_200;
-    assert!(!day.clone().any(|slot| fires(&never, slot, &SCHEDULE)));
-    let steps: usize = day.map(|slot| minutes_in(Span::of(slot), &SCHEDULE).count()).sum();
-    assert_eq!(steps, 1_440, "one step per minute, none beyond the slot");
+fn the_search_for_a_date_that_never_comes_ends_with_its_span() {
+    assert_eq!(cron("0 0 30 2 *").last_in(Span { first: 0, last: 43_200 }, &SCHEDULE), None);
+}
+
+proptest! {
+    #[test]
+    fn the_last_match_is_that_of_a_search_minute_by_minute(
+        (minute, hours) in (0u64..60, 1u64..13),
+        (slot_seconds, first, length) in (1u64..100, 0u64..5_000, 0u64..1_000),
+    ) {
+        let slots = SlotSchedule { genesis_seconds: 1_700_000_030, slot_seconds };
+        let minutes = slots.start_seconds(first).div_ceil(60)..slots.start_seconds(first + length + 1).div_ceil(60);
+        let last = minutes.rev().find(|at| at % 60 == minute && (at / 60 % 24).is_multiple_of(hours));
+        let found = cron(&format!("{minute} */{hours} * * *")).last_in(Span { first, last: first + length }, &slots);
+        prop_assert_eq!(found, last.and_then(|at| slots.slot_at_ms(at * 60_000)));
+    }
 }
 
 #[test]

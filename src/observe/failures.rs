@@ -1,0 +1,182 @@
+//! Fails the readiness checks `triggers` and `trials` while an operator cannot do one kind of work.
+//!
+//! Such an operator abstains, and otherwise looks healthy. Failures that a workflow's author causes, such as a reverting
+//! call, are not counted.
+
+use std::collections::BTreeMap;
+use std::fmt::Display;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use ditto_core::telemetry::Check;
+use ditto_protocol::clock::{Slot, SlotClock};
+use parking_lot::Mutex;
+use tokio_util::sync::CancellationToken;
+
+/// Slots in a row in which most of a kind of work must fail. One lost request does not make an operator unready.
+const STREAK: u64 = 3;
+/// Slots without such work after which its failures are forgotten: more than lie between two attempts at a due time.
+const QUIET_SLOTS: Slot = 384;
+/// Interval between two updates of the checks, and between two log lines about a cause.
+const INTERVAL: Duration = Duration::from_secs(1);
+
+/// A kind of work that can fail while the others succeed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Work {
+    /// Checking workflows whose triggers read no chain. They need their executions.
+    Schedules,
+    /// Checking workflows with event triggers.
+    Events,
+    /// Checking the other workflows, which have conditions.
+    Conditions,
+    /// Running workflows.
+    Runs,
+    /// Trying their operations.
+    Trials,
+}
+
+impl Work {
+    fn symptom(self) -> &'static str {
+        match self {
+            Self::Schedules => "the executions of scheduled workflows are unknown",
+            Self::Events => "event triggers are unknown",
+            Self::Conditions => "conditions are unknown",
+            Self::Runs => "workflows cannot be run",
+            Self::Trials => "operations cannot be built",
+        }
+    }
+}
+
+/// The results of one kind of work.
+#[derive(Default)]
+struct Tally {
+    /// The last slot with such work.
+    slot: Slot,
+    succeeded: u64,
+    failed: u64,
+    /// The number of failed slots before it, leaving out those without such work.
+    streak: u64,
+}
+
+impl Tally {
+    fn failed_slots(&self, now: Slot) -> u64 {
+        if self.failed > self.succeeded && self.slot.abs_diff(now) <= QUIET_SLOTS { self.streak + 1 } else { 0 }
+    }
+}
+
+/// The recent failures of an operator's work.
+#[derive(Default)]
+pub struct Failures(Mutex<State>);
+
+#[derive(Default)]
+struct State {
+    tallies: BTreeMap<Work, Tally>,
+    trigger_cause: Option<(Instant, String)>,
+    trial_cause: String,
+    index_delay: Option<String>,
+}
+
+impl Failures {
+    /// Counts finished work of a slot.
+    pub fn count(&self, work: Work, slot: Slot, succeeded: u64, failed: u64) {
+        if succeeded + failed == 0 {
+            return;
+        }
+        let mut state = self.0.lock();
+        let tally = state.tallies.entry(work).or_default();
+        // Work on the previous slot may finish after this one's has begun.
+        if slot != tally.slot && slot + 1 != tally.slot {
+            *tally = Tally { slot, succeeded: 0, failed: 0, streak: tally.failed_slots(slot) };
+        }
+        tally.succeeded += succeeded;
+        tally.failed += failed;
+    }
+
+    /// Records and logs why a trigger is unknown.
+    pub fn explain(&self, problem: &str, error: &dyn Display) {
+        let cause = &mut self.0.lock().trigger_cause;
+        if cause.as_ref().is_none_or(|(at, _)| at.elapsed() >= INTERVAL) {
+            tracing::warn!(%error, "{problem}");
+            *cause = Some((Instant::now(), format!("{problem}: {error}")));
+        }
+    }
+
+    /// Counts a run or trial that failed for a reason outside its workflow.
+    pub fn failed(&self, work: Work, slot: Slot, cause: &dyn Display) {
+        self.count(work, slot, 0, 1);
+        self.0.lock().trial_cause = cause.to_string();
+    }
+
+    /// Records why the index of executions is behind, or that it is not.
+    pub fn set_index_delay(&self, delay: Option<String>) {
+        self.0.lock().index_delay = delay;
+    }
+
+    fn report(&self, now: Slot, triggers: &Check, trials: &Check) {
+        let state = self.0.lock();
+        let problem = |work: Work, cause: &str| {
+            let slots = state.tallies.get(&work)?.failed_slots(now);
+            (slots >= STREAK)
+                .then(|| format!("{}, so this operator abstained in {slots} slots: {cause}", work.symptom()))
+        };
+        trials.set([Work::Runs, Work::Trials].into_iter().find_map(|work| problem(work, &state.trial_cause)));
+        let cause = match (&state.index_delay, &state.trigger_cause) {
+            (Some(delay), _) => delay.clone(),
+            (None, Some((at, cause))) => format!("{cause} ({} s ago)", at.elapsed().as_secs()),
+            (None, None) => "the endpoint does not answer their reads in time".to_owned(),
+        };
+        let problem =
+            [Work::Schedules, Work::Events, Work::Conditions].into_iter().find_map(|work| problem(work, &cause));
+        match (problem, &state.index_delay) {
+            (None, Some(delay)) => triggers.warn(delay.clone()),
+            (problem, _) => triggers.set(problem),
+        }
+    }
+
+    /// Keeps the two checks up to date, until `stop`.
+    pub async fn watch(self: Arc<Self>, clock: SlotClock, triggers: Check, trials: Check, stop: CancellationToken) {
+        while !stop.is_cancelled() {
+            self.report(clock.current().unwrap_or_default(), &triggers, &trials);
+            stop.run_until_cancelled(tokio::time::sleep(INTERVAL)).await;
+        }
+    }
+
+    /// The readiness that the checks would show in a slot.
+    #[cfg(test)]
+    pub(crate) fn line(&self, now: Slot) -> String {
+        let readiness = ditto_core::telemetry::Readiness::new();
+        self.report(now, &readiness.check("triggers"), &readiness.check("trials"));
+        readiness.line()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn failing_trials_are_named_until_one_slot_succeeds() {
+        let failures = Failures::default();
+        for slot in [10, 15, 20] {
+            assert_eq!(failures.line(slot), "ready");
+            failures.failed(Work::Trials, slot, &"AA91 failed send to beneficiary");
+        }
+        let line = failures.line(21);
+        assert!(line.starts_with("not ready (trials:") && line.contains("AA91"), "{line}");
+        assert_eq!(failures.line(21 + QUIET_SLOTS), "ready");
+        failures.count(Work::Trials, 30, 1, 0);
+        assert_eq!(failures.line(30), "ready");
+    }
+
+    #[test]
+    fn working_schedules_do_not_hide_unknown_events_and_one_bad_condition_is_no_fault() {
+        let failures = Failures::default();
+        for slot in 10..20 {
+            failures.count(Work::Schedules, slot, 1_000, 0);
+            failures.count(Work::Conditions, slot, 5, 1);
+        }
+        assert_eq!(failures.line(20), "ready");
+        (17..20).for_each(|slot| failures.count(Work::Events, slot, 0, 1));
+        assert!(failures.line(20).contains("event triggers are unknown"));
+    }
+}

@@ -1,0 +1,142 @@
+//! Finds the events that wait for serial workflows, on one chain.
+//!
+//! A trigger first reads its own past, back to its workflow's last success, in pages that are kept even if the slot ends
+//! before the last one. From then on, the logs of new blocks are requested once for all triggers of an event. So requests
+//! do not grow with the number of triggers, and an idle trigger needs no evaluation.
+
+mod watches;
+
+use std::sync::Arc;
+
+use alloy::eips::BlockNumHash;
+use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
+use ditto_protocol::proposal::Pin;
+use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, next_run};
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::EventFilter;
+use parking_lot::{Mutex, MutexGuard};
+
+use super::blocks::{REORG_DEPTH, is_ancestor};
+use watches::{Known, Watches};
+
+/// Blocks between two searches for the triggers of cancelled workflows.
+const SWEEP_BLOCKS: u64 = 256;
+
+pub(super) struct EventIndex {
+    node: Batcher,
+    watches: Mutex<Watches>,
+    /// The pin and error of the last failed advance. Locked while one is in progress.
+    advancing: tokio::sync::Mutex<Option<(BlockNumHash, RpcError)>>,
+}
+
+impl EventIndex {
+    pub(super) fn new(node: Batcher) -> Self {
+        Self { node, watches: Mutex::default(), advancing: tokio::sync::Mutex::default() }
+    }
+
+    /// Matches the blocks up to a pin, once for all callers. Returns the number of reorganisations so far.
+    pub(super) async fn advance(&self, pin: Pin) -> Result<u64, RpcError> {
+        if let Some(watches) = self.at(pin) {
+            return Ok(watches.reorganisations);
+        }
+        let (pin, mut failed) = (anchor(pin), self.advancing.lock().await);
+        if let Some((_, error)) = failed.as_ref().filter(|(at, _)| *at == pin) {
+            return Err(error.clone());
+        }
+        self.match_blocks(pin).await.inspect_err(|error| *failed = Some((pin, error.clone())))
+    }
+
+    /// Changes nothing before its last request is answered, so it may be cancelled.
+    async fn match_blocks(&self, pin: BlockNumHash) -> Result<u64, RpcError> {
+        let tip = self.watches.lock().tip.unwrap_or(pin);
+        let is_reorganised = !is_ancestor(self.node.rpc(), tip, pin).await?;
+        let after = if is_reorganised { tip.number.min(pin.number).saturating_sub(REORG_DEPTH) } else { tip.number };
+        let filters = if after < pin.number { self.watches.lock().filters(after + 1, pin.number) } else { Vec::new() };
+        let searches = filters.into_iter().map(|(group, filter)| async move {
+            // Without logs, the group's triggers search with their own, narrower filters.
+            if pin.number - after > 2 * REORG_DEPTH {
+                return Ok((group, None));
+            }
+            match self.node.logs(pin, &filter).await {
+                Ok(logs) => Ok((group, Some(logs))),
+                Err(RpcError::TooLarge { .. } | RpcError::Node { .. }) => Ok((group, None)),
+                Err(error) => Err(error),
+            }
+        });
+        let found = futures::future::try_join_all(searches).await?;
+        let mut watches = self.watches.lock();
+        if is_reorganised {
+            watches.rewind(after);
+        }
+        for (group, logs) in found {
+            match logs {
+                Some(logs) => logs.into_iter().for_each(|log| watches.add(group, &self.event(log))),
+                None => watches.detach_group(group, after),
+            }
+        }
+        if tip.number / SWEEP_BLOCKS != pin.number / SWEEP_BLOCKS {
+            watches.sweep();
+        }
+        watches.tip = Some(pin);
+        Ok(watches.reorganisations)
+    }
+
+    /// Whether it is known that no event waits for a trigger. `epoch` is the result of the target chain's
+    /// [`Self::advance`], because a reorganisation there can undo the success that handled an event.
+    pub(super) fn is_idle(&self, workflow: &Arc<Workflow>, index: u8, pin: Pin, epoch: u64) -> bool {
+        self.at(pin).is_some_and(|watches| watches.is_idle(workflow, index, epoch))
+    }
+
+    /// A trigger's events after a block, up to the pin, by block and index: all of them, or more than this many runs can
+    /// get.
+    pub(super) async fn since(
+        &self,
+        workflow: &Arc<Workflow>,
+        (index, filter): (u8, &EventFilter),
+        (after, pin): (u64, Pin),
+        runs: usize,
+        epoch: u64,
+    ) -> Result<Vec<Event>, RpcError> {
+        self.advance(pin).await?;
+        let known = self.at(pin).map(|watches| watches.known(workflow, index, after));
+        let mut known = known.unwrap_or(Known { after, to: after, logs: Vec::new() });
+        loop {
+            // An advance in progress has chosen its requests, and would miss a new trigger.
+            let advancing = self.advancing.lock().await;
+            if let Some(mut watches) = self.at(pin) {
+                watches.keep(workflow, (index, filter), known.clone(), epoch);
+            }
+            drop(advancing);
+            if known.to >= pin.number || are_enough(&known.logs, runs) {
+                return Ok(known.logs);
+            }
+            let (from, to) = (known.to + 1, pin.number.min(known.to.saturating_add(LOG_RANGE_BLOCKS)));
+            let search = LogFilter { address: vec![filter.emitter], topics: filter.log_topics(), from, to };
+            known.logs.extend(self.node.logs(anchor(pin), &search).await?.into_iter().map(|log| self.event(log)));
+            known.to = to;
+        }
+    }
+
+    /// The triggers, if they are matched up to this pin.
+    fn at(&self, pin: Pin) -> Option<MutexGuard<'_, Watches>> {
+        Some(self.watches.lock()).filter(|watches| watches.tip == Some(anchor(pin)))
+    }
+
+    fn event(&self, log: LogEntry) -> Event {
+        let LogEntry { address, topics, data, block_number, block_hash, transaction_hash, log_index } = log;
+        let chain_id = self.node.rpc().chain();
+        Event { chain_id, address, topics, data, block_number, block_hash, log_index, transaction_hash }
+    }
+}
+
+fn anchor(pin: Pin) -> BlockNumHash {
+    BlockNumHash { number: pin.number, hash: pin.hash }
+}
+
+/// Whether these logs alone are more than this many runs can get.
+fn are_enough(mut logs: &[Event], runs: usize) -> bool {
+    for _ in 0..runs {
+        (_, logs) = next_run(logs);
+    }
+    !logs.is_empty()
+}

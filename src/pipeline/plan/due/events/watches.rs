@@ -1,0 +1,202 @@
+//! The waiting events of one chain's triggers, and the lookup from a log to the triggers that it may match.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::{Arc, Weak};
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, B256};
+use ditto_chain::LogFilter;
+use ditto_protocol::task::WorkflowId;
+use ditto_sandbox::Event;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::EventFilter;
+
+/// Most bytes of events that are kept for one chain. Others are read again.
+const KEPT_BYTES: usize = 64 << 20;
+/// A trigger with this many waiting events, enough for two runs, gets no more from new blocks. It reads them when needed.
+const BACKLOG: usize = 1_000;
+/// Most values of a topic in a request; geth accepts 1,000. With more, all logs of the event are requested.
+const ALTERNATIVES: usize = 500;
+
+/// A workflow, and the index of one of its event triggers.
+pub(super) type TriggerId = (WorkflowId, u8);
+
+/// The triggers that share a request: their contract, their event, and the first topic that they filter, or 0.
+pub(super) type Group = (Address, B256, usize);
+
+/// The events of a trigger after one block, up to another.
+#[derive(Clone, Debug)]
+pub(super) struct Known {
+    pub after: u64,
+    pub to: u64,
+    pub logs: Vec<Event>,
+}
+
+struct Watch {
+    workflow: Weak<Workflow>,
+    filter: EventFilter,
+    known: Known,
+    /// Whether new blocks are matched against it. Then its events are known up to the tip.
+    is_live: bool,
+    /// The target chain's [`Watches::reorganisations`] when the workflow's last success was read.
+    epoch: u64,
+}
+
+#[derive(Default)]
+pub(super) struct Watches {
+    /// The block up to which live triggers are matched.
+    pub tip: Option<BlockNumHash>,
+    pub reorganisations: u64,
+    watches: HashMap<TriggerId, Watch>,
+    /// The live triggers, by the values that they accept.
+    groups: BTreeMap<Group, HashMap<B256, BTreeSet<TriggerId>>>,
+    bytes: usize,
+}
+
+impl Watches {
+    fn get(&self, workflow: &Arc<Workflow>, index: u8) -> Option<&Watch> {
+        // After a reorganisation, the id may belong to another workflow.
+        self.watches.get(&(workflow.id, index)).filter(|watch| watch.workflow.as_ptr() == Arc::as_ptr(workflow))
+    }
+
+    /// Whether no event waits for a trigger at the tip.
+    pub(super) fn is_idle(&self, workflow: &Arc<Workflow>, index: u8, epoch: u64) -> bool {
+        self.get(workflow, index)
+            .is_some_and(|watch| watch.is_live && watch.epoch == epoch && watch.known.logs.is_empty())
+    }
+
+    /// The known events of a trigger after a block.
+    pub(super) fn known(&self, workflow: &Arc<Workflow>, index: u8, after: u64) -> Known {
+        let Some(watch) = self.get(workflow, index).filter(|watch| watch.known.after <= after) else {
+            return Known { after, to: after, logs: Vec::new() };
+        };
+        let to = self.tip.filter(|_| watch.is_live).map_or(watch.known.to, |tip| tip.number).max(after);
+        Known { after, to, logs: watch.known.logs.iter().filter(|log| log.block_number > after).cloned().collect() }
+    }
+
+    /// Stores a trigger's events. If they reach the tip, it gets those of new blocks from now on.
+    pub(super) fn keep(
+        &mut self,
+        workflow: &Arc<Workflow>,
+        (index, filter): (u8, &EventFilter),
+        known: Known,
+        epoch: u64,
+    ) {
+        let id = (workflow.id, index);
+        self.remove(id);
+        self.make_room();
+        let is_live = self.tip.is_some_and(|tip| tip.number == known.to);
+        if is_live {
+            let (group, values) = group_of(filter);
+            let group = self.groups.entry(group).or_default();
+            values.iter().for_each(|value| _ = group.entry(*value).or_default().insert(id));
+        }
+        self.bytes += size(&known.logs);
+        self.watches
+            .insert(id, Watch { workflow: Arc::downgrade(workflow), filter: filter.clone(), known, is_live, epoch });
+    }
+
+    /// The requests that find the logs of all live triggers in these blocks.
+    pub(super) fn filters(&self, from: u64, to: u64) -> Vec<(Group, LogFilter)> {
+        let filters = self.groups.iter().map(|(&(emitter, signature, position), values)| {
+            let mut topics = vec![vec![signature]];
+            if position > 0 && values.len() <= ALTERNATIVES {
+                topics.resize(position, Vec::new());
+                topics.push(values.keys().copied().collect());
+            }
+            ((emitter, signature, position), LogFilter { address: vec![emitter], topics, from, to })
+        });
+        filters.collect()
+    }
+
+    /// Hands a group's log of a new block to the triggers that it matches.
+    pub(super) fn add(&mut self, group: Group, log: &Event) {
+        let ids = log.topics.get(group.2).and_then(|value| self.groups.get(&group)?.get(value));
+        for id in ids.cloned().unwrap_or_default() {
+            let Some(watch) = self.watches.get_mut(&id) else { continue };
+            if !watch.filter.matches(log.address, &log.topics) || log.block_number <= watch.known.after {
+                continue;
+            }
+            if watch.known.logs.len() >= BACKLOG || self.bytes >= KEPT_BYTES {
+                self.detach(id, log.block_number - 1);
+            } else {
+                self.bytes += log.bytes();
+                watch.known.logs.push(log.clone());
+            }
+        }
+    }
+
+    /// Lets a group's triggers read the blocks after `to` one by one.
+    pub(super) fn detach_group(&mut self, group: Group, to: u64) {
+        self.groups.remove(&group).unwrap_or_default().into_values().flatten().for_each(|id| self.detach(id, to));
+    }
+
+    /// Forgets the events after a block, which a reorganisation may have replaced.
+    pub(super) fn rewind(&mut self, to: u64) {
+        self.reorganisations += 1;
+        for watch in self.watches.values_mut() {
+            let known = &mut watch.known;
+            self.bytes -= truncate(&mut known.logs, to);
+            known.to = known.to.min(to);
+        }
+    }
+
+    /// Forgets the triggers of cancelled workflows.
+    pub(super) fn sweep(&mut self) {
+        let gone = self.watches.iter().filter(|(_, watch)| watch.workflow.strong_count() == 0).map(|(id, _)| *id);
+        gone.collect::<Vec<_>>().into_iter().for_each(|id| self.remove(id));
+    }
+
+    /// Stops matching new blocks against a trigger, whose events are complete up to block `to`.
+    fn detach(&mut self, id: TriggerId, to: u64) {
+        let Some(watch) = self.watches.get_mut(&id) else { return };
+        self.bytes -= truncate(&mut watch.known.logs, to);
+        (watch.is_live, watch.known.to) = (false, to);
+        let (key, values) = group_of(&watch.filter);
+        let Some(group) = self.groups.get_mut(&key) else { return };
+        for value in values {
+            if group.get_mut(value).is_some_and(|ids| ids.remove(&id) && ids.is_empty()) {
+                group.remove(value);
+            }
+        }
+        if group.is_empty() {
+            self.groups.remove(&key);
+        }
+    }
+
+    fn remove(&mut self, id: TriggerId) {
+        self.detach(id, 0);
+        self.watches.remove(&id);
+    }
+
+    /// At the limit, evicts the largest backlogs until an eighth is free.
+    fn make_room(&mut self) {
+        if self.bytes < KEPT_BYTES {
+            return;
+        }
+        let mut by_size: Vec<_> = self.watches.iter().map(|(id, watch)| (size(&watch.known.logs), *id)).collect();
+        by_size.sort_unstable();
+        while self.bytes > KEPT_BYTES / 8 * 7
+            && let Some((_, id)) = by_size.pop()
+        {
+            self.remove(id);
+        }
+    }
+}
+
+/// A trigger's group, and the values that it accepts in the group's topic.
+fn group_of(filter: &EventFilter) -> (Group, &[B256]) {
+    let filtered = (1..).zip(&filter.topics).find(|(_, values)| !values.is_empty());
+    let (position, values) =
+        filtered.map_or((0, std::slice::from_ref(&filter.signature)), |(position, values)| (position, values));
+    ((filter.emitter, filter.signature, position), values)
+}
+
+fn size(logs: &[Event]) -> usize {
+    logs.iter().map(Event::bytes).sum()
+}
+
+/// Removes the logs after a block, and returns their size.
+fn truncate(logs: &mut Vec<Event>, to: u64) -> usize {
+    size(&logs.split_off(logs.partition_point(|log| log.block_number <= to)))
+}

@@ -1,0 +1,93 @@
+//! The executions of serial workflows by nonce lane: settled records, and the changes of recent blocks on top of them.
+
+use std::collections::{HashMap, VecDeque};
+use std::sync::Arc;
+
+use alloy::eips::BlockNumHash;
+
+use super::records::{Execution, Key, Record, Records};
+
+/// A change of a lane's record.
+#[derive(Clone, Debug)]
+pub(super) enum Change {
+    /// The operation with this sequence number executed.
+    Operation(u64, Execution),
+    /// The whole record, from the bitmap.
+    Seed(Record),
+}
+
+impl Change {
+    fn apply(&self, record: &mut Record) {
+        match self {
+            // After a gap the record stays behind the lane's nonce, so it is not used.
+            Self::Operation(sequence, _) if *sequence != record.next => {}
+            Self::Operation(_, execution) => {
+                record.next += 1;
+                record.executed.push(*execution);
+            }
+            Self::Seed(seed) => record.clone_from(seed),
+        }
+    }
+}
+
+pub(super) struct Index {
+    records: Arc<Records>,
+    /// The block up to which changes are in the records.
+    pub settled: Option<BlockNumHash>,
+    /// The last blocks of the later pages, in order.
+    checkpoints: VecDeque<BlockNumHash>,
+    /// The changes in those pages, with their blocks.
+    recent: HashMap<Key, Vec<(u64, Change)>>,
+    /// A pin whose chain contains all indexed blocks.
+    pub anchor: Option<BlockNumHash>,
+    /// A pin up to which the index is complete, or will not be soon.
+    pub finished: Option<BlockNumHash>,
+}
+
+impl Index {
+    pub(super) fn new(records: Arc<Records>, settled: Option<BlockNumHash>) -> Self {
+        Self { records, settled, checkpoints: VecDeque::new(), recent: HashMap::new(), anchor: None, finished: None }
+    }
+
+    /// The last indexed block.
+    pub(super) fn tip(&self) -> Option<BlockNumHash> {
+        self.checkpoints.back().copied().or(self.settled)
+    }
+
+    /// A lane's record at the tip.
+    pub(super) fn record(&self, key: Key) -> Record {
+        let mut record = self.records.get(key);
+        self.recent.get(&key).into_iter().flatten().for_each(|(_, change)| change.apply(&mut record));
+        record
+    }
+
+    pub(super) fn add(&mut self, key: Key, block: u64, change: Change) {
+        self.recent.entry(key).or_default().push((block, change));
+    }
+
+    /// Ends a page, and moves the pages up to block `last_final` into the records.
+    pub(super) fn reached(&mut self, block: BlockNumHash, last_final: u64) {
+        self.checkpoints.push_back(block);
+        let pages = self.checkpoints.partition_point(|checkpoint| checkpoint.number <= last_final);
+        let Some(settled) = self.checkpoints.drain(..pages).next_back() else { return };
+        self.settled = Some(settled);
+        self.recent.retain(|key, changes| {
+            let count = changes.partition_point(|(block, _)| *block <= settled.number);
+            if count > 0 {
+                let mut record = self.records.get(*key);
+                changes.drain(..count).for_each(|(_, change)| change.apply(&mut record));
+                self.records.set(*key, record);
+            }
+            !changes.is_empty()
+        });
+    }
+
+    /// Undoes the recent pages, or everything if there are none.
+    pub(super) fn rewind(&mut self) {
+        if self.checkpoints.is_empty() {
+            self.records.reset();
+            self.settled = None;
+        }
+        *self = Self::new(self.records.clone(), self.settled);
+    }
+}

@@ -1,0 +1,181 @@
+//! The executions of workflows, at a slot's pin.
+//!
+//! Those of serial workflows come from the chain's events, which one [`Follower`] reads for all workflows. Logs may be
+//! missing, so a record is used only if it ends at the lane's nonce in the EntryPoint. Otherwise, and for operations outside
+//! a workflow's lane, the module's [`Bitmap`] gives the same result, at a cost that grows with the workflow's age.
+
+mod bitmap;
+mod follower;
+mod index;
+mod records;
+mod store;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::U256;
+use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::{Batcher, ContractsConfig};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::task::Region;
+use ditto_protocol::userop::lane_keys;
+use ditto_runtime::store::Writer;
+use ditto_workflow::registry::{Publication, Workflow};
+use tokio::sync::watch;
+use tokio_util::task::AbortOnDropHandle;
+
+use super::Unknown;
+use crate::observe::failures::Failures;
+use crate::pipeline::messages::SlotContext;
+use bitmap::Bitmap;
+use follower::{Follower, LANES};
+use index::{Change, Index};
+pub(super) use records::{Executed, Execution};
+use records::{Record, Records, Source};
+pub(crate) use store::open_index;
+
+/// A check waits for the follower during this part of a slot. Reading the bitmap usually takes longer.
+const WAIT_PERCENT: u64 = 50;
+
+/// Where executions are indexed from, stored and reported.
+#[derive(Default)]
+pub(crate) struct IndexOptions {
+    /// The block in which the registry was created, or an earlier one.
+    pub first_block: u64,
+    pub store: Option<Writer>,
+    pub failures: Arc<Failures>,
+}
+
+pub(super) struct Executions {
+    pub bitmap: Bitmap,
+    network: Arc<NetworkConfig>,
+    node: Batcher,
+    contracts: ContractsConfig,
+    index: watch::Sender<Index>,
+    pins: watch::Sender<BlockNumHash>,
+    failures: Arc<Failures>,
+    _follower: AbortOnDropHandle<()>,
+}
+
+impl Executions {
+    pub(super) fn start(
+        network: Arc<NetworkConfig>,
+        node: Batcher,
+        contracts: ContractsConfig,
+        options: IndexOptions,
+    ) -> Self {
+        let IndexOptions { first_block, store, failures } = options;
+        let (records, settled) = store.map(Records::load).unwrap_or_default();
+        let records = Arc::new(records);
+        let index = watch::Sender::new(Index::new(records.clone(), settled));
+        let (pins, followed) = watch::channel(BlockNumHash::default());
+        let bitmap = Bitmap::new(node.clone(), contracts.validator_module, records.clone(), failures.clone());
+        let follower = Follower {
+            node: node.clone(),
+            contracts,
+            first_block,
+            records,
+            index: index.clone(),
+            failures: failures.clone(),
+        };
+        let _follower = AbortOnDropHandle::new(tokio::spawn(follower.run(followed)));
+        Self { bitmap, network, node, contracts, index, pins, failures, _follower }
+    }
+
+    /// Lets the index continue up to a slot's pin.
+    pub(super) fn follow(&self, context: &SlotContext) {
+        self.pins.send_replace(pin(context));
+    }
+
+    /// Whether the index already shows that a due time was served. Then its retries need no request.
+    pub(super) fn has_served(&self, workflow: &Workflow, due_slot: Slot, context: &SlotContext) -> bool {
+        let index = self.index.borrow();
+        let is_on_chain = index.tip().and_then(|tip| self.node.rpc().descends(pin(context), tip)) == Some(true);
+        let serves =
+            |last: Execution| last.slot >= due_slot && last.success == Some(true) && !last.share.leaves_events();
+        is_on_chain
+            && index.record((workflow.id, workflow.account, Source::Lane)).executed.recent.pop().is_some_and(serves)
+    }
+
+    /// A publication's executions at the slot's pin.
+    pub(super) async fn of(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
+        let is_serial_in = |slot| self.network.edition(slot).rules().one_in_flight;
+        let published = self.network.schedule().slot_at_ms(publication.published_at.saturating_mul(1_000));
+        let was_always_serial = is_serial_in(published.unwrap_or_default());
+        // Operations of the first edition stay valid for some slots after its end.
+        let stays_in_lane =
+            was_always_serial || is_serial_in(context.slot.saturating_sub(self.network.attempt_every()));
+        if publication.overlap || publication.id >= LANES || !stays_in_lane {
+            return self.scan(publication, context).await;
+        }
+        let next = self.sequence(publication, context).await?;
+        if next == 0 && was_always_serial {
+            return Ok(Executed::default());
+        }
+        let (key, pin) = ((publication.id, publication.account, Source::Lane), pin(context));
+        let is_complete = |record: &Record| record.next == next && (was_always_serial || record.is_seeded);
+        let (mut index, mut complete) = (self.index.subscribe(), None);
+        let indexed = index.wait_for(|index| {
+            complete = (index.anchor == Some(pin)).then(|| index.record(key)).filter(is_complete);
+            complete.is_some() || index.finished == Some(pin)
+        });
+        drop(tokio::time::timeout(Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT), indexed).await);
+        if let Some(record) = complete {
+            return Ok(record.executed);
+        }
+        let executed = self.scan(publication, context).await?;
+        self.index.send_if_modified(|index| {
+            if index.tip() == Some(pin) {
+                index.add(key, pin.number, Change::Seed(Record { next, is_seeded: true, executed: executed.clone() }));
+            }
+            // No other check waits for this record.
+            false
+        });
+        Ok(executed)
+    }
+
+    /// The number of operations in a publication's lane.
+    async fn sequence(&self, publication: Publication, context: &SlotContext) -> Result<u64, Unknown> {
+        let read = |key: U256| async move {
+            let call = getNonceCall { sender: publication.account, key: key.wrapping_to() };
+            self.node.call(self.contracts.entry_point, &call, context.head.hash, None).await
+        };
+        // An account may change its layout.
+        let [one, other] = lane_keys(self.contracts.validator_module, publication.id as u32).map(read);
+        let (one, other) = tokio::try_join!(one, other).map_err(|error| {
+            self.failures.explain("cannot read a workflow's nonce", &error);
+            Unknown
+        })?;
+        Ok(one.wrapping_to::<u64>().saturating_add(other.wrapping_to()))
+    }
+
+    /// Reads a publication's executions from all regions of the bitmap that can have some.
+    async fn scan(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
+        let (schedule, later) = (self.network.schedule(), self.network.later());
+        let with_events = |from: Option<u64>| from.filter(|_| publication.has_events);
+        let regions = [
+            (Region::Whole, Some(0)),
+            (Region::Parts, with_events(later.edition_2_from)),
+            (Region::Discards, with_events(later.edition_3_from)),
+        ];
+        let reads = regions.map(|(region, from)| async move {
+            let Some(from) = from else { return Ok(Executed::default()) };
+            let since = schedule.start_seconds(from).max(publication.published_at);
+            self.bitmap.of((publication.id, region), publication.account, since, &schedule, context).await
+        });
+        let mut all = Executed::default();
+        // A read that has to wait does not cancel the others.
+        for executed in futures::future::join_all(reads).await {
+            let Executed { count, recent } = executed?;
+            all.count += count;
+            all.recent.extend(recent);
+        }
+        Ok(all)
+    }
+}
+
+fn pin(context: &SlotContext) -> BlockNumHash {
+    BlockNumHash { number: context.head.number, hash: context.head.hash }
+}

@@ -1,0 +1,222 @@
+//! The executions that no reorganisation changes any more, in memory and on disk.
+//!
+//! Records are a cache of the chain. A missing one costs time, and never changes a result.
+
+use std::collections::{HashMap, HashSet};
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::Address;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Region, Share, WorkflowId};
+use ditto_runtime::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
+use parking_lot::Mutex;
+
+use crate::eviction::keep_most;
+
+/// Executions of each region of the bitmap whose slots are kept: more than workflows with a count usually have. Older
+/// ones count as successes, so all operators must keep the same number.
+const RECENT: usize = 256;
+/// Most records. One takes 100 bytes, and 16 for each recent execution.
+const MAX_RECORDS: usize = 1 << 20;
+
+/// Workflow, account, and the index in [`SOURCES`].
+type StoredKey = (u64, [u8; 20], u8);
+/// [`Record::next`], [`Record::is_seeded`], the count, and the code and result of each recent execution.
+type StoredRecord = (u64, bool, u64, Vec<(u64, Option<bool>)>);
+
+const RECORDS: TableDefinition<'static, StoredKey, StoredRecord> = TableDefinition::new("executions");
+/// The number and hash of the block up to which the lanes' records are stored.
+const BLOCK: TableDefinition<'static, (), (u64, [u8; 32])> = TableDefinition::new("executions_block");
+const SOURCES: [Source; 4] =
+    [Source::Lane, Source::Bitmap(Region::Whole), Source::Bitmap(Region::Parts), Source::Bitmap(Region::Discards)];
+
+/// An executed operation of a workflow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Execution {
+    /// The slot of its occurrence.
+    pub slot: Slot,
+    pub share: Share,
+    /// Whether its calls succeeded. The bitmap does not show that.
+    pub success: Option<bool>,
+}
+
+/// A publication's executions, with any result.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Executed {
+    /// Their number, without those that made no call.
+    pub count: u64,
+    /// The latest ones. Those of one region are in order.
+    pub recent: Vec<Execution>,
+}
+
+impl Executed {
+    pub(super) fn push(&mut self, execution: Execution) {
+        self.count += u64::from(execution.share.makes_calls());
+        self.recent.push(execution);
+        if self.recent.len() > RECENT {
+            let region = execution.share.region();
+            let same = (0..self.recent.len()).filter(|index| self.recent[*index].share.region() == region);
+            if let Some(oldest) = same.rev().nth(RECENT) {
+                self.recent.remove(oldest);
+            }
+        }
+    }
+}
+
+/// Where a record's executions were read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Source {
+    /// The events of the workflow's nonce lane.
+    Lane,
+    Bitmap(Region),
+}
+
+/// A publication may name another account's workflow as its predecessor, so the key includes the account.
+pub(super) type Key = (WorkflowId, Address, Source);
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Record {
+    /// The first sequence number of the lane, or word of the bitmap, that it does not cover.
+    pub next: u64,
+    /// Whether a lane's record began with the bitmap, and so includes executions outside the lane.
+    pub is_seeded: bool,
+    pub executed: Executed,
+}
+
+#[derive(Default)]
+pub(super) struct Records {
+    cache: Mutex<Cache>,
+    writer: Option<Writer>,
+}
+
+#[derive(Default)]
+struct Cache {
+    records: HashMap<Key, Record>,
+    unsaved: HashSet<Key>,
+    /// Whether the other stored records equal those here. If not, the next write replaces them all.
+    is_stored: bool,
+}
+
+impl Records {
+    /// The records in a store, and the block up to which it covers the lanes.
+    pub(super) fn load(writer: Writer) -> (Self, Option<BlockNumHash>) {
+        let (cache, block) = writer.store().read(read).unwrap_or_else(|error| {
+            tracing::warn!(%error, "cannot load the stored executions; reading them from the chain");
+            Default::default()
+        });
+        (Self { cache: Mutex::new(cache), writer: Some(writer) }, block)
+    }
+
+    pub(super) fn get(&self, key: Key) -> Record {
+        self.cache.lock().records.get(&key).cloned().unwrap_or_default()
+    }
+
+    pub(super) fn set(&self, key: Key, record: Record) {
+        let cache = &mut *self.cache.lock();
+        if cache.records.len() >= MAX_RECORDS {
+            let mut keep = keep_most();
+            cache.records.retain(|_, _| keep());
+            cache.is_stored = false;
+        }
+        cache.records.insert(key, record);
+        if cache.is_stored {
+            cache.unsaved.insert(key);
+        }
+    }
+
+    /// Forgets everything, because it belongs to another chain.
+    pub(super) fn reset(&self) {
+        *self.cache.lock() = Cache::default();
+    }
+
+    /// Writes the changes in one transaction. `block` is the one up to which the lanes' records are complete.
+    pub(super) async fn save(&self, block: BlockNumHash) {
+        let Some(writer) = &self.writer else { return };
+        let (was_stored, changed): (bool, Vec<_>) = {
+            let cache = &mut *self.cache.lock();
+            let unsaved = std::mem::take(&mut cache.unsaved);
+            match std::mem::replace(&mut cache.is_stored, true) {
+                true => (true, unsaved.iter().filter_map(|key| cache.records.get_key_value(key)).map(encode).collect()),
+                false => (false, cache.records.iter().map(encode).collect()),
+            }
+        };
+        let written = writer.write(move |tx| {
+            if !was_stored {
+                tx.delete_table(RECORDS)?;
+            }
+            let mut table = tx.open_table(RECORDS)?;
+            for (key, record) in &changed {
+                table.insert(key, record)?;
+            }
+            tx.open_table(BLOCK)?.insert((), (block.number, block.hash.0))?;
+            Ok(())
+        });
+        if let Err(error) = written.await {
+            tracing::warn!(%error, "cannot store the executions; the next start will take longer");
+            self.cache.lock().is_stored = false;
+        }
+    }
+}
+
+fn encode((&(workflow, account, source), record): (&Key, &Record)) -> (StoredKey, StoredRecord) {
+    let source = SOURCES.iter().position(|known| *known == source).unwrap_or_default() as u8;
+    let recent = record.executed.recent.iter().map(|one| (one.share.code(one.slot), one.success)).collect();
+    ((workflow, account.into_array(), source), (record.next, record.is_seeded, record.executed.count, recent))
+}
+
+fn decode((workflow, account, source): StoredKey, stored: StoredRecord) -> Option<(Key, Record)> {
+    let (next, is_seeded, count, recent) = stored;
+    let execution = |(code, success)| {
+        let (slot, share) = Share::read(code);
+        Execution { slot, share, success }
+    };
+    let executed = Executed { count, recent: recent.into_iter().map(execution).collect() };
+    Some(((workflow, account.into(), *SOURCES.get(usize::from(source))?), Record { next, is_seeded, executed }))
+}
+
+fn read(tx: &ReadTransaction) -> Result<(Cache, Option<BlockNumHash>), redb::Error> {
+    let block = match tx.open_table(BLOCK) {
+        Err(redb::TableError::TableDoesNotExist(_)) => return Ok(Default::default()),
+        table => table?.get(())?.map(|block| block.value()),
+    };
+    let mut cache = Cache { is_stored: true, ..Cache::default() };
+    for entry in tx.open_table(RECORDS)?.iter()? {
+        let (key, record) = entry?;
+        cache.records.extend(decode(key.value(), record.value()));
+    }
+    Ok((cache, block.map(|(number, hash)| BlockNumHash { number, hash: hash.into() })))
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    const SHARES: [Share; 4] = [Share::Whole, Share::Part, Share::Idle, Share::Discarded];
+
+    proptest! {
+        #[test]
+        fn a_record_survives_its_encoding(
+            (next, is_seeded, source) in (any::<u64>(), any::<bool>(), 0..4_usize),
+            executions in prop::collection::vec((0..1_u64 << 40, 0..4_usize, any::<Option<bool>>()), 0..8),
+        ) {
+            let mut record = Record { next, is_seeded, ..Record::default() };
+            for (slot, share, success) in executions {
+                record.executed.push(Execution { slot, share: SHARES[share], success });
+            }
+            let key = (7, Address::repeat_byte(1), SOURCES[source]);
+            let (stored_key, stored) = encode((&key, &record));
+            prop_assert_eq!(decode(stored_key, stored), Some((key, record)));
+        }
+    }
+
+    #[test]
+    fn discards_do_not_displace_the_last_success() {
+        let mut executed = Executed::default();
+        executed.push(Execution { slot: 0, share: Share::Whole, success: Some(true) });
+        (1..=300).for_each(|slot| executed.push(Execution { slot, share: Share::Discarded, success: Some(true) }));
+        assert_eq!(executed.count, 1);
+        assert!(executed.recent.iter().map(|one| one.slot).eq([0].into_iter().chain(45..=300)));
+    }
+}

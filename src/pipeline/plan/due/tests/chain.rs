@@ -1,0 +1,175 @@
+//! A scripted chain with one account, whose operations are in the lane of workflow [`ID`].
+
+use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+
+use super::*;
+
+#[derive(Debug, Default)]
+pub struct Chain {
+    /// Blocks from this one on belong to the fork with this number.
+    pub fork: (u64, u8),
+    /// Blocks with a log, and its topic 1.
+    pub logs: Vec<(u64, u8)>,
+    /// The oracle's values, each with the block from which it applies.
+    pub oracle: Vec<(u64, u64)>,
+    /// Spent slots.
+    pub spent: Vec<u64>,
+    /// Operations in the workflow's lane: slot, block, and whether each succeeded.
+    pub executed: Vec<(Slot, u64, bool)>,
+    /// The operations that left events to the next run, by slot.
+    pub shares: HashMap<Slot, Share>,
+    /// Methods for which the endpoint returns an error.
+    pub fails: Vec<&'static str>,
+    pub asked: usize,
+    /// The number of further calls that the endpoint answers, if it is limited.
+    pub calls_left: Option<usize>,
+    /// Block numbers of the hashes that were returned.
+    pub numbers: RefCell<HashMap<B256, u64>>,
+    /// The endpoint silently leaves out the `BatchCertified` logs of these blocks.
+    pub hidden: Vec<u64>,
+    /// The number of bitmap words, of blocks searched for batches, and of searches for trigger events.
+    pub words_read: u64,
+    pub blocks_searched: u64,
+    pub event_searches: u64,
+}
+
+fn number(value: &Value) -> u64 {
+    u64::from_str_radix(value.as_str().unwrap().trim_start_matches("0x"), 16).unwrap()
+}
+
+impl Chain {
+    pub fn hash(&self, number: u64) -> B256 {
+        let fork = if number >= self.fork.0 { self.fork.1 } else { 0 };
+        let hash = keccak256([&number.to_be_bytes()[..], &[fork]].concat());
+        self.numbers.borrow_mut().insert(hash, number);
+        hash
+    }
+
+    fn block(&self, number: u64) -> Value {
+        json!({
+            "number": format!("{number:#x}"), "hash": self.hash(number), "parentHash": B256::ZERO,
+            "timestamp": format!("{:#x}", GENESIS + number * BLOCK_SECONDS), "gasLimit": "0x1", "gasUsed": "0x1",
+            "baseFeePerGas": "0x1", "miner": Address::ZERO, "mixHash": B256::ZERO,
+        })
+    }
+
+    pub fn answer(&mut self, request: &Value) -> Value {
+        self.asked += 1;
+        let (id, method, params) = (&request["id"], request["method"].as_str().unwrap(), &request["params"]);
+        let is_beyond_limit = method == "eth_call" && self.calls_left == Some(0);
+        self.calls_left = self.calls_left.map(|left| left.saturating_sub(usize::from(method == "eth_call")));
+        if is_beyond_limit || self.fails.contains(&method) {
+            return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": "not now" } });
+        }
+        let numbered = |hash: &Value| {
+            let hash: B256 = serde_json::from_value(hash.clone()).unwrap();
+            let number = self.numbers.borrow().get(&hash).copied();
+            number.filter(|number| self.hash(*number) == hash)
+        };
+        let result = match method {
+            "eth_getBlockByNumber" => self.block(number(&params[0])),
+            "eth_getBlockByHash" => numbered(&params[0]).map_or(Value::Null, |number| self.block(number)),
+            "eth_getLogs" if params[0]["topics"][0][0] == json!(UserOperationEvent::SIGNATURE_HASH) => {
+                let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));
+                let executed = self.executed.iter().zip(0..).filter(|((_, block, _), _)| (from..=to).contains(block));
+                let emitter = &params[0]["address"][0];
+                executed.map(|(executed, sequence)| self.outcome(emitter, *executed, sequence)).collect()
+            }
+            "eth_getLogs" if params[0]["topics"][0][0] == json!(BatchCertified::SIGNATURE_HASH) => {
+                let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));
+                self.blocks_searched += to - from + 1;
+                let is_shown = |block| (from..=to).contains(block) && !self.hidden.contains(block);
+                let executed = self.executed.iter().zip(0..).filter(|((_, block, _), _)| is_shown(block));
+                let batch = |(&(slot, block, _), sequence): (&(Slot, u64, bool), u64)| {
+                    let (proposal, signers) = Default::default();
+                    let event = BatchCertified { proposal, index: 0, slot, setId: 1, signers, handedOver: U256::ONE };
+                    self.log(&params[0]["address"][0], &event, block, 2 * sequence + 1)
+                };
+                executed.map(batch).collect()
+            }
+            "eth_getLogs" => {
+                self.event_searches += 1;
+                let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));
+                let wanted: Option<Vec<B256>> = serde_json::from_value(params[0]["topics"][1].clone()).unwrap();
+                let logs = self.logs.iter().enumerate().filter(|(_, (block, topic))| {
+                    (from..=to).contains(block)
+                        && wanted.as_ref().is_none_or(|wanted| wanted.contains(&B256::with_last_byte(*topic)))
+                });
+                let log = |(index, (block, topic)): (usize, &(u64, u8))| {
+                    json!({
+                        "address": EMITTER, "topics": [EVENT, B256::with_last_byte(*topic)], "data": "0x",
+                        "blockNumber": format!("{block:#x}"), "blockHash": self.hash(*block),
+                        "transactionHash": B256::ZERO, "transactionIndex": "0x0", "logIndex": format!("{index:#x}"),
+                        "removed": false,
+                    })
+                };
+                logs.map(log).collect()
+            }
+            "eth_call" => match numbered(&params[1]["blockHash"]) {
+                Some(block) => self.call(&params[0], block),
+                None => {
+                    return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32001, "message": "header not found" } });
+                }
+            },
+            _ => json!("0x7"),
+        };
+        json!({ "jsonrpc": "2.0", "id": id, "result": result })
+    }
+
+    /// The EntryPoint's event for an operation.
+    fn outcome(&self, emitter: &Value, (slot, block, success): (Slot, u64, bool), sequence: u64) -> Value {
+        let lane = Occurrence { workflow: ID, slot }.workflow_lane();
+        let event = UserOperationEvent {
+            userOpHash: B256::ZERO,
+            sender: Address::repeat_byte(6),
+            paymaster: Address::ZERO,
+            nonce: (lane_key(MODULE, lane) << 64) | U256::from(sequence),
+            success,
+            actualGasCost: U256::ZERO,
+            actualGasUsed: U256::ZERO,
+        };
+        self.log(emitter, &event, block, 2 * sequence)
+    }
+
+    fn log(&self, emitter: &Value, event: &impl SolEvent, block: u64, index: u64) -> Value {
+        let data = event.encode_log_data();
+        json!({
+            "address": emitter, "topics": data.topics(), "data": data.data,
+            "blockNumber": format!("{block:#x}"), "blockHash": self.hash(block),
+            "transactionHash": B256::ZERO, "transactionIndex": "0x0", "logIndex": format!("{index:#x}"),
+            "removed": false,
+        })
+    }
+
+    fn call(&mut self, call: &Value, block: u64) -> Value {
+        let to: Address = serde_json::from_value(call["to"].clone()).unwrap();
+        let data: Bytes = serde_json::from_value(call["data"].clone()).unwrap();
+        if to == ORACLE {
+            let says = self.oracle.iter().rev().find(|(from, _)| *from <= block).map_or(0, |(_, says)| *says);
+            return json!(Bytes::from(U256::from(says).abi_encode()));
+        }
+        let executed = self.executed.iter().filter(|(_, executed, _)| *executed <= block).map(|(slot, ..)| slot);
+        if let Ok(asked) = getNonceCall::abi_decode(&data) {
+            let key = U256::from(asked.key);
+            let sequence = if key == lane_key(MODULE, ID as u32) { executed.count() } else { 0 };
+            return json!(Bytes::from(((key << 64_usize) | U256::from(sequence)).abi_encode()));
+        }
+        let code = |slot: &Slot| self.shares.get(slot).copied().unwrap_or_default().code(*slot);
+        let spent: Vec<U256> =
+            self.spent.iter().chain(executed).map(|slot| (U256::from(ID) << 64) | U256::from(code(slot))).collect();
+        if let Ok(asked) = DittoValidatorModule::spentCall::abi_decode(&data) {
+            let answers: Vec<bool> = asked.sessionNonces.iter().map(|number| spent.contains(number)).collect();
+            return json!(Bytes::from(answers.abi_encode()));
+        }
+        let asked = DittoValidatorModule::spentWordsCall::abi_decode(&data).unwrap();
+        self.words_read += asked.count.to::<u64>();
+        let mut words = vec![U256::ZERO; asked.count.to()];
+        for number in spent {
+            if let Some(word) = words.get_mut((number >> 8_usize).wrapping_sub(asked.first).saturating_to::<usize>()) {
+                word.set_bit(number.byte(0).into(), true);
+            }
+        }
+        json!(Bytes::from(DittoValidatorModule::spentWordsCall::abi_encode_returns(&words)))
+    }
+}
