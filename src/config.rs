@@ -11,7 +11,7 @@ use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
 use ditto_core::doctor::network::Shared;
 use ditto_core::exposed::shown;
-use ditto_core::onchain_config::Announcement;
+use ditto_core::onchain_config::{Announcement, check_rules};
 use ditto_core::secret::SecretSource;
 use ditto_core::telemetry::TelemetryConfig;
 use ditto_executor::config::ExecutorConfig;
@@ -28,9 +28,6 @@ use crate::duties::standby::StandbyConfig;
 use crate::observe::history::HistoryConfig;
 use ditto_workflow::reads::ReadsConfig;
 
-/// Longest time for which missed events can still trigger a workflow, in slots: a day of twelve-second slots.
-const MAX_CATCH_UP: u64 = 7_200;
-
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OperatorConfig {
@@ -41,7 +38,7 @@ pub struct OperatorConfig {
     pub network: NetworkConfig,
     /// The chains, by EIP-155 id. The target chain's table names Ditto's contracts.
     pub chains: BTreeMap<u64, ChainConfig>,
-    /// The first block that can hold a published workflow, on the target chain.
+    /// The first block that can hold a published workflow, on the target chain. 0: found from the deployment.
     #[serde(default)]
     pub registry_first_block: u64,
     /// Whether the operator is activated and deactivated at OBLS manually or automatically.
@@ -187,7 +184,9 @@ impl OperatorConfig {
         layers.presets("standby.submission")?.defaults("stages", &StagesConfig::default())?;
         let loaded = layers.load_node::<Self>()?;
         loaded.value.check().map_err(|(key, cause)| loaded.refuse(key, cause))?;
-        loaded.value.check_lag().map_err(|(key, cause)| loaded.refuse(&key, cause))?;
+        let Self { network: rules, chains, .. } = &loaded.value;
+        let pin_lag = chains.get(&rules.target_chain).map_or(0, |chain| chain.pin_lag_seconds);
+        check_rules(rules, pin_lag).map_err(|(key, cause)| loaded.refuse(&key, cause))?;
         let p2p = loaded.value.p2p.validate();
         p2p.map_err(|error| loaded.refuse(&format!("p2p.{}", error.field), error))?;
         Ok(loaded)
@@ -195,12 +194,6 @@ impl OperatorConfig {
 
     /// Checks that involve several fields.
     fn check(&self) -> Result<(), (&'static str, String)> {
-        if self.network.slot_seconds == 0 {
-            return Err(("network.slot_seconds", "a slot has at least one second".into()));
-        }
-        if self.network.aggregator.is_zero() {
-            return Err(("network.aggregator", "zero; your network's announcement has it".into()));
-        }
         let Some(target) = self.chains.get(&self.network.target_chain) else {
             let id = self.network.target_chain;
             return Err(("network.target_chain", format!("there is no table [chains.{id}]; add it, with its rpc")));
@@ -209,35 +202,13 @@ impl OperatorConfig {
             let id = self.network.target_chain;
             return Err(("chains", format!("[chains.{id}.contracts] is missing: the target chain's table names them")));
         }
-        if self.network.event_catch_up_slots > MAX_CATCH_UP {
-            let cause = format!("every attempt in that time is evaluated in every slot: at most {MAX_CATCH_UP} slots");
-            return Err(("network.event_catch_up_slots", cause));
-        }
         if let Err((key, cause)) = self.standby.submission.check() {
             return Err(("standby.submission", format!("`standby.{key}`: {cause}")));
         }
         if let Some(Err((key, cause))) = self.stake.as_ref().map(|stake| stake.check(&self.chains)) {
             return Err(("stake", format!("`stake.{key}`: {cause}")));
         }
-        if self.network.batch_tasks == 0 {
-            return Err(("network.batch_tasks", "a batch holds at least one task".into()));
-        }
         Ok(())
-    }
-
-    /// Checks how far the target chain's pin is behind.
-    fn check_lag(&self) -> Result<(), (String, String)> {
-        let id = self.network.target_chain;
-        let (lag, longest) =
-            (self.chains.get(&id).map_or(0, |chain| chain.pin_lag_seconds), self.network.longest_pin_lag());
-        if lag <= longest {
-            return Ok(());
-        }
-        let cause = format!(
-            "{lag} are more than two slots ({longest}): executions would not be seen in time, and workflows would exceed their \
-             limits"
-        );
-        Err((format!("chains.{id}.pin_lag_seconds"), cause))
     }
 
     /// The settings that must be equal on every node of the network.

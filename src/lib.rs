@@ -15,7 +15,6 @@
 pub mod commands;
 pub mod config;
 pub mod duties;
-mod eviction;
 pub mod keyring;
 pub mod load;
 pub mod node;

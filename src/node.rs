@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_chain::{Batcher, Clients, Head, Heads, Rpc, RpcConfigError, SetReader};
+use ditto_chain::{Batcher, Clients, Head, Heads, Rpc, RpcConfigError, SetReader, first_block};
 use ditto_core::doctor::ports::NOT_IN_THE_SET;
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{Metrics, Readiness, Serving, disk, reload, serve, supervisor};
@@ -188,7 +188,6 @@ impl Node {
         // All checks that need the owner have passed; the remaining steps only wait.
         supervisor::up(readiness.clone(), stop.clone());
 
-        let sets = SetReader::new(target, contracts.obls, config.network.settling());
         let admitted = AcceptedSets::new();
         let checks = Checks { chain: chain_ready, set: set_ready };
         first_head(&heads[&config.network.target_chain], &checks, &clock).await;
@@ -199,9 +198,11 @@ impl Node {
             heads: heads[&config.network.target_chain].clone(),
             contract: contracts.attestation_center,
             check: rules_ready,
+            announcement: readiness.check("announcement"),
             compared,
         };
         rules.adopt(stop.clone()).await;
+        let sets = SetReader::new(target.clone(), contracts.obls, config.network.settling());
         if !in_force.rules().second_sdk && config.network.later().edition_2_from.is_some() {
             // An announced edition begins without an interruption.
             sandbox.ready(ditto_sandbox::Edition::Two);
@@ -225,22 +226,33 @@ impl Node {
             );
         }
         admitted.replace(vec![set]);
+        let registry_first_block = loop {
+            let Head { number, hash, .. } = first_head(&heads[&config.network.target_chain], &checks, &clock).await;
+            match first_block(&target, &contracts, config.registry_first_block, (number, hash).into()).await {
+                Ok(block) => break block,
+                Err(error) => checks.set.not_ready(format!("cannot find `registry_first_block`; set it ({error})")),
+            }
+            tokio::time::sleep(PAUSE).await;
+        };
+        checks.set.ready();
+        let config = Arc::new(OperatorConfig { registry_first_block, ..OperatorConfig::clone(&config) });
 
         let (heard, events) = mpsc::channel(EVENTS);
         // A new peer id at each start, so that this operator can connect to a copy of its whole `state_dir`.
         let keypair = Keypair::generate_ed25519();
+        let admission = SetAdmission::following(admitted.clone(), config.network.clone(), clock.clone())
+            .among(config.p2p.whitelist.clone());
         let (network, _service) = p2p::spawn(
             config.p2p.clone(),
             &config.network.realm(&config.chains[&config.network.target_chain]),
             config.network.target_chain,
             keypair,
             Arc::new(ConsensusIdentity::new(keys.consensus.clone())),
-            Arc::new(
-                SetAdmission::new(admitted.clone(), config.network.aggregator).among(config.p2p.whitelist.clone()),
-            ),
+            Arc::new(admission.clone()),
             heard,
             stop.clone(),
         )?;
+        admission.enforce_handovers(network.clone(), stop.clone());
         status.peers(admitted.clone(), network.clone());
         let set_changed = Arc::new(Notify::new());
         let key = keys.consensus.public();

@@ -104,6 +104,7 @@ async fn run() {
     pipeline.actor(
         to_collect,
         Collect {
+        aggregator: None,
             network: network(),
             domain: domain(),
             config: CollectionConfig::default(),

@@ -4,14 +4,17 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use alloy::primitives::B256;
+use alloy::primitives::{Address, B256};
+use alloy::signers::Signer;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, ContractsConfig};
-use ditto_core::config::{ConfigError, Layers, Loaded};
+use ditto_core::config::{ConfigError, Layers, Loaded, OPERATOR_FLAG_VARIABLES};
 use ditto_core::keystore::KeyKind;
+use ditto_core::onchain_config::Announcement;
 use ditto_core::secret::{SecretError, SecretSource};
 use ditto_core::telemetry::TelemetryConfig;
 use ditto_p2p::P2pConfig;
+use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use serde::{Deserialize, Serialize};
@@ -97,19 +100,19 @@ pub enum KeyError {
     /// It is not the aggregator's key.
     #[error(
         "`keys.submitter` is the key of {found}, but `network.aggregator` is {expected}: give this node the \
-         aggregator's key, or correct `network.aggregator` on every node of the network"
+         aggregator's key, or have governance announce a change to this one"
     )]
     NotTheAggregator {
-        found: alloy::primitives::Address,
+        found: Address,
         /// The network's aggregator.
-        expected: alloy::primitives::Address,
+        expected: Address,
     },
     /// A standby with the aggregator's key would use the same nonces for other transactions.
     #[error(
         "`keys.submitter` is the aggregator's key ({found}), and `standby.rank` is not 0: give a standby the delegated \
          signer's key of an operator, or set the rank to 0 where no other process uses this key"
     )]
-    TheAggregator { found: alloy::primitives::Address },
+    TheAggregator { found: Address },
 }
 
 /// Extends a log filter: a directive for this crate also holds for the crate of the pipeline.
@@ -139,16 +142,39 @@ impl AggregatorConfig {
     /// # Errors
     /// As [`Self::load`].
     pub fn loaded(file: Option<&Path>, set: &[(String, String)]) -> Result<Loaded<Self>, ConfigError> {
+        Self::loaded_with(file, set, None)
+    }
+
+    /// Like [`Self::loaded`], with the settings from the network's contract.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    pub fn loaded_with(
+        file: Option<&Path>,
+        set: &[(String, String)],
+        announcement: Option<&Announcement>,
+    ) -> Result<Loaded<Self>, ConfigError> {
         let mut layers = Layers::new();
-        layers.ignore(&[ENV_FILE]);
+        layers.ignore(&OPERATOR_FLAG_VARIABLES);
         if let Some(file) = file {
             layers.file(file)?;
         }
         layers.overrides(set)?;
-        layers.environment(ENV_PREFIX, std::env::vars_os())?.presets("submission")?;
-        layers.defaults("stages", &StagesConfig::default())?;
+        layers.environment(ENV_PREFIX, std::env::vars_os())?;
+        if let Some(announcement) = announcement {
+            announcement.lay(&mut layers)?;
+            // The aggregator reads neither the registry nor other chains.
+            let target = format!("chains.{}.", announcement.chain);
+            layers.drop_announced(|key| {
+                key == "registry_first_block" || (key.starts_with("chains.") && !key.starts_with(&target))
+            });
+        }
+        layers.presets("submission")?.defaults("stages", &StagesConfig::default())?;
         let loaded = layers.load_node::<Self>()?;
         check(&loaded)?;
+        if let Some(announcement) = announcement {
+            announcement.adopt(&loaded.value.network);
+        }
         Ok(loaded)
     }
 
@@ -182,27 +208,51 @@ impl AggregatorConfig {
     /// # Errors
     /// Names the key and the fix.
     pub fn submitter(&self) -> Result<PrivateKeySigner, KeyError> {
+        let signer = self.local_key()?;
+        self.check_submitter(signer.address())?;
+        Ok(signer)
+    }
+
+    /// Like [`Self::submitter`], but also accepts a key to which governance has announced a change.
+    ///
+    /// # Errors
+    /// Names the key and the fix.
+    pub async fn announced_submitter(&self) -> Result<PrivateKeySigner, KeyError> {
+        let signer = self.local_key()?;
+        if self.standby.rank == 0 && self.check_submitter(signer.address()).is_err() {
+            self.adopt_announcement().await;
+        }
+        self.check_submitter(signer.address())?;
+        Ok(signer)
+    }
+
+    /// Adopts the announced changes, if an endpoint answers.
+    pub async fn adopt_announcement(&self) {
+        let Some((chain, contracts)) = self.target() else { return };
+        for node in &chain.rpc {
+            match Announcement::read(node, contracts.attestation_center).await {
+                Ok(announcement) if announcement.chain == self.network.target_chain => {
+                    return announcement.adopt(&self.network);
+                }
+                Ok(_) => {}
+                Err(error) => tracing::warn!(%error, "cannot look for an announced change of the aggregator"),
+            }
+        }
+    }
+
+    fn local_key(&self) -> Result<PrivateKeySigner, KeyError> {
         let secret = self.keys.submitter.load_key("keys.submitter", KeyKind::Ecdsa)?;
         let signer = PrivateKeySigner::from_bytes(&B256::from(*secret.expose())).map_err(|_cause| KeyError::Invalid)?;
-        let (found, aggregator) = (signer.address(), self.network.aggregator);
-        if self.standby.rank == 0 && found != aggregator {
-            return Err(KeyError::NotTheAggregator { found, expected: aggregator });
-        }
-        if self.standby.rank != 0 && found == aggregator {
-            return Err(KeyError::TheAggregator { found });
-        }
-        Ok(signer.with_chain_id_of(self.network.target_chain))
+        Ok(signer.with_chain_id(Some(self.network.target_chain)))
     }
-}
 
-trait WithChain {
-    fn with_chain_id_of(self, chain: u64) -> Self;
-}
-
-impl WithChain for PrivateKeySigner {
-    fn with_chain_id_of(self, chain: u64) -> Self {
-        use alloy::signers::Signer;
-        self.with_chain_id(Some(chain))
+    fn check_submitter(&self, found: Address) -> Result<(), KeyError> {
+        let slot = self.network.schedule().slot_at_ms(SystemClock.now_ms()).unwrap_or_default();
+        match (self.standby.rank, self.network.aggregators(slot).contains(&found)) {
+            (0, false) => Err(KeyError::NotTheAggregator { found, expected: self.network.at(slot).aggregator }),
+            (1.., true) => Err(KeyError::TheAggregator { found }),
+            _ => Ok(()),
+        }
     }
 }
 

@@ -16,12 +16,14 @@ use ditto_core::doctor::network::{Shared, ask};
 use ditto_core::doctor::show as show_findings;
 use ditto_core::hardening::forbid_dumps;
 use ditto_core::keystore::command::{self, KeystoreCommand};
+use ditto_core::onchain_config::ContractFlags;
 use ditto_core::telemetry::catalog::{catalog, table};
 use ditto_core::telemetry::reload::InForce;
 use ditto_core::telemetry::{Metrics, log};
 use ditto_core::top::{self, TopOptions};
+use ditto_runtime::store::StoreError;
 use ditto_settlement::evidence::{self, Listed};
-use ditto_settlement::ledger::{self, TaskRecord, TaskState};
+use ditto_settlement::ledger::{self, LedgerError, TaskRecord, TaskState};
 use ditto_settlement::report;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
@@ -136,6 +138,8 @@ struct Source {
     /// overrides them
     #[arg(long, value_name = "NETWORK")]
     preset: Option<String>,
+    #[command(flatten)]
+    contract: ContractFlags,
 }
 
 fn key_value(text: &str) -> Result<(String, String), String> {
@@ -152,8 +156,9 @@ impl Source {
 
     fn loaded(&self) -> Result<Loaded<AggregatorConfig>, ConfigError> {
         let preset = self.preset.iter().map(|name| ("preset".to_owned(), name.clone()));
-        let overrides: Vec<_> = self.set.iter().cloned().chain(preset).collect();
-        AggregatorConfig::loaded(self.config.as_deref(), &overrides)
+        let mut overrides: Vec<_> = self.set.iter().cloned().chain(preset).collect();
+        let announcement = self.contract.read(&mut overrides)?;
+        AggregatorConfig::loaded_with(self.config.as_deref(), &overrides, announcement)
     }
 }
 
@@ -203,10 +208,10 @@ fn main() -> ExitCode {
 fn run(source: &Source) -> anyhow::Result<ExitCode> {
     let config = source.load()?;
     let mut in_force = InForce::new(&config, &config.chains, log::install(&config.telemetry.log)?);
-    // After the log is ready, because this warns about keys in the environment.
-    let signer = config.submitter()?;
     let metrics = Metrics::install("ditto-aggregator", env!("CARGO_PKG_VERSION"))?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
+    // After the log is ready, because this warns about keys in the environment.
+    let signer = runtime.block_on(config.announced_submitter())?;
     let clean = runtime.block_on(async {
         let stop = CancellationToken::new();
         let (mut term, mut int) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
@@ -238,8 +243,8 @@ fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
     let doubts = loaded.doubts.len();
     let AggregatorConfig { network, chains, p2p, .. } = &loaded.value;
     let mut told = None;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     if !offline {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let own = Shared { network, chains, first_block: None };
         told = Some(runtime.block_on(ask(own, p2p)).checked(own, |key| loaded.origin(key)));
     }
@@ -249,7 +254,7 @@ fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
     for (id, chain) in &config.chains {
         Rpc::new(*id, chain)?;
     }
-    let signer = config.submitter()?;
+    let signer = if offline { config.submitter()? } else { runtime.block_on(config.announced_submitter())? };
     anyhow::ensure!(doubts == 0, "fix the warnings above: the values are well-formed, but almost certainly mistakes");
     if let Some(told) = &told {
         told.doubtful.iter().for_each(|doubtful| eprintln!("warning: {doubtful}"));
@@ -330,14 +335,26 @@ fn faults(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     Ok(if all_proven { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
+/// Reads the ledger, which belongs to one key. An aggregator's address is public, so its ledger can be listed by a user
+/// who may not read the key.
+async fn tasks(config: &AggregatorConfig) -> anyhow::Result<Vec<TaskRecord>> {
+    let domain = config.domain().ok_or(node::StartError::NoTarget)?;
+    let of = |submitter| ledger::list(&config.state_dir, &ledger::identity(&config.network.name, &domain, submitter));
+    if config.standby.rank != 0 {
+        return Ok(of(config.announced_submitter().await?.address())?);
+    }
+    match of(config.network.aggregator) {
+        Err(error @ LedgerError::Store(StoreError::Foreign { .. })) => {
+            config.adopt_announcement().await;
+            Ok(config.network.aggregators(0).into_iter().find_map(|later| of(later).ok()).ok_or(error)?)
+        }
+        listed => Ok(listed?),
+    }
+}
+
 fn list(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     let config = source.load()?;
-    let domain = config.domain().ok_or(node::StartError::NoTarget)?;
-    // A standby has its own ledger. For the aggregator's, the configured address is enough, because the user who
-    // lists it may not be allowed to read the key.
-    let submitter = if config.standby.rank == 0 { config.network.aggregator } else { config.submitter()?.address() };
-    let identity = ledger::identity(&config.network.name, &domain, submitter);
-    let tasks = ledger::list(&config.state_dir, &identity)?;
+    let tasks = tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(tasks(&config))?;
     let mut out = BufWriter::new(io::stdout().lock());
     if json {
         for task in &tasks {

@@ -4,13 +4,16 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use alloy::primitives::Address;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Clients, ContractsConfig, Heads, RpcConfigError};
+use ditto_core::onchain_config::Follower;
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, TelemetryError, supervisor};
 use ditto_p2p::admission::{AcceptedSets, SetAdmission, SubmitterIdentity};
 use ditto_p2p::{self as p2p, KeyFileError, Network, P2pError};
 use ditto_protocol::clock::{SlotClock, SystemClock};
+use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::owner;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::service::{self, Checks, Service, ServiceError};
@@ -88,7 +91,8 @@ pub async fn run(
 
     let sets = AcceptedSets::new();
     let governance = Governance::new(sets.clone());
-    let admission = Arc::new(SetAdmission::new(sets, config.network.aggregator).among(config.p2p.whitelist.clone()));
+    let admission =
+        SetAdmission::following(sets, config.network.clone(), clock.clone()).among(config.p2p.whitelist.clone());
     owner::create_dir_all(&config.state_dir, 0o777)
         .map_err(|cause| StartError::StateDir { path: config.state_dir.clone(), cause })?;
     telemetry::disk::watch(&config.state_dir);
@@ -105,6 +109,19 @@ pub async fn run(
     }
     telemetry::disk::follow(readiness.check("disk"), around.clone());
     telemetry::reload::report_to(readiness.check("configuration"));
+    let follower = Follower {
+        network: config.network.clone(),
+        rpc: rpc.clone(),
+        heads: heads.clone(),
+        contract: contracts.attestation_center,
+        check: readiness.check("announcement"),
+    };
+    // Not awaited: health and metrics must answer while the endpoint is down.
+    tokio::spawn(follower.start(|_| (), around.clone()));
+    if config.standby.rank == 0 {
+        let term = watch_term(config.network.clone(), signer.address(), clock.clone(), readiness.check("term"));
+        tokio::spawn(around.clone().run_until_cancelled_owned(term));
+    }
     let keypair = p2p::load_or_create(&config.state_dir)?;
     let (to_events, events) = mpsc::channel(EVENTS);
     let (network, p2p_service) = p2p::spawn(
@@ -113,10 +130,11 @@ pub async fn run(
         config.network.target_chain,
         keypair,
         Arc::new(SubmitterIdentity::new(signer.clone())),
-        admission,
+        Arc::new(admission.clone()),
         to_events,
         peers.clone(),
     )?;
+    admission.enforce_handovers(network.clone(), around.clone());
     let listening = tokio::spawn(watch_listening(network.clone(), p2p_check, around.clone()));
     let right_of_way = if config.standby.rank == 0 { RightOfWay::Named } else { RightOfWay::Standby(config.standby) };
     let Service { pipeline, following, ledger, report, account } = Service::start(service::Deps {
@@ -179,6 +197,19 @@ pub async fn run(
         return Err(StartError::LedgerFailed);
     }
     Ok(drained.is_clean())
+}
+
+/// Fails the check once another key has taken over, and the last operations of this one have expired.
+async fn watch_term(rules: NetworkConfig, own: Address, clock: SlotClock, check: Check) {
+    loop {
+        let slot = clock.current().unwrap_or_default();
+        check.set(
+            (!rules.aggregators(slot).contains(&own)).then(|| {
+                format!("governance has replaced this key by {}; stop this process", rules.at(slot).aggregator)
+            }),
+        );
+        tokio::time::sleep(Duration::from_secs(rules.slot_seconds)).await;
+    }
 }
 
 async fn watch_listening(network: Network, check: Check, stop: CancellationToken) {

@@ -91,6 +91,14 @@ groups:
           summary: "{{ $labels.job }} at {{ $labels.instance }} did not fully apply its reloaded configuration"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoreloadrefused"
 
+      - alert: DittoAnnouncementIgnored
+        expr: ditto_warning{check="announcement"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} at {{ $labels.instance }} cannot apply the network's announcement"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoannouncementignored"
+
       # Messages that this node dropped because of a full queue, without those beyond a single peer's limits.
       - alert: DittoMessagesDropped
         expr: sum by (job, instance, what) (increase(ditto_p2p_dropped_total{reason="queue_full"}[10m])) > 10

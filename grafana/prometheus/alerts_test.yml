@@ -1094,6 +1094,29 @@ tests:
             exp_annotations:
               summary: "ditto-operator at bad did not fully apply its reloaded configuration"
               runbook: docs/runbook.md#dittoreloadrefused
+  - name: 'DittoAnnouncementIgnored: a broken text; one that is corrected at once'
+    interval: 1m
+    input_series:
+      - series: ditto_warning{job="ditto-operator",instance="bad",check="announcement"}
+        values: 0 1x10
+      - series: ditto_warning{job="ditto-operator",instance="good",check="announcement"}
+        values: 0 1 0x10
+      - series: ditto_warning{job="ditto-operator",instance="good",check="disk"}
+        values: 1x11
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: DittoAnnouncementIgnored
+      - eval_time: 7m
+        alertname: DittoAnnouncementIgnored
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              check: announcement
+              job: ditto-operator
+              instance: bad
+            exp_annotations:
+              summary: "ditto-operator at bad cannot apply the network's announcement"
+              runbook: docs/runbook.md#dittoannouncementignored
   - name: 'DittoNotEarning: others are paid; an operator without power expects nothing'
     interval: 5m
     input_series:

@@ -3,18 +3,15 @@
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 
-use alloy::primitives::Address;
 use clap::Args;
-use ditto_chain::{ChainConfig, RpcUrl};
+use ditto_chain::ChainConfig;
 use ditto_core::config::OPERATOR_FLAG_VARIABLES;
 use ditto_core::config::{Layers, Loaded};
-use ditto_core::onchain_config::Announcement;
+use ditto_core::onchain_config::ContractFlags;
 use ditto_core::telemetry::TelemetryConfig;
 use ditto_executor::service::entry_point_at;
 use serde::Deserialize;
-use serde_json::json;
 
 use super::executor::{self, ExecutorTarget};
 use crate::config::{KeysConfig, OperatorConfig};
@@ -35,17 +32,8 @@ pub struct Source {
     /// overrides it. Repeatable: the first is the target chain, the others are read-only.
     #[arg(long, global = true, value_name = "NETWORK")]
     preset: Vec<String>,
-    /// JSON-RPC node of the target chain. With `--contract-addr`, no configuration file is needed. Put a URL with a
-    /// password into the variable, because everybody on the machine can see flags.
-    #[arg(long, global = true, env = "DITTO_NODE_URL", hide_env_values = true, value_name = "URL", requires = "contract_addr", value_parser = url)]
-    node_url: Option<RpcUrl>,
-    /// The network's AttestationCenter, which provides the rest of the network's configuration. With `run`, also a
-    /// DittoEntryPoint.
-    #[arg(long, global = true, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS", requires = "node_url")]
-    contract_addr: Option<Address>,
-    /// The contract's data, read once: a reload does not need a node.
-    #[arg(skip)]
-    network: OnceLock<Announcement>,
+    #[command(flatten)]
+    contract: ContractFlags,
 }
 
 /// The only part of a configuration that `top` needs.
@@ -58,10 +46,6 @@ struct Listens {
 fn pair(text: &str) -> Result<(String, String), String> {
     let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
     Ok((key.to_owned(), value.to_owned()))
-}
-
-fn url(text: &str) -> Result<RpcUrl, std::convert::Infallible> {
-    Ok(text.into())
 }
 
 impl Source {
@@ -82,10 +66,7 @@ impl Source {
         if !self.preset.is_empty() {
             overrides.push(("preset".to_owned(), serde_json::to_string(&self.preset)?));
         }
-        let network = self.network()?;
-        if let (Some(network), Some(node)) = (network, &self.node_url) {
-            overrides.push((format!("chains.{}.rpc", network.chain), json!([node.expose()]).to_string()));
-        }
+        let network = self.contract.read(&mut overrides)?;
         // The packages' file is an example until somebody edits it: ignore it when flags name the network.
         let file = self.config.as_deref().or(network.is_none().then_some(Path::new(FILE)));
         Ok(OperatorConfig::load(file, &overrides, network)?)
@@ -96,7 +77,9 @@ impl Source {
     /// # Errors
     /// When the operating system refuses a runtime.
     pub fn entry_point(&self) -> anyhow::Result<Option<ExecutorTarget>> {
-        let (Some(node), Some(entry_point)) = (&self.node_url, self.contract_addr) else { return Ok(None) };
+        let (Some(node), Some(entry_point)) = (&self.contract.node_url, self.contract.contract_addr) else {
+            return Ok(None);
+        };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         // If the node does not answer, loading the configuration reports the error.
         let chain = runtime.block_on(entry_point_at(node, entry_point)).ok().flatten();
@@ -125,7 +108,7 @@ impl Source {
         let mut layers = Layers::new();
         let usual = Path::new(FILE);
         // The configuration file is optional here.
-        let is_there = || self.contract_addr.is_none() && usual.try_exists().unwrap_or(true);
+        let is_there = || self.contract.contract_addr.is_none() && usual.try_exists().unwrap_or(true);
         if let Some(file) = self.config.as_deref().or_else(|| is_there().then_some(usual)) {
             layers.file(file)?;
         }
@@ -138,16 +121,5 @@ impl Source {
     #[must_use]
     pub fn overrides(&self) -> &[(String, String)] {
         &self.overrides
-    }
-
-    fn network(&self) -> anyhow::Result<Option<&Announcement>> {
-        let (Some(node), Some(contract)) = (&self.node_url, self.contract_addr) else { return Ok(None) };
-        if let Some(known) = self.network.get() {
-            return Ok(Some(known));
-        }
-        // The first load happens before there is a runtime; later ones reuse its result.
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let read = runtime.block_on(Announcement::read(node, contract))?;
-        Ok(Some(self.network.get_or_init(|| read)))
     }
 }

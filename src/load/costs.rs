@@ -13,7 +13,7 @@ use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-use crate::eviction::keep_most;
+use ditto_runtime::eviction::keep_most;
 
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.
 const EXPENSIVE_CPU_TIME: Duration = Duration::from_millis(100);

@@ -200,7 +200,7 @@ impl StatusSource {
             slot,
             slot_elapsed_ms: slot.map_or(0, |slot| clock.since_ms(slot)),
             slot_seconds: rules.slot_seconds,
-            role: slot.zip(set.as_ref()).map(|(slot, set)| role(set, &self.0.key, slot, rules.ranks)),
+            role: slot.zip(set.as_ref()).map(|(slot, set)| role(set, &self.0.key, slot, rules.at(slot).ranks)),
             next_turn: slot.zip(set.as_ref()).and_then(|(slot, set)| self.next_turn(set, slot)),
             operator_set: set.as_ref().map(|set| {
                 let own = set.by_key(&self.0.key);

@@ -144,7 +144,7 @@ impl Propose {
     fn opens_in(&self, slot: Slot, open: &OpenSlot) -> Duration {
         // The delay starts when this operator has all results: on a busy machine all operators are late, and the
         // elected performer must get its time.
-        let delay = open.rank.saturating_mul(self.network.fallback_delay_ms);
+        let delay = open.rank.saturating_mul(self.network.at(slot).fallback_delay_ms);
         let last_call = CUT_OFF_PERCENT.saturating_add(open.rank.saturating_mul(STEP_PERCENT)).min(LAST_PERCENT);
         let last_call = self.network.slot_seconds.saturating_mul(10).saturating_mul(last_call);
         let turn = open.completed.map(|at| Duration::from_millis(delay).saturating_sub(at.elapsed()));
@@ -184,7 +184,7 @@ impl Propose {
     }
 
     async fn propose(&self, context: &Arc<SlotContext>, rank: u64, tasks: Vec<OwnTask>) {
-        let batches = self.cut(tasks);
+        let batches = self.cut(context.slot, tasks);
         let hash = |tasks: &Vec<OwnTask>| hash_tasks(tasks.iter().map(|(_, hashes)| *hashes));
         let batch_hashes: Vec<B256> = batches.iter().map(hash).collect();
         let proposal = Proposal {
@@ -192,7 +192,7 @@ impl Propose {
             setId: context.set.id,
             taskDefinitionId: self.network.task_definition,
             performer: self.signer.address(),
-            aggregator: self.network.aggregator,
+            aggregator: self.network.at(context.slot).aggregator,
             pins: context.pins_hash,
             tasks: hash_batches(&batch_hashes),
             targetChainId: U256::from(self.domain.chain_id),
@@ -273,8 +273,9 @@ impl Propose {
 
     /// Divides tasks into batches that one transaction can execute and one message can contain. Tasks beyond the
     /// last allowed batch are carried over.
-    fn cut(&self, tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
-        let most = self.network.batch_tasks.clamp(1, MAX_TASKS);
+    fn cut(&self, slot: Slot, tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
+        let rules = self.network.at(slot);
+        let most = rules.batch_tasks.clamp(1, MAX_TASKS);
         let room = self.max_message_bytes.saturating_sub(HEADER_BYTES);
         let count = tasks.len();
         let mut batches: Vec<Vec<OwnTask>> = Vec::new();
@@ -284,7 +285,7 @@ impl Propose {
             let task_bytes = task_bytes(&task);
             let full = batches.last().is_none_or(|batch| {
                 batch.len() >= most
-                    || gas + task_gas > self.network.batch_gas
+                    || gas + task_gas > rules.batch_gas
                     || submitted + task_submitted > NetworkConfig::TRANSACTION_BYTES
                     || exceeds_fee_cap(gas + task_gas, &task)
                     || bytes + task_bytes > room

@@ -25,7 +25,7 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
     let AggregatorConfig { network: rules, chains, p2p, telemetry, state_dir, submission, .. } = &config;
     let running = ports::answers("ditto-aggregator", telemetry.listen).await;
     let runs = running.is_some();
-    let key = submitter::key(&mut findings, &config);
+    let key = submitter::key(&mut findings, &config).await;
     disk::examine(&mut findings, state_dir);
     disk::peer_id(&mut findings, state_dir);
     if let Some(key) = key {

@@ -14,8 +14,8 @@ const GOOD: u128 = 100_000_000_000_000_000;
 const LEAST: u128 = 10_000_000_000_000_000;
 
 /// The address of the configured key, if the key can be read and is the right one.
-pub fn key(findings: &mut Findings, config: &AggregatorConfig) -> Option<Address> {
-    match config.submitter() {
+pub async fn key(findings: &mut Findings, config: &AggregatorConfig) -> Option<Address> {
+    match config.announced_submitter().await {
         Ok(signer) => {
             findings.ok(SECTION, "keys.submitter", signer.address().to_string());
             Some(signer.address())

@@ -4,6 +4,8 @@
 //! wait for capacity. Requests whose caller is gone, or that waited too long, are not sent. Slow requests are
 //! separated from the others (see `priority_queues`), and dry runs never share a batch.
 
+mod searches;
+
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -12,13 +14,10 @@ use alloy::sol_types::SolCall;
 use ditto_evm::{Call, GasProfile};
 use tokio::sync::{mpsc, oneshot};
 
+use self::searches::Searches;
 use super::priority_queues::{self, Waiting};
-use super::searches::Searches;
 use super::storage_price::{PROBE, PROBE_GAS, StoragePrice};
-use super::{Anchor, Answer, Request, Rpc, RpcError};
-
-/// The gas limit of every call: one block's worth, below the limit of common nodes.
-pub const CALL_GAS: &str = "0x1c9c380";
+use super::{Anchor, Answer, CALL_GAS, Request, Rpc, RpcError};
 
 /// An unused address, where calls place code by state override.
 const NOWHERE: Address = address!("d177000000000000000000000000000000000001");

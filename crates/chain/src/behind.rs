@@ -1,11 +1,7 @@
 //! Handles an endpoint that answers but is missing recent blocks.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use alloy::primitives::B256;
-
-use super::Rpc;
-use super::health::Aside;
 use super::jsonrpc::Reply;
 use super::request::is_unknown_block;
 
@@ -22,41 +18,5 @@ pub(super) fn is_behind(reply: &Reply) -> bool {
         Reply::Result(result) => result.get() == "null",
         Reply::Error(error) => is_unknown_block(error),
         Reply::None => false,
-    }
-}
-
-impl Rpc {
-    /// Briefly directs the requests about a block to the working endpoint whose turn it is, where turn 0 is the
-    /// preferred one. Call it before repeating a request whose answer was incomplete.
-    pub fn rotate(&self, block: B256, turn: usize) {
-        let (endpoints, now) = (self.endpoints(), Instant::now());
-        let working = endpoints.iter().filter(|endpoint| !endpoint.chain_id_check.is_left_out(now));
-        let working: Vec<_> = working.filter(|endpoint| endpoint.health().paused(now).is_none()).collect();
-        let (before, rest) = working.split_at(turn.checked_rem(working.len()).unwrap_or(0));
-        // Otherwise no endpoint might be left for this block.
-        if rest.first().is_some_and(|next| !next.health().is_aside(Some(block), now)) {
-            for endpoint in before {
-                if !endpoint.health().is_aside(Some(block), now) {
-                    endpoint.set_aside(block, Aside::Unknown);
-                }
-            }
-        }
-    }
-
-    /// Sets the preferred endpoint aside for a while, for requests that name no block. Call it when the endpoint's
-    /// latest state turns out to be stale. Returns `false` when there is no other endpoint.
-    pub fn ask_another_first(&self) -> bool {
-        let endpoints = self.endpoints();
-        let now = Instant::now();
-        let here = || endpoints.iter().filter(|endpoint| !endpoint.chain_id_check.is_left_out(now));
-        if here().count() < 2 {
-            return false;
-        }
-        let asked = here().find(|endpoint| {
-            let health = endpoint.health();
-            health.paused(now).is_none() && !health.is_aside(None, now)
-        });
-        // No block has this hash: it stands for the latest block.
-        asked.inspect(|endpoint| endpoint.set_aside(B256::ZERO, Aside::Contradicts)).is_some()
     }
 }

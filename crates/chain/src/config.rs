@@ -1,9 +1,12 @@
 //! The configuration of a chain.
 
+mod evm;
+
 use ditto_protocol::contracts::{ContractsConfig, TargetChain};
 use serde::{Deserialize, Serialize};
 
-use super::{EvmConfig, RpcUrl};
+pub use self::evm::{CallsAt, EvmConfig};
+use super::RpcUrl;
 
 /// A chain's table in the configuration, `[chains.<EIP-155 id>]`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -142,6 +145,9 @@ pub enum RpcConfigError {
         index: usize,
         cause: String,
     },
+    /// The HTTP client cannot be created.
+    #[error("chains.{chain}.rpc: entry {index}: {cause}")]
+    Client { chain: u64, index: usize, cause: String },
     /// A limit too small to send anything.
     #[error("chains.{chain}.{field} must be at least {least}")]
     Limit {

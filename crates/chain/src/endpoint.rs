@@ -1,5 +1,7 @@
 //! One endpoint: sends it requests within its limits, and records how it performs.
 
+mod selection;
+
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
@@ -11,6 +13,7 @@ use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
+pub(super) use self::selection::{batches, next};
 use super::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
 use super::health::{Aside, Health, PauseReason};
 use super::jsonrpc::{self, Refusal, Reply};
@@ -19,7 +22,7 @@ use super::mock_transport::MockTransport;
 use super::refused::InParts;
 use super::request::is_rate_limit;
 use super::slow::Slow;
-use super::{Anchor, Request, RpcConfigError, RpcLimits, RpcUrl, at, unreachable};
+use super::{Anchor, Request, RpcConfigError, RpcLimits, RpcUrl, at, http};
 
 /// After this time, a request in the batch may be slow by itself. It is many times what an honest endpoint takes,
 /// and a quarter of a short slot.
@@ -44,8 +47,9 @@ const LEAST_GUESSED: usize = 50;
 pub(super) enum Fault {
     #[error("{0}")]
     Unreachable(String),
-    #[error("it answered HTTP {0}{hint}", hint = if matches!(.0.as_u16(), 401 | 403) { ": is the key in its URL right?" } else { "" })]
-    Status(StatusCode),
+    /// With a hint, which may be empty.
+    #[error("it answered HTTP {0}{1}")]
+    Status(StatusCode, String),
     #[error("its answer is not JSON-RPC: {0}")]
     Garbled(String),
     #[error("it refused the batch: {0}")]
@@ -81,7 +85,7 @@ impl Fault {
     fn kind(&self) -> usize {
         match self {
             Self::Unreachable(_) => 0,
-            Self::Status(_) => 1,
+            Self::Status(..) => 1,
             Self::Garbled(_) => 2,
             Self::Refused(_) => 3,
             Self::Incomplete => 4,
@@ -180,13 +184,11 @@ impl Endpoint {
         }
         let transport = match mock_transport {
             Some(mock_transport) => Transport::Mock(mock_transport.clone()),
-            None => reqwest::Client::builder()
-                .timeout(timeout)
-                // A redirect would take credentials elsewhere.
-                .redirect(reqwest::redirect::Policy::none())
-                .build()
-                .map(Transport::Http)
-                .map_err(|error| wrong(error.without_url().to_string()))?,
+            None => http::client(&url, timeout).map(Transport::Http).map_err(|error| RpcConfigError::Client {
+                chain,
+                index,
+                cause: error.to_string(),
+            })?,
         };
         let host = url.host_str().unwrap_or("?");
         let name = format!("{host}:{}", url.port_or_known_default().unwrap_or_default());
@@ -426,7 +428,7 @@ impl Endpoint {
     pub(super) async fn verify_chain_id(&self) -> Result<(), Fault> {
         let was_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
         let found = self.chain_id().await.inspect_err(|fault| {
-            if matches!(fault, Fault::Unreachable(_) | Fault::Status(_)) {
+            if matches!(fault, Fault::Unreachable(_) | Fault::Status(..)) {
                 self.meters.up.set(0.0);
             }
         })?;
@@ -509,7 +511,12 @@ impl Endpoint {
                 Err(Fault::TooMany)
             }
             // Some endpoints send JSON-RPC errors with an HTTP status, others only the status.
-            Err(Refusal::Garbled(_)) if !status.is_success() => Err(Fault::Status(status)),
+            Err(Refusal::Garbled(_)) if !status.is_success() => {
+                let is_denied = matches!(status.as_u16(), 401 | 403);
+                let hint =
+                    http::proxy_of(&self.url).or_else(|| is_denied.then(|| "is the key in its URL right?".into()));
+                Err(Fault::Status(status, hint.map(|hint| format!(": {hint}")).unwrap_or_default()))
+            }
             Err(Refusal::Garbled(_)) if answer.trim_ascii_start().starts_with(b"<") => {
                 Err(Fault::Garbled("it is a web page; is the URL complete?".into()))
             }
@@ -532,7 +539,7 @@ impl Endpoint {
         let mut response = match sent.await {
             Ok(response) => response,
             Err(error) => {
-                let cause = unreachable::cause(error);
+                let cause = http::explain(error);
                 // Older releases of Erigon report a batch that is too large in this way.
                 if requests > LEAST_GUESSED && cause.contains("closed before message completed") {
                     self.lower_batch_limit(requests, None);
@@ -552,7 +559,7 @@ impl Endpoint {
             return Err(Fault::TooLarge);
         }
         let mut answer = Vec::new();
-        while let Some(chunk) = response.chunk().await.map_err(|error| Fault::Unreachable(unreachable::cause(error)))? {
+        while let Some(chunk) = response.chunk().await.map_err(|error| Fault::Unreachable(http::explain(error)))? {
             if answer.len() + chunk.len() > self.response_bytes {
                 return Err(Fault::TooLarge);
             }

@@ -15,9 +15,10 @@ use serde::Deserialize;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
+use super::behind::lag_pauses;
 use super::cadence::BlockCadence;
 use super::stall::{ENOUGH, Stall, next_block, no_block_since};
-use super::{Request, Rpc, RpcError};
+use super::{Anchor, Request, Rpc, RpcError};
 use ditto_protocol::clock::{Clock, SystemClock};
 
 /// Longest pause between two polls while no endpoint answers.
@@ -283,10 +284,7 @@ pub async fn stall(rpc: &Rpc) -> Option<Stall> {
 
 /// Brings `blocks` up to the node's head; returns whether anything changed.
 async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Result<bool, RpcError> {
-    let latest: Head = rpc
-        .ask_for::<RawHead>(Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false])))
-        .await?
-        .into();
+    let latest = latest(rpc, blocks).await?;
     if blocks.last_key_value().is_some_and(|(_, head)| head.hash == latest.hash) {
         return Ok(false);
     }
@@ -311,7 +309,9 @@ async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Result<bool, Rp
             Some(parent) => parent,
             None => {
                 let params = serde_json::json!([child.parent, false]);
-                rpc.ask_for::<RawHead>(Request::new("eth_getBlockByHash", &params)).await?.into()
+                rpc.ask_for::<RawHead>(Request::new("eth_getBlockByHash", &params).anchored(Anchor::Hash(child.parent)))
+                    .await?
+                    .into()
             }
         };
         fresh.push(child);
@@ -330,6 +330,19 @@ async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Result<bool, Rp
     metrics::gauge!("ditto_chain_head_timestamp_seconds", "chain" => rpc.chain().to_string())
         .set(latest.timestamp as f64);
     Ok(true)
+}
+
+/// The endpoint's head. One below the known head may come from a lagging backend, so it counts only if it persists.
+async fn latest(rpc: &Rpc, blocks: &BTreeMap<u64, Head>) -> Result<Head, RpcError> {
+    let mut pauses = lag_pauses();
+    loop {
+        let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]));
+        let head = Head::from(rpc.ask_for::<RawHead>(request).await?);
+        match pauses.next().filter(|_| blocks.last_key_value().is_some_and(|(known, _)| head.number < *known)) {
+            Some(pause) => tokio::time::sleep(pause).await,
+            None => return Ok(head),
+        }
+    }
 }
 
 /// Reads the blocks between the known ones and the latest in one batch: one by one, a distant node would be slower

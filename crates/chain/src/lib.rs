@@ -4,6 +4,7 @@
 //! lag, which every node computes for itself ([`Heads::pin`]). Reads are sent to endpoints in JSON-RPC batches
 //! ([`Batcher`], [`Rpc`]). A call that reverts returns its revert data, never a client's error text. With several
 //! endpoints per chain, all answers of a slot are about the block that most endpoints have ([`Rpc::agree`]).
+#![warn(unreachable_pub)]
 
 mod batcher;
 mod behind;
@@ -12,6 +13,7 @@ mod cadence;
 mod chain_id_check;
 mod clients;
 mod config;
+mod deployment;
 mod endpoint;
 mod endpoint_watch;
 mod endpoints;
@@ -22,41 +24,42 @@ mod gathering;
 mod headers;
 mod heads;
 mod health;
+pub mod http;
 mod jsonrpc;
+mod log_reader;
 mod logs;
 mod meters;
 mod metrics;
 mod mock_transport;
 mod outcomes;
-mod pin_agreement;
 mod priority_queues;
 mod refused;
 mod request;
 mod rpc;
 mod rules;
-mod searches;
 mod sets;
 mod slow;
 mod stall;
 #[doc(hidden)]
 pub mod storage_price;
-mod unreachable;
 mod url;
 
-pub use batcher::{Batcher, CALL_GAS};
+pub use batcher::Batcher;
 pub use clients::Clients;
-pub use config::{ChainConfig, RpcConfigError, RpcLimits};
+pub use config::{CallsAt, ChainConfig, EvmConfig, RpcConfigError, RpcLimits};
+pub use deployment::first_block;
 pub use ditto_protocol::contracts::ContractsConfig;
 pub use ditto_protocol::operators::Settling;
-pub use evm::{CallsAt, EvmConfig, OwnCalls, Sender};
+pub use evm::{OwnCalls, Sender};
 pub use gathering::Gathering;
 pub use heads::{Head, Heads, stall};
-pub use logs::{LogEntry, LogFilter, LogPage, LogPager};
+pub use log_reader::{LogPage, LogPager};
+pub use logs::{LogEntry, LogFilter};
 pub use metrics::describe;
 pub use mock_transport::MockTransport;
 pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection};
-pub use request::{Anchor, Request, RpcError, at};
-pub use rpc::{Answer, Rpc};
+pub use request::{Anchor, Answer, CALL_GAS, Request, RpcError, at};
+pub use rpc::Rpc;
 pub use rules::task_rule;
 pub use sets::{SetError, SetReader, TakesOver};
 pub use stall::Stall;

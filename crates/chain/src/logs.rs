@@ -2,22 +2,18 @@
 //!
 //! A node takes a range by number, so a node that lags or is on another fork gives a wrong answer without an error.
 //! So every request is anchored ([`Anchor::Chain`]), and every log is checked: it is in range, matches the filter,
-//! and no position occurs twice. Answers about recent blocks are verified against their headers (`verify`), and long
-//! ranges are read in pages (`reader`). A [`Batcher`] also leaves out blocks whose headers show that they have no such
+//! and no position occurs twice. Answers about recent blocks are verified against their headers, and long
+//! ranges are read in pages (`log_reader`). A [`Batcher`](crate::Batcher) also leaves out blocks whose headers show that they have no such
 //! logs, and lets searches that begin together share requests.
 
-mod reader;
-mod verify;
+pub(super) mod cache;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bloom, BloomInput, Bytes};
 use alloy::rpc::types::Log;
 use serde::{Deserialize, Serialize};
 
-use super::{Anchor, Batcher, Request, RpcError};
-use reader::Reader;
-pub use reader::{LogPage, LogPager};
-pub(super) use verify::BlockLogs;
+use super::{Anchor, Request, RpcError};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogFilter {
@@ -70,7 +66,7 @@ impl LogEntry {
 }
 
 impl LogFilter {
-    fn request(&self, anchor: BlockNumHash) -> Request {
+    pub(super) fn request(&self, anchor: BlockNumHash) -> Request {
         let mut filter = serde_json::json!({
             "fromBlock": format!("0x{:x}", self.from),
             "toBlock": format!("0x{:x}", self.to),
@@ -89,7 +85,7 @@ impl LogFilter {
         self.matches(log.block_number, log.address, &log.topics)
     }
 
-    fn admits_log(&self, log: &Log) -> bool {
+    pub(super) fn admits_log(&self, log: &Log) -> bool {
         log.block_number.is_some_and(|block| self.matches(block, log.address(), log.topics()))
     }
 
@@ -112,7 +108,7 @@ impl LogFilter {
     }
 
     /// Splits the range into parts of at most `blocks` blocks.
-    fn parts(&self, blocks: u64) -> impl Iterator<Item = Self> {
+    pub(super) fn parts(&self, blocks: u64) -> impl Iterator<Item = Self> {
         let blocks = blocks.max(1);
         (self.from..=self.to).step_by(usize::try_from(blocks).unwrap_or(usize::MAX)).map(move |from| Self {
             from,
@@ -122,12 +118,12 @@ impl LogFilter {
     }
 
     /// Reads, sorts and checks a node's response.
-    fn read(&self, chain: u64, anchor: BlockNumHash, json: &str) -> Result<Vec<Log>, RpcError> {
+    pub(super) fn read(&self, chain: u64, anchor: BlockNumHash, json: &str) -> Result<Vec<Log>, RpcError> {
         let logs = serde_json::from_str(json).map_err(|error| RpcError::shape(chain, error.to_string()))?;
         self.validate(chain, anchor, logs)
     }
 
-    fn validate(&self, chain: u64, anchor: BlockNumHash, mut logs: Vec<Log>) -> Result<Vec<Log>, RpcError> {
+    pub(super) fn validate(&self, chain: u64, anchor: BlockNumHash, mut logs: Vec<Log>) -> Result<Vec<Log>, RpcError> {
         let wrong = |cause: &str| Err(RpcError::shape(chain, cause));
         for log in &logs {
             let (false, Some(number), Some(hash), Some(_), Some(_)) =
@@ -151,25 +147,6 @@ impl LogFilter {
             return wrong("two logs have the same position, or two blocks the same number");
         }
         Ok(logs)
-    }
-}
-
-impl Batcher {
-    /// The logs of a filter on the chain that ends in `anchor`, by block and index.
-    ///
-    /// # Errors
-    /// As [`Rpc::logs`](super::Rpc::logs).
-    pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
-        match self.rpc().headers.narrow(anchor, filter) {
-            Some(filter) => self.searches.find(self, anchor, filter).await,
-            None => Ok(Vec::new()),
-        }
-    }
-
-    /// Runs a search without waiting for others.
-    pub(super) async fn search(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
-        let logs = Reader::batched(self, anchor).all(filter).await?;
-        Ok(logs.into_iter().filter_map(LogEntry::from_log).collect())
     }
 }
 

@@ -8,6 +8,13 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::rpc::json_rpc::ErrorPayload;
 use serde_json::Value;
+use serde_json::value::RawValue;
+
+/// The gas limit of every call: one block's worth, below the limit of common nodes.
+pub const CALL_GAS: &str = "0x1c9c380";
+
+/// The result of a request, as JSON.
+pub type Answer = Result<Box<RawValue>, RpcError>;
 
 /// Most characters that are kept of an endpoint's error text.
 const TEXT: usize = 200;
@@ -177,6 +184,11 @@ impl RpcError {
             None => Self::Node { chain, code: error.code, message: cut(&error.message) },
         }
     }
+}
+
+/// Deserialises an answer.
+pub(super) fn decode<T: serde::de::DeserializeOwned>(chain: u64, answer: Answer) -> Result<T, RpcError> {
+    serde_json::from_str(answer?.get()).map_err(|error| RpcError::shape(chain, error.to_string()))
 }
 
 fn cut(text: &str) -> String {

@@ -6,6 +6,8 @@
 //! all of them again if one reports that. Requests about no particular block that were sent together are answered by
 //! one endpoint.
 
+mod pin_agreement;
+
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -18,19 +20,16 @@ use ditto_evm::{Call, GasProfile, Override, StateKey};
 use parking_lot::RwLock;
 use serde_json::value::RawValue;
 
+use self::pin_agreement::Agreed;
 use super::behind::{is_behind, lag_pauses};
-use super::endpoint::{Endpoint, Fault, guards};
-use super::evm::Evm;
+use super::endpoint::{Endpoint, Fault, batches, guards, next};
+use super::evm::{Evm, OwnCalls};
 use super::headers::Headers;
 use super::health::{Aside, PauseReason};
 use super::jsonrpc::{Reply, block_hash};
-use super::logs::BlockLogs;
-use super::pin_agreement::Agreed;
-use super::request::is_rate_limit;
-use super::{Anchor, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
-
-/// The result of a request, as JSON.
-pub type Answer = Result<Box<RawValue>, RpcError>;
+use super::logs::cache::BlockLogs;
+use super::request::{decode, is_rate_limit};
+use super::{Anchor, Answer, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
 
 /// A chain's endpoints.
 #[derive(Debug)]
@@ -40,7 +39,7 @@ pub struct Rpc {
     batch: usize,
     timeout: Duration,
     pub(super) limits: RpcLimits,
-    pub(super) agreed: tokio::sync::Mutex<Agreed>,
+    agreed: tokio::sync::Mutex<Agreed>,
     pub(super) mock_transport: Option<Arc<dyn MockTransport>>,
     pub(super) headers: Arc<Headers>,
     pub(super) block_logs: BlockLogs,
@@ -170,8 +169,7 @@ impl Rpc {
     /// # Errors
     /// As [`Self::ask`], or when the answer has an unexpected form.
     pub async fn ask_for<T: serde::de::DeserializeOwned>(&self, request: Request) -> Result<T, RpcError> {
-        let answer = self.ask(request).await?;
-        serde_json::from_str(answer.get()).map_err(|error| self.shape(&error.to_string()))
+        decode(self.chain, self.ask(request).await)
     }
 
     /// Calls a contract at a block and decodes the result.
@@ -414,6 +412,15 @@ impl Rpc {
         self.evm.as_ref()?.answer(&self.endpoints(), request).await
     }
 
+    /// Whether calls can run in this process, on this block's state.
+    ///
+    /// # Errors
+    /// When the node does not answer, or does not have the block.
+    pub async fn own_calls(&self, block: B256) -> Result<OwnCalls, RpcError> {
+        let Some(evm) = &self.evm else { return Ok(OwnCalls::UnknownChain) };
+        evm.supported(|request| self.ask(request), &self.endpoints(), block).await
+    }
+
     /// Whether this process runs calls.
     pub(super) fn runs_calls(&self) -> bool {
         self.evm.as_ref().is_some_and(|evm| evm.runs_calls())
@@ -499,49 +506,4 @@ impl Rpc {
     fn shape(&self, cause: &str) -> RpcError {
         RpcError::shape(self.chain, cause)
     }
-}
-
-/// Splits items into batches of at most `most` items and about `bytes` bytes.
-pub(super) fn batches<T>(mut all: &[T], most: usize, bytes: usize, length_of: impl Fn(&T) -> usize) -> Vec<&[T]> {
-    let mut batches = Vec::new();
-    while !all.is_empty() {
-        let mut length = 0;
-        let fits = all.iter().take(most).take_while(|one| {
-            length += length_of(one);
-            length <= bytes
-        });
-        let (batch, rest) = all.split_at(fits.count().max(1));
-        batches.push(batch);
-        all = rest;
-    }
-    batches
-}
-
-/// The endpoint to try next: the first that works, otherwise the failed one that has paused longest.
-pub(super) fn next<'e>(
-    endpoints: &'e [Endpoint],
-    block: Option<B256>,
-    tried: &[bool],
-) -> Option<(&'e Endpoint, usize)> {
-    let now = Instant::now();
-    // If all are on the wrong chain, try one anyway to get its error.
-    let lost = endpoints.iter().all(|endpoint| endpoint.chain_id_check.is_left_out(now));
-    let here = |endpoint: &Endpoint| lost || !endpoint.chain_id_check.is_left_out(now);
-    let untried = || (0..).zip(endpoints).filter(|(at, one)| here(one) && !tried.get(*at).is_some_and(|tried| *tried));
-    let alone = endpoints.len() == 1;
-    let usable = |endpoint: &Endpoint| alone || !endpoint.health().is_aside(block, now);
-    let well = untried().find(|(_, endpoint)| endpoint.health().paused(now).is_none() && usable(endpoint));
-    let failed = || {
-        let resting = untried().filter(|(_, endpoint)| block.is_none() || usable(endpoint));
-        let resting = resting.filter_map(|(at, endpoint)| {
-            let rest = endpoint.health().paused(now);
-            match rest {
-                Some((PauseReason::Limited, _)) => None,
-                Some((PauseReason::Failed, until)) => Some((until, at, endpoint)),
-                None => Some((now, at, endpoint)),
-            }
-        });
-        resting.min_by_key(|(until, ..)| *until).map(|(_, at, endpoint)| (at, endpoint))
-    };
-    well.or_else(failed).map(|(at, endpoint)| (endpoint, at))
 }

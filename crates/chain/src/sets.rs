@@ -20,7 +20,7 @@ use serde::Deserialize;
 
 use super::bindings::obls::OBLS;
 use super::bindings::rests::PerformerRests::restingCall;
-use super::{Answer, Head, Request, Rpc, RpcError};
+use super::{Anchor, Answer, Head, Request, Rpc, RpcError};
 use ditto_protocol::bls::{KeyError, PublicKey};
 use ditto_protocol::operators::{Member, OperatorSet, Settling};
 
@@ -213,7 +213,12 @@ impl SetReader {
         let known = self.committed.lock().get(&id).copied();
         let at = match known {
             Some(at) => at,
-            None => self.rpc.ask_for::<BlockId>(Request::block(committed)).await?.timestamp.to(),
+            None => self
+                .rpc
+                .ask_for::<BlockId>(Request::block(committed).anchored(Anchor::Hash(head.hash)))
+                .await?
+                .timestamp
+                .to(),
         };
         if at < since {
             return Ok(by_blocks);
@@ -277,7 +282,7 @@ impl SetReader {
     async fn read(&self, id: u32, block: B256) -> Result<OperatorSet, SetError> {
         let info = self.rpc.call(self.obls, &OBLS::setOfCall { setId: id }, block).await?;
         let seed_block = info.createdAtBlock.saturating_add(SEED_DELAY);
-        let seed: BlockId = self.rpc.ask_for(Request::block(seed_block)).await?;
+        let seed: BlockId = self.rpc.ask_for(Request::block(seed_block).anchored(Anchor::Hash(block))).await?;
         let members = self.rpc.call(self.obls, &OBLS::membersOfCall { setId: id }, block).await?;
         let members = members
             .into_iter()

@@ -6,9 +6,9 @@ use alloy::primitives::{B256, keccak256};
 use parking_lot::{Mutex, MutexGuard};
 use serde_json::Value;
 
-use super::{Request, Rpc};
+use super::Request;
 
-/// Capacity: the requests of some dozen workflows at their limit. When it is exceeded, the memory is cleared.
+/// Capacity: the requests of some dozen workflows at their limit.
 const REMEMBERED: usize = 4_096;
 
 /// Requests that are slow for an endpoint, whatever their block: the next slot sends the same request at another
@@ -21,7 +21,8 @@ impl Slow {
         let key = key(request);
         let mut known = self.lock();
         if known.len() >= REMEMBERED {
-            known.clear();
+            let mut keep = ditto_runtime::eviction::keep_most();
+            known.retain(|_| keep());
         }
         known.insert(key);
     }
@@ -48,13 +49,6 @@ impl Slow {
 
     fn lock(&self) -> MutexGuard<'_, HashSet<B256>> {
         self.0.lock()
-    }
-}
-
-impl Rpc {
-    /// Whether a request is known to be slow for an endpoint.
-    pub(super) fn takes_long(&self, request: &Request) -> bool {
-        self.endpoints().iter().any(|endpoint| endpoint.slow.knows(request))
     }
 }
 
@@ -100,6 +94,6 @@ mod tests {
         for number in 0..=REMEMBERED {
             slow.note(&Request::new("eth_getBalance", &json!([number, "latest"])));
         }
-        assert_eq!(slow.lock().len(), 1);
+        assert_eq!(slow.lock().len(), REMEMBERED - REMEMBERED / 8 + 1);
     }
 }

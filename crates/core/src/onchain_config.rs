@@ -5,15 +5,27 @@
 //! these are certain. Its governance announced the rest there: the network's name, its aggregator, the registry,
 //! rules that differ from the defaults, and the bootstrap addresses.
 
+mod extensions;
+mod flags;
+mod follow;
+mod last_good;
+mod validation;
+
 use alloy::primitives::{Address, B256, U64};
 use alloy::sol_types::SolCall;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use self::extensions::Extensions;
+pub use self::extensions::{Addresses, extension_lines};
+pub use self::flags::ContractFlags;
+pub use self::follow::Follower;
+pub use self::validation::{Announced, NOTICE_SLOTS, check_rules, validate};
 use crate::config::{ConfigError, Difference, Layers};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
+use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::{Later, NetworkConfig};
 
 /// Why a network's settings cannot be read from its contract.
@@ -47,7 +59,10 @@ pub struct Announcement {
     pub chain: u64,
     contract: Address,
     facts: Vec<(String, Value)>,
-    text: String,
+    schedule: SlotSchedule,
+    /// The text in force; `None` if the stored one is broken, and no earlier one was found.
+    text: Option<String>,
+    broken: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -77,11 +92,16 @@ impl Announcement {
         Self::at(&rpc, contract, hash).await
     }
 
-    /// Reads the announcement at a block.
+    /// Reads the announcement at a block. The last good text replaces a broken one.
     ///
     /// # Errors
     /// When the endpoint does not answer, or the address has another contract.
     pub async fn at(rpc: &Rpc, contract: Address, block: B256) -> Result<Self, AnnouncementError> {
+        Self::stored(rpc, contract, block).await?.or_last_good(rpc, block).await.map_err(unanswered)
+    }
+
+    /// Reads the contract's state without checking the text.
+    async fn stored(rpc: &Rpc, contract: Address, block: B256) -> Result<Self, AnnouncementError> {
         let chain = rpc.chain();
         let center = Reader { rpc, contract, block };
         let (obls, hook, entry_point, genesis, slot_seconds, text) = futures::try_join!(
@@ -104,7 +124,56 @@ impl Announcement {
             (of_chain("validator_module"), json!(module)),
             (of_chain("entry_point"), json!(entry_point)),
         ];
-        Ok(Self { chain, contract, facts, text })
+        let schedule = SlotSchedule { genesis_seconds: genesis, slot_seconds: slot_seconds.into() };
+        Ok(Self { chain, contract, facts, schedule, text: Some(text), broken: None })
+    }
+
+    /// The text in force.
+    #[must_use]
+    pub fn text(&self) -> &str {
+        self.text.as_deref().unwrap_or_default()
+    }
+
+    #[must_use]
+    pub fn schedule(&self) -> SlotSchedule {
+        self.schedule
+    }
+
+    /// The problem, if the text that the contract stores is not the one in force.
+    #[must_use]
+    pub fn broken(&self) -> Option<&str> {
+        self.broken.as_deref()
+    }
+
+    #[must_use]
+    pub fn addresses(&self) -> Addresses {
+        self.extensions().addresses
+    }
+
+    fn extensions(&self) -> Extensions {
+        // The text in force has been parsed before.
+        Extensions::read(self.contract, self.text()).unwrap_or_default()
+    }
+
+    /// Makes the announced editions and changes apply to all clones of `network`. Without a good text, they keep what
+    /// they have.
+    pub fn adopt(&self, network: &NetworkConfig) {
+        let (Some(_), Ok(later)) = (&self.text, self.later()) else { return };
+        let changes = self.extensions().changes;
+        let lines = extension_lines(&Addresses::default(), &changes);
+        if network.adopted.replace(later) {
+            tracing::info!(rules = %json!(later), "adopted the announced rules of the network");
+        }
+        if network.adopt_changes(changes) {
+            tracing::info!(changes = lines.trim_end(), "adopted the announced changes of rules");
+        }
+    }
+
+    /// The network's settings without any other source.
+    fn layers(&self) -> Result<Layers, ConfigError> {
+        let mut layers = Layers::new();
+        layers.certain(self.contract, self.facts.iter().cloned())?.announced(self.contract, self.text())?;
+        Ok(layers)
     }
 
     /// Compares a whole configuration (as JSON) with the network's rules and contracts, and returns the
@@ -113,9 +182,8 @@ impl Announcement {
     /// # Errors
     /// When the announcement is not a valid configuration.
     pub fn differing(&self, config: &Value) -> Result<Vec<Difference>, ConfigError> {
-        let mut told = Layers::new();
-        self.lay(&mut told)?;
-        let mut differing = told.differing(config);
+        let announced = self.layers()?;
+        let mut differing = announced.differing(config);
         differing.retain(|difference| !difference.key.starts_with("p2p."));
         Ok(differing)
     }
@@ -125,9 +193,8 @@ impl Announcement {
     /// # Errors
     /// When the announcement is not a valid configuration.
     pub fn later(&self) -> Result<Later, ConfigError> {
-        let mut told = Layers::new();
-        self.lay(&mut told)?;
-        Ok(told.later())
+        let announced = self.layers()?;
+        Ok(announced.later())
     }
 
     /// The rules that the configuration changes from the default and the contract does not announce. Nodes that
@@ -136,10 +203,9 @@ impl Announcement {
     /// # Errors
     /// When the announcement is not a valid configuration.
     pub fn unannounced(&self, network: &NetworkConfig, target: &ChainConfig) -> Result<Vec<Difference>, ConfigError> {
-        let mut told = Layers::new();
-        self.lay(&mut told)?;
+        let announced = self.layers()?;
         let mut unannounced = beyond_defaults(network, target);
-        unannounced.retain(|difference| !told.has(&difference.key));
+        unannounced.retain(|difference| !announced.has(&difference.key));
         Ok(unannounced)
     }
 
@@ -149,7 +215,16 @@ impl Announcement {
     /// # Errors
     /// When the announcement is not a valid configuration, or contains a node-specific value.
     pub fn lay(&self, layers: &mut Layers) -> Result<(), ConfigError> {
-        layers.certain(self.contract, self.facts.iter().cloned())?.announced(self.contract, &self.text)?;
+        let broken = || ConfigError::Announcement(self.broken.clone().unwrap_or_default());
+        let text = self.text.as_ref().ok_or_else(broken)?;
+        layers.certain(self.contract, self.facts.iter().cloned())?.announced(self.contract, text)?;
+        // An operator opts into following stake by giving L1's endpoints.
+        if let Addresses { avs_governance: Some(governance), l1_chain: Some(chain), .. } = self.addresses()
+            && layers.has("stake")
+        {
+            layers.suggest(self.contract, "stake.governance", json!(governance))?;
+            layers.suggest(self.contract, "stake.chain", json!(chain))?;
+        }
         Ok(())
     }
 }
@@ -221,7 +296,8 @@ mod tests {
             ("chains.31337.contracts.obls".to_owned(), json!(OBLS)),
         ];
         let text = "[network]\nname = 'ditto'\nfallback_delay_ms = 750\n[p2p]\nbootstrap = ['/ip4/192.0.2.1/tcp/1']\n";
-        Announcement { chain: 31_337, contract: CENTER, facts, text: text.to_owned() }
+        let schedule = SlotSchedule { genesis_seconds: 1_700_000_000, slot_seconds: 2 };
+        Announcement { chain: 31_337, contract: CENTER, facts, schedule, text: Some(text.to_owned()), broken: None }
     }
 
     fn network(more: Value) -> NetworkConfig {

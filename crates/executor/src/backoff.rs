@@ -37,7 +37,8 @@ impl RefusalBackoff {
             backoff.retain(|_, entry| entry.until > block);
         }
         if backoff.len() >= MAX_ENTRIES {
-            backoff.clear();
+            let mut keep = ditto_runtime::eviction::keep_most();
+            backoff.retain(|_, _| keep());
         }
         let entry = backoff.entry(key(workflow)).or_insert(Entry { refusals: 0, until: 0 });
         entry.until = block + DELAY.delay(entry.refusals);

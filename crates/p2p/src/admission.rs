@@ -7,14 +7,18 @@
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use alloy::primitives::{Address, B256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use parking_lot::RwLock;
+use tokio_util::sync::CancellationToken;
 
-use crate::{Admission, Claim, ClaimKind, Identity, Refusal, Role};
+use crate::{Admission, Claim, ClaimKind, Identity, Network, Refusal, Role};
 use ditto_protocol::bls::{PublicKey, Purpose, SecretKey, Signature};
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::{Member, OperatorSet};
 use ditto_protocol::proposal::recover;
 
@@ -91,11 +95,27 @@ fn same_set(a: &Arc<OperatorSet>, b: &Arc<OperatorSet>) -> bool {
             && a.members.iter().zip(&b.members).all(|(a, b)| a.power == b.power && a.signer == b.signer))
 }
 
+/// The keys that are admitted as the aggregator.
+#[derive(Clone)]
+struct Aggregators(Arc<dyn Fn() -> Vec<Address> + Send + Sync>);
+
+impl Aggregators {
+    fn now(&self) -> Vec<Address> {
+        self.0()
+    }
+}
+
+impl std::fmt::Debug for Aggregators {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.now().fmt(f)
+    }
+}
+
 /// Admits the operators of the accepted sets (as [`Role::Operator`] with the controller's address) and the submitter.
 #[derive(Clone, Debug)]
 pub struct SetAdmission {
     sets: AcceptedSets,
-    submitter: Address,
+    aggregators: Aggregators,
     /// The admitted operators, by controller address; `None` admits every registered operator.
     whitelist: Option<Arc<HashSet<Address>>>,
 }
@@ -104,7 +124,27 @@ impl SetAdmission {
     /// Admits members of these sets, and this submitter ([`ditto_protocol::network::NetworkConfig::aggregator`]).
     #[must_use]
     pub fn new(sets: AcceptedSets, submitter: Address) -> Self {
-        Self { sets, submitter, whitelist: None }
+        Self { sets, aggregators: Aggregators(Arc::new(move || vec![submitter])), whitelist: None }
+    }
+
+    /// Admits members of these sets, and the network's current and announced aggregators.
+    #[must_use]
+    pub fn following(sets: AcceptedSets, rules: NetworkConfig, clock: SlotClock) -> Self {
+        let aggregators = move || rules.aggregators(clock.current().unwrap_or_default());
+        Self { sets, aggregators: Aggregators(Arc::new(aggregators)), whitelist: None }
+    }
+
+    /// Disconnects each aggregator whose term has ended, until `stop`. Its key may have been stolen.
+    pub fn enforce_handovers(self, network: Network, stop: CancellationToken) {
+        let mut admitted = self.aggregators.now();
+        tokio::spawn(stop.run_until_cancelled_owned(async move {
+            loop {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+                if std::mem::replace(&mut admitted, self.aggregators.now()) != admitted {
+                    network.recheck();
+                }
+            }
+        }));
     }
 
     /// Restricts operators to governance's whitelist; without a list the network is permissionless.
@@ -130,7 +170,7 @@ impl SetAdmission {
 
     fn admit_submitter(&self, claim: &Claim) -> Result<Role, Refusal> {
         let address = Address::try_from(claim.key.as_slice()).map_err(|_| Refusal::Malformed)?;
-        let role = if address == self.submitter {
+        let role = if self.aggregators.now().contains(&address) {
             Role::Aggregator(address.into_array())
         } else {
             // An operator's delegated signer may submit when the aggregator fails to.

@@ -4,19 +4,22 @@
 //! into [`NetworkConfig::id`], whose beginning is part of the name under which peers meet
 //! ([`NetworkConfig::realm`]).
 
+mod changes;
+
 use std::sync::Arc;
 
 use alloy_core::primitives::{Address, B256, keccak256};
 use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 
+pub use self::changes::{Change, Changes};
 use crate::clock::{Slot, SlotSchedule};
 use crate::contracts::TargetChain;
 pub use crate::edition::Edition;
 use crate::operators::Settling;
 use crate::task::{Occurrence, Task};
 
-/// The rules of a network.
+/// The founding rules of a network. Read those that a [`Change`] can set through [`Self::at`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NetworkConfig {
@@ -129,7 +132,7 @@ impl Later {
 /// The announced rules from the last check. Clones share them, so that an announcement reaches every part of a
 /// running node.
 #[derive(Clone, Debug, Default)]
-pub struct Adopted(Arc<RwLock<Later>>);
+pub struct Adopted(Arc<RwLock<Later>>, Arc<RwLock<Changes>>);
 
 impl Adopted {
     /// Stores the current announcement. Returns whether it is new.
@@ -385,7 +388,7 @@ mod tests {
 
     use super::*;
 
-    fn network() -> NetworkConfig {
+    pub(super) fn network() -> NetworkConfig {
         serde_json::from_value(serde_json::json!({
             "name": "test", "target_chain": 31_337, "genesis_seconds": 1_700_000_000, "slot_seconds": 2,
             "aggregator": Address::repeat_byte(7),

@@ -4,10 +4,12 @@
 //! - [`store`]: durable files that detect a rollback;
 //! - [`health`]: the checks that decide whether a process is ready;
 //! - [`backoff`]: delays that double with each failure;
+//! - [`eviction`]: making room in a full cache;
 //! - [`threads`], [`owner`], [`ports`], [`panics`]: the process, its files and its ports.
 #![warn(unreachable_pub)]
 
 pub mod backoff;
+pub mod eviction;
 pub mod health;
 pub mod owner;
 pub mod panics;

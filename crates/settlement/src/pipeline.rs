@@ -142,6 +142,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     pipeline.actor(
         to_collect,
         Collect {
+            aggregator: matches!(right_of_way, RightOfWay::Named).then(|| account.address()),
             network,
             domain,
             config: tuning.collection,

@@ -20,6 +20,7 @@ mod lookup;
 mod node_reply;
 mod nonces;
 mod receipt;
+pub mod safe;
 pub mod sender;
 mod state;
 mod submission;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ditto_chain::{Batcher, Rpc};
+use ditto_chain::{Batcher, Rpc, first_block};
 use ditto_core::doctor::Findings;
 use ditto_workflow::registry::{FirstEvents, Registry};
 use futures::future::join_all;
@@ -28,23 +28,27 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, head: u64
         // The endpoint's own check reports one that is down or behind.
         let rpc = Arc::new(Rpc::new(id, &alone).ok()?);
         let anchor = rpc.log_anchor(head).await.ok()?;
-        Some(Registry::new(contracts.registry, first).probe(&Batcher::start(rpc, 1), anchor).await)
+        let first = first_block(&rpc, &contracts, first, anchor).await.unwrap_or(first);
+        Some((first, Registry::new(contracts.registry, first).probe(&Batcher::start(rpc, 1), anchor).await))
     });
     for (index, probe) in join_all(probes).await.into_iter().enumerate() {
         let what = format!("registry events, node {index}");
+        let Some((first, probe)) = probe else {
+            findings.skip(SECTION, what, format!("it does not return block {head}"));
+            continue;
+        };
         match probe {
-            None => findings.skip(SECTION, what, format!("it does not return block {head}")),
-            Some(Ok(FirstEvents::Present)) => findings.ok(SECTION, what, format!("returns them from block {first} on")),
-            Some(Ok(FirstEvents::NotReached { searched_to })) => {
+            Ok(FirstEvents::Present) => findings.ok(SECTION, what, format!("returns them from block {first} on")),
+            Ok(FirstEvents::NotReached { searched_to }) => {
                 let detail =
                     format!("the blocks {first} to {searched_to} have no publication; later ones were not searched");
                 findings.skip(SECTION, what, detail);
             }
-            Some(Ok(FirstEvents::Missing)) => {
+            Ok(FirstEvents::Missing) => {
                 let detail = format!("its logs from block {first} on are missing the registry's first publication");
                 findings.fail(SECTION, what, detail, FIX);
             }
-            Some(Err(error)) => findings.fail(SECTION, what, format!("from block {first} on: {error}"), FIX),
+            Err(error) => findings.fail(SECTION, what, format!("from block {first} on: {error}"), FIX),
         }
     }
 }

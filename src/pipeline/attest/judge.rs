@@ -302,7 +302,7 @@ impl Judge {
         let rank = context.ranks.iter().position(|index| context.set.members[*index].signer == proposal.performer);
         let right_header = proposal.setId == context.set.id
             && proposal.taskDefinitionId == self.network.task_definition
-            && proposal.aggregator == self.network.aggregator;
+            && proposal.aggregator == self.network.at(slot).aggregator;
         let Some(rank) = rank.filter(|_| right_header) else {
             tracing::info!(performer = %proposal.performer, "ignored a proposal: its performer is not elected");
             // Sets change and members are jailed, which nodes do not see at the same moment: do not blame the
@@ -312,7 +312,7 @@ impl Judge {
             self.answer(token, if blame { Acceptance::Reject } else { Acceptance::Ignore });
             return "not_elected";
         };
-        let opens = (rank as u64).saturating_mul(self.network.fallback_delay_ms);
+        let opens = (rank as u64).saturating_mul(self.network.at(slot).fallback_delay_ms);
         if self.clock.since_ms(slot) + SKEW_MS < opens {
             self.answer(token, Acceptance::Ignore);
             return "too_early";
@@ -331,7 +331,7 @@ impl Judge {
             self.answer(token, Acceptance::Ignore);
             return outcome;
         }
-        if !self.network.fits(&batch.tasks) {
+        if !self.network.at(slot).fits(&batch.tasks) {
             tracing::info!(performer = %batch.proposal.performer, "refused a batch that exceeds the network's limits");
             self.answer(token, Acceptance::Reject);
             return "too_large";
@@ -371,7 +371,11 @@ impl Judge {
             |open: &OpenSlot| open.voted.contains_key(&id) || open.waiting.iter().any(|waiting| waiting.id == id);
         let open = self.open.iter().find(|(_, open)| of_batch(open)).map(|(slot, open)| (*slot, &open.context));
         let signer = split.signer(&self.domain);
-        let asker = if signer == Some(self.network.aggregator) {
+        let aggregators = match open {
+            Some((slot, _)) => vec![self.network.at(slot).aggregator],
+            None => self.network.aggregators(self.clock.current().unwrap_or_default()),
+        };
+        let asker = if signer.is_some_and(|signer| aggregators.contains(&signer)) {
             AGGREGATOR
         } else {
             let member = |set: &Arc<OperatorSet>| set.members.iter().any(|member| Some(member.signer) == signer);

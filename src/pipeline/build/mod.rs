@@ -24,13 +24,13 @@ use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
 
 use crate::duties::attention::Attention;
-use crate::eviction::keep_most;
 use crate::observe::failures::Work;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, Simulated, SlotContext, Trouble};
+use ditto_runtime::eviction::keep_most;
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
 use ditto_workflow::operation::{Draft, Prices};
@@ -215,7 +215,7 @@ impl Build {
             return Ok(self.refuse(due, Reason::Policy, &"the calls are larger than an operation may be"));
         }
         let storage = self.dry_runs.storage_price(block).await?;
-        let cap = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX).min(self.network.batch_gas);
+        let cap = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX).min(self.network.at(context.slot).batch_gas);
         let cap = storage.most_call_gas(cap);
         // The calls must succeed with all the gas that the policy allows, and then with the limit computed from it.
         let metered = self.meter(workflow.account, &call_data, cap, block).await?;
@@ -237,7 +237,7 @@ impl Build {
         }
         let evidence = due.evidence.to_vec();
         let mut task = Task { occurrence: due.occurrence, op, terms, evidence, run: B256::ZERO };
-        if !self.network.fits(std::slice::from_ref(&task)) {
+        if !self.network.at(context.slot).fits(std::slice::from_ref(&task)) {
             return Ok(self.refuse(due, Reason::Policy, &"the operation does not fit into one transaction"));
         }
         let limited = async {

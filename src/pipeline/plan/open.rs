@@ -136,8 +136,9 @@ impl Opener {
     pub(super) fn record_missed(&self, slot: Slot) {
         let accepted = self.admitted.get();
         let set = accepted.current().and_then(|set| Some((set, set.by_key(&self.own_key)?.0)));
-        let rank =
-            set.and_then(|(set, own)| performers(set, slot, self.network.ranks).iter().position(|rank| *rank == own));
+        let rank = set.and_then(|(set, own)| {
+            performers(set, slot, self.network.at(slot).ranks).iter().position(|rank| *rank == own)
+        });
         self.stats.note(slot, |counts| (counts.rank, counts.missed) = (rank, true));
     }
 
@@ -159,7 +160,7 @@ impl Opener {
     /// The terms of the slot's operations, with a rollup's data fee at the pin.
     async fn terms(&self, slot: Slot, head: &Head) -> Result<Terms, RpcError> {
         let edition = self.network.edition(slot);
-        let terms = self.network.terms(edition);
+        let terms = self.network.at(slot).terms(edition);
         let Some(price) = DataPrice::of(self.network.target_chain).filter(|_| edition.rules().chain_terms) else {
             return Ok(terms);
         };
@@ -179,7 +180,7 @@ impl Opener {
         rule: &TaskRule,
         end: Deadline,
     ) -> SlotContext {
-        let ranks = performers(&set, slot, self.network.ranks);
+        let ranks = performers(&set, slot, self.network.at(slot).ranks);
         let own_index = set.by_key(&self.own_key).map(|(index, _)| index);
         let slot_ms = self.network.slot_seconds * 1_000;
         let validity = slot_ms * self.network.validity_slots;

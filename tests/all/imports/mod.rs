@@ -21,9 +21,6 @@ fn crates(root: &Path) -> Vec<String> {
         .collect()
 }
 
-/// Crates whose files implement one type together (`Rpc`, the p2p service), and so count as a single module.
-const SINGLE_UNITS: [&str; 2] = ["crates/chain", "crates/p2p"];
-
 #[test]
 fn imports_form_no_cycle() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -31,7 +28,6 @@ fn imports_form_no_cycle() {
     assert!(crates.len() > 6, "{crates:?}");
     let cycles: Vec<String> = crates
         .iter()
-        .filter(|name| !SINGLE_UNITS.contains(&name.as_str()))
         .flat_map(|name| {
             let mut files = Vec::new();
             sources(&root.join(name).join("src"), &mut Vec::new(), &mut files);

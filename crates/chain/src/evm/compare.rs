@@ -15,8 +15,8 @@ use tokio::sync::Semaphore;
 
 use super::source::Source;
 use super::{Evm, Returned};
+use crate::endpoint::next;
 use crate::jsonrpc::Reply;
-use crate::rpc::next;
 use crate::{Request, RpcError};
 
 /// Most concurrent comparisons, so that they do not crowd out other requests.
@@ -72,7 +72,8 @@ impl Checks {
         }
         let mut known = self.known.lock();
         if known.len() >= KINDS {
-            known.clear();
+            let mut keep = ditto_runtime::eviction::keep_most();
+            known.retain(|_| keep());
         }
         known.insert(kind) || (self.one_in > 0 && rand::random_range(0..self.one_in) == 0)
     }

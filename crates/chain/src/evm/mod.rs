@@ -15,7 +15,6 @@
 mod backoff;
 mod blocks;
 mod compare;
-mod config;
 mod fork_guard;
 mod layouts;
 mod load;
@@ -53,14 +52,14 @@ use self::reads::as_call;
 use self::rounds::{Answered, Ended, Rounds};
 use self::source::Source;
 use super::endpoint::Endpoint;
+use super::endpoint::next;
 use super::headers::Headers;
 use super::jsonrpc::Reply;
 use super::request::is_rate_limit;
-use super::rpc::next;
 use super::slow::Slow;
 use super::{Anchor, Answer, Request, RpcError};
 
-pub use config::{CallsAt, EvmConfig};
+use crate::config::{CallsAt, EvmConfig};
 pub use layouts::Sender;
 pub use support::OwnCalls;
 
@@ -382,7 +381,7 @@ impl Evm {
             return code.clone();
         }
         if known.len() == OVERRIDING {
-            known.clear();
+            known.remove(0);
         }
         let code = Code::new(bytes);
         known.push(code.clone());

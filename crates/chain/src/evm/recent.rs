@@ -152,7 +152,8 @@ impl Recent {
     pub fn worth_a_guess(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
         let (mut idle, keys) = (lock(&self.idle), self.lock());
         if idle.len() >= self.most {
-            idle.clear();
+            let mut keep = ditto_runtime::eviction::keep_most();
+            idle.retain(|_| keep());
         }
         let is_regular = |read: &Read| read.is_dry_run && read.is_regular(pin);
         let rare = senders.filter(|sender| !keys.get(&StateKey::Account(sender.account)).is_some_and(is_regular));

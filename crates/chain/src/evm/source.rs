@@ -7,9 +7,9 @@ use metrics::Counter;
 use serde_json::value::RawValue;
 
 use crate::Request;
-use crate::endpoint::Endpoint;
+use crate::behind::{is_behind, lag_pauses};
+use crate::endpoint::{Endpoint, Fault, batches, next};
 use crate::jsonrpc::Reply;
-use crate::rpc::{batches, next};
 
 /// A chain's present endpoints. Cheap to clone.
 #[derive(Clone)]
@@ -43,13 +43,25 @@ impl Source {
         let requests: Vec<&Request> = requests.iter().collect();
         let batches =
             batches(&requests, endpoint.capacity(&requests), self.batch_bytes, |request| request.params.len());
-        let sent = batches.into_iter().map(|batch| endpoint.send(batch, false));
+        let sent = batches.into_iter().map(|batch| send(endpoint, batch));
         let replies = futures::future::try_join_all(sent).await.ok()?;
         let results = replies.into_iter().flatten().map(|reply| match reply {
             Reply::Result(result) if result.get() != "null" => Some(result),
             _ => None,
         });
         results.collect()
+    }
+}
+
+/// Sends a batch, and repeats it while it reaches a backend that does not have the block.
+async fn send(endpoint: &Endpoint, batch: &[&Request]) -> Result<Vec<Reply>, Fault> {
+    let mut pauses = lag_pauses();
+    loop {
+        let replies = endpoint.send(batch, false).await?;
+        match pauses.next().filter(|_| replies.iter().any(is_behind)) {
+            Some(pause) => tokio::time::sleep(pause).await,
+            None => return Ok(replies),
+        }
     }
 }
 

@@ -10,7 +10,8 @@ use super::load::{READER, TOGETHER, of_slots};
 use super::proofs::Proof;
 use super::{Client, Evm, client};
 use crate::endpoint::Endpoint;
-use crate::{Anchor, Request, Rpc, RpcError, at};
+use crate::request::decode;
+use crate::{Anchor, Answer, Request, RpcError, at};
 
 /// A node's support for local execution.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,30 +26,17 @@ pub enum OwnCalls {
     NoState(RpcError),
 }
 
-impl Rpc {
-    /// Whether calls can run in this process, on this block's state.
-    ///
-    /// # Errors
-    /// When the node does not answer, or does not have the block.
-    pub async fn own_calls(&self, block: B256) -> Result<OwnCalls, RpcError> {
-        let Some(evm) = &self.evm else { return Ok(OwnCalls::UnknownChain) };
-        let by_hash = Request::new("eth_getBlockByHash", &json!([block, false])).anchored(Anchor::Hash(block));
-        let header = self.ask(by_hash).await?;
-        let shape = |cause: &str| RpcError::shape(self.chain(), cause);
-        let header = Block::read(header.get()).ok_or_else(|| shape("the header is missing fields that calls need"))?;
-        evm.supported(self, &self.endpoints(), block, &header).await
-    }
-}
-
 impl Evm {
-    async fn supported(
+    pub(crate) async fn supported<F: Future<Output = Answer>>(
         &self,
-        rpc: &Rpc,
+        ask: impl Fn(Request) -> F,
         endpoints: &Arc<[Endpoint]>,
         block: B256,
-        header: &Block,
     ) -> Result<OwnCalls, RpcError> {
         let shape = |cause: &str| RpcError::shape(self.chain, cause);
+        let header =
+            ask(Request::new("eth_getBlockByHash", &json!([block, false])).anchored(Anchor::Hash(block))).await?;
+        let header = &Block::read(header.get()).ok_or_else(|| shape("the header is missing fields that calls need"))?;
         let client =
             client(&self.source(endpoints), block).await.map_err(|()| shape("cannot detect its client software"))?;
         let rules = match client {
@@ -61,17 +49,17 @@ impl Evm {
         };
         // The size of the largest state request.
         let slots: Vec<_> = (0..TOGETHER).map(|slot| (Address::repeat_byte(0xd1), U256::from(slot))).collect();
-        match rpc.ask_for::<Bytes>(of_slots(READER, &slots, block)).await {
-            Ok(told) if told.len() == 32 * slots.len() => {}
+        match decode::<Bytes>(self.chain, ask(of_slots(READER, &slots, block)).await) {
+            Ok(values) if values.len() == 32 * slots.len() => {}
             Ok(_) => return Ok(OwnCalls::NoState(shape("it ignores state overrides"))),
             Err(error) => return Ok(OwnCalls::NoState(error)),
         }
-        match rpc.ask_for::<B256>(self.fork.request(block)).await {
+        match decode::<B256>(self.chain, ask(self.fork.request(block)).await) {
             Ok(shown) if self.fork.confirms(rules, header, shown) => {}
             Ok(_) => return Ok(OwnCalls::UnknownRules),
             Err(error) => return Ok(OwnCalls::NoState(error)),
         }
         let proof = Request::new("eth_getProof", &json!([Address::ZERO, [], at(block)])).anchored(Anchor::Hash(block));
-        Ok(OwnCalls::Run { proofs: rpc.ask_for::<Proof>(proof).await.map(drop) })
+        Ok(OwnCalls::Run { proofs: decode::<Proof>(self.chain, ask(proof).await).map(drop) })
     }
 }

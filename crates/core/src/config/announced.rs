@@ -1,10 +1,10 @@
 //! Adds a network's settings from its contract to a configuration. Values that the contract itself uses override
 //! all other sources, because any other value would be wrong. Values that governance announced override nothing.
 
-use std::path::Path;
+use std::path::PathBuf;
 
 use alloy::primitives::Address;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 use super::{ConfigError, Layers, Origin};
 use ditto_protocol::network::{Later, NetworkConfig};
@@ -46,36 +46,78 @@ impl Layers {
         if text.len() > MAX_BYTES {
             return Err(wrong("announcement", format!("{} bytes; at most {MAX_BYTES} are allowed", text.len())));
         }
-        let source = format!("the announcement of {contract}");
-        self.announced_later(&source, text, &origin)?;
-        let mut said = Self::new();
-        said.text(Path::new(&source), text)?;
-        for key in said.origins.keys() {
-            if !is_shared(key) {
-                let cause =
-                    "an announcement contains only values that all nodes share, and this one belongs to each node";
-                return Err(wrong(key, cause.to_owned()));
-            }
-            if let Some(value) = said.get(key) {
-                self.under(key, value.clone(), &origin)?;
-            }
+        let (later, mut plain) = (Self::extensions(contract, text, is_later)?, Self::new());
+        plain.text(&source(contract), text)?;
+        if let Some(key) = plain.origins.keys().find(|key| !is_shared(key)) {
+            let cause = if key.starts_with("addresses.") || key.starts_with("changes.") {
+                "write it with its full key on a line that begins with `#:`"
+            } else {
+                "an announcement contains only values that all nodes share, and this one belongs to each node"
+            };
+            return Err(wrong(key, cause.to_owned()));
+        }
+        for (key, value) in later.values().chain(plain.values()) {
+            self.under(key, value.clone(), &origin)?;
         }
         Ok(self)
     }
 
-    /// Reads the lines that begin with [`LATER`]. An unknown key belongs to a newer release, and is not an error.
-    fn announced_later(&mut self, source: &str, text: &str, origin: &Origin) -> Result<(), ConfigError> {
-        let lines: Vec<&str> = text.lines().filter_map(|line| line.trim_start().strip_prefix(LATER)).collect();
-        let mut said = Self::new();
-        said.text(Path::new(source), &lines.join("\n"))?;
-        for key in said.origins.keys() {
-            match said.get(key) {
-                Some(value) if is_later(key) => self.under(key, value.clone(), origin)?,
-                _ => tracing::warn!(key, "the network announced a rule that this release does not know; upgrade soon"),
-            }
-        }
-        Ok(())
+    /// The wanted keys of an announcement's lines that begin with [`LATER`].
+    pub(crate) fn extensions(
+        contract: Address,
+        text: &str,
+        wanted: impl Fn(&str) -> bool,
+    ) -> Result<Self, ConfigError> {
+        // The other lines stay as empty ones, so that errors have the right line number.
+        let lines = text.trim_start_matches('\u{feff}').lines();
+        let lines: Vec<&str> = lines.map(|line| line.trim_start().strip_prefix(LATER).unwrap_or_default()).collect();
+        let (mut all, mut selected) = (Self::new(), Self::new());
+        all.text(&source(contract), &lines.join("\n"))?;
+        let values = all.values().filter(|(key, _)| wanted(key));
+        selected.certain(contract, values.map(|(key, value)| (key.clone(), value.clone())))?;
+        Ok(selected)
     }
+
+    /// Adds an announced value below all other sources.
+    pub(crate) fn suggest(&mut self, contract: Address, key: &str, value: Value) -> Result<(), ConfigError> {
+        self.under(key, value, &Origin::Contract(contract))
+    }
+
+    /// Removes announced values for which a program has no use, and the tables that this leaves empty.
+    pub fn drop_announced(&mut self, unused: impl Fn(&str) -> bool) {
+        self.origins.retain(|key, origin| {
+            let is_dropped = matches!(origin, Origin::Contract(_)) && unused(key);
+            if is_dropped {
+                remove(&mut self.tree, key);
+            }
+            !is_dropped
+        });
+    }
+
+    /// The names directly below a table.
+    pub(crate) fn names_in(&self, table: &str) -> Vec<String> {
+        self.get(table).and_then(Value::as_object).map(|table| table.keys().cloned().collect()).unwrap_or_default()
+    }
+
+    fn values(&self) -> impl Iterator<Item = (&String, &Value)> {
+        self.origins.keys().filter_map(|key| Some((key, self.get(key)?)))
+    }
+}
+
+fn remove(table: &mut Map<String, Value>, key: &str) {
+    let (name, rest) = key.split_once('.').unwrap_or((key, ""));
+    if let Some(Value::Object(below)) = table.get_mut(name) {
+        remove(below, rest);
+        if !below.is_empty() {
+            return;
+        }
+    }
+    table.remove(name);
+}
+
+/// The name of an announcement in syntax errors.
+fn source(contract: Address) -> PathBuf {
+    if contract.is_zero() { "the announcement".into() } else { format!("the announcement of {contract}").into() }
 }
 
 /// The rules that were added after the first release.
@@ -121,8 +163,7 @@ impl Layers {
     /// Every value that this source sets differently from a configuration. `config` is a whole one, as JSON,
     /// including defaults.
     pub(crate) fn differing(&self, config: &Value) -> Vec<Difference> {
-        let told = self.origins.keys().filter_map(|key| Some((key, self.get(key)?)));
-        let differs = told.filter_map(|(key, told)| {
+        let differs = self.values().filter_map(|(key, told)| {
             let found = key.split('.').try_fold(config, |value, level| value.get(level)).unwrap_or(&Value::Null);
             (!same(found, told)).then(|| Difference { key: key.clone(), found: found.clone(), told: told.clone() })
         });

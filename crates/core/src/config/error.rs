@@ -42,6 +42,8 @@ impl fmt::Display for Origin {
             Self::File { path, line: Some(line) } => write!(f, "set in {}, line {line}", path.display()),
             Self::File { path, line: None } => write!(f, "set in {}", path.display()),
             Self::Preset(name) => write!(f, "set by the preset {name}"),
+            // A text that is not on chain yet.
+            Self::Contract(address) if address.is_zero() => f.write_str("in the announcement"),
             Self::Contract(address) => write!(f, "read from the AttestationCenter {address}"),
             Self::Environment(name) => write!(f, "set by environment variable {name}"),
             Self::Flag => f.write_str("set by a flag"),
@@ -115,6 +117,9 @@ pub enum ConfigError {
         /// How to fix it.
         hint: Option<&'static str>,
     },
+    /// The network's announcement cannot be read, or is broken without an earlier good one.
+    #[error("{0}")]
+    Announcement(String),
     /// A value of the wrong type or out of range.
     #[error("`{key}` ({origin}): {cause}")]
     Wrong {

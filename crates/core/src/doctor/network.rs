@@ -45,6 +45,8 @@ pub struct Compared {
     pub contract: Contract,
     /// Whether other nodes have these rules.
     pub nodes: OthersRules,
+    /// The problem of a broken announcement.
+    pub broken: Option<String>,
 }
 
 /// Whether the network's contract was read.
@@ -121,7 +123,8 @@ impl<'a> Shared<'a> {
             Some(target) => told.unannounced(self.network, target)?,
             None => Vec::new(),
         };
-        Ok(Compared { differing, unconfirmed, adopted, contract: Contract::Read, nodes: OthersRules::Unknown })
+        let broken = told.broken().map(str::to_owned);
+        Ok(Compared { differing, unconfirmed, adopted, contract: Contract::Read, nodes: OthersRules::Unknown, broken })
     }
 
     /// An earlier block is as good: it only takes longer to read.
@@ -279,12 +282,16 @@ impl Compared {
         if compared && !checked.doubtful.is_empty() {
             checked.asked += "; not those of the warnings above";
         }
+        checked.doubtful.extend(self.broken.clone());
         checked
     }
 
     /// Reports the differences.
     pub fn report(&self, findings: &mut Findings, own: Shared<'_>) {
         const RULES: &str = "rules and contracts";
+        if let Some(problem) = &self.broken {
+            findings.warn(SECTION, "announcement", problem, "Change nothing on this node.");
+        }
         for rule in &self.adopted {
             findings.ok(SECTION, rule.key.clone(), format!("{}, from the network's announcement", plain(&rule.told)));
         }

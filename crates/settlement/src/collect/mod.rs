@@ -47,6 +47,9 @@ const SEARCHED: u64 = 256;
 
 pub struct Collect {
     pub network: NetworkConfig,
+    /// An aggregator's own address: it leaves batches that name its predecessor or successor to them. `None` for a
+    /// standby.
+    pub aggregator: Option<Address>,
     pub domain: SigningDomain,
     pub config: CollectionConfig,
     /// Operator sets and the task rule.
@@ -187,6 +190,9 @@ impl Collect {
                 return refused(unfit.label(), unfit.acceptance());
             }
         };
+        if self.aggregator.is_some_and(|own| own != proposed.proposal.aggregator) {
+            return ("ignored", Acceptance::Accept);
+        }
         match self.screening.room_for(id, performer, slot) {
             Ok(()) => {}
             Err(AdmissionError::Known) => return refused("duplicate", Acceptance::Ignore),

@@ -52,15 +52,18 @@ impl ProposalRejection {
     }
 
     /// The gossip verdict. Penalise the forwarder only for batches that every operator would reject at any time.
-    /// Jailing changes elections, and not all nodes see it at the same moment; operators leave the check of a
+    /// Nodes do not all see a jailing or an announcement at the same moment; operators leave the check of a
     /// task's terms to the votes.
     #[must_use]
     pub fn acceptance(&self) -> Acceptance {
         match self {
-            Self::Malformed(_) | Self::OtherNetwork => Acceptance::Reject,
-            Self::UnknownSet(_) | Self::NotElected { .. } | Self::Early(_) | Self::Late(_) | Self::Limits => {
-                Acceptance::Ignore
-            }
+            Self::Malformed(_) => Acceptance::Reject,
+            Self::OtherNetwork
+            | Self::UnknownSet(_)
+            | Self::NotElected { .. }
+            | Self::Early(_)
+            | Self::Late(_)
+            | Self::Limits => Acceptance::Ignore,
         }
     }
 }
@@ -80,6 +83,7 @@ pub fn check(
 ) -> Result<(BatchId, Vec<TaskHashes>), ProposalRejection> {
     let proposal = &proposed.proposal;
     let slot = proposal.slot;
+    let network = network.at(slot);
     if proposal.aggregator != network.aggregator || proposal.taskDefinitionId != network.task_definition {
         return Err(ProposalRejection::OtherNetwork);
     }

@@ -25,6 +25,7 @@ fn stage(state: &std::path::Path) -> Collect {
     let (verify, _) = Pipeline::new("test", Duration::from_secs(1)).queue("verify", &StageConfig::waiting(1, 1));
     let identity = identity("test", &domain, Address::ZERO);
     Collect {
+        aggregator: None,
         domain,
         config: CollectionConfig::default(),
         governance: Governance::new(sets),

@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 use serde::Deserialize;
 
 use super::Unknown;
-use crate::eviction::keep_most;
+use ditto_runtime::eviction::keep_most;
 use ditto_workflow::reads::ReadCache;
 
 /// Blocks behind the pin that a reorganisation may still replace; the registry uses the same number.

@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 
 use ditto_workflow::registry::Workflow;
 
-use crate::eviction::keep_most;
+use ditto_runtime::eviction::keep_most;
 
 /// Most workflows whose last due time is cached, in some 20 MB.
 const MAX_CACHED_WORKFLOWS: usize = 262_144;

@@ -19,8 +19,8 @@ use parking_lot::Mutex;
 
 use super::executions::Execution;
 use super::{Occurrences, Unknown, pin_of};
-use crate::eviction::keep_most;
 use crate::pipeline::messages::SlotContext;
+use ditto_runtime::eviction::keep_most;
 
 /// Most results that are kept, in some 10 MB.
 const MAX_CACHED_OUTCOMES: usize = 262_144;

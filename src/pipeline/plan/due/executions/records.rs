@@ -11,7 +11,7 @@ use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_runtime::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
 use parking_lot::Mutex;
 
-use crate::eviction::keep_most;
+use ditto_runtime::eviction::keep_most;
 
 /// Executions of each region of the bitmap whose slots are kept: more than workflows with a count usually have. Older
 /// ones count as successes, so all operators must keep the same number.

@@ -12,7 +12,7 @@ use futures::future::join_all;
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::oneshot;
 
-use super::{Batcher, LogEntry, LogFilter, RpcError};
+use crate::{Batcher, LogEntry, LogFilter, RpcError};
 
 /// How long the first search waits for others, and how often at most. Waiting ends when no new search arrives.
 const WAIT: Duration = Duration::from_millis(2);
@@ -32,7 +32,7 @@ struct Search {
 
 /// The searches that wait for others. Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Searches(Arc<Mutex<Vec<Search>>>);
+pub(crate) struct Searches(Arc<Mutex<Vec<Search>>>);
 
 impl Searches {
     /// Searches for logs, together with others.

@@ -1,13 +1,16 @@
 #![allow(clippy::unwrap_used)]
+use std::sync::Arc;
+
 use alloy::consensus::Header as Inner;
-use alloy::primitives::{Address, Bytes, U64};
+use alloy::primitives::{Address, B256, Bytes, U64};
 use alloy::rpc::types::Header;
 use alloy::transports::http::reqwest::Url;
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::{Batcher, ChainConfig, MockTransport, Rpc};
+use crate::{Batcher, ChainConfig, Heads, MockTransport, Rpc};
 
 const CONTRACT: Address = Address::repeat_byte(1);
 const OTHER: Address = Address::repeat_byte(2);
@@ -72,6 +75,8 @@ impl Node {
         habits.asked.push(method.to_owned());
         Ok(match method {
             "eth_chainId" => json!(U64::from(self.chain)),
+            "eth_getBlockByNumber" if params[0] == "latest" => json!(self.blocks[head as usize].0),
+            "eth_getBlockByHash" => json!(by_hash(&params[0]).map(|(header, _)| header)),
             "eth_getBlockByNumber" => json!(known().map(|(header, _)| header).nth(number(&params[0]) as usize)),
             "eth_call" => by_hash(&params[1]["blockHash"]).map(|_| json!("0x")).ok_or("header for hash not found")?,
             "eth_getBlockReceipts" if !habits.no_receipts => json!([{ "logs": by_hash(&params[0]).unwrap().1 }]),
@@ -242,14 +247,25 @@ async fn the_newest_pages_cover_the_end_of_the_range() {
     rpc.newest_logs(anchor, &filter, 0).await.unwrap_err();
 }
 
-#[test]
-fn the_cache_is_bounded() {
-    let cache = BlockLogs::default();
-    for block in 0..=u8::MAX {
-        cache.entry(B256::repeat_byte(block));
+#[tokio::test]
+async fn a_lagging_backend_does_not_move_the_head_back() {
+    let node = Node::new(1, Habits::default());
+    let heads = Heads::follow(node.connect().await.0, Duration::from_millis(20), Default::default());
+    let head = || heads.latest().map(|head| head.number);
+    while head().is_none() {
+        tokio::task::yield_now().await;
     }
-    assert_eq!(cache.0.lock().len(), CACHED_BLOCKS);
-    cache.entry(B256::repeat_byte(u8::MAX)).set(Cached { logs: None, bytes: CACHED_BYTES + 1 }).unwrap();
-    cache.entry(B256::ZERO);
-    assert_eq!(cache.0.lock().len(), 1);
+    node.habits.lock().lagging_batches = 3;
+    while node.habits.lock().lagging_batches > 0 {
+        assert_eq!(head(), Some(HEAD));
+        tokio::task::yield_now().await;
+    }
+    // A node that has really lost blocks is followed.
+    node.habits.lock().lagging_batches = usize::MAX;
+    let rewound = async {
+        while head() != Some(0) {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(60), rewound).await.unwrap();
 }

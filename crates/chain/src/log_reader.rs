@@ -1,5 +1,7 @@
 //! Reads a range of logs in pages that the endpoint accepts. Every page is validated and verified in [`Reader::read`].
 
+mod verify;
+
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use alloy::eips::BlockNumHash;
@@ -7,10 +9,9 @@ use alloy::rpc::types::Log;
 use futures::future::{join, try_join_all};
 use futures::{StreamExt, TryStreamExt};
 
-use super::LogFilter;
 use crate::behind::lag_pauses;
 use crate::jsonrpc::block_hash;
-use crate::{Anchor, Batcher, Request, Rpc, RpcError};
+use crate::{Anchor, Batcher, LogEntry, LogFilter, Request, Rpc, RpcError};
 
 /// Pages that are requested concurrently.
 const AT_ONCE: usize = 8;
@@ -185,6 +186,44 @@ impl Rpc {
         Ok((from, logs))
     }
 
+    /// Searches backwards for the newest log that `select` accepts, with at most `requests` requests. Pages grow until
+    /// the endpoint refuses one.
+    ///
+    /// # Errors
+    /// As [`Self::logs`], and when the endpoint refuses a single block, as it does where its history ends.
+    pub async fn find_last_log<T>(
+        &self,
+        anchor: BlockNumHash,
+        filter: &LogFilter,
+        requests: usize,
+        mut select: impl FnMut(&Log) -> Option<T>,
+    ) -> Result<Option<T>, RpcError> {
+        let (reader, usual) = (Reader::new(self, anchor), self.limits().log_blocks);
+        let (mut to, mut blocks, mut growth) = (filter.to, usual, 2);
+        for _ in 0..requests {
+            let from = filter.from.max(to.saturating_sub(blocks - 1));
+            match reader.read(LogFilter { from, to, ..filter.clone() }).await {
+                Ok(logs) => {
+                    let found = logs.iter().rev().find_map(&mut select);
+                    if found.is_some() || from == filter.from {
+                        return Ok(found);
+                    }
+                    (to, blocks) = (from - 1, blocks.saturating_mul(growth));
+                }
+                Err(error) => {
+                    // A long page may just time out.
+                    let is_refusal =
+                        blocks > usual || matches!(error, RpcError::Node { .. } | RpcError::TooLarge { .. });
+                    if !is_refusal || from >= to {
+                        return Err(error);
+                    }
+                    (blocks, growth) = ((to - from).div_ceil(2), 1);
+                }
+            }
+        }
+        Ok(None)
+    }
+
     /// The endpoint's block at this number, as an anchor for callers that have no pin. The headers before it are
     /// fetched unless they are cached, because logs are verified against them.
     ///
@@ -225,5 +264,24 @@ impl Rpc {
     #[must_use]
     pub fn headers_exclude(&self, anchor: BlockNumHash, filter: &LogFilter) -> bool {
         self.headers.narrow(anchor, filter).is_none()
+    }
+}
+
+impl Batcher {
+    /// The logs of a filter on the chain that ends in `anchor`, by block and index.
+    ///
+    /// # Errors
+    /// As [`Rpc::logs`](super::Rpc::logs).
+    pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
+        match self.rpc().headers.narrow(anchor, filter) {
+            Some(filter) => self.searches.find(self, anchor, filter).await,
+            None => Ok(Vec::new()),
+        }
+    }
+
+    /// Runs a search without waiting for others.
+    pub(super) async fn search(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
+        let logs = Reader::batched(self, anchor).all(filter).await?;
+        Ok(logs.into_iter().filter_map(LogEntry::from_log).collect())
     }
 }

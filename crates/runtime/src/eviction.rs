@@ -4,7 +4,7 @@
 ///
 /// Emptying a cache would make all of its entries miss in the same slot, and evicting a single one would cost a pass over
 /// the cache for each insertion.
-pub(crate) fn keep_most() -> impl FnMut() -> bool {
+pub fn keep_most() -> impl FnMut() -> bool {
     let mut seen = 0_usize;
     move || {
         seen += 1;

@@ -14,10 +14,10 @@ use alloy::primitives::B256;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 
-use super::endpoint::Endpoint;
-use super::health::Aside;
-use super::jsonrpc::{Reply, block_hash};
-use super::{Request, Rpc};
+use crate::endpoint::Endpoint;
+use crate::health::Aside;
+use crate::jsonrpc::{Reply, block_hash};
+use crate::{Request, Rpc};
 
 /// How many agreed blocks are remembered: more than the pins of overlapping slots.
 const REMEMBERED: usize = 8;

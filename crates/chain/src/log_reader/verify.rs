@@ -5,70 +5,24 @@
 //! false positive. All logs of the block decide this, because they are complete only if they reproduce the bloom. They
 //! come from an unfiltered `eth_getLogs` or else from the receipts, once per block for all searches.
 
-use std::collections::VecDeque;
-use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{B256, Bloom, BloomInput};
+use alloy::primitives::{Bloom, BloomInput};
 use alloy::rpc::types::Log;
 use backon::{BackoffBuilder, ExponentialBuilder};
 use futures::{StreamExt, TryStreamExt};
-use parking_lot::Mutex;
 use serde::Deserialize;
-use tokio::sync::OnceCell;
 
 use super::{LogFilter, Reader};
 use crate::headers::BlockBloom;
+use crate::logs::cache::{AllLogs, Cached, RECENT};
 use crate::{Anchor, Request, RpcError};
 
-/// Blocks up to the anchor that are verified: far more than providers are late.
-const RECENT: u64 = 64;
-/// Cached blocks: the recent ones of several anchors.
-const CACHED_BLOCKS: usize = 2 * RECENT as usize;
-/// Size of the cached logs. The recent blocks of Ethereum need about half of it.
-const CACHED_BYTES: usize = 64 << 20;
 /// Blocks that one search fetches concurrently. Each may have a megabyte of logs.
 const AT_ONCE: usize = 4;
 /// Longest pause while waiting for a block's logs, which usually follow within a second or two.
 const LONGEST_PAUSE: Duration = Duration::from_millis(500);
-
-/// All logs of a block. `None` if the endpoint refuses both ways to get them; then its answers cannot be verified.
-type AllLogs = Option<Arc<[Log]>>;
-
-/// The complete logs of recent blocks, the oldest entry first.
-#[derive(Debug, Default)]
-pub(crate) struct BlockLogs(Mutex<VecDeque<(B256, Arc<OnceCell<Cached>>)>>);
-
-#[derive(Debug)]
-struct Cached {
-    logs: AllLogs,
-    bytes: usize,
-}
-
-impl Cached {
-    fn new(logs: AllLogs) -> Self {
-        let size = |log: &Log| size_of::<Log>() + size_of_val(log.topics()) + log.data().data.len();
-        Self { bytes: logs.as_deref().unwrap_or_default().iter().map(size).sum(), logs }
-    }
-}
-
-impl BlockLogs {
-    /// A block's entry, which concurrent searches share.
-    fn entry(&self, block: B256) -> Arc<OnceCell<Cached>> {
-        let mut entries = self.0.lock();
-        if let Some((_, entry)) = entries.iter().find(|(hash, _)| *hash == block) {
-            return entry.clone();
-        }
-        let size = |(_, entry): &(B256, Arc<OnceCell<Cached>>)| entry.get().map_or(0, |cached| cached.bytes);
-        while entries.len() >= CACHED_BLOCKS || entries.iter().map(size).sum::<usize>() > CACHED_BYTES {
-            entries.pop_front();
-        }
-        let entry = Arc::<OnceCell<Cached>>::default();
-        entries.push_back((block, entry.clone()));
-        entry
-    }
-}
 
 /// The result of one attempt to fetch all logs of a block.
 enum Fetched {

@@ -1,0 +1,94 @@
+//! HTTP clients for configured URLs, and explanations of their failures.
+
+use std::error::Error;
+use std::time::Duration;
+
+use alloy::transports::http::reqwest::{self, Client, Url, redirect};
+use hyper_util::client::proxy::matcher::Matcher;
+
+/// Fragments of TLS errors, each with an explanation for operators.
+const CERTIFICATES: [(&str, &str); 5] = [
+    (
+        "CaUsedAsEndEntity",
+        "its certificate is marked as an authority's, as `openssl req -x509` does by default: create it with `-addext \
+         basicConstraints=CA:FALSE` and a `subjectAltName`",
+    ),
+    ("certificate expired", "its certificate has expired, by this machine's clock: renew it, or correct the clock"),
+    ("not valid yet", "its certificate is not valid yet, by this machine's clock: correct the clock"),
+    ("not valid for name", "its certificate is for another name than the URL's: correct the URL, or the certificate"),
+    (
+        "UnknownIssuer",
+        "this machine does not trust the issuer of its certificate: add that authority to the system's (`update-ca-certificates`)",
+    ),
+];
+
+/// TLS cannot be set up.
+#[derive(Clone, Debug, thiserror::Error)]
+#[error("https needs CA certificates: install `ca-certificates`, or name a file in `SSL_CERT_FILE` ({0})")]
+pub struct NoCertificates(String);
+
+/// A client for one URL. It follows no redirect, which would take credentials elsewhere.
+///
+/// # Errors
+/// When the URL is https, and the machine has no CA certificates.
+pub fn client(url: &Url, timeout: Duration) -> Result<Client, NoCertificates> {
+    let builder = || Client::builder().timeout(timeout).redirect(redirect::Policy::none());
+    let without_roots = |error| if url.scheme() == "http" { builder().tls_certs_only([]).build() } else { Err(error) };
+    builder().build().or_else(without_roots).map_err(|error| NoCertificates(cause(error)))
+}
+
+/// Names the proxy that the environment sets for a URL, without its credentials.
+pub(super) fn proxy_of(url: &Url) -> Option<String> {
+    let proxy = Matcher::from_env().intercept(&url.origin().ascii_serialization().parse().ok()?)?;
+    let port = proxy.uri().port().map(|port| format!(":{port}")).unwrap_or_default();
+    Some(format!(
+        "the request went to the proxy {}{port} (`{}_proxy` or `all_proxy`); `no_proxy={}` bypasses it",
+        proxy.uri().host()?,
+        url.scheme(),
+        url.host_str()?
+    ))
+}
+
+/// Why a request failed, in one sentence without the URL's credentials.
+#[must_use]
+pub fn explain(error: reqwest::Error) -> String {
+    match error.url().and_then(proxy_of) {
+        Some(proxy) => format!("{}; {proxy}", cause(error)),
+        None => cause(error),
+    }
+}
+
+fn cause(error: reqwest::Error) -> String {
+    if error.is_timeout() {
+        return "it did not answer in time (`timeout_ms`)".into();
+    }
+    // The error itself says little; its cause says why.
+    let error = error.without_url();
+    let cause = std::iter::successors(error.source(), |&error| error.source()).last().map(ToString::to_string);
+    match cause {
+        Some(cause) => in_words(&cause).map_or_else(|| format!("{error}: {cause}"), str::to_owned),
+        None => error.to_string(),
+    }
+}
+
+fn in_words(cause: &str) -> Option<&'static str> {
+    if cause.contains("InvalidContentType") {
+        return Some("this address uses plain HTTP: write http:// for https://");
+    }
+    CERTIFICATES.iter().find(|(text, _)| cause.contains(text)).map(|(_, words)| *words)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_expired_certificate_and_a_wrong_clock_look_the_same() {
+        let text = "invalid peer certificate: certificate expired: verification time 1798100000 (UNIX), but certificate is not valid after \
+                    1796083200 (2016800 seconds ago)";
+        assert!(in_words(text).is_some_and(|words| words.contains("has expired") && words.contains("clock")));
+        let self_signed = in_words("invalid peer certificate: Other(OtherError(CaUsedAsEndEntity))");
+        assert!(self_signed.is_some_and(|words| words.contains("CA:FALSE")));
+        assert_eq!(in_words("connection refused"), None);
+    }
+}

@@ -1,0 +1,86 @@
+//! The parts of an announcement that are not keys of a node's configuration: addresses, and changes of rules.
+
+use alloy::primitives::Address;
+use ditto_protocol::network::{Change, Changes, Later};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::config::{ConfigError, Layers};
+
+/// A network's contracts that its AttestationCenter does not name.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Addresses {
+    pub account_factory: Option<Address>,
+    pub ditto_entry_point: Option<Address>,
+    pub curated_calls: Option<Address>,
+    /// EIP-155 id of the chain with the next two contracts.
+    pub l1_chain: Option<u64>,
+    pub avs_governance: Option<Address>,
+    pub l1_obls: Option<Address>,
+}
+
+/// The content of the `#:` lines.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(super) struct Extensions {
+    #[serde(rename = "network")]
+    _later: Later,
+    pub addresses: Addresses,
+    pub changes: Changes,
+}
+
+impl Extensions {
+    /// Reads the keys that this release knows. Others may belong to a newer release.
+    pub(super) fn read(contract: Address, text: &str) -> Result<Self, ConfigError> {
+        let loaded = Layers::extensions(contract, text, is_known)?.load::<Self>()?;
+        let Addresses { l1_chain, avs_governance, l1_obls, .. } = loaded.value.addresses;
+        if l1_chain.is_none() && avs_governance.or(l1_obls).is_some() {
+            return Err(loaded.refuse("addresses.l1_chain", "missing; give the id of the chain with the stake"));
+        }
+        Ok(loaded.value)
+    }
+
+    /// Refuses unknown keys and probable mistakes.
+    pub(super) fn lint(text: &str) -> Result<(), ConfigError> {
+        let loaded = Layers::extensions(Address::ZERO, text, |_| true)?.load::<Self>()?;
+        if let Some(key) = loaded.origins.keys().find(|key| !is_known(key)) {
+            return Err(loaded.refuse(key, "nodes would skip this `#:` line; correct the key, or remove the prefix"));
+        }
+        let addresses = json!(loaded.value.addresses);
+        let mut addresses = addresses.as_object().into_iter().flatten();
+        if let Some((name, _)) = addresses.find(|(_, address)| **address == json!(Address::ZERO)) {
+            return Err(loaded.refuse(&format!("addresses.{name}"), "zero; omit a contract that the network lacks"));
+        }
+        loaded.doubts.first().map_or(Ok(()), |lint| Err(loaded.refuse(&lint.key, lint.cause.clone())))
+    }
+
+    /// The keys that this release skips.
+    pub(super) fn unknown(text: &str) -> Vec<String> {
+        let unknown = Layers::extensions(Address::ZERO, text, |key| !is_known(key));
+        let loaded = unknown.and_then(Layers::load::<serde_json::Value>);
+        loaded.map(|loaded| loaded.origins.into_keys().collect()).unwrap_or_default()
+    }
+}
+
+fn is_known(key: &str) -> bool {
+    match key.split('.').collect::<Vec<_>>()[..] {
+        ["network", name] => json!(Later::default()).get(name).is_some(),
+        ["addresses", name] => json!(Addresses::default()).get(name).is_some(),
+        ["changes", _, name] => json!(Change::default()).get(name).is_some(),
+        _ => false,
+    }
+}
+
+/// The `#:` lines that announce these addresses and changes.
+#[must_use]
+pub fn extension_lines(addresses: &Addresses, changes: &Changes) -> String {
+    let changes = changes.iter().map(|(slot, change)| (format!("changes.{slot}"), json!(change)));
+    let mut lines = String::new();
+    for (table, values) in [("addresses".to_owned(), json!(addresses))].into_iter().chain(changes) {
+        for (name, value) in values.as_object().into_iter().flatten().filter(|(_, value)| !value.is_null()) {
+            lines += &format!("#: {table}.{name} = {value}\n");
+        }
+    }
+    lines
+}

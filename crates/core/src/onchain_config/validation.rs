@@ -1,0 +1,309 @@
+//! Loads an announcement's text by itself. Nodes use this to recognise a broken one, and governance before it sends
+//! one.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::Address;
+use ditto_chain::ChainConfig;
+use ditto_p2p::P2pConfig;
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::{Change, Changes, Later, NetworkConfig};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::extensions::{Addresses, Extensions};
+use crate::config::{self, ConfigError, Layers, Lint, Origin};
+
+/// Least number of slots between an announcement and a change in it. Nodes poll three times meanwhile.
+pub const NOTICE_SLOTS: u64 = 10;
+
+/// Longest time for which missed events can still trigger a workflow, in slots: a day of twelve-second slots.
+const MAX_CATCH_UP: u64 = 7_200;
+
+/// The content of a valid announcement.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Announced {
+    /// The founding rules; [`NetworkConfig::at`] applies the changes.
+    pub network: NetworkConfig,
+    pub registry: Address,
+    pub first_block: Option<u64>,
+    pub addresses: Addresses,
+    pub changes: Changes,
+    /// By chain id.
+    pub pin_lags: BTreeMap<u64, u64>,
+    pub p2p: P2pConfig,
+}
+
+/// The part of a node's configuration that an announcement can set.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct SharedConfig {
+    network: NetworkConfig,
+    chains: BTreeMap<u64, ChainConfig>,
+    registry_first_block: Option<u64>,
+    #[serde(default)]
+    p2p: P2pConfig,
+}
+
+/// A text that a node can load if its own file adds the missing keys.
+pub(super) struct Parsed {
+    announced: Announced,
+    /// The first key without a default that the text omits.
+    pub missing: Option<ConfigError>,
+    lints: Vec<Lint>,
+}
+
+/// Loads a text as a node without a configuration file would. It also refuses what such a node would skip or warn of.
+///
+/// # Errors
+/// Names the key and the fix.
+pub fn validate(text: &str, chain: u64, schedule: SlotSchedule) -> Result<Announced, ConfigError> {
+    let Parsed { announced, missing, lints } = parse(Address::ZERO, text, chain, schedule)?;
+    if let Some(error) = missing.or_else(|| lints.into_iter().next().map(|lint| refuse(lint.key, lint.cause))) {
+        return Err(error);
+    }
+    Extensions::lint(text)?;
+    let Later { edition_2_from, edition_3_from, .. } = announced.network.later();
+    if edition_3_from.is_some_and(|third| edition_2_from.is_none_or(|second| second > third)) {
+        return Err(refuse("network.edition_3_from".to_owned(), "it needs an `edition_2_from` at or before it"));
+    }
+    for (table, slot) in tables(&announced.changes) {
+        let rules = announced.network.at(slot);
+        let terms = rules.terms(rules.edition(slot));
+        let operation = terms.verification_gas.saturating_add(terms.pre_verification_gas);
+        let (least, most) =
+            (NetworkConfig::transaction_gas(&[]).saturating_add(operation), NetworkConfig::TRANSACTION_GAS);
+        if !(least..=most).contains(&rules.batch_gas) {
+            let cause = format!("one operation takes more than {least} gas, and a transaction has at most {most}");
+            return Err(refuse(format!("{table}.batch_gas"), cause));
+        }
+    }
+    Ok(announced)
+}
+
+pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSchedule) -> Result<Parsed, ConfigError> {
+    let contract_key = |name: &str| format!("chains.{chain}.contracts.{name}");
+    let mut layers = Layers::new();
+    layers.announced(contract, text)?;
+    // Placeholders stand in for the values that come from the contract or from the node's own settings.
+    let required = [
+        ("network.name".to_owned(), json!("unnamed")),
+        ("network.aggregator".to_owned(), json!(Address::repeat_byte(0xf0))),
+        (contract_key("registry"), json!(Address::repeat_byte(0xf1))),
+    ];
+    let mut values: Vec<(String, Value)> = required.into_iter().filter(|(key, _)| !layers.has(key)).collect();
+    let hint = Some("nodes without a configuration file need it in the announcement");
+    let missing = values.first().map(|(key, _)| ConfigError::Missing { key: key.clone(), hint });
+    let wired = ["attestation_center", "obls", "hook", "validator_module"].into_iter().zip(0xf2..);
+    values.extend(wired.map(|(name, byte)| (contract_key(name), json!(Address::repeat_byte(byte)))));
+    let chains = layers.names_in("chains").into_iter().chain([chain.to_string()]);
+    values.extend(chains.map(|id| (format!("chains.{id}.rpc"), json!(["http://localhost"]))));
+    values.extend([
+        ("network.target_chain".to_owned(), json!(chain)),
+        ("network.genesis_seconds".to_owned(), json!(schedule.genesis_seconds)),
+        ("network.slot_seconds".to_owned(), json!(schedule.slot_seconds)),
+    ]);
+    layers.certain(contract, values)?;
+
+    let loaded = layers.load::<SharedConfig>()?;
+    let SharedConfig { network, chains, registry_first_block: first_block, p2p } = loaded.value;
+    let Extensions { addresses, changes, .. } = Extensions::read(contract, text)?;
+    p2p.validate().map_err(|error| refuse(format!("p2p.{}", error.field), error.to_string()))?;
+    let target = chains.get(&chain);
+    let registry = target.and_then(|target| target.contracts).map_or(Address::ZERO, |contracts| contracts.registry);
+    if registry.is_zero() {
+        return Err(refuse(contract_key("registry"), "zero; give the address of the WorkflowRegistry"));
+    }
+    let pin_lag = target.map_or(0, |target| target.pin_lag_seconds);
+    check_rules(&network, pin_lag).map_err(|(key, cause)| refuse(key, cause))?;
+    network.adopt_changes(changes.clone());
+    for (table, slot) in tables(&changes) {
+        let rules = network.at(slot);
+        check_rules(&rules, pin_lag).map_err(|(key, cause)| refuse(key.replacen("network", &table, 1), cause))?;
+        let counts = [("ranks", rules.ranks as u64), ("validity_slots", rules.validity_slots)];
+        if let Some((name, _)) = counts.iter().find(|(_, count)| *count == 0) {
+            return Err(refuse(format!("{table}.{name}"), "zero, so nothing would execute; give at least 1"));
+        }
+    }
+    let pin_lags = chains.iter().map(|(id, chain)| (*id, chain.pin_lag_seconds)).collect();
+    let announced = Announced { network, registry, first_block, addresses, changes, pin_lags, p2p };
+    Ok(Parsed { announced, missing, lints: loaded.doubts })
+}
+
+/// The tables that set rules, each with its first slot.
+fn tables(changes: &Changes) -> impl Iterator<Item = (String, Slot)> {
+    [("network".to_owned(), 0)].into_iter().chain(changes.keys().map(|slot| (format!("changes.{slot}"), *slot)))
+}
+
+/// Refuses well-formed rules with which an operator cannot work. `pin_lag` is the target chain's.
+///
+/// # Errors
+/// The key and its problem.
+pub fn check_rules(network: &NetworkConfig, pin_lag: u64) -> Result<(), (String, String)> {
+    let wrong = |name: &str, cause: &str| Err((format!("network.{name}"), cause.to_owned()));
+    if network.slot_seconds == 0 {
+        return wrong("slot_seconds", "a slot has at least one second");
+    }
+    if network.aggregator.is_zero() {
+        return wrong("aggregator", "zero; give the address of the aggregator's submitter key");
+    }
+    if network.event_catch_up_slots > MAX_CATCH_UP {
+        let cause = format!("every attempt in that time is evaluated in every slot: at most {MAX_CATCH_UP} slots");
+        return wrong("event_catch_up_slots", &cause);
+    }
+    if network.batch_tasks == 0 {
+        return wrong("batch_tasks", "a batch holds at least one task");
+    }
+    let longest = network.longest_pin_lag();
+    if pin_lag > longest {
+        let cause = format!(
+            "{pin_lag} are more than two slots ({longest}): executions would not be seen in time, and workflows would \
+             exceed their limits"
+        );
+        return Err((format!("chains.{}.pin_lag_seconds", network.target_chain), cause));
+    }
+    Ok(())
+}
+
+impl Announced {
+    /// Checks that nodes which follow `previous` in the slot `now` can switch to this announcement without disagreeing.
+    ///
+    /// # Errors
+    /// Names the key and the fix.
+    pub fn check_replaces(&self, previous: &Self, now: Slot) -> Result<(), ConfigError> {
+        let earliest = now.saturating_add(NOTICE_SLOTS);
+        let too_early = format!("nodes need {NOTICE_SLOTS} slots of notice, so keep everything before slot {earliest}");
+        let (old, new) = (previous.founding(), self.founding());
+        for key in config::changes(&old, &new) {
+            let name = key.strip_prefix("network.").unwrap_or_default();
+            let is_ahead = |rule: &str| {
+                [&old, &new].iter().all(|rules| rules["network"][rule].as_u64().is_none_or(|from| from >= earliest))
+            };
+            let changeable = name.trim_start_matches("edition_2_");
+            // A node without a file keeps the values that it read at its start, so only unset ones can be added.
+            let is_added = json!(Later::default()).get(name).is_some() && old["network"][name].is_null();
+            let cause = if is_added && name.ends_with("_from") {
+                (!is_ahead(name)).then(|| too_early.clone())
+            } else if is_added && is_ahead("edition_2_from") {
+                None
+            } else if json!(Change::default()).get(changeable).is_some() {
+                Some(format!("another value would split the nodes; keep it, and add `changes.SLOT.{changeable}`"))
+            } else {
+                Some("another value would split the nodes until all of them have restarted; keep it".to_owned())
+            };
+            if let Some(cause) = cause {
+                return Err(refuse(key, cause));
+            }
+        }
+        let mut fixed = self.changes.range(..earliest).chain(previous.changes.range(..earliest));
+        match fixed.find(|(slot, _)| self.changes.get(slot) != previous.changes.get(slot)) {
+            Some((slot, _)) => Err(refuse(format!("changes.{slot}"), too_early)),
+            None => Ok(()),
+        }
+    }
+
+    /// The settings on which nodes must agree, under their keys.
+    fn founding(&self) -> Value {
+        let chains = self.pin_lags.iter().map(|(id, lag)| (id.to_string(), json!({ "pin_lag_seconds": lag })));
+        let mut chains = Value::Object(chains.collect());
+        chains[self.network.target_chain.to_string()]["contracts"] = json!({ "registry": self.registry });
+        json!({ "network": self.network, "chains": chains })
+    }
+}
+
+fn refuse(key: String, cause: impl Into<String>) -> ConfigError {
+    ConfigError::Wrong { key, origin: Origin::Contract(Address::ZERO), cause: cause.into().into() }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::super::extension_lines;
+    use super::*;
+
+    const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 1_700_000_000, slot_seconds: 12 };
+    const GOOD: &str = "network.name = 'ditto'\n\
+                        network.aggregator = '0x1111111111111111111111111111111111111111'\n\
+                        chains.1.contracts.registry = '0x2222222222222222222222222222222222222222'\n";
+
+    fn with(lines: &str) -> Result<Announced, ConfigError> {
+        validate(&format!("{GOOD}{lines}"), 1, SCHEDULE)
+    }
+
+    #[test]
+    fn every_mistake_is_refused_with_its_key() {
+        for (line, expected) in [
+            ("network.set_settle_blocks = 8", "did you mean `set_settles_blocks`"),
+            ("network.ranks = 'three'", "`network.ranks`"),
+            ("network.validity_slots = 0", "`network.validity_slots`"),
+            ("network.batch_gas = 30000000", "`network.batch_gas`"),
+            ("chains.1.pin_lag_seconds = 25", "`chains.1.pin_lag_seconds`"),
+            ("chains.base.pin_lag_seconds = 2", "`chains.base`"),
+            ("chains.1.contracts.account_factory = '0x'", "account_factory"),
+            ("p2p.bootstrap = ['/ip4/0.0.0.0/tcp/1']", "`p2p.bootstrap`"),
+            ("stake.governance = '0x'", "`stake.governance`"),
+            ("addresses.l1_chain = 1", "`#:`"),
+            ("registry_first_block = -1", "`registry_first_block`"),
+            ("#: network.edition2_from = 1", "`network.edition2_from`"),
+            ("#: network.edition_2_from = 'soon'", "`network.edition_2_from`"),
+            ("#: addresses.acount_factory = '0x'", "did you mean `account_factory`"),
+            ("#: addresses.curated_calls = '0x70997970C51812dc3A010C7d01b50e0d17dc79c8'", "typing error"),
+            ("#: addresses.l1_obls = '0x3333333333333333333333333333333333333333'", "`addresses.l1_chain`"),
+            ("#: changes.9.batch_tasks = 0", "`changes.9.batch_tasks`"),
+            ("#: changes.9.validity_slots = 4", "validity_slots"),
+            ("#: changes.monday.ranks = 4", "`changes.monday`"),
+            ("#: network.edition_3_from = 0", "needs an `edition_2_from`"),
+            ("#: not toml", "line 4"),
+        ] {
+            let error = with(line).unwrap_err().to_string();
+            assert!(error.contains(expected), "{line}: {error}");
+        }
+        assert!(validate("", 1, SCHEDULE).unwrap_err().to_string().contains("`network.name`"));
+        assert!(validate(GOOD, 10, SCHEDULE).is_err(), "the registry is on another chain");
+    }
+
+    #[test]
+    fn a_text_saved_on_windows_keeps_its_first_line() {
+        let text = format!("\u{feff}#: network.edition_2_from = 4\n{GOOD}").replace('\n', "\r\n");
+        assert_eq!(validate(&text, 1, SCHEDULE).unwrap().network.edition_2_from, Some(4));
+    }
+
+    #[test]
+    fn nodes_skip_the_keys_of_a_newer_release() {
+        let text = format!("{GOOD}#: changes.9.ranks = 2\n#: changes.9.novel = 1\n#: addresses.novel = 1\n");
+        assert_eq!(parse(Address::ZERO, &text, 1, SCHEDULE).unwrap().announced.network.at(9).ranks, 2);
+        assert_eq!(Extensions::unknown(&text), ["addresses.novel", "changes.9.novel"]);
+    }
+
+    #[test]
+    fn a_replacement_may_only_change_the_future() {
+        for (old, new, refusal) in [
+            ("", "#: changes.110.ranks = 2\nregistry_first_block = 5\np2p.whitelist = []", None),
+            ("#: changes.110.ranks = 2", "", None),
+            ("", "#: network.edition_2_from = 110\n#: network.set_settles_seconds = 9", None),
+            ("", "#: changes.109.ranks = 2", Some("before slot 110")),
+            ("#: changes.50.ranks = 2", "", Some("`changes.50`")),
+            ("#: network.edition_2_from = 0", "", Some("`network.edition_2_from`")),
+            ("", "network.ranks = 2", Some("`changes.SLOT.ranks`")),
+            ("", "chains.1.pin_lag_seconds = 16", Some("`chains.1.pin_lag_seconds`")),
+        ] {
+            let error =
+                with(new).unwrap().check_replaces(&with(old).unwrap(), 100).err().map(|error| error.to_string());
+            assert_eq!(error.is_some(), refusal.is_some(), "{new}: {error:?}");
+            assert!(error.unwrap_or_default().contains(refusal.unwrap_or_default()), "{new}");
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn extension_lines_round_trip(byte in 1..=u8::MAX, slot: u64, ranks in proptest::option::of(1..9_usize)) {
+            let address = Some(Address::repeat_byte(byte));
+            let addresses = Addresses { l1_chain: Some(1), avs_governance: address, ..Addresses::default() };
+            let changes = Changes::from([(slot, Change { aggregator: address, ranks, ..Change::default() })]);
+            let announced = with(&extension_lines(&addresses, &changes)).unwrap();
+            prop_assert_eq!((announced.addresses, announced.changes), (addresses, changes));
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! Rules that governance changes at an announced slot.
+//!
+//! The `[network]` table keeps its founding values, so the network id stays the same and nodes stay connected. Only
+//! rules that concern a single slot can change. The others, such as the validity of operations, relate slots to each
+//! other, and a new value could let an occurrence execute twice.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use alloy_core::primitives::Address;
+use serde::{Deserialize, Serialize};
+
+use super::NetworkConfig;
+use crate::clock::Slot;
+
+/// Changes by the first slot in which they apply.
+pub type Changes = BTreeMap<Slot, Change>;
+
+/// New values for the [`NetworkConfig`] fields of the same names.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Change {
+    pub aggregator: Option<Address>,
+    pub ranks: Option<usize>,
+    pub fallback_delay_ms: Option<u64>,
+    pub batch_tasks: Option<usize>,
+    pub batch_gas: Option<u64>,
+    pub verification_gas: Option<u64>,
+    pub pre_verification_gas: Option<u64>,
+    pub priority_fee_wei: Option<u64>,
+}
+
+impl Change {
+    fn apply(&self, rules: &mut NetworkConfig) {
+        rules.aggregator = self.aggregator.unwrap_or(rules.aggregator);
+        rules.ranks = self.ranks.unwrap_or(rules.ranks);
+        rules.fallback_delay_ms = self.fallback_delay_ms.unwrap_or(rules.fallback_delay_ms);
+        rules.batch_tasks = self.batch_tasks.unwrap_or(rules.batch_tasks);
+        rules.batch_gas = self.batch_gas.unwrap_or(rules.batch_gas);
+        // Changed terms apply in every edition.
+        for (new, first, later) in [
+            (self.verification_gas, &mut rules.verification_gas, &mut rules.edition_2_verification_gas),
+            (self.pre_verification_gas, &mut rules.pre_verification_gas, &mut rules.edition_2_pre_verification_gas),
+            (self.priority_fee_wei, &mut rules.priority_fee_wei, &mut rules.edition_2_priority_fee_wei),
+        ] {
+            if let Some(new) = new {
+                (*first, *later) = (new, Some(new));
+            }
+        }
+    }
+}
+
+impl NetworkConfig {
+    /// Stores the announced changes for all clones of these rules. Returns whether they are new.
+    pub fn adopt_changes(&self, changes: Changes) -> bool {
+        let mut adopted = self.adopted.1.write();
+        std::mem::replace(&mut *adopted, changes) != *adopted
+    }
+
+    /// The rules in force in a slot. The network id is that of the founding rules, not of the result.
+    #[must_use]
+    pub fn at(&self, slot: Slot) -> Cow<'_, Self> {
+        let mut rules = Cow::Borrowed(self);
+        for (_, change) in self.adopted.1.read().range(..=slot) {
+            change.apply(rules.to_mut());
+        }
+        rules
+    }
+
+    /// The aggregators that have work in `slot` or later, in the order of their terms. A replaced one remains until
+    /// the operations of its last slot expire.
+    #[must_use]
+    pub fn aggregators(&self, slot: Slot) -> Vec<Address> {
+        let oldest = slot.saturating_sub(self.validity_slots);
+        let mut all = vec![self.at(oldest).aggregator];
+        all.extend(self.adopted.1.read().range(oldest..).filter_map(|(_, change)| change.aggregator));
+        all.dedup();
+        all
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::Edition;
+    use super::super::tests::network;
+    use super::*;
+    use crate::contracts::TargetChain;
+
+    const NEXT: Address = Address::repeat_byte(8);
+
+    fn changes() -> Changes {
+        Changes::from([
+            (10, Change { aggregator: Some(NEXT), ranks: Some(5), ..Change::default() }),
+            (20, Change { ranks: Some(2), priority_fee_wei: Some(7), ..Change::default() }),
+        ])
+    }
+
+    #[test]
+    fn changes_accumulate_from_their_slots_in_all_clones_and_keep_the_id() {
+        let rules = network();
+        let clone = rules.clone();
+        assert!(rules.adopt_changes(changes()) && !rules.adopt_changes(changes()));
+        assert_eq!([9, 10, 19, 20].map(|slot| clone.at(slot).ranks), [3, 5, 5, 2]);
+        assert_eq!([9, 10, 20].map(|slot| clone.at(slot).aggregator), [rules.aggregator, NEXT, NEXT]);
+        assert_eq!([Edition::One, Edition::Two].map(|edition| clone.at(20).terms(edition).priority_fee_wei), [7, 7]);
+        let target = TargetChain { contracts: None, pin_lag_seconds: 1 };
+        assert_eq!(rules.id(target), network().id(target));
+    }
+
+    #[test]
+    fn a_replaced_aggregator_remains_until_its_operations_expire() {
+        let rules = network();
+        rules.adopt_changes(changes());
+        assert_eq!([rules.aggregators(0), rules.aggregators(12)], [[rules.aggregator, NEXT]; 2]);
+        assert_eq!(rules.aggregators(13), [NEXT]);
+    }
+}
