@@ -16,7 +16,7 @@ pub(super) struct BlockCadence {
 
 impl BlockCadence {
     /// Records the arrival of a new block.
-    pub fn came(&mut self, now: Instant) {
+    pub(crate) fn came(&mut self, now: Instant) {
         let Some(last) = self.last.replace(now) else { return };
         self.gaps.push_back(now.saturating_duration_since(last));
         if self.gaps.len() > GAPS {
@@ -26,7 +26,7 @@ impl BlockCadence {
 
     /// How long after a new block no other one is expected: three quarters of the shortest recent time between two. If
     /// the chain gets faster than that, the next gap is shorter, and so is the pause.
-    pub fn pause(&self) -> Duration {
+    pub(crate) fn pause(&self) -> Duration {
         let shortest = self.gaps.iter().min().filter(|_| self.gaps.len() == GAPS);
         shortest.map_or(Duration::ZERO, |gap| *gap * 3 / 4)
     }

@@ -84,12 +84,12 @@ struct Cache {
 }
 
 impl Headers {
-    pub fn new(chain: u64) -> Self {
+    pub(crate) fn new(chain: u64) -> Self {
         Self { chain, cache: Mutex::default() }
     }
 
     /// Caches a header that a node returned.
-    pub fn note(&self, block: &RawValue) {
+    pub(crate) fn note(&self, block: &RawValue) {
         // The head is asked for more often than it changes.
         if block_hash(block).is_none_or(|hash| self.lock().by_hash.contains_key(&hash)) {
             return;
@@ -107,12 +107,12 @@ impl Headers {
     }
 
     /// The header of the block with this hash.
-    pub fn get(&self, hash: B256) -> Option<Arc<CachedHeader>> {
+    pub(crate) fn get(&self, hash: B256) -> Option<Arc<CachedHeader>> {
         self.lock().by_hash.get(&hash).cloned()
     }
 
     /// Answers a request for a block without transactions, by hash or as an ancestor of a known block.
-    pub fn answer(&self, request: &Request) -> Option<Box<RawValue>> {
+    pub(crate) fn answer(&self, request: &Request) -> Option<Box<RawValue>> {
         #[derive(Deserialize)]
         struct Number(#[serde(with = "alloy::serde::quantity")] u64);
         let known = match request.method {
@@ -131,7 +131,7 @@ impl Headers {
     }
 
     /// Whether a block is an ancestor of another one; `None` if that is not known.
-    pub fn descends(&self, block: BlockNumHash, from: BlockNumHash) -> Option<bool> {
+    pub(crate) fn descends(&self, block: BlockNumHash, from: BlockNumHash) -> Option<bool> {
         if from.number >= block.number {
             return Some(from == block);
         }
@@ -141,7 +141,7 @@ impl Headers {
 
     /// The filter without the blocks at both ends of its range that have no such logs; `None` if no block has any. The
     /// range ends at the anchor or before.
-    pub fn narrow(&self, anchor: BlockNumHash, filter: &LogFilter) -> Option<LogFilter> {
+    pub(crate) fn narrow(&self, anchor: BlockNumHash, filter: &LogFilter) -> Option<LogFilter> {
         let line = self.line(anchor, filter.from);
         let may_have = line.iter().skip_while(|known| known.number > filter.to).map(|known| known.may_have(filter));
         let may_have: Vec<bool> = may_have.collect();
@@ -160,7 +160,7 @@ impl Headers {
 
     /// The blooms of the anchor and its known ancestors down to this number, the newest first. A chain without blooms
     /// may fill them with ones; those are left out.
-    pub fn blooms(&self, anchor: BlockNumHash, until: u64) -> Vec<BlockBloom> {
+    pub(crate) fn blooms(&self, anchor: BlockNumHash, until: u64) -> Vec<BlockBloom> {
         let mut hash = anchor.hash;
         let bloom = |known: Arc<CachedHeader>| {
             let block = BlockNumHash { number: known.number, hash: std::mem::replace(&mut hash, known.parent) };

@@ -25,7 +25,7 @@ pub(super) struct Meters {
 
 impl Meters {
     /// `failures` are the kinds in which an endpoint may fail.
-    pub fn new(chain: u64, endpoint: &str, failures: &[&'static str]) -> Self {
+    pub(crate) fn new(chain: u64, endpoint: &str, failures: &[&'static str]) -> Self {
         let labels = [("chain", chain.to_string()), ("endpoint", endpoint.to_owned())];
         let counter = |metric: &'static str, more: Option<(&'static str, &str)>| {
             let mut labels = labels.to_vec();
@@ -50,7 +50,7 @@ impl Meters {
     }
 
     /// Counts requests that were sent.
-    pub fn count(&self, chain: u64, asked: &[&Request]) {
+    pub(crate) fn count(&self, chain: u64, asked: &[&Request]) {
         self.requests.increment(asked.len() as u64);
         let mut by_method = self.by_method.lock();
         for Request { method, .. } in asked {

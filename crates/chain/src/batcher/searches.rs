@@ -36,7 +36,7 @@ pub(crate) struct Searches(Arc<Mutex<Vec<Search>>>);
 
 impl Searches {
     /// Searches for logs, together with others.
-    pub async fn find(&self, node: &Batcher, anchor: BlockNumHash, filter: LogFilter) -> Found {
+    pub(crate) async fn find(&self, node: &Batcher, anchor: BlockNumHash, filter: LogFilter) -> Found {
         let (asker, found) = oneshot::channel();
         let is_first = {
             let mut waiting = self.lock();

@@ -23,12 +23,12 @@ struct Loads {
 }
 
 impl Backoff {
-    pub fn is_active(&self, now: Instant) -> bool {
+    pub(crate) fn is_active(&self, now: Instant) -> bool {
         self.lock().until.is_some_and(|until| until > now)
     }
 
     /// Records whether a load succeeded. Returns the length of the back-off, if one begins.
-    pub fn note(&self, succeeded: bool, now: Instant) -> Option<Duration> {
+    pub(crate) fn note(&self, succeeded: bool, now: Instant) -> Option<Duration> {
         let mut loads = self.lock();
         if succeeded {
             *loads = Loads::default();

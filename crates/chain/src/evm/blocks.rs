@@ -19,12 +19,12 @@ pub(super) struct Blocks {
 
 impl Blocks {
     /// Keeps `most` blocks, and prefetches a limited number of state entries for each.
-    pub fn new(most: usize, keys: usize) -> Self {
+    pub(crate) fn new(most: usize, keys: usize) -> Self {
         Self { most, recent: Arc::new(Recent::new(keys)), last: Mutex::default() }
     }
 
     /// Adds a block; `None` if it is known.
-    pub fn add(&self, hash: B256) -> Option<Arc<Pinned>> {
+    pub(crate) fn add(&self, hash: B256) -> Option<Arc<Pinned>> {
         let mut last = self.lock();
         if last.1.iter().any(|pinned| pinned.hash == hash) {
             return None;
@@ -38,17 +38,17 @@ impl Blocks {
         Some(pinned)
     }
 
-    pub fn get(&self, hash: B256) -> Option<Arc<Pinned>> {
+    pub(crate) fn get(&self, hash: B256) -> Option<Arc<Pinned>> {
         self.lock().1.iter().find(|pinned| pinned.hash == hash).cloned()
     }
 
     /// Whether the block is of this kind.
-    pub fn has(&self, pinned: &Pinned) -> bool {
+    pub(crate) fn has(&self, pinned: &Pinned) -> bool {
         Arc::ptr_eq(&self.recent, &pinned.recent)
     }
 
     /// Discards the state of these blocks, because the node returned false state.
-    pub fn forget(&self) {
+    pub(crate) fn forget(&self) {
         self.lock().1.iter().for_each(|pinned| pinned.forget());
     }
 

@@ -33,7 +33,7 @@ pub(super) struct Kind {
 }
 
 impl Kind {
-    pub fn of(call: &Call) -> Self {
+    pub(crate) fn of(call: &Call) -> Self {
         let selector = call.data.first_chunk().copied().unwrap_or_default();
         Self { to: call.to, selector, has_overrides: !call.overrides.is_empty() }
     }
@@ -49,7 +49,7 @@ pub(super) struct Checks {
 }
 
 impl Checks {
-    pub fn new(chain: u64, one_in: u32) -> Self {
+    pub(crate) fn new(chain: u64, one_in: u32) -> Self {
         let counter = |result: &'static str| {
             let labels = [("chain", chain.to_string()), ("result", result.to_owned())];
             let counter = metrics::counter!("ditto_evm_compared_total", &labels);
@@ -66,7 +66,7 @@ impl Checks {
     }
 
     /// Whether to compare the answer to a call of this kind.
-    pub fn are_due(&self, kind: Kind) -> bool {
+    pub(crate) fn are_due(&self, kind: Kind) -> bool {
         if self.places.available_permits() == 0 {
             return false;
         }

@@ -34,7 +34,7 @@ pub(super) struct ForkGuard {
 }
 
 impl ForkGuard {
-    pub fn new(chain: u64) -> Self {
+    pub(crate) fn new(chain: u64) -> Self {
         let unknown = metrics::gauge!("ditto_evm_unknown_rules", "chain" => chain.to_string());
         unknown.set(0.0);
         Self {
@@ -47,21 +47,21 @@ impl ForkGuard {
     }
 
     /// The request that shows a block's rules; `None` if they are known. `time` is the block's, if its header is known.
-    pub fn ask(&self, block: B256, time: Option<u64>, is_pin: bool) -> Option<Request> {
+    pub(crate) fn ask(&self, block: B256, time: Option<u64>, is_pin: bool) -> Option<Request> {
         let trusted = self.known_until.load(Ordering::Relaxed).saturating_add(if is_pin { 0 } else { HEADS_TRUST });
         let is_known = !self.is_unknown.load(Ordering::Relaxed) && time.is_some_and(|time| time <= trusted);
         (!is_known).then(|| self.request(block))
     }
 
     /// Asks for the probe's result.
-    pub fn request(&self, block: B256) -> Request {
+    pub(crate) fn request(&self, block: B256) -> Request {
         // Anybody can send something to the address, and then some instructions would cost more.
         let code = json!({ "code": probe(self.chain), "balance": "0x0" });
         call(PROBE, &[], Map::from_iter([(PROBE.to_string(), code)]), block)
     }
 
     /// Whether the block has these rules, by the probe's result there.
-    pub fn confirms(&self, rules: Rules, block: &Block, shown: B256) -> bool {
+    pub(crate) fn confirms(&self, rules: Rules, block: &Block, shown: B256) -> bool {
         self.expected(rules, block) == Some(shown)
     }
 
@@ -81,7 +81,7 @@ impl ForkGuard {
     }
 
     /// Notes whether a block's rules are known, and reports a change.
-    pub fn note(&self, block: &Block, is_known: bool) {
+    pub(crate) fn note(&self, block: &Block, is_known: bool) {
         let newest = self.known_until.load(Ordering::Relaxed);
         if is_known {
             self.known_until.fetch_max(block.timestamp, Ordering::Relaxed);

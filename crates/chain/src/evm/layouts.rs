@@ -81,7 +81,7 @@ impl Word {
 pub(super) struct Hashes(BTreeMap<U256, [U256; 2]>);
 
 impl Hashes {
-    pub fn note(&mut self, parts: [U256; 2], hash: U256) {
+    pub(crate) fn note(&mut self, parts: [U256; 2], hash: U256) {
         if self.0.len() < HASHES {
             self.0.insert(hash, parts);
         }
@@ -137,12 +137,12 @@ pub(super) struct Senders {
 }
 
 impl Senders {
-    pub fn add(&mut self, senders: impl Iterator<Item = Sender>) {
+    pub(crate) fn add(&mut self, senders: impl Iterator<Item = Sender>) {
         let new = senders.filter(|sender| self.keys.insert(sender.account, sender.key).is_none());
         self.order.extend(new.map(|sender| (sender, 0)));
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }
 
@@ -151,7 +151,7 @@ impl Senders {
     }
 
     /// The senders' next predicted slots that were not requested yet.
-    pub fn guess(&mut self, layouts: &Layouts) -> Vec<StateKey> {
+    pub(crate) fn guess(&mut self, layouts: &Layouts) -> Vec<StateKey> {
         if self.is_empty() {
             return Vec::new();
         }
@@ -185,7 +185,7 @@ struct Seen {
 
 impl Layouts {
     /// Learns from the slots with a value that a call read. An empty slot costs no second run, and most are never read again.
-    pub fn learn(&self, slots: impl Iterator<Item = (Address, U256)>, hashes: &Hashes, senders: &Senders) {
+    pub(crate) fn learn(&self, slots: impl Iterator<Item = (Address, U256)>, hashes: &Hashes, senders: &Senders) {
         let layout = |(contract, slot)| Layout::of(contract, hashes.origin(slot, 0), senders);
         let found: Vec<_> = slots.take(MAX_EXAMINED).filter_map(layout).collect();
         let mut known = self.lock();

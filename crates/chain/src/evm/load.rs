@@ -46,11 +46,11 @@ pub(super) struct Layer {
 }
 
 impl Layer {
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.accounts.len() + self.slots.len() + self.codes.len()
     }
 
-    pub fn has(&self, key: &StateKey) -> bool {
+    pub(crate) fn has(&self, key: &StateKey) -> bool {
         match key {
             StateKey::Account(address) => self.accounts.contains_key(address),
             StateKey::Code(_, hash) => self.codes.contains_key(hash),
@@ -59,7 +59,7 @@ impl Layer {
         }
     }
 
-    pub fn with(mut self, more: Self) -> Self {
+    pub(crate) fn with(mut self, more: Self) -> Self {
         self.accounts.extend(more.accounts);
         self.slots.extend(more.slots);
         self.codes.extend(more.codes);

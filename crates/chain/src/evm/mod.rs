@@ -161,7 +161,7 @@ impl std::fmt::Debug for Evm {
 }
 
 impl Evm {
-    pub fn new(chain: u64, config: EvmConfig, batch_bytes: usize, headers: Arc<Headers>) -> Arc<Self> {
+    pub(crate) fn new(chain: u64, config: EvmConfig, batch_bytes: usize, headers: Arc<Headers>) -> Arc<Self> {
         let reasons =
             Elsewhere::ALL.map(AtNode::Engine).into_iter().chain([AtNode::Block, AtNode::State, AtNode::Slow]);
         reasons.for_each(|reason| at_node(chain, reason).increment(0));
@@ -199,7 +199,7 @@ impl Evm {
     }
 
     /// Begins to load a new pin's state. Needs a tokio runtime.
-    pub fn prepare(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, block: B256) {
+    pub(crate) fn prepare(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, block: B256) {
         if !self.off.load(Ordering::Relaxed) && !self.backoff.is_active(Instant::now()) {
             self.begin_to_load(endpoints, block);
         }
@@ -215,26 +215,26 @@ impl Evm {
     }
 
     /// Lets calls at this head run locally too. The first call loads its state.
-    pub fn follow(&self, head: B256) {
+    pub(crate) fn follow(&self, head: B256) {
         self.heads.add(head);
     }
 
     /// Adds these state entries to the pin's next load.
-    pub fn expect(&self, pin: B256, places: impl Iterator<Item = StateKey>) {
+    pub(crate) fn expect(&self, pin: B256, places: impl Iterator<Item = StateKey>) {
         if let Some(pinned) = self.pins.get(pin).filter(|_| !self.off.load(Ordering::Relaxed)) {
             pinned.expect(places);
         }
     }
 
     /// Adds the predicted reads of these senders' operations to the pin's next load.
-    pub fn expect_senders(&self, pin: B256, senders: impl Iterator<Item = Sender>) {
+    pub(crate) fn expect_senders(&self, pin: B256, senders: impl Iterator<Item = Sender>) {
         if let Some(pinned) = self.pins.get(pin).filter(|_| !self.off.load(Ordering::Relaxed)) {
             pinned.expect_senders(senders);
         }
     }
 
     /// Answers a call at one of the last pins or heads; `None` leaves it to the node.
-    pub async fn answer(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, request: &Request) -> Option<Answer> {
+    pub(crate) async fn answer(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, request: &Request) -> Option<Answer> {
         let Anchor::Hash(block) = request.anchor else { return None };
         if self.off.load(Ordering::Relaxed) {
             return None;
@@ -306,7 +306,7 @@ impl Evm {
 
     /// Runs independent calls at a recent pin or head, and returns each one's output and gas profile. `None` for a call
     /// that reverts, or that the node has to run. Callers must poll it to completion: other calls wait for its loads.
-    pub async fn run_each(
+    pub(crate) async fn run_each(
         self: &Arc<Self>,
         endpoints: &Arc<[Endpoint]>,
         block: B256,
@@ -345,12 +345,12 @@ impl Evm {
     }
 
     /// Whether calls run here at all.
-    pub fn runs_calls(&self) -> bool {
+    pub(crate) fn runs_calls(&self) -> bool {
         !self.off.load(Ordering::Relaxed)
     }
 
     /// The call trace at any block, regardless of where calls normally run. `None` when only the node can run it.
-    pub async fn trace(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, request: &Request) -> Option<Vec<Step>> {
+    pub(crate) async fn trace(self: &Arc<Self>, endpoints: &Arc<[Endpoint]>, request: &Request) -> Option<Vec<Step>> {
         let block = request.anchor.hash()?;
         self.begin_to_load(endpoints, block);
         let source = self.source(endpoints);
@@ -375,7 +375,7 @@ impl Evm {
     }
 
     /// The analysed override code of a dry run.
-    pub fn overriding(&self, bytes: Bytes) -> Code {
+    pub(crate) fn overriding(&self, bytes: Bytes) -> Code {
         let mut known = self.overriding.lock();
         if let Some(code) = known.iter().find(|code| code.bytes() == bytes.as_ref()) {
             return code.clone();

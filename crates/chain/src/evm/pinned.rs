@@ -85,7 +85,7 @@ pub(super) struct Base {
 }
 
 impl Pinned {
-    pub fn new(hash: B256, number: u64, recent: Arc<Recent>) -> Self {
+    pub(crate) fn new(hash: B256, number: u64, recent: Arc<Recent>) -> Self {
         Self {
             hash,
             number,
@@ -100,17 +100,17 @@ impl Pinned {
         }
     }
 
-    pub fn forget(&self) {
+    pub(crate) fn forget(&self) {
         self.is_false.store(true, Ordering::Relaxed);
     }
 
-    pub fn is_false(&self) -> bool {
+    pub(crate) fn is_false(&self) -> bool {
         self.is_false.load(Ordering::Relaxed)
     }
 
     /// Adds a loaded layer. Calls search all layers, so layers of similar size are merged: a thousand loads leave ten
     /// layers.
-    pub fn add(&self, mut layer: Layer) {
+    pub(crate) fn add(&self, mut layer: Layer) {
         let mut layers = lock(&self.layers);
         while let Some(before) = layers.pop_if(|before| before.len() <= 2 * layer.len()) {
             layer = Arc::unwrap_or_clone(before).with(layer);
@@ -119,17 +119,17 @@ impl Pinned {
     }
 
     /// The state for one call.
-    pub fn view(&self, base: &Base) -> View {
+    pub(crate) fn view(&self, base: &Base) -> View {
         View { layers: lock(&self.layers).clone(), block: base.block, read: RefCell::default(), hashes: None }
     }
 
     /// The state for a repeated call. While there are rare senders, it also records hashes to learn storage layouts.
-    pub fn view_again(&self, base: &Base) -> View {
+    pub(crate) fn view_again(&self, base: &Base) -> View {
         View { hashes: (!lock(&self.senders).is_empty()).then(RefCell::default), ..self.view(base) }
     }
 
     /// Records a call's reads.
-    pub fn note(&self, view: View, is_dry_run: bool) {
+    pub(crate) fn note(&self, view: View, is_dry_run: bool) {
         let read = view.read.into_inner();
         if let Some(hashes) = view.hashes {
             let has_value = |slot: &(Address, U256)| {
@@ -145,7 +145,7 @@ impl Pinned {
     }
 
     /// Whether all these state entries are empty. An entry that was not loaded counts as non-empty.
-    pub fn are_empty(&self, keys: &[StateKey]) -> bool {
+    pub(crate) fn are_empty(&self, keys: &[StateKey]) -> bool {
         let layers = lock(&self.layers).clone();
         keys.iter().all(|key| match key {
             StateKey::Account(address) => {
@@ -159,18 +159,18 @@ impl Pinned {
     }
 
     /// Adds these entries to the next load.
-    pub fn expect(&self, keys: impl Iterator<Item = StateKey>) {
+    pub(crate) fn expect(&self, keys: impl Iterator<Item = StateKey>) {
         lock(&self.missing).keys.extend(keys);
     }
 
     /// Adds the predicted reads of the rarely seen senders to the next loads.
-    pub fn expect_senders(&self, senders: impl Iterator<Item = Sender>) {
+    pub(crate) fn expect_senders(&self, senders: impl Iterator<Item = Sender>) {
         lock(&self.senders).add(self.recent.worth_a_guess(senders, self.number).into_iter());
     }
 
     /// Loads a call's missing state, together with that of other calls. One load runs at a time, and the next one
     /// fetches everything that was missed meanwhile. Returns whether to run the call again.
-    pub async fn load_missing<F: Future<Output = Option<Layer>>>(
+    pub(crate) async fn load_missing<F: Future<Output = Option<Layer>>>(
         &self,
         keys: Vec<StateKey>,
         load: impl FnOnce(BTreeSet<StateKey>) -> F,

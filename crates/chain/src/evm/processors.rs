@@ -14,14 +14,14 @@ pub(super) struct Processors {
 }
 
 impl Processors {
-    pub fn new(count: usize) -> Self {
+    pub(crate) fn new(count: usize) -> Self {
         Self { count, pool: OnceLock::new() }
     }
 
     /// A job's result; `None` if it panicked or there are no threads, and the caller then asks the node.
     ///
     /// A job whose caller has given up does not begin. Each caller waits for its job, which bounds the pool's queue.
-    pub async fn run<T: Send + 'static>(&self, job: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+    pub(crate) async fn run<T: Send + 'static>(&self, job: impl FnOnce() -> T + Send + 'static) -> Option<T> {
         let start = || {
             let pool = ThreadPoolBuilder::new().num_threads(self.count).thread_name(|index| format!("evm-{index}"));
             pool.build().inspect_err(|error| tracing::warn!(%error, "cannot start the EVM's threads")).ok()

@@ -40,7 +40,7 @@ struct StorageProof {
 
 impl Claim {
     /// Samples a random contract, so that the node cannot predict which one is verified.
-    pub fn sample(layer: &Layer) -> Option<Self> {
+    pub(crate) fn sample(layer: &Layer) -> Option<Self> {
         let mut random = rand::rng();
         // Calls may place code, and so storage, where no account exists.
         let exists = |address| layer.accounts.get(address).is_some_and(|account| account.nonce != Some(0));
@@ -51,13 +51,13 @@ impl Claim {
         Some(Self { address: *address, account: *layer.accounts.get(address)?, slots })
     }
 
-    pub fn request(&self, block: B256) -> Request {
+    pub(crate) fn request(&self, block: B256) -> Request {
         let slots: Vec<B256> = self.slots.iter().map(|(slot, _)| B256::from(*slot)).collect();
         Request::new("eth_getProof", &json!([self.address, slots, at(block)])).anchored(Anchor::Hash(block))
     }
 
     /// Verifies the claim against this state root.
-    pub fn check(&self, root: B256, proof: &Proof) -> Result<(), ProofVerificationError> {
+    pub(crate) fn check(&self, root: B256, proof: &Proof) -> Result<(), ProofVerificationError> {
         let Account { balance, code_hash, .. } = self.account;
         let account = TrieAccount::new(proof.nonce, balance, proof.storage_hash, code_hash);
         let key = |preimage: &[u8]| Nibbles::unpack(keccak256(preimage));

@@ -46,7 +46,7 @@ pub(super) fn as_call(request: &Request, block: B256) -> Option<(Request, Form)>
 
 impl Form {
     /// The request's result.
-    pub fn read(self, returned: Bytes) -> Option<Box<RawValue>> {
+    pub(crate) fn read(self, returned: Bytes) -> Option<Box<RawValue>> {
         let first_word = || returned.first_chunk::<32>().copied();
         let result = match self {
             Self::Returned => to_raw_value(&returned),

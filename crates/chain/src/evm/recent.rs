@@ -61,12 +61,12 @@ fn shifted(bits: u8, by: u64) -> u8 {
 
 impl Recent {
     /// Fetches at most this many entries, and remembers twice as many.
-    pub fn new(most: usize) -> Self {
+    pub(crate) fn new(most: usize) -> Self {
         Self { keys: Mutex::default(), most, layouts: Layouts::default(), idle: Mutex::default() }
     }
 
     /// Records a call's reads at a pin. At capacity, new entries wait for the next pin.
-    pub fn note(&self, read: impl IntoIterator<Item = StateKey>, pin: u64, is_dry_run: bool) {
+    pub(crate) fn note(&self, read: impl IntoIterator<Item = StateKey>, pin: u64, is_dry_run: bool) {
         let group: Arc<[StateKey]> = read.into_iter().collect();
         if is_dry_run {
             let mut idle = lock(&self.idle);
@@ -101,7 +101,7 @@ impl Recent {
     }
 
     /// The entries to prefetch at this pin: the latest of those that were read at the last pin, or at several.
-    pub fn at(&self, pin: u64) -> BTreeSet<StateKey> {
+    pub(crate) fn at(&self, pin: u64) -> BTreeSet<StateKey> {
         let mut keys = self.lock();
         let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);
         let guesses = keys.values().filter(|read| likely(read) && !read.is_regular(pin)).nth(GUESSED).is_none();
@@ -125,7 +125,7 @@ impl Recent {
     }
 
     /// Extends the missing entries by their groups, which the call will need next. Omits `known` entries.
-    pub fn with_groups(
+    pub(crate) fn with_groups(
         &self,
         mut missing: BTreeSet<StateKey>,
         known: impl Fn(&StateKey) -> bool,
@@ -149,7 +149,7 @@ impl Recent {
 
     /// The first of these senders whose slots are not fetched anyway, and for which the last guess was not in vain: most runs of a
     /// workflow that watches a price make no operation.
-    pub fn worth_a_guess(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
+    pub(crate) fn worth_a_guess(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
         let (mut idle, keys) = (lock(&self.idle), self.lock());
         if idle.len() >= self.most {
             let mut keep = ditto_runtime::eviction::keep_most();

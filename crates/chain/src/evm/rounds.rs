@@ -24,7 +24,7 @@ pub(super) struct Rounds {
 
 impl Rounds {
     /// For calls that are not dry runs.
-    pub fn of(most: usize) -> Self {
+    pub(crate) fn of(most: usize) -> Self {
         Self { most, are_trials: false }
     }
 }

@@ -23,7 +23,7 @@ pub(super) struct Source {
 
 impl Source {
     /// Results in the order of the requests, all of the endpoint with this index. `None` when no endpoint gives them all.
-    pub async fn ask_one(&self, block: B256, requests: &[Request]) -> Option<(usize, Vec<Box<RawValue>>)> {
+    pub(crate) async fn ask_one(&self, block: B256, requests: &[Request]) -> Option<(usize, Vec<Box<RawValue>>)> {
         let mut tried: Vec<bool> = self.endpoints.iter().map(Endpoint::has_false_state).collect();
         while tried.contains(&false) {
             let (endpoint, at) = next(&self.endpoints, Some(block), &tried)?;
@@ -38,7 +38,7 @@ impl Source {
     }
 
     /// The endpoint's results of requests about one block; `None` when one of them has none.
-    pub async fn ask(&self, endpoint: &Endpoint, requests: &[Request]) -> Option<Vec<Box<RawValue>>> {
+    pub(crate) async fn ask(&self, endpoint: &Endpoint, requests: &[Request]) -> Option<Vec<Box<RawValue>>> {
         self.asked.increment(requests.len() as u64);
         let requests: Vec<&Request> = requests.iter().collect();
         let batches =
