@@ -18,6 +18,7 @@ use serde_json::json;
 use tokio::runtime::Runtime;
 use tokio::sync::{mpsc, watch};
 
+use crate::age::Age;
 use crate::aggregator::{self, Aggregator};
 use crate::chain::{AdminAction, Chain, Member, SOURCE, State, TARGET, Terms, View};
 use crate::invariants::InvariantChecker;
@@ -30,7 +31,7 @@ use crate::random::Random;
 use crate::workflows::{self, Triggers};
 use crate::world::{Node, Order, World, with};
 
-/// The slot in which a simulation begins.
+/// The slot in which the simulation of a new network begins.
 pub const FIRST_SLOT: u64 = 1_000;
 /// The age of the chains at that time, in seconds: more than the longest pin lag, and time for a set to settle.
 const INITIAL_AGE_SECONDS: u64 = 40;
@@ -93,6 +94,9 @@ impl Process {
 
 /// The values that do not change during a run.
 pub struct Fixture {
+    /// The slot in which the run begins.
+    pub first_slot: u64,
+    age: Age,
     directory: PathBuf,
     network: NetworkConfig,
     chain: ChainConfig,
@@ -126,10 +130,12 @@ impl Fixture {
         };
         let keys: Vec<(SecretKey, PrivateKeySigner)> =
             (0..=setting.operators).map(key).collect::<anyhow::Result<_>>()?;
-        let genesis = BEGINNING - FIRST_SLOT * setting.slot_seconds;
+        let (age, first_slot) = (setting.age, FIRST_SLOT + setting.age.seconds / setting.slot_seconds);
+        let genesis = BEGINNING - first_slot * setting.slot_seconds;
         let network: NetworkConfig = serde_json::from_value(json!({
             "name": "simulated", "target_chain": TARGET, "genesis_seconds": genesis, "slot_seconds": setting.slot_seconds,
             "aggregator": keys[0].1.address(), "set_settles_blocks": 4, "edition_2_from": 0,
+            "edition_3_from": age.third_edition_after.map_or(0, |after| first_slot + after),
         }))?;
         // As in the preset for Ethereum. All others have a block each second or two.
         let poll_ms = if setting.block_seconds > 2 { 1_000 } else { 500 };
@@ -144,7 +150,7 @@ impl Fixture {
         };
         let (directory, triggers) = (directory.to_owned(), setting.triggers);
         let (standby, mute) = (setting.standby, setting.mute);
-        Ok(Self { directory, network, chain, contracts, domain, standby, mute, triggers, keys })
+        Ok(Self { first_slot, age, directory, network, chain, contracts, domain, standby, mute, triggers, keys })
     }
 
     /// The node as a member of an operator set.
@@ -188,8 +194,9 @@ impl Fixture {
         let slot = u32::try_from(network.slot_seconds).unwrap_or(u32::MAX);
         let deadline = slot.saturating_add(slot.div_ceil(2));
         let terms = Terms { network, contracts, domain, deadline, grace: 600, contents, policy, seats, pin_lag };
-        let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS, State::default());
+        let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
         chain.actions = actions;
+        self.age.mine(&mut chain);
         for second in (0..=INITIAL_AGE_SECONDS).step_by(EARLY_BLOCK_SECONDS).skip(1) {
             chain.mine(BEGINNING - INITIAL_AGE_SECONDS + second);
         }
@@ -288,7 +295,7 @@ impl Fixture {
         } else {
             let config = self.config(at)?;
             if !directory.exists() {
-                operator::prepare(&directory, &config, &consensus, FIRST_SLOT - 3)?;
+                operator::prepare(&directory, &config, &consensus, self.first_slot - 3)?;
             }
             let begins = operator::StartArgs { node: at, config, consensus, signer, events, peer, peers };
             let starting = async { Ok(Program::Operator(Box::new(operator::start(begins).await?))) };

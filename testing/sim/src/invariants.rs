@@ -238,6 +238,20 @@ impl InvariantChecker {
         }
     }
 
+    /// Checks that each workflow answered the events from the first one on. Their numbers are the multiples of `step`.
+    pub fn no_event_is_skipped(&mut self, executed: &[Executed], step: u64) {
+        let mut answered = BTreeMap::<U256, Vec<U256>>::new();
+        for executed in executed.iter().filter(|executed| executed.success) {
+            let events = self.came_to.get(&keccak256(&executed.call_data)).into_iter().flatten();
+            answered.entry(executed.occurrence >> 64usize).or_default().extend(events);
+        }
+        for (workflow, events) in answered {
+            if events.iter().zip(1..).any(|(event, count)| *event != U256::from(count * step)) {
+                self.violation(format!("(3) workflow {workflow} skipped an event: it answered {events:?}"));
+            }
+        }
+    }
+
     /// Checks the aggregator's ledger. At the end, every task must have ended as the chain shows.
     pub fn ledger(&mut self, tasks: &[TaskRecord], end: Option<&Block>) {
         for task in tasks {

@@ -10,6 +10,7 @@
 //! ditto-sim --seed 17 --log        replays one seed and prints its events; RUST_LOG adds the nodes' logs
 //! ```
 
+mod age;
 mod aggregator;
 mod chain;
 mod endpoint;

@@ -1,7 +1,8 @@
 //! Derives a run from a seed: the size of the network, the quality of its connections, and the faults with their
 //! times.
 
-use crate::chain::View;
+use crate::age::Age;
+use crate::chain::{LogFaults, View};
 use crate::liar::Lie;
 use crate::os::Disk;
 use crate::random::Random;
@@ -27,6 +28,8 @@ pub enum FaultEvent {
     Clock(usize, i64),
     /// Changes the view of a node's endpoint.
     Sees(usize, View),
+    /// Changes the logs of all operators' endpoints, as when they share a provider.
+    Logs(LogFaults),
     /// Replaces this many of the last blocks; their transactions may be lost.
     Reorganised(usize, bool),
     /// Changes the base fee, in wei per gas.
@@ -64,6 +67,8 @@ pub struct Setting {
     pub workflows: u64,
     /// The triggers of some workflows, besides intervals.
     pub triggers: Triggers,
+    /// The time before the run.
+    pub age: Age,
     /// The number of slots with faults.
     pub slots: u64,
     /// Length of a slot, in seconds.
@@ -111,6 +116,7 @@ impl Setting {
             seats: 0,
             workflows: random.within(2, 6),
             triggers: Triggers::default(),
+            age: Age::draw(&mut Random::new(seed, 20)),
             slots,
             slot_seconds,
             block_seconds,
@@ -147,6 +153,7 @@ impl Setting {
         }
         setting.add_features(&mut Random::new(seed, 3), end);
         setting.add_aggregator_kills(&mut rare, end);
+        setting.add_common_faults(&mut Random::new(seed, 21), end);
         setting.performs_badly(&mut Random::new(seed, 5));
         setting.mute = setting.standby && Random::new(seed, 6).happens(400);
         setting.happenings.sort_by_key(|(time, _)| *time);
@@ -166,6 +173,7 @@ impl Setting {
             seats: 0,
             workflows: 1,
             triggers: Triggers::default(),
+            age: Age::default(),
             slots: 8,
             slot_seconds: 2,
             block_seconds: 1,
@@ -224,6 +232,23 @@ impl Setting {
         }
     }
 
+    /// Adds faults that hit all operators together: a restart, as in an upgrade, and a provider's missing logs.
+    fn add_common_faults(&mut self, random: &mut Random, end: u64) {
+        if random.happens(if self.age.seconds > 0 { 500 } else { 50 }) {
+            let stops = random.within(end / 2, end - 1_000);
+            for at in 1..=self.operators {
+                self.happenings.extend([(stops, FaultEvent::Kill(at)), (stops + 500, FaultEvent::Start(at))]);
+            }
+        }
+        let mut blocks = |most, per_mille| if random.happens(per_mille) { random.within(1, most) as usize } else { 0 };
+        let logs = LogFaults { late: blocks(3, 250), pruned: if self.age.seconds > 0 { blocks(70, 400) } else { 0 } };
+        if logs != LogFaults::default() {
+            let begins = random.within(0, end / 2);
+            self.happenings
+                .extend([(begins, FaultEvent::Logs(logs)), (end - 1, FaultEvent::Logs(LogFaults::default()))]);
+        }
+    }
+
     fn any(&self, random: &mut Random) -> usize {
         usize::try_from(random.within(1, self.members as u64)).unwrap_or(1)
     }
@@ -246,8 +271,11 @@ impl Setting {
                 (FaultEvent::Clock(at, ahead), Some(FaultEvent::Clock(at, 0)))
             }
             6 => {
-                let view =
-                    View { behind: usize::try_from(random.within(1, 5)).unwrap_or(1), lies: random.happens(500) };
+                let view = View {
+                    behind: usize::try_from(random.within(1, 5)).unwrap_or(1),
+                    lies: random.happens(500),
+                    ..View::default()
+                };
                 (FaultEvent::Sees(at, view), Some(FaultEvent::Sees(at, View::default())))
             }
             7 | 8 => {
@@ -295,7 +323,15 @@ mod tests {
             setting.happenings.iter().filter(|(_, what)| *what == FaultEvent::Kill(0)).count() >= 10
         };
         let is_lost = |setting: &Setting| matches!(setting.happenings.last(), Some((_, FaultEvent::Kill(0))));
+        let logs = |has: fn(&LogFaults) -> bool| {
+            let faults = all.iter().flat_map(|setting| &setting.happenings);
+            faults.filter(|(_, what)| matches!(what, FaultEvent::Logs(logs) if has(logs))).count()
+        };
         for (what, count) in [
+            ("old workflows", some(|setting| setting.age.seconds > 0)),
+            ("the second edition", some(|setting| setting.age.third_edition_after.is_some())),
+            ("late logs", logs(|logs| logs.late > 0)),
+            ("pruned logs", logs(|logs| logs.pruned > 0)),
             ("committees", some(|setting| setting.seats > 0)),
             ("committees with liars", some(|setting| setting.seats > 0 && !setting.liars.is_empty())),
             ("events", some(|setting| setting.triggers.events)),

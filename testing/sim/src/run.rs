@@ -9,7 +9,7 @@ use ditto_core::telemetry::Metrics;
 use ditto_settlement::ledger::TaskRecord;
 
 use crate::chain::AdminAction;
-use crate::fixture::{FIRST_SLOT, Fixture, Process, Program};
+use crate::fixture::{Fixture, Process, Program};
 use crate::liar::Lie;
 use crate::load::Throughput;
 use crate::os::{self, BEGINNING, Disk, MS, NEVER, SECOND};
@@ -146,7 +146,11 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
         }
     }
     let executed = &world.chain.latest().state.executed;
-    let throughput = Throughput::of(executed, FIRST_SLOT, setting.slots);
+    // A reorganisation can move an event into a block that a run has already handled.
+    if world.chain.fork == 0 && world.source.as_ref().is_none_or(|source| source.fork == 0) {
+        world.checker.no_event_is_skipped(executed, RINGS);
+    }
+    let throughput = Throughput::of(executed, fixture.first_slot, setting.slots);
     Ok(Report {
         digest: world.checker.digest.finish(),
         executed: executed.len(),
@@ -289,6 +293,7 @@ impl World {
                 self.nodes[at].view = view;
                 self.nodes[at].misled |= view.lies;
             }
+            FaultEvent::Logs(logs) => self.nodes.iter_mut().skip(1).for_each(|node| node.view.logs = logs),
             FaultEvent::Reorganised(depth, lost) => {
                 self.chain.reorganise(depth, lost);
                 let block = self.chain.latest().clone();

@@ -78,7 +78,7 @@ impl Triggers {
             triggers.push(Trigger { kind: KIND_CONDITION, data: condition.published()?.into() });
         }
         Ok(Workflow {
-            account: Address::from_word(keccak256(id.to_be_bytes())),
+            account: account(id),
             codeHash: keccak256(code()),
             sessionKey: Address::repeat_byte(0x5e),
             triggers,
@@ -87,6 +87,12 @@ impl Triggers {
             validUntil: Default::default(),
         })
     }
+}
+
+/// A workflow's account.
+#[must_use]
+pub fn account(id: u64) -> Address {
+    Address::from_word(keccak256(id.to_be_bytes()))
 }
 
 /// Whether a condition holds for this value of the gauge.

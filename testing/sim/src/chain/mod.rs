@@ -22,7 +22,7 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 
-pub use node::View;
+pub use node::{LogFaults, View};
 pub use state::{Executed, State};
 pub use submit::{Certificate, REVERTS};
 pub use watched::{BELL, GAUGE, gauge, rings};
@@ -86,6 +86,10 @@ pub enum AdminAction {
     Suspend(Address, u64),
     /// Emits the bell's event with this number.
     Ring(u64),
+    /// Executes an account's workflow for a slot before the run.
+    PastOperation(Address, u64, u64),
+    /// Ends the batch of those operations.
+    PastBatch(u64),
 }
 
 /// A transaction. Its sender pays for it.

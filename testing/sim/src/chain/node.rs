@@ -18,6 +18,17 @@ pub struct View {
     pub behind: usize,
     /// Whether it returns false balances.
     pub lies: bool,
+    /// The logs that it leaves out.
+    pub logs: LogFaults,
+}
+
+/// The blocks whose logs an endpoint leaves out, without an error.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct LogFaults {
+    /// This many of its latest blocks.
+    pub late: usize,
+    /// This many of the first blocks.
+    pub pruned: usize,
 }
 
 struct Refusal {
@@ -209,8 +220,9 @@ impl Chain {
             (addresses.is_empty() || addresses.contains(&log.address)) && topics.iter().enumerate().all(of)
         };
         let wanted = &wanted;
-        let known = self.blocks.len().saturating_sub(view.behind);
-        let blocks = self.blocks.iter().take(known).filter(|block| (from..=to).contains(&block.number));
+        let known = self.blocks.len().saturating_sub(view.behind + view.logs.late);
+        let indexed = self.blocks.iter().take(known).skip(view.logs.pruned);
+        let blocks = indexed.filter(|block| (from..=to).contains(&block.number));
         let found = blocks.flat_map(|block| {
             block.logs.iter().enumerate().filter(move |(_, log)| wanted(log)).map(move |(at, one)| log(block, at, one))
         });

@@ -4,7 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256, LogData, U256};
 use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::userop::lane_key;
 
 use super::electorate::Quorum;
 use super::watched::{BELL, ring};
@@ -110,6 +114,28 @@ impl State {
                 (terms.contracts.registry, WorkflowRegistry::WorkflowCancelled { id: *id }.encode_log_data())
             }
             AdminAction::Ring(number) => (BELL, ring(*number)),
+            &AdminAction::PastOperation(sender, workflow, slot) => {
+                let occurrence = Occurrence { workflow, slot };
+                let key = lane_key(terms.contracts.validator_module, occurrence.workflow_lane());
+                let sequence = self.lanes.entry((sender, key)).or_default();
+                let event = UserOperationEvent {
+                    userOpHash: occurrence.number().into(),
+                    sender,
+                    paymaster: Address::ZERO,
+                    nonce: (key << 64) | U256::from(*sequence),
+                    success: true,
+                    actualGasCost: U256::ZERO,
+                    actualGasUsed: U256::ZERO,
+                };
+                *sequence += 1;
+                self.spent.insert((sender, occurrence.number()));
+                (terms.contracts.entry_point, event.encode_log_data())
+            }
+            &AdminAction::PastBatch(slot) => {
+                let (proposal, signers, handed_over) = Default::default();
+                let event = BatchCertified { proposal, index: 0, slot, setId: 1, signers, handedOver: handed_over };
+                (terms.contracts.attestation_center, event.encode_log_data())
+            }
             AdminAction::Jail(controller, jailed) => {
                 if *jailed {
                     self.jailed.insert(*controller);
