@@ -39,7 +39,7 @@ const contracts = [
   "OccurrenceCounter", "DemoToken", "DemoOracle", "DemoVault", "DemoPool", "DemoUpkeep", "Mischief",
   "AvsGovernance", "InternalTaskHandler", "Rewards", "ChallengeManager", "MessageHandler", "StakePowers", "StakerPayments",
   "DevnetAllocationManager", "DevnetDelegationManager", "DevnetAVSDirectory", "DevnetStrategy", "DevnetRewardsCoordinator",
-  "DevnetOthentic",
+  "DevnetOthentic", "NetworkDeployer", "ContractCreator",
 ];
 
 const artifacts = new Map();

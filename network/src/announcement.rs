@@ -1,0 +1,112 @@
+//! Renders the announcement, and checks it with the nodes' own loader.
+
+use alloy::primitives::Address;
+use ditto_core::onchain_config::{Addresses, Announced, extension_lines, validate};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::network::Later;
+use serde_json::json;
+
+use crate::bindings::AttestationCenter;
+use crate::contracts::{Contract, Kind};
+use crate::error::{Error, Result, require};
+use crate::planner::Planner;
+use crate::spec::Spec;
+use crate::units::date;
+
+/// A comment for nodes. It lets `check` derive the NetworkDeployer's address.
+const FOUNDER_PREFIX: &str = "# founder: ";
+/// Nodes read these from the AttestationCenter itself.
+const ON_CHAIN_RULES: [&str; 3] = ["target_chain", "genesis_seconds", "slot_seconds"];
+
+pub fn founder(text: &str) -> Option<Address> {
+    text.lines().find_map(|line| line.strip_prefix(FOUNDER_PREFIX)?.parse().ok())
+}
+
+/// Returns the text, and what nodes will read from it.
+pub fn render(spec: &Spec) -> Result<(String, Announced)> {
+    let (layout, chain) = (spec.layout(), spec.network.target_chain);
+    let addresses = Addresses {
+        account_factory: Some(layout.address(Kind::AccountFactory)),
+        ditto_entry_point: spec.vaults.as_ref().map(|_| layout.address(Kind::DittoEntryPoint)),
+        curated_calls: spec.vaults.as_ref().map(|_| layout.address(Kind::CuratedCalls)),
+        l1_chain: spec.stake.as_ref().map(|stake| stake.chain),
+        avs_governance: spec.stake.as_ref().map(|_| layout.address(Kind::Avs)),
+        l1_obls: spec.stake.as_ref().map(|_| layout.address(Kind::L1Obls)),
+    };
+    let mut text = format!("{FOUNDER_PREFIX}{}\n{}", spec.founder, extension_lines(&addresses, &spec.changes));
+
+    let unwritable = |error| Error::invalid("network", error);
+    let mut rules = toml::Table::try_from(&spec.network).map_err(unwritable)?;
+    // The first release refuses newer rules, unless they are comments to it.
+    let later = json!(Later::default());
+    for (key, value) in rules.iter().filter(|(key, _)| later.get(key).is_some()) {
+        text += &format!("#: network.{key} = {value}\n");
+    }
+    rules.retain(|key, _| later.get(key).is_none() && !ON_CHAIN_RULES.contains(&key));
+    let mut chains = json!(spec.chains);
+    chains[chain.to_string()]["contracts"] = json!({ "registry": layout.address(Kind::Registry) });
+    let mut tables = json!({ "registry_first_block": spec.registry_first_block, "network": rules, "chains": chains });
+    if !spec.p2p.is_empty() {
+        tables["p2p"] = json!(spec.p2p);
+    }
+    text += &toml::to_string(&tables).map_err(unwritable)?;
+    let announced = validate(&text, chain, spec.network.schedule())?;
+    Ok((text, announced))
+}
+
+/// Checks that running nodes can follow from the current announcement to the file's. Returns the current text.
+pub fn check_replaces(planner: &mut Planner, spec: &Spec) -> Result<String> {
+    check_text(planner, spec.layout().contract(Kind::Center), spec.network.schedule(), &render(spec)?.0)
+}
+
+/// As [`check_replaces`], for any text.
+pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, text: &str) -> Result<String> {
+    let new = validate(text, center.chain, slots)?;
+    let current = planner.try_read(center, AttestationCenter::announcementCall {})?.unwrap_or_default();
+    let Ok(old) = validate(&current, center.chain, slots) else {
+        if !current.is_empty() {
+            planner.note(
+                "the current announcement is broken or from a newer release, so the new one was not compared with it",
+            );
+        }
+        return Ok(current);
+    };
+    let slot = slots.slot_at_ms(planner.head(center.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
+    new.check_replaces(&old, slot)?;
+    let first_block = old.first_block.unwrap_or(u64::MAX);
+    require!(
+        new.first_block.unwrap_or_default() <= first_block,
+        "registry_first_block",
+        "restore {first_block}, or new nodes miss workflows"
+    );
+    if let Some(from) = new.changes.keys().find(|from| !old.changes.contains_key(from)) {
+        let deadline = date(slots.start_seconds(from.saturating_sub(ditto_core::onchain_config::NOTICE_SLOTS)));
+        planner.note(format!(
+            "the announcement must be on chain by {deadline}; after that, discard it and schedule the change again"
+        ));
+    }
+    Ok(current)
+}
+
+pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
+    let (text, _) = render(spec)?;
+    let current = check_replaces(planner, spec)?;
+    if text == current {
+        return Ok(());
+    }
+    if spec.network.edition_3_from.is_none() {
+        planner.note("without `network.edition_3_from`, the network runs an old edition of the protocol");
+    }
+    if !current.is_empty() {
+        for (verb, one, other) in [("loses", &current, &text), ("gains", &text, &current)] {
+            for line in one.lines().filter(|line| !other.lines().any(|same| same == *line)) {
+                planner.note(format!("the announcement {verb}: {}", line.replace(char::is_control, " ")));
+            }
+        }
+    }
+    planner.call(
+        "announce the settings",
+        spec.layout().contract(Kind::Center),
+        AttestationCenter::announceCall { text },
+    )
+}

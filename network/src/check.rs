@@ -1,0 +1,217 @@
+//! Verifies a deployment: its code, wiring, delays and rights.
+
+use alloy::primitives::Address;
+use ditto_core::doctor::{Finding, Findings};
+use revm::bytecode::opcode::PUSH32;
+
+use crate::bindings::{AttestationCenter, ChallengeManager, OBLS, Safe};
+use crate::contracts::{Contract, Kind};
+use crate::deployment::{Deployment, LINKS, read_address};
+use crate::error::{Error, Result};
+use crate::layout::ENTRY_POINT;
+use crate::planner::Planner;
+use crate::timing::Timing;
+use crate::units::{date, duration};
+use crate::{decode, govern, operators, pending};
+
+const DISTRUST: &str = "do not use this network until its governance has explained this";
+
+type Section = fn(&mut Planner, &Deployment, &mut Findings) -> Result<()>;
+
+pub fn run(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Finding>> {
+    let mut findings = Findings::default();
+    let sections: [(_, Section); 5] =
+        [("code", code), ("wiring", wiring), ("settings", settings), ("rights", rights), ("pending", changes)];
+    for (name, section) in sections {
+        match section(planner, deployment, &mut findings) {
+            Err(error @ Error::Interface { .. }) => findings.fail(name, "interface", error.to_string(), DISTRUST),
+            result => result?,
+        }
+    }
+    Ok(findings.list())
+}
+
+fn code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+    for contract in deployment.all() {
+        let Contract { kind, chain, address } = contract;
+        if !matches_template(&planner.fork(chain)?.code(address)?, &kind.artifact().deployed_bytecode) {
+            let fix = "run `check` of the release that deployed it; if that fails too, do not use this network";
+            findings.fail("code", kind.name(), format!("{address} does not have this release's code"), fix);
+        } else if let Some(arguments) = deployment.origin(planner, contract)? {
+            findings.ok("code", kind.name(), format!("{address} = {}", decode::creation(kind, &arguments)));
+        } else {
+            let detail = format!("{address} has this release's code, but an unknown constructor wrote its storage");
+            findings.fail("code", kind.name(), detail, "verify its creation transaction in an explorer");
+        }
+    }
+    if let Some(chain) = deployment.unreachable_l1 {
+        findings.warn(
+            "code",
+            "L1",
+            "its contracts were not checked",
+            format!("give a node of chain {chain} with `--l1-url`"),
+        );
+    }
+    Ok(())
+}
+
+/// Compares runtime code with the compiler's template, in which each immutable is a `PUSH32` of zero.
+fn matches_template(code: &[u8], template: &[u8]) -> bool {
+    if code.len() != template.len() {
+        return false;
+    }
+    let mut masked = code.to_vec();
+    for (at, window) in template.windows(33).enumerate() {
+        if window[0] == PUSH32 && window[1..] == [0; 32] {
+            masked[at + 1..at + 33].fill(0);
+        }
+    }
+    masked == template
+}
+
+fn wiring(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+    let links = LINKS.iter().filter_map(|&(from, getter, to)| Some((from, getter, deployment.get(to)?.address)));
+    let mut correct = 0;
+    for (from, getter, expected) in
+        links.chain([Kind::Center, Kind::Hook].map(|kind| (kind, "entryPoint", ENTRY_POINT)))
+    {
+        let Some(contract) = deployment.get(from) else { continue };
+        let what = format!("{}.{getter}", from.name());
+        match read_address(planner, contract, getter)? {
+            Some(found) if found == expected => correct += 1,
+            Some(Address::ZERO) => findings.warn("wiring", what, "not set yet", "wait for its delay, or run `apply`"),
+            Some(found) => findings.fail("wiring", what, format!("{found} instead of {expected}"), DISTRUST),
+            None => findings.fail("wiring", what, "cannot be read", DISTRUST),
+        }
+    }
+    findings.ok("wiring", "references", format!("{correct} are correct"));
+    Ok(())
+}
+
+fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+    const SECTION: &str = "settings";
+    const FIX: &str = "governance must correct the network's file, and run `apply`";
+    let announced = match &deployment.announced {
+        Ok(announced) => announced,
+        Err(problem) => {
+            findings.fail(SECTION, "announcement", problem.replace(char::is_control, " "), FIX);
+            return Ok(());
+        }
+    };
+    let (center, obls, network) =
+        (deployment.require(Kind::Center)?, deployment.require(Kind::Obls)?, &announced.network);
+    let slot =
+        deployment.slots.slot_at_ms(planner.head(center.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
+    let aggregator =
+        announced.changes.range(..=slot).rev().find_map(|(_, change)| change.aggregator).unwrap_or(network.aggregator);
+    findings.ok(
+        SECTION,
+        "announcement",
+        format!("network {:?} in slot {slot}, with the aggregator {aggregator}", network.name),
+    );
+    if network.later().edition_3_from.is_none() {
+        findings.warn(SECTION, "edition", "`network.edition_3_from` is not announced", FIX);
+    }
+    let rule = planner.read(center, AttestationCenter::taskDefinitionCall { id: network.task_definition })?;
+    if rule.active {
+        let among =
+            if rule.maxAttesters == 0 { "the power".to_owned() } else { format!("{} seats", rule.maxAttesters) };
+        findings.ok(
+            SECTION,
+            "quorum",
+            format!("more than {}/{} of {among}", rule.approveNumerator, rule.approveDenominator),
+        );
+    } else {
+        findings.fail(SECTION, "quorum", format!("task definition {} is not active", network.task_definition), FIX);
+    }
+    // The contract accepts certificates under any active definition, not only the one that honest nodes use.
+    let events =
+        crate::logs::events::<AttestationCenter::TaskDefinitionSet>(planner, center, deployment.first_block())?;
+    let latest: std::collections::BTreeMap<_, _> =
+        events.into_iter().map(|event| (event.id, event.definition)).collect();
+    for (id, other) in latest.into_iter().filter(|(id, other)| other.active && *id != network.task_definition) {
+        let fix = "make sure that you trust this quorum too";
+        findings.warn(SECTION, format!("task definition {id}"), format!("is also active: {other:?}"), fix);
+    }
+    match operators::set_in_force(planner, obls)?.len() {
+        0 => {
+            findings.warn(
+                SECTION,
+                "operators",
+                "no set is in force, so the delays are not final",
+                "governance must run `power`",
+            );
+            return Ok(());
+        }
+        size => findings.ok(SECTION, "operators", format!("{size} are in the set")),
+    }
+    let mut conviction = None;
+    if let Some(manager) = deployment.get(Kind::Challenges) {
+        let challengeable = planner.read(manager, ChallengeManager::challengeableForCall {})?;
+        conviction = Some(challengeable.saturating_add(planner.read(manager, ChallengeManager::refusableForCall {})?));
+    }
+    let (settle, grace) =
+        (planner.read(obls, OBLS::settleSecondsCall {})?, planner.read(obls, OBLS::graceSecondsCall {})?);
+    let deadline = planner.read(center, AttestationCenter::aggregatorDeadlineCall {})?.into();
+    let has_stake = deployment.get(Kind::Handler).is_some();
+    match (Timing { announced, deadline, settle, grace, has_stake, conviction }).check() {
+        Ok(()) => findings.ok(
+            SECTION,
+            "delays",
+            format!("new sets wait {}; old ones stay for {}", duration(settle), duration(grace)),
+        ),
+        Err(error) => findings.fail(SECTION, "delays", error.to_string(), FIX),
+    }
+    Ok(())
+}
+
+fn rights(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+    let mut holders = std::collections::BTreeMap::<_, Vec<String>>::new();
+    let is_manual = deployment.manual_power_source(planner)?.is_some();
+    if !is_manual {
+        findings.ok("rights", "OBLS.powerSource", "stake, as certified by the operators");
+    }
+    for contract in deployment.all() {
+        let getters = [
+            ("owner", contract.kind.is_ownable()),
+            ("powerSource", contract.kind == Kind::Obls && is_manual),
+            ("rescuer", contract.kind == Kind::Handler),
+        ];
+        for (getter, _) in getters.into_iter().filter(|(_, applies)| *applies) {
+            if let Some(holder) = read_address(planner, contract, getter)? {
+                holders.entry((contract.chain, holder)).or_default().push(format!("{}.{getter}", contract.kind.name()));
+            }
+        }
+    }
+    for ((chain, address), rights) in holders {
+        let (what, rights) = (format!("{address} on chain {chain}"), rights.join(", "));
+        if address.is_zero() {
+            findings.ok("rights", "nobody", rights);
+        } else if govern::is_contract(planner, chain, address)? {
+            findings.ok("rights", what, format!("{} holds {rights}", describe_contract(planner, chain, address)?));
+        } else {
+            findings.warn("rights", what, format!("a single key holds {rights}"), "governance should run `handover`");
+        }
+    }
+    Ok(())
+}
+
+fn describe_contract(planner: &mut Planner, chain: u64, address: Address) -> Result<String> {
+    let owners = planner.probe(chain, address, &Safe::getOwnersCall {}, 0)?;
+    Ok(match owners.zip(planner.probe(chain, address, &Safe::getThresholdCall {}, 0)?) {
+        Some((owners, threshold)) => format!("a contract that reports being a {threshold}-of-{} Safe", owners.len()),
+        None => "a contract".to_owned(),
+    })
+}
+
+fn changes(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+    for change in pending::list(planner, deployment)? {
+        findings.warn(
+            "pending",
+            change.name,
+            change.detail,
+            format!("review it; it can apply from {}", date(change.from)),
+        );
+    }
+    Ok(())
+}

@@ -1,0 +1,248 @@
+//! The command line's grammar.
+
+use std::path::PathBuf;
+
+use alloy::primitives::aliases::U96;
+use alloy::primitives::{Address, U256};
+use clap::{Args, Parser, Subcommand};
+use ditto_core::config::presets::{PRESETS, Preset};
+use ditto_network::units::{parse_address, parse_amount};
+
+#[derive(Parser)]
+#[command(name = "ditto-network", version, about)]
+pub struct Cli {
+    #[command(subcommand)]
+    pub command: Command,
+    #[command(flatten)]
+    pub common: Common,
+}
+
+#[derive(Args, Clone)]
+pub struct Common {
+    /// The file that describes the network
+    #[arg(long, global = true, default_value = "network.toml")]
+    pub file: PathBuf,
+    /// A JSON-RPC endpoint of the target chain
+    #[arg(long, global = true, value_name = "URL", env = "DITTO_NODE_URL", hide_env_values = true)]
+    pub node_url: Option<String>,
+    /// An endpoint of the chain that has the stake, if that is another one
+    #[arg(long, global = true, value_name = "URL", env = "L1_NODE_URL", hide_env_values = true)]
+    pub l1_url: Option<String>,
+    /// The network's AttestationCenter. Replaces the file, except for `plan`, `apply` and `schedule`
+    #[arg(long, global = true, value_name = "ADDRESS", value_parser = parse_address)]
+    pub contract_addr: Option<Address>,
+    /// Print the result as JSON
+    #[arg(long, global = true)]
+    pub json: bool,
+}
+
+#[derive(Subcommand)]
+pub enum Command {
+    /// Write a new network's file, with values that fit the chain
+    Init(Init),
+    /// Show the transactions that would make the chain match the file
+    Plan(Prerequisites),
+    /// Send these transactions. It is safe to interrupt and repeat this
+    Apply(Sending<Prerequisites>),
+    /// Verify a deployment's code, wiring and delays, and list who holds each right
+    Check,
+    /// Print a contract's address, which is known before its deployment
+    Address {
+        #[arg(default_value = "AttestationCenter")]
+        contract: String,
+    },
+    /// List the registered operators
+    Operators,
+    /// Change voting power, and commit a new operator set
+    Power(Sending<Powers>),
+    /// Take an operator's vote away
+    Jail(Sending<Operator>),
+    /// Give a jailed operator its vote back
+    Release(Sending<Operator>),
+    /// Allow an operator to join on L1
+    Admit(Sending<Operator>),
+    /// Add a future change of the aggregator or of other rules to the file; `apply` announces it
+    Schedule {
+        /// Such as aggregator=0x… or batch_tasks=48
+        #[arg(value_name = "RULE=VALUE", required = true, value_parser = key_value)]
+        rules: Vec<(String, String)>,
+        /// Seconds until the change. Allow for collecting a Safe's signatures
+        #[arg(long, value_name = "SECONDS", default_value_t = 86_400)]
+        after: u32,
+    },
+    /// List the changes that are not in force yet, and apply or withdraw them
+    Pending(Sending<Pending>),
+    /// Give every right to a Safe
+    Handover(Sending<Handover>),
+    /// Pay for rewards, bounties or stakers
+    #[command(subcommand)]
+    Fund(Fund),
+    /// Make any other call of governance
+    Call(Sending<Call>),
+    /// Write the compiler inputs and constructor arguments for Sourcify and block explorers
+    Sources {
+        /// The output directory
+        #[arg(long, value_name = "DIR", default_value = "sources")]
+        out: PathBuf,
+        /// This release's Solidity project; `contracts` in the repository
+        #[arg(long, value_name = "DIR", default_value = "/usr/share/ditto-network/contracts")]
+        from: PathBuf,
+    },
+    /// Create, import, export and describe keystores
+    #[command(subcommand)]
+    Keys(ditto_core::keystore::command::KeystoreCommand),
+    /// Print completions for a shell
+    Completions { shell: clap_complete::Shell },
+    /// Write the man pages, for packages
+    #[command(hide = true)]
+    Man { directory: PathBuf },
+}
+
+#[derive(Args)]
+pub struct Sending<T: Args> {
+    #[command(flatten)]
+    pub arguments: T,
+    #[command(flatten)]
+    pub delivery: Delivery,
+}
+
+#[derive(Args, Default)]
+pub struct Delivery {
+    /// Send with this keystore, or file with a private key
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
+    /// The keystore's password. Default: ask
+    #[arg(long, value_name = "FILE", requires = "key")]
+    pub password_file: Option<PathBuf>,
+    /// Write the transactions that `--key` cannot send as a file for Safe's Transaction Builder
+    #[arg(long, value_name = "FILE")]
+    pub safe_file: Option<PathBuf>,
+    /// Send without asking
+    #[arg(long)]
+    pub yes: bool,
+    /// Only show the transactions
+    #[arg(long)]
+    pub dry_run: bool,
+}
+
+#[derive(Args)]
+pub struct Init {
+    /// The target chain: ethereum, base, arbitrum, polygon or holesky
+    #[arg(long, value_parser = preset)]
+    pub preset: Preset,
+    /// The network's name
+    #[arg(long, default_value = "ditto")]
+    pub name: String,
+    /// The key or Safe that deploys the network and owns it at first
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
+    pub founder: Address,
+    /// The address of the aggregator's submitter key
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
+    pub aggregator: Address,
+    /// Where nodes find each other, such as /dns4/aggregator.example/tcp/9100. Repeatable
+    #[arg(long, value_name = "MULTIADDR")]
+    pub bootstrap: Vec<String>,
+}
+
+#[derive(Args)]
+pub struct Prerequisites {
+    /// ERC-4337's EntryPoint v0.7 from npm, for a chain that lacks it
+    #[arg(
+        long,
+        value_name = "FILE",
+        default_value = "node_modules/@account-abstraction/contracts/artifacts/EntryPoint.json"
+    )]
+    pub entry_point_artifact: PathBuf,
+}
+
+#[derive(Args)]
+pub struct Powers {
+    /// 0 removes an operator; unnamed ones keep their power. Without any, commits operators' own changes
+    #[arg(value_name = "CONTROLLER=POWER", value_parser = power)]
+    pub powers: Vec<(Address, U96)>,
+}
+
+#[derive(Args)]
+pub struct Operator {
+    /// The address with which the operator registers
+    #[arg(value_parser = parse_address)]
+    pub controller: Address,
+}
+
+#[derive(Args)]
+pub struct Pending {
+    /// Only the changes with these names. Default: all
+    pub names: Vec<String>,
+    /// Apply the changes that are due
+    #[arg(long)]
+    pub apply: bool,
+    /// Withdraw the changes, except those that `--apply` applies
+    #[arg(long)]
+    pub withdraw: bool,
+}
+
+#[derive(Args)]
+pub struct Handover {
+    /// The new owner, which must be a contract
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
+    pub to: Address,
+    /// The new owner on L1, if it is another one
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
+    pub l1_to: Option<Address>,
+}
+
+#[derive(Subcommand)]
+pub enum Fund {
+    /// Send ether for operators' rewards
+    Rewards(Sending<Ether>),
+    /// Send ether for challengers' bounties
+    Bounties(Sending<Ether>),
+    /// Set how many of the payer's tokens may be paid to stakers
+    Stakers(Sending<Allowance>),
+}
+
+#[derive(Args)]
+pub struct Ether {
+    /// Such as 0.5
+    #[arg(value_name = "ETHER", value_parser = parse_amount)]
+    pub wei: U256,
+}
+
+#[derive(Args)]
+pub struct Allowance {
+    /// In the token's smallest unit
+    #[arg(value_parser = integer::<U256>)]
+    pub units: U256,
+}
+
+#[derive(Args)]
+pub struct Call {
+    /// Such as OBLS.setPairingGas or L1.AvsGovernance.setMetadata
+    #[arg(value_name = "CONTRACT.FUNCTION")]
+    pub function: String,
+    /// In Solidity's notation, such as 7, [0x…,0x…] or (1,true)
+    pub arguments: Vec<String>,
+}
+
+fn preset(name: &str) -> Result<Preset, String> {
+    Preset::named(name).ok_or_else(|| format!("use one of {}", PRESETS.map(|preset| preset.name).join(", ")))
+}
+
+fn key_value(text: &str) -> Result<(String, String), String> {
+    let (key, value) = text.split_once('=').ok_or("write a name, `=` and a value")?;
+    Ok((key.to_owned(), value.to_owned()))
+}
+
+fn power(text: &str) -> Result<(Address, U96), String> {
+    let (controller, power) = key_value(text)?;
+    Ok((parse_address(&controller)?, integer(&power)?))
+}
+
+/// alloy alone would read an empty text, such as an unset variable, as zero.
+fn integer<T: std::str::FromStr>(text: &str) -> Result<T, String> {
+    let is_decimal = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    text.parse()
+        .ok()
+        .filter(|_| is_decimal)
+        .ok_or_else(|| "write a whole number that the contract can store".to_owned())
+}

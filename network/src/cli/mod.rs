@@ -1,0 +1,186 @@
+//! The commands.
+
+mod args;
+mod session;
+
+use std::io::Write;
+use std::process::ExitCode;
+
+use anyhow::{Context, anyhow, ensure};
+use clap::CommandFactory;
+use ditto_network::spec_file::{self, Founding};
+use ditto_network::units::date;
+use ditto_network::{Error, Kind, check, govern, operators, pending, setup, sources};
+use serde_json::json;
+
+pub use args::Cli;
+use args::{Command, Common, Delivery, Fund, Sending};
+
+pub async fn run(Cli { command, common }: Cli) -> anyhow::Result<ExitCode> {
+    match command {
+        Command::Init(arguments) => init(&common, arguments).await?,
+        Command::Plan(arguments) => {
+            apply(&common, arguments, &Delivery { dry_run: true, ..Delivery::default() }).await?
+        }
+        Command::Apply(Sending { arguments, delivery }) => apply(&common, arguments, &delivery).await?,
+        Command::Check => {
+            if !ditto_core::doctor::show(&common.inspect(check::run).await?, common.json) {
+                return Ok(ExitCode::FAILURE);
+            }
+        }
+        Command::Address { contract } => {
+            let names = || Kind::ALL.iter().map(|kind| kind.name()).collect::<Vec<_>>().join(", ");
+            let kind = Kind::ALL
+                .iter()
+                .find(|kind| kind.name() == contract)
+                .with_context(|| format!("name one of {}", names()))?;
+            let address = common.spec()?.layout().address(*kind);
+            common.print(&json!({ "address": address }), &address.to_string());
+        }
+        Command::Operators => list_operators(&common).await?,
+        Command::Power(Sending { arguments, delivery }) if common.contract_addr.is_none() => {
+            let spec = common.spec()?;
+            common.deliver(&delivery, move |planner, _| setup::power(planner, &spec, &arguments.powers)).await?;
+        }
+        Command::Power(Sending { arguments, delivery }) => {
+            common
+                .govern(&delivery, move |planner, network| govern::power(planner, network, &arguments.powers))
+                .await?;
+        }
+        Command::Jail(command) => set_jailed(&common, command, true).await?,
+        Command::Release(command) => set_jailed(&common, command, false).await?,
+        Command::Admit(Sending { arguments, delivery }) => {
+            common
+                .govern(&delivery, move |planner, network| govern::admit(planner, network, arguments.controller))
+                .await?;
+        }
+        Command::Schedule { rules, after } => {
+            common.spec()?;
+            let file = common.file.clone();
+            let (slot, start) = common.read(move |planner| spec_file::schedule(planner, &file, &rules, after)).await?;
+            let text =
+                format!("Added a change for slot {slot}, at {}. `ditto-network apply` announces it.", date(start));
+            common.print(&json!({ "slot": slot, "from": start }), &text);
+        }
+        Command::Pending(command) => handle_pending(&common, command).await?,
+        Command::Handover(Sending { arguments: args::Handover { to, l1_to }, delivery }) => {
+            common.govern(&delivery, move |planner, network| govern::handover(planner, network, to, l1_to)).await?;
+        }
+        Command::Fund(Fund::Rewards(command)) => fund(&common, Kind::Rewards, command).await?,
+        Command::Fund(Fund::Bounties(command)) => fund(&common, Kind::Challenges, command).await?,
+        Command::Fund(Fund::Stakers(Sending { arguments, delivery })) => {
+            common
+                .govern(&delivery, move |planner, network| govern::allow_staker_pay(planner, network, arguments.units))
+                .await?;
+        }
+        Command::Call(Sending { arguments: args::Call { function, arguments }, delivery }) => {
+            common
+                .govern(&delivery, move |planner, network| govern::call(planner, network, &function, &arguments))
+                .await?;
+        }
+        Command::Sources { out, from } => {
+            let index = out.join("contracts.json");
+            let count = common.inspect(move |planner, network| sources::write(planner, network, &from, &out)).await?;
+            common.print(
+                &json!({ "index": index.to_string_lossy() }),
+                &format!("{} lists {count} contracts.", index.display()),
+            );
+        }
+        Command::Keys(command) => ditto_core::keystore::command::act(&command)?,
+        Command::Completions { shell } => {
+            // `generate` panics if its output fails.
+            let mut script = Vec::new();
+            clap_complete::generate(shell, &mut Cli::command(), "ditto-network", &mut script);
+            print!("{}", String::from_utf8_lossy(&script));
+        }
+        Command::Man { directory } => clap_mangen::generate_to(Cli::command(), directory)?,
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<()> {
+    let args::Init { preset, name, founder, aggregator, bootstrap } = arguments;
+    let path = common.file.display();
+    ensure!(!common.file.exists(), "{path} exists already; name another `--file`");
+    let founding = Founding { preset, name, founder, aggregator, bootstrap };
+    let text = common.read(move |planner| spec_file::init(planner, &founding)).await?;
+    let written = std::fs::File::create_new(&common.file).and_then(|mut file| file.write_all(text.as_bytes()));
+    written.map_err(|error| anyhow!("cannot write {path}: {error}"))?;
+    common.print(
+        &json!({ "file": path.to_string() }),
+        &format!("Wrote {path}. Review it, then run `ditto-network plan`."),
+    );
+    Ok(())
+}
+
+async fn apply(common: &Common, arguments: args::Prerequisites, delivery: &Delivery) -> anyhow::Result<()> {
+    let spec = common.spec()?;
+    let center = spec.layout().address(Kind::Center);
+    common.deliver(delivery, move |planner, _| setup::plan(planner, &spec, &arguments.entry_point_artifact)).await?;
+    eprintln!("The network's address, for `--contract-addr`: {center}");
+    Ok(())
+}
+
+async fn list_operators(common: &Common) -> anyhow::Result<()> {
+    let operators = common.inspect(operators::list).await?;
+    let mut text = format!("{:<42}  {:<42}  {:>10}  {:>10}  state\n", "controller", "signer", "power", "next power");
+    for operators::Operator { controller, signer, power, next_power, state } in &operators {
+        text += &format!("{controller}  {signer}  {power:>10}  {next_power:>10}  {state}\n");
+    }
+    // Not through `Value`, which cannot hold a power above 2^64.
+    println!("{}", if common.json { serde_json::to_string_pretty(&operators)? } else { text }.trim_end());
+    Ok(())
+}
+
+async fn set_jailed(common: &Common, command: Sending<args::Operator>, jailed: bool) -> anyhow::Result<()> {
+    let controller = command.arguments.controller;
+    common
+        .govern(&command.delivery, move |planner, network| govern::set_jailed(planner, network, controller, jailed))
+        .await
+}
+
+async fn fund(common: &Common, kind: Kind, command: Sending<args::Ether>) -> anyhow::Result<()> {
+    let (find, wei) = (common.finder(), command.arguments.wei);
+    common
+        .deliver(&command.delivery, move |planner, key| {
+            find(planner).and_then(|network| govern::fund(planner, &network, kind, key, wei))
+        })
+        .await
+}
+
+async fn handle_pending(common: &Common, command: Sending<args::Pending>) -> anyhow::Result<()> {
+    let args::Pending { names, apply, withdraw } = command.arguments;
+    if apply || withdraw {
+        let resolved = common.govern(&command.delivery, move |planner, network| {
+            for change in select(pending::list(planner, network)?, &names)? {
+                if apply && change.due {
+                    change.apply(planner)?;
+                } else if withdraw {
+                    change.withdraw(planner, network)?;
+                }
+            }
+            Ok(())
+        });
+        return resolved.await;
+    }
+    let changes = select(common.inspect(pending::list).await?, &names)?;
+    let mut text = if changes.is_empty() { "Nothing is pending." } else { "" }.to_owned();
+    for change in &changes {
+        let state = if change.due { "due since" } else { "from" };
+        let lapses = change.lapses.map(|time| format!("; lapses unless applied by {}", date(time))).unwrap_or_default();
+        text += &format!("{}: {}\n  {state} {}{lapses}\n", change.name, change.detail, date(change.from));
+    }
+    common.print(&json!(changes), &text);
+    Ok(())
+}
+
+fn select(mut changes: Vec<pending::Pending>, names: &[String]) -> Result<Vec<pending::Pending>, Error> {
+    if let Some(name) = names.iter().find(|name| changes.iter().all(|change| change.name != **name)) {
+        return Err(Error::Invalid {
+            key: name.clone(),
+            problem: "it is not pending; `pending` lists the names".into(),
+        });
+    }
+    changes.retain(|change| names.is_empty() || names.contains(&change.name));
+    Ok(changes)
+}

@@ -1,0 +1,148 @@
+//! What all commands share: connecting, finding the network, and delivering a plan.
+
+use std::io::{IsTerminal, stdin};
+
+use alloy::primitives::{Address, B256};
+use alloy::signers::local::PrivateKeySigner;
+use anyhow::{Context, anyhow, bail, ensure};
+use ditto_chain::RpcUrl;
+use ditto_core::keystore::{KeyKind, SecretSource};
+use ditto_network::{Deployment, Endpoints, Kind, Planner, Result, Spec, Wallet, safe_files, spec_file};
+use serde_json::{Value, json};
+
+use super::args::{Common, Delivery};
+
+impl Common {
+    async fn connect(&self) -> anyhow::Result<Endpoints> {
+        let url =
+            self.node_url.clone().context("name a node of the target chain with `--node-url` or DITTO_NODE_URL")?;
+        Ok(Endpoints::connect(&url.into(), self.l1_url.clone().map(RpcUrl::from).as_ref()).await?)
+    }
+
+    pub fn spec(&self) -> anyhow::Result<Spec> {
+        let spec = spec_file::load(&self.file)?;
+        let center = spec.layout().address(Kind::Center);
+        let matches = self.contract_addr.is_none_or(|named| named == center);
+        ensure!(
+            matches,
+            "`--contract-addr` is not the file's network, {center}; remove the flag, or name another `--file`"
+        );
+        Ok(spec)
+    }
+
+    /// Returns a function that finds the network of `--contract-addr`, or else that of the file.
+    pub fn finder(&self) -> impl FnOnce(&mut Planner) -> Result<Deployment> + Send + use<> {
+        let (center, file) = (self.contract_addr, self.file.clone());
+        move |planner| match center {
+            Some(center) => Deployment::find(planner, center),
+            None => Deployment::of(planner, &spec_file::load(&file)?),
+        }
+    }
+
+    pub fn print(&self, json: &Value, text: &str) {
+        if self.json { println!("{json:#}") } else { println!("{}", text.trim_end()) }
+    }
+
+    /// Runs a command that sends nothing.
+    pub async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&mut Planner) -> Result<T> + Send + 'static,
+    ) -> anyhow::Result<T> {
+        let (value, plan) = Planner::run(&self.connect().await?, read).await?;
+        plan.notes.iter().for_each(|note| eprintln!("note: {note}"));
+        Ok(value)
+    }
+
+    pub async fn inspect<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&mut Planner, &Deployment) -> Result<T> + Send + 'static,
+    ) -> anyhow::Result<T> {
+        let find = self.finder();
+        self.read(|planner| find(planner).and_then(|deployment| read(planner, &deployment))).await
+    }
+
+    pub async fn govern(
+        &self,
+        delivery: &Delivery,
+        build: impl FnOnce(&mut Planner, &Deployment) -> Result<()> + Send + 'static,
+    ) -> anyhow::Result<()> {
+        let find = self.finder();
+        self.deliver(delivery, |planner, _| find(planner).and_then(|deployment| build(planner, &deployment))).await
+    }
+
+    /// Shows a plan, sends the key's steps and writes the others for a Safe. `build` also gets the key's address.
+    pub async fn deliver(
+        &self,
+        delivery: &Delivery,
+        build: impl FnOnce(&mut Planner, Option<Address>) -> Result<()> + Send + 'static,
+    ) -> anyhow::Result<()> {
+        let endpoints = self.connect().await?;
+        let wallet = match load_key(delivery)? {
+            Some(key) => Some(Wallet::open(&endpoints, key).await?),
+            None => None,
+        };
+        let address = wallet.as_ref().map(Wallet::address);
+        let ((), plan) = Planner::run(&endpoints, move |planner| build(planner, address)).await?;
+        if self.json {
+            eprint!("{plan}")
+        } else {
+            print!("{plan}")
+        }
+
+        let (mut hashes, mut files) = (Vec::new(), Vec::new());
+        if !delivery.dry_run {
+            let (own, others) = address.map_or_else(|| (Vec::new(), plan.steps.clone()), |address| plan.split(address));
+            match (&delivery.safe_file, others.first()) {
+                (Some(path), _) => files = safe_files::write(&others, path)?,
+                (None, Some(step)) => {
+                    let sender = step.sender.map_or_else(|| "anybody".to_owned(), |sender| format!("only {sender}"));
+                    bail!(
+                        "nothing was sent: {sender} can {}; give such a `--key`, or a `--safe-file` to write",
+                        step.what
+                    );
+                }
+                (None, None) => {}
+            }
+            if let Some(mut wallet) = wallet.filter(|_| !own.is_empty()) {
+                wallet.check_funds(&own).await?;
+                ensure!(delivery.yes || confirm(own.len())?, "nothing was sent");
+                for (number, step) in (1..).zip(&own) {
+                    eprintln!("[{number}/{}] {}", own.len(), step.what);
+                    let hash = wallet.send(step).await?;
+                    eprintln!("  mined: {hash}");
+                    hashes.push(hash);
+                }
+            }
+        }
+        for file in &files {
+            let sender = file.sender.map_or_else(|| "any Safe".to_owned(), |sender| sender.to_string());
+            eprintln!("Next, execute {} with {sender} on chain {}.", file.path.display(), file.chain);
+        }
+        if self.json {
+            println!(
+                "{:#}",
+                json!({ "steps": plan.steps, "notes": plan.notes, "transactions": hashes, "safe_files": files })
+            );
+        }
+        Ok(())
+    }
+}
+
+fn load_key(delivery: &Delivery) -> anyhow::Result<Option<PrivateKeySigner>> {
+    let Some(file) = &delivery.key else { return Ok(None) };
+    let source = SecretSource { password_file: delivery.password_file.clone(), ..SecretSource::file(file) };
+    let secret = source.load_key("--key", KeyKind::Ecdsa).map_err(|error| {
+        // The advice refers to a node's configuration.
+        let message = error.to_string().replace("--key.password_file", "--password-file");
+        anyhow!("{}", message.split(", or set `--key.").next().unwrap_or_default())
+    })?;
+    PrivateKeySigner::from_bytes(&B256::from(*secret.expose())).map(Some).context("`--key` is not a secp256k1 key")
+}
+
+fn confirm(count: usize) -> anyhow::Result<bool> {
+    ensure!(stdin().is_terminal(), "nothing was sent, because there is no terminal to confirm on; add `--yes`");
+    eprint!("Gas prices may change, and {}.\nSend {count} transactions? [y/N] ", ditto_tx::sender::REPLACEMENT_NOTE);
+    let mut answer = String::new();
+    stdin().read_line(&mut answer)?;
+    Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
+}

@@ -1,0 +1,189 @@
+//! Finds a network's contracts from the address of its AttestationCenter.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, keccak256};
+use alloy::sol_types::SolValue;
+use ditto_core::onchain_config::{Announced, validate};
+use ditto_protocol::clock::SlotSchedule;
+
+use crate::announcement;
+use crate::bindings::{AttestationCenter, OBLS};
+use crate::contracts::{Contract, Kind};
+use crate::error::{Error, Result, require};
+use crate::layout::Layout;
+use crate::planner::Planner;
+use crate::spec::Spec;
+
+/// The getters through which contracts refer to each other, in an order that reaches them all.
+pub const LINKS: &[(Kind, &str, Kind)] = &[
+    (Kind::Center, "obls", Kind::Obls),
+    (Kind::Center, "hook", Kind::Hook),
+    (Kind::Hook, "attestationCenter", Kind::Center),
+    (Kind::Hook, "module", Kind::Module),
+    (Kind::Module, "hook", Kind::Hook),
+    (Kind::AccountFactory, "implementation", Kind::Account),
+    (Kind::DittoEntryPoint, "protocolFees", Kind::Fees),
+    (Kind::DittoEntryPoint, "avsDirectory", Kind::Restaking),
+    (Kind::DittoEntryPoint, "delegationManager", Kind::Restaking),
+    (Kind::Restaking, "obls", Kind::Obls),
+    (Kind::CuratedCalls, "registry", Kind::Registry),
+    (Kind::CuratedCalls, "curators", Kind::Curators),
+    (Kind::Handler, "obls", Kind::Obls),
+    (Kind::Handler, "rewards", Kind::Rewards),
+    (Kind::Handler, "challenges", Kind::Challenges),
+    (Kind::Rewards, "handler", Kind::Handler),
+    (Kind::Rewards, "attestationCenter", Kind::Center),
+    (Kind::Challenges, "handler", Kind::Handler),
+    (Kind::Challenges, "attestationCenter", Kind::Center),
+    (Kind::Avs, "slasher", Kind::Slasher),
+    (Kind::Avs, "stakerPayments", Kind::StakerPayments),
+    (Kind::Slasher, "obls", Kind::L1Obls),
+    (Kind::L1Obls, "powerSource", Kind::StakePowers),
+    (Kind::StakePowers, "obls", Kind::L1Obls),
+    (Kind::StakePowers, "avsGovernance", Kind::Avs),
+    (Kind::StakerPayments, "avsGovernance", Kind::Avs),
+];
+
+/// A network as the chain shows it. It may have been deployed by other means.
+pub struct Deployment {
+    contracts: BTreeMap<Kind, Contract>,
+    pub(crate) slots: SlotSchedule,
+    /// The announcement, or why it is invalid.
+    pub(crate) announced: Result<Announced, String>,
+    /// `None` if the founder is unknown.
+    pub(crate) layout: Option<Layout>,
+    /// L1, if the network has stake but there is no node for it. Its contracts are then left out.
+    pub(crate) unreachable_l1: Option<u64>,
+}
+
+impl Deployment {
+    pub fn find(planner: &mut Planner, center: Address) -> Result<Self> {
+        Self::discover(planner, center, None)
+    }
+
+    /// Finds a file's network, even if its announcement is missing or broken.
+    pub fn of(planner: &mut Planner, spec: &Spec) -> Result<Self> {
+        crate::spec_file::check_chain(planner, spec)?;
+        let center = spec.layout().contract(Kind::Center);
+        require!(
+            planner.exists(center)?,
+            "network.name",
+            "`founder` has no network of this name yet; check both keys, or run `ditto-network apply`"
+        );
+        Self::discover(planner, center.address, Some(spec.layout()))
+    }
+
+    fn discover(planner: &mut Planner, address: Address, layout: Option<Layout>) -> Result<Self> {
+        let chain = planner.target_chain();
+        let center = Contract { kind: Kind::Center, chain, address };
+        let text = planner.read(center, AttestationCenter::announcementCall {})?;
+        let slots = SlotSchedule {
+            genesis_seconds: planner.read(center, AttestationCenter::genesisCall {})?,
+            slot_seconds: planner.read(center, AttestationCenter::slotSecondsCall {})?.max(1).into(),
+        };
+        let announced = validate(&text, chain, slots).map_err(|error| error.to_string());
+        let valid = announced.as_ref().ok();
+        let l1 = valid.and_then(|valid| valid.addresses.l1_chain).or(layout.and_then(|layout| layout.l1_chain));
+        let layout =
+            layout.or_else(|| Some(Layout::new(announcement::founder(&text)?, &valid?.network.name, chain, l1)));
+        let unreachable_l1 = l1.filter(|l1| !planner.reaches(*l1));
+        let chain_of = |kind: Kind| if kind.is_on_l1() { l1.filter(|_| unreachable_l1.is_none()) } else { Some(chain) };
+
+        let mut roots = vec![(Kind::Center, Some(address)), (Kind::Handler, handler(planner, center)?)];
+        if let Some(Announced { registry, addresses, .. }) = valid {
+            roots.extend([
+                (Kind::Registry, Some(*registry)),
+                (Kind::AccountFactory, addresses.account_factory),
+                (Kind::DittoEntryPoint, addresses.ditto_entry_point),
+                (Kind::CuratedCalls, addresses.curated_calls),
+                (Kind::Avs, addresses.avs_governance),
+                (Kind::L1Obls, addresses.l1_obls),
+            ]);
+        }
+        let roots = roots
+            .into_iter()
+            .filter_map(|(kind, at)| Some((kind, Contract { kind, chain: chain_of(kind)?, address: at? })));
+        let mut contracts: BTreeMap<_, _> = roots.collect();
+        for &(from, getter, kind) in LINKS {
+            if let Some(&from) = contracts.get(&from).filter(|_| !contracts.contains_key(&kind))
+                && let Some(address) = read_address(planner, from, getter)?.filter(|address| !address.is_zero())
+            {
+                contracts.insert(kind, Contract { kind, address, ..from });
+            }
+        }
+        // The deployers, and contracts that are not in service yet.
+        for &kind in Kind::ALL {
+            // If L1 is the target chain, there is only one deployer.
+            let is_new = !contracts.contains_key(&kind) && (kind != Kind::L1Deployer || l1 != Some(chain));
+            if let Some((layout, chain)) = layout.zip(chain_of(kind)).filter(|_| is_new) {
+                let contract = Contract { chain, ..layout.contract(kind) };
+                contracts.extend(planner.exists(contract)?.then_some((kind, contract)));
+            }
+        }
+        Ok(Self { contracts, slots, announced, layout, unreachable_l1 })
+    }
+
+    pub(crate) fn all(&self) -> impl Iterator<Item = Contract> {
+        self.contracts.values().copied()
+    }
+
+    pub(crate) fn get(&self, kind: Kind) -> Option<Contract> {
+        self.contracts.get(&kind).copied()
+    }
+
+    pub(crate) fn require(&self, kind: Kind) -> Result<Contract> {
+        if kind.is_on_l1() {
+            self.require_l1()?;
+        }
+        self.get(kind).ok_or_else(|| {
+            Error::invalid(kind.name(), "this network has none; add its table to the file, and run `apply`")
+        })
+    }
+
+    pub(crate) fn require_l1(&self) -> Result<()> {
+        self.unreachable_l1.map_or(Ok(()), |chain| Err(Error::no_l1(chain)))
+    }
+
+    pub(crate) fn first_block(&self) -> u64 {
+        self.announced.as_ref().ok().and_then(|announced| announced.first_block).unwrap_or_default()
+    }
+
+    /// The account that assigns voting power, or `None` if power follows stake.
+    pub(crate) fn manual_power_source(&self, planner: &mut Planner) -> Result<Option<Address>> {
+        let source = planner.read(self.require(Kind::Obls)?, OBLS::powerSourceCall {})?;
+        Ok(self.get(Kind::Handler).is_none_or(|handler| handler.address != source).then_some(source))
+    }
+
+    /// The constructor's arguments, if the contract was provably created from this release's code.
+    pub(crate) fn origin(&self, planner: &mut Planner, contract: Contract) -> Result<Option<Vec<u8>>> {
+        let kind = contract.kind;
+        let Some(layout) = self.layout.filter(|layout| layout.address(kind) == contract.address) else {
+            return Ok(None);
+        };
+        // A CREATE2 address commits to the code. The factory passes its argument on to the account.
+        if let Some((_, arguments)) = layout.create2(if kind == Kind::Account { Kind::AccountFactory } else { kind }) {
+            return Ok(planner.exists(contract)?.then_some(arguments));
+        }
+        let deployer = Contract { chain: contract.chain, ..layout.contract(Kind::Deployer) };
+        let record = planner
+            .try_read(deployer, crate::bindings::NetworkDeployer::recordOfCall { deployed: contract.address })?;
+        Ok(record
+            .filter(|record| record.codeHash == keccak256(&kind.artifact().bytecode))
+            .map(|record| record.arguments.into()))
+    }
+}
+
+/// The power source, if it is an InternalTaskHandler and not a key or a Safe.
+fn handler(planner: &mut Planner, center: Contract) -> Result<Option<Address>> {
+    let obls = Contract { kind: Kind::Obls, address: planner.read(center, AttestationCenter::oblsCall {})?, ..center };
+    let address = planner.read(obls, OBLS::powerSourceCall {})?;
+    Ok(read_address(planner, Contract { address, ..center }, "rescuer")?.map(|_| address))
+}
+
+/// Calls a getter without arguments. Returns `None` if the contract lacks it.
+pub fn read_address(planner: &mut Planner, contract: Contract, getter: &str) -> Result<Option<Address>> {
+    let selector = keccak256(format!("{getter}()"))[..4].to_vec();
+    let output = planner.fork(contract.chain)?.view(contract.address, selector.into(), 0)?;
+    Ok(output.and_then(|output| Address::abi_decode(&output).ok()))
+}

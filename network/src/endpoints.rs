@@ -1,0 +1,68 @@
+//! Connections to the target chain and to L1.
+
+use std::sync::Arc;
+
+use alloy::primitives::{B256, U64};
+use ditto_chain::{ChainConfig, Request, Rpc, RpcUrl};
+use serde::Deserialize;
+use serde_json::json;
+
+use crate::error::{Error, Result};
+
+/// A node can take seconds to estimate a large deployment, and no slot is waiting here.
+const TIMEOUT_MS: u64 = 30_000;
+
+#[derive(Clone, Debug)]
+pub struct Endpoints {
+    pub(crate) target: Arc<Rpc>,
+    l1: Option<Arc<Rpc>>,
+}
+
+impl Endpoints {
+    /// Connects. `l1` is needed only if the stake is on another chain than the target chain.
+    pub async fn connect(target: &RpcUrl, l1: Option<&RpcUrl>) -> Result<Self> {
+        let target = connect("--node-url", target).await?;
+        let l1 = match l1 {
+            Some(url) => Some(connect("--l1-url", url).await?),
+            None => None,
+        };
+        Ok(Self { target, l1 })
+    }
+
+    pub(crate) fn chains(&self) -> Vec<u64> {
+        std::iter::once(&self.target).chain(&self.l1).map(|rpc| rpc.chain()).collect()
+    }
+
+    pub(crate) fn of(&self, chain: u64) -> Result<&Arc<Rpc>> {
+        let found = std::iter::once(&self.target).chain(&self.l1).find(|rpc| rpc.chain() == chain);
+        found.ok_or_else(|| Error::no_l1(chain))
+    }
+}
+
+async fn connect(flag: &str, url: &RpcUrl) -> Result<Arc<Rpc>> {
+    let config = ChainConfig { timeout_ms: TIMEOUT_MS, ..ChainConfig::new(vec![url.clone()]) };
+    let client = |chain| Rpc::new(chain, &config).map_err(|_| Error::invalid(flag, "write an http or https URL"));
+    // A client for chain 0 accepts any chain.
+    let chain = client(0)?.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await;
+    let chain = chain.map_err(|error| Error::invalid(flag, error.to_string().replace(" of chain 0", "")))?;
+    client(chain.to()).map(Arc::new)
+}
+
+/// The fields of a block header that are used.
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Header {
+    pub hash: B256,
+    #[serde(with = "alloy::serde::quantity")]
+    pub number: u64,
+    #[serde(with = "alloy::serde::quantity")]
+    pub timestamp: u64,
+    #[serde(default, with = "alloy::serde::quantity")]
+    pub base_fee_per_gas: u128,
+}
+
+impl Header {
+    pub async fn latest(rpc: &Rpc) -> Result<Self> {
+        Ok(rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["latest", false]))).await?)
+    }
+}

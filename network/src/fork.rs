@@ -1,0 +1,156 @@
+//! A local fork of a chain, on which transactions run before they are sent. Its methods block on the node.
+
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, Bytes, TxKind, U64, U256};
+use ditto_chain::{Request, Rpc, RpcError};
+use ditto_tx::sender::TRANSACTION_GAS;
+use revm::bytecode::Bytecode;
+use revm::context::result::{EVMError, ExecutionResult};
+use revm::context::{Context, TxEnv};
+use revm::database::CacheDB;
+use revm::state::{AccountInfo, EvmState};
+use revm::{Database, DatabaseCommit, DatabaseRef, ExecuteEvm, MainBuilder, MainContext};
+use serde::de::DeserializeOwned;
+use serde_json::json;
+use tokio::runtime::Handle;
+
+use crate::endpoints::Header;
+use crate::error::{Error, Result};
+
+/// Only contracts on Ethereum count delays in blocks.
+const BLOCK_SECONDS: u64 = 12;
+
+/// A chain's state at one block.
+pub struct Remote {
+    pub rpc: Arc<Rpc>,
+    pub head: Header,
+}
+
+impl Remote {
+    pub fn request<T: DeserializeOwned>(&self, request: Request) -> Result<T, RpcError> {
+        Handle::current().block_on(self.rpc.ask_for(request))
+    }
+
+    fn account_field<T: DeserializeOwned>(&self, method: &'static str, address: Address) -> Result<T, RpcError> {
+        self.request(Request::new(method, &json!([address, U64::from(self.head.number)])))
+    }
+}
+
+impl DatabaseRef for Remote {
+    type Error = Error;
+
+    fn basic_ref(&self, address: Address) -> Result<Option<AccountInfo>> {
+        let code = Bytecode::new_raw_checked(self.account_field("eth_getCode", address)?)
+            .map_err(|error| Error::Simulation(format!("the code of {address}: {error}")))?;
+        let nonce: U64 = self.account_field("eth_getTransactionCount", address)?;
+        let balance = self.account_field("eth_getBalance", address)?;
+        Ok(Some(AccountInfo::new(balance, nonce.to(), code.hash_slow(), code)))
+    }
+
+    fn code_by_hash_ref(&self, hash: B256) -> Result<Bytecode> {
+        Err(Error::Simulation(format!("code {hash} was not loaded with its account")))
+    }
+
+    fn storage_ref(&self, address: Address, slot: U256) -> Result<U256> {
+        let params = json!([address, B256::from(slot), U64::from(self.head.number)]);
+        Ok(self.request(Request::new("eth_getStorageAt", &params))?)
+    }
+
+    fn block_hash_ref(&self, number: u64) -> Result<B256> {
+        Ok(self.request::<Header>(Request::block(number))?.hash)
+    }
+}
+
+/// A transaction to simulate.
+#[derive(Clone, Default)]
+pub struct Message {
+    pub from: Address,
+    pub to: Address,
+    pub value: U256,
+    pub data: Bytes,
+    /// Seconds after the fork's block at which it runs.
+    pub after: u64,
+}
+
+/// The uncommitted result of a transaction.
+pub struct Outcome {
+    pub result: ExecutionResult,
+    state: EvmState,
+}
+
+impl Outcome {
+    pub fn changes_storage(&self) -> bool {
+        self.state.values().any(|account| account.changed_storage_slots().next().is_some())
+    }
+}
+
+pub struct Fork {
+    db: CacheDB<Remote>,
+    modified: bool,
+}
+
+impl Fork {
+    /// Forks at the latest block.
+    pub fn new(rpc: Arc<Rpc>) -> Result<Self> {
+        let head = Handle::current().block_on(Header::latest(&rpc))?;
+        Ok(Self { db: CacheDB::new(Remote { rpc, head }), modified: false })
+    }
+
+    pub fn remote(&self) -> &Remote {
+        &self.db.db
+    }
+
+    pub fn code(&mut self, address: Address) -> Result<Bytes> {
+        let code = self.db.basic(address)?.and_then(|account| account.code);
+        Ok(code.map(|code| code.original_bytes()).unwrap_or_default())
+    }
+
+    /// Returns a call's output, or `None` if it reverts.
+    pub fn view(&mut self, to: Address, data: Bytes, after: u64) -> Result<Option<Bytes>> {
+        if self.modified || after > 0 {
+            let result = self.run(&Message { to, data, after, ..Message::default() })?.result;
+            return Ok(result.output().filter(|_| result.is_success()).cloned());
+        }
+        // One request, instead of one for each storage slot.
+        match self.remote().request(Request::call(to, &data, self.remote().head.hash)) {
+            Ok(output) => Ok(Some(output)),
+            Err(RpcError::Reverted(_)) => Ok(None),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// Runs a transaction with free gas. The sender may be a contract.
+    pub fn run(&mut self, message: &Message) -> Result<Outcome> {
+        let (chain, head) = (self.remote().rpc.chain(), self.remote().head);
+        let balance = self.db.basic(message.from)?.unwrap_or_default().balance;
+        if balance < message.value {
+            return Err(Error::Funds { sender: message.from, chain, balance, needed: message.value });
+        }
+        let mut context = Context::mainnet().with_db(&mut self.db);
+        context.cfg.chain_id = chain;
+        context.cfg.disable_nonce_check = true;
+        context.cfg.disable_eip3607 = true;
+        context.block.number = U256::from(head.number + message.after / BLOCK_SECONDS);
+        context.block.timestamp = U256::from(head.timestamp.saturating_add(message.after));
+        let transaction = TxEnv {
+            caller: message.from,
+            kind: TxKind::Call(message.to),
+            value: message.value,
+            data: message.data.clone(),
+            gas_limit: TRANSACTION_GAS,
+            chain_id: Some(chain),
+            ..TxEnv::default()
+        };
+        match context.build_mainnet().transact(transaction) {
+            Ok(done) => Ok(Outcome { result: done.result, state: done.state }),
+            Err(EVMError::Database(error)) => Err(error),
+            Err(error) => Err(Error::Simulation(error.to_string())),
+        }
+    }
+
+    pub fn commit(&mut self, outcome: Outcome) {
+        self.db.commit(outcome.state);
+        self.modified = true;
+    }
+}

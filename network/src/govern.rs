@@ -1,0 +1,244 @@
+//! Governance actions that are not keys of the file.
+
+use alloy::dyn_abi::{JsonAbiExt, Specifier};
+use alloy::eips::eip7702::constants::EIP7702_DELEGATION_DESIGNATOR;
+use alloy::primitives::aliases::U96;
+use alloy::primitives::{Address, B256, U256, keccak256};
+
+use crate::bindings::{AvsGovernance, Erc20, OBLS, Ownable, StakerPayments};
+use crate::contracts::{Contract, Kind};
+use crate::deployment::Deployment;
+use crate::error::{Error, Result, require};
+use crate::fork::Message;
+use crate::planner::Planner;
+use crate::units::ether;
+
+/// Values of AvsGovernance's `Standing`.
+const ADMITTED: u8 = 1;
+const BARRED: u8 = 2;
+
+/// Sets these operators' powers, and commits a set if it would differ from the latest one.
+pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address, U96)]) -> Result<()> {
+    let (obls, source) = (deployment.require(Kind::Obls)?, deployment.manual_power_source(planner)?);
+    require!(source.is_some(), "power", "power follows stake on this network; change the table [stake] instead");
+    let mut changed = Vec::new();
+    for (index, &(controller, power)) in powers.iter().enumerate() {
+        let key = controller.to_string();
+        require!(powers[..index].iter().all(|other| other.0 != controller), key, "name each operator once");
+        let member = planner.read(obls, OBLS::operatorOfCall { controller })?.member;
+        require!(
+            !member.signer.is_zero(),
+            key,
+            "this is not a registered controller; `ditto-network operators` lists them"
+        );
+        changed.extend((member.power != power).then_some((controller, power)));
+    }
+    if !changed.is_empty() {
+        let (controllers, powers) = changed.into_iter().unzip();
+        planner.call_as(source, "set voting power", obls, OBLS::setVotingPowerCall { controllers, powers })?;
+    }
+    let mut next = Vec::new();
+    for index in 0..planner.read(obls, OBLS::operatorCountCall {})?.saturating_to::<u64>() {
+        let controller = planner.read(obls, OBLS::operatorAtCall { index: U256::from(index) })?;
+        let operator = planner.read(obls, OBLS::operatorOfCall { controller })?;
+        next.extend((operator.active && !operator.jailed).then_some(operator.member));
+    }
+    let id = planner.read(obls, OBLS::currentSetIdCall {})?;
+    let is_live = id != 0 && planner.read(obls, OBLS::countsFromCall { setId: id })? != u64::MAX;
+    if is_live && planner.read(obls, OBLS::membersOfCall { setId: id })? == next {
+        return Ok(());
+    }
+    let (id, delay) = (id + 1, planner.read(obls, OBLS::settleSecondsCall {})?);
+    planner.call_as(source, &format!("commit operator set {id}"), obls, OBLS::commitSetCall {})?;
+    planner.delay_last(delay);
+    for member in next {
+        planner.note(format!("set {id} gives {} a power of {}", member.controller, member.power));
+    }
+    if let Ok(announced) = &deployment.announced {
+        let network = &announced.network;
+        let wait = network
+            .set_settles_seconds
+            .map_or_else(|| format!("{} blocks", network.set_settles_blocks), crate::units::duration);
+        planner.note(format!("nodes use a set no sooner than {wait} after its commit"));
+    }
+    Ok(())
+}
+
+/// Jails or releases an operator. Where power follows stake, this happens on L1, and operators certify the change.
+pub fn set_jailed(planner: &mut Planner, deployment: &Deployment, controller: Address, jailed: bool) -> Result<()> {
+    let obls = deployment.require(Kind::Obls)?;
+    let what = format!("{} {controller}", if jailed { "jail" } else { "release" });
+    let registered = planner.read(obls, OBLS::operatorOfCall { controller })?;
+    if let Some(source) = deployment.manual_power_source(planner)? {
+        if registered.jailed != jailed {
+            planner.call_as(Some(source), &what, obls, OBLS::setJailedCall { controller, jailed })?;
+        }
+        return Ok(());
+    }
+    // The consensus key identifies an operator across chains.
+    let avs = deployment.require(Kind::Avs)?;
+    let by_key = OBLS::controllerOfKeyCall { keyHash: keccak256(&registered.member.key) };
+    let on_l1 = planner.read(deployment.require(Kind::L1Obls)?, by_key)?;
+    let operator = if on_l1.is_zero() { controller } else { on_l1 };
+    let has_joined = planner.read(avs, AvsGovernance::keyHashOfCall { operator })? != B256::ZERO;
+    require!(
+        has_joined,
+        controller.to_string(),
+        "it never joined on L1; `ditto-network operators` lists the controllers"
+    );
+    if (planner.read(avs, AvsGovernance::standingOfCall { operator })? == BARRED) != jailed {
+        let standing = if jailed { BARRED } else { ADMITTED };
+        planner.call(&what, avs, AvsGovernance::setStandingCall { operator, standing })?;
+        planner.note("the change reaches the target chain once L1 has finalized it and operators have certified it");
+    }
+    Ok(())
+}
+
+/// Allows an operator to join on L1.
+pub fn admit(planner: &mut Planner, deployment: &Deployment, operator: Address) -> Result<()> {
+    let avs = deployment.require(Kind::Avs)?;
+    match planner.read(avs, AvsGovernance::standingOfCall { operator })? {
+        ADMITTED => Ok(()),
+        BARRED => Err(Error::invalid(operator.to_string(), "it is jailed; use `ditto-network release`")),
+        _ => planner.call(
+            &format!("admit {operator}"),
+            avs,
+            AvsGovernance::setStandingCall { operator, standing: ADMITTED },
+        ),
+    }
+}
+
+/// Offers every contract to a new owner, which accepts them and takes over the power source.
+pub fn handover(planner: &mut Planner, deployment: &Deployment, to: Address, l1_to: Option<Address>) -> Result<()> {
+    deployment.require_l1()?;
+    if let Err(problem) = &deployment.announced {
+        return Err(Error::invalid(
+            "announcement",
+            format!("run `apply` first, so that no contract is missed: {problem}"),
+        ));
+    }
+    let mut offered = Vec::new();
+    for contract in deployment.all().filter(|contract| contract.kind.is_ownable()) {
+        let (flag, heir) = if contract.kind.is_on_l1() { ("--l1-to", l1_to.unwrap_or(to)) } else { ("--to", to) };
+        let (name, chain) = (contract.kind.name(), contract.chain);
+        require!(
+            is_contract(planner, chain, heir)?,
+            flag,
+            "{heir} is not a contract on chain {chain}; deploy the Safe there first"
+        );
+        if planner.owner(contract)? != heir && planner.try_read(contract, Ownable::pendingOwnerCall {})? != Some(heir) {
+            planner.call(&format!("hand over {name}"), contract, Ownable::transferOwnershipCall { newOwner: heir })?;
+        }
+        // The contracts of earlier releases change owners in one step.
+        offered.extend((planner.owner(contract)? != heir).then_some((contract, heir)));
+    }
+    for (contract, heir) in offered {
+        planner.call_as(
+            Some(heir),
+            &format!("accept {}", contract.kind.name()),
+            contract,
+            Ownable::acceptOwnershipCall {},
+        )?;
+    }
+    if deployment.manual_power_source(planner)?.is_some_and(|source| source != to) {
+        planner.call(
+            "take over the power source",
+            deployment.require(Kind::Obls)?,
+            OBLS::setPowerSourceCall { powerSource_: to },
+        )?;
+    }
+    if let Some(handler) = deployment.get(Kind::Handler) {
+        let rescuer = planner.read(handler, crate::bindings::InternalTaskHandler::rescuerCall {})?;
+        if !rescuer.is_zero() && rescuer != to {
+            planner.note(format!("`stake.rescuer` is fixed, and stays {rescuer}"));
+        }
+    }
+    Ok(())
+}
+
+/// An account with an EIP-7702 delegation has code, but its key still controls it.
+pub(crate) fn is_contract(planner: &mut Planner, chain: u64, address: Address) -> Result<bool> {
+    let code = planner.fork(chain)?.code(address)?;
+    Ok(!code.is_empty() && !code.starts_with(&EIP7702_DELEGATION_DESIGNATOR))
+}
+
+/// Sends ether to a contract, from `payer` or else from its owner.
+pub fn fund(
+    planner: &mut Planner,
+    deployment: &Deployment,
+    kind: Kind,
+    payer: Option<Address>,
+    wei: U256,
+) -> Result<()> {
+    let contract = deployment.require(kind)?;
+    let from = payer.unwrap_or(planner.owner(contract)?);
+    let message = Message { from, to: contract.address, value: wei, ..Message::default() };
+    planner.transact(
+        &format!("fund {}", kind.name()),
+        contract.chain,
+        format!("{} to {}", ether(wei), contract.address),
+        message,
+    )
+}
+
+/// Sets how many of the payer's tokens may be paid to stakers.
+pub fn allow_staker_pay(planner: &mut Planner, deployment: &Deployment, amount: U256) -> Result<()> {
+    let payments = deployment.require(Kind::StakerPayments)?;
+    let (from, to) =
+        (planner.read(payments, StakerPayments::payerCall {})?, planner.read(payments, StakerPayments::tokenCall {})?);
+    let data = alloy::sol_types::SolCall::abi_encode(&Erc20::approveCall { spender: payments.address, amount }).into();
+    let shown = format!("{to}.approve({}, {amount})", payments.address);
+    planner.transact(
+        "allow payments to stakers",
+        payments.chain,
+        shown,
+        Message { from, to, data, ..Message::default() },
+    )
+}
+
+/// Plans any call of governance, given as `Contract.function` and its arguments in Solidity's notation.
+pub fn call(planner: &mut Planner, deployment: &Deployment, path: &str, arguments: &[String]) -> Result<()> {
+    let (name, function) = path.rsplit_once('.').unwrap_or((path, ""));
+    let kind = *Kind::ALL.iter().find(|kind| kind.name() == name).ok_or_else(|| {
+        let names: Vec<_> = deployment.all().map(|contract| contract.kind.name()).collect();
+        Error::invalid(path, format!("write CONTRACT.function with one of {}", names.join(", ")))
+    })?;
+    let writing = || {
+        kind.artifact().abi.functions().filter(|it| it.state_mutability.as_str().is_none_or(|word| word == "payable"))
+    };
+    let function = writing().find(|it| it.name == function).ok_or_else(|| {
+        Error::invalid(
+            path,
+            format!("use one of {}", writing().map(|it| it.name.as_str()).collect::<Vec<_>>().join(", ")),
+        )
+    })?;
+    require!(arguments.len() == function.inputs.len(), path, "give the arguments of {}", function.full_signature());
+    let mut values = Vec::new();
+    for (input, text) in function.inputs.iter().zip(arguments) {
+        if input.ty == "address" {
+            crate::units::parse_address(text).map_err(|problem| Error::invalid(&input.name, problem))?;
+        }
+        values.push(
+            input.resolve().and_then(|ty| ty.coerce_str(text)).map_err(|error| Error::invalid(&input.name, error))?,
+        );
+    }
+    let contract = deployment.require(kind)?;
+    if let (Kind::Center, "announce", Some(text)) =
+        (kind, function.name.as_str(), values.first().and_then(|text| text.as_str()))
+    {
+        crate::announcement::check_text(planner, contract, deployment.slots, text)?;
+    }
+    let data = function.abi_encode_input(&values).map_err(|error| Error::invalid(path, error))?;
+    let sender = governor(planner, deployment, contract)?;
+    planner.call_encoded(Some(sender), &format!("call {path}"), contract, data)
+}
+
+/// The account that governs a contract. Some contracts obey the owner of another.
+pub(crate) fn governor(planner: &mut Planner, deployment: &Deployment, contract: Contract) -> Result<Address> {
+    planner.owner(match contract.kind {
+        kind if kind.is_ownable() => contract,
+        kind if kind.is_on_l1() => deployment.require(Kind::Avs)?,
+        Kind::Handler => deployment.require(Kind::Obls)?,
+        _ => deployment.require(Kind::Center)?,
+    })
+}

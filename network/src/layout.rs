@@ -1,0 +1,80 @@
+//! Derives a network's addresses from its founder and its name.
+
+use alloy::primitives::{Address, B256, address, keccak256};
+use alloy::sol_types::SolValue;
+use ditto_chain::ContractsConfig;
+pub(crate) use ditto_chain::bindings::curators::DEPLOYER as CREATE2_PROXY;
+
+use crate::contracts::{Contract, Kind, creator_code};
+
+/// ERC-4337's EntryPoint v0.7.
+pub const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
+
+#[derive(Clone, Copy, Debug)]
+pub struct Layout {
+    founder: Address,
+    salt: B256,
+    target_chain: u64,
+    pub(crate) l1_chain: Option<u64>,
+}
+
+impl Layout {
+    pub(crate) fn new(founder: Address, name: &str, target_chain: u64, l1_chain: Option<u64>) -> Self {
+        Self { founder, salt: keccak256(name), target_chain, l1_chain }
+    }
+
+    /// The contract's address, whether or not it is deployed yet.
+    #[must_use]
+    pub fn address(&self, kind: Kind) -> Address {
+        if let Some((salt, arguments)) = self.create2(kind) {
+            return CREATE2_PROXY.create2_from_code(salt, [&kind.artifact().bytecode[..], &arguments].concat());
+        }
+        let creator = match kind {
+            Kind::Account => self.address(Kind::AccountFactory),
+            _ => self.address(Kind::Deployer).create2_from_code(keccak256(kind.name()), creator_code()),
+        };
+        creator.create(1)
+    }
+
+    /// The addresses that nodes need.
+    #[must_use]
+    pub fn contracts(&self) -> ContractsConfig {
+        ContractsConfig {
+            attestation_center: self.address(Kind::Center),
+            obls: self.address(Kind::Obls),
+            hook: self.address(Kind::Hook),
+            validator_module: self.address(Kind::Module),
+            registry: self.address(Kind::Registry),
+            entry_point: ENTRY_POINT,
+        }
+    }
+
+    pub(crate) fn contract(&self, kind: Kind) -> Contract {
+        let chain = self.l1_chain.filter(|_| kind.is_on_l1()).unwrap_or(self.target_chain);
+        Contract { kind, chain, address: self.address(kind) }
+    }
+
+    /// The salt and constructor arguments of the contracts that anybody may deploy through the CREATE2 proxy.
+    pub(crate) fn create2(&self, kind: Kind) -> Option<(B256, Vec<u8>)> {
+        match kind {
+            Kind::Deployer | Kind::L1Deployer => Some((self.salt, self.founder.abi_encode())),
+            // All networks share these.
+            Kind::AccountFactory => Some((B256::ZERO, ENTRY_POINT.abi_encode())),
+            Kind::Curators => Some((B256::ZERO, Vec::new())),
+            _ => None,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// If this fails, existing network files no longer find their networks. Restore the NetworkDeployer's bytecode.
+    #[test]
+    fn addresses_are_stable() {
+        let layout = Layout::new(Address::repeat_byte(1), "example", 1, None);
+        assert_eq!(layout.address(Kind::Center).to_string(), "PINNED");
+        assert_eq!(layout.address(Kind::Curators), ditto_chain::bindings::curators::ADDRESS);
+    }
+}

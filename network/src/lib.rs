@@ -1,0 +1,41 @@
+//! Deploys, governs and verifies a Ditto network.
+//!
+//! A [`Spec`] describes the intended network. Every command runs its transactions on a local fork through a
+//! [`Planner`], which yields a [`Plan`]. A [`Wallet`] sends the plan's steps, or [`safe_files`] writes them for a Safe.
+//!
+//! There is no state besides the chain: all addresses follow from the founder and the network's name ([`Layout`]).
+
+mod announcement;
+mod bindings;
+pub mod check;
+mod contracts;
+mod decode;
+mod deployment;
+mod endpoints;
+mod error;
+mod fork;
+pub mod govern;
+mod layout;
+mod logs;
+pub mod operators;
+pub mod pending;
+mod plan;
+mod planner;
+pub mod safe_files;
+mod send;
+pub mod setup;
+pub mod sources;
+pub mod spec;
+pub mod spec_file;
+mod timing;
+pub mod units;
+
+pub use contracts::Kind;
+pub use deployment::Deployment;
+pub use endpoints::Endpoints;
+pub use error::{Error, Result};
+pub use layout::{ENTRY_POINT, Layout};
+pub use plan::{Plan, Step};
+pub use planner::Planner;
+pub use send::Wallet;
+pub use spec::Spec;

@@ -1,0 +1,34 @@
+//! Reads a contract's events, for state that has no getter.
+
+use alloy::eips::BlockNumHash;
+use alloy::sol_types::SolEvent;
+use ditto_chain::{LogFilter, Request};
+use tokio::runtime::Handle;
+
+use crate::contracts::Contract;
+use crate::endpoints::Header;
+use crate::error::Result;
+use crate::planner::{Planner, bisect};
+
+/// The events from a block on, oldest first.
+pub fn events<E: SolEvent>(planner: &mut Planner, contract: Contract, from: u64) -> Result<Vec<E>> {
+    let remote = planner.fork(contract.chain)?.remote();
+    let Header { number: to, hash, .. } = remote.head;
+    let filter =
+        LogFilter { address: vec![contract.address], topics: vec![vec![E::SIGNATURE_HASH]], from: from.min(to), to };
+    let logs = Handle::current().block_on(remote.rpc.logs(BlockNumHash::new(to, hash), &filter))?;
+    Ok(logs.into_iter().filter_map(|log| E::decode_raw_log(log.topics, &log.data).ok()).collect())
+}
+
+/// The first block that is at most `age` seconds old. Searches backwards, because nodes drop old blocks.
+pub fn block_of_age(planner: &mut Planner, chain: u64, age: u64) -> Result<u64> {
+    let remote = planner.fork(chain)?.remote();
+    let (head, since) = (remote.head.number, remote.head.timestamp.saturating_sub(age));
+    let is_recent =
+        |number| -> Result<bool> { Ok(remote.request::<Header>(Request::block(number))?.timestamp >= since) };
+    let mut depth = 1;
+    while depth < head && is_recent(head - depth)? {
+        depth = depth.saturating_mul(2);
+    }
+    bisect(head.saturating_sub(depth), head, is_recent)
+}

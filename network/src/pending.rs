@@ -1,0 +1,306 @@
+//! Finds governance changes that are not in force yet, and applies or withdraws them.
+
+use std::collections::BTreeMap;
+use std::fmt::Debug;
+
+use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolCall;
+use ditto_protocol::clock::SlotSchedule;
+use serde::Serialize;
+
+use crate::bindings::{
+    AttestationCenter, AvsGovernance, ChallengeManager, DISTANT_SLOT, DittoValidatorModule, InternalTaskHandler, OBLS,
+    OPTIONAL_FAULTS, Ownable, ProtocolFees, Rewards,
+};
+use crate::contracts::{Contract, Kind};
+use crate::deployment::Deployment;
+use crate::error::Result;
+use crate::planner::{Planner, bisect};
+use crate::units::{DAY, ether};
+use crate::{govern, logs};
+
+/// A proposal lapses this long after it became due.
+const LAPSE: u64 = 7 * DAY;
+/// The longest settling time, and the week after it.
+const OLDEST_PROPOSAL: u64 = 30 * DAY + LAPSE;
+
+#[derive(Debug, Serialize)]
+pub struct Pending {
+    /// Identifies the change, such as `OBLS.set`.
+    pub name: String,
+    pub detail: String,
+    /// The Unix time from which it can be in force.
+    pub from: u64,
+    /// Set for a change that needs a second call before this time.
+    pub lapses: Option<u64>,
+    /// Whether that call can be made now.
+    pub due: bool,
+    #[serde(skip)]
+    contract: Contract,
+    #[serde(skip)]
+    apply: Option<Vec<u8>>,
+    #[serde(skip)]
+    withdraw: Option<Vec<u8>>,
+}
+
+impl Pending {
+    fn applied_by(self, call: impl SolCall) -> Self {
+        Self { apply: Some(call.abi_encode()), lapses: Some(self.from.saturating_add(LAPSE)), ..self }
+    }
+
+    fn withdrawn_by(self, call: impl SolCall) -> Self {
+        Self { withdraw: Some(call.abi_encode()), ..self }
+    }
+
+    /// Plans the second call, if it is due.
+    pub fn apply(&self, planner: &mut Planner) -> Result<()> {
+        let Some(call) = self.apply.clone().filter(|_| self.due) else { return Ok(()) };
+        planner.call_encoded(None, &format!("apply {}", self.name), self.contract, call)
+    }
+
+    pub fn withdraw(&self, planner: &mut Planner, deployment: &Deployment) -> Result<()> {
+        let Some(call) = self.withdraw.clone() else {
+            planner.note(format!("{} cannot be withdrawn with this command", self.name));
+            return Ok(());
+        };
+        planner.note(
+            "also revert withdrawn keys in the file, and withdrawn powers with `power`, or they will be proposed again",
+        );
+        let sender = govern::governor(planner, deployment, self.contract)?;
+        planner.call_encoded(Some(sender), &format!("withdraw {}", self.name), self.contract, call)
+    }
+}
+
+pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Pending>> {
+    let mut all = Vec::new();
+    for contract in deployment.all() {
+        let now = planner.head(contract.chain)?.timestamp;
+        let mut scan = Scan { planner, deployment, contract, now, found: Vec::new() };
+        scan.ownership()?;
+        match contract.kind {
+            Kind::Obls | Kind::L1Obls => scan.sets()?,
+            Kind::Center => scan.task_definitions().map(|()| scan.scheduled_rules())?,
+            Kind::Module => scan.hook()?,
+            Kind::Fees => scan.terms()?,
+            Kind::Handler => scan.handler()?,
+            Kind::Rewards => scan.rewards()?,
+            Kind::Challenges => scan.challenges()?,
+            Kind::Avs => scan.delayed("slasher", AvsGovernance::slasherCall {}, |slasher_| {
+                AvsGovernance::proposeSlasherCall { slasher_ }
+            })?,
+            _ => {}
+        }
+        all.extend(
+            scan.found
+                .into_iter()
+                .map(|change| Pending { due: change.apply.is_some() && change.from <= now, ..change }),
+        );
+    }
+    if let Some(chain) = deployment.unreachable_l1 {
+        planner.note(format!("changes on L1 are not listed; give a node of chain {chain} with `--l1-url`"));
+    }
+    Ok(all)
+}
+
+/// Searches one contract.
+struct Scan<'a> {
+    planner: &'a mut Planner,
+    deployment: &'a Deployment,
+    contract: Contract,
+    now: u64,
+    found: Vec<Pending>,
+}
+
+impl Scan<'_> {
+    fn read<C: SolCall>(&mut self, call: C) -> Result<C::Return> {
+        self.planner.read(self.contract, call)
+    }
+
+    fn recent<E: alloy::sol_types::SolEvent>(&mut self, age: u64) -> Result<Vec<E>> {
+        let from = logs::block_of_age(self.planner, self.contract.chain, age)?;
+        logs::events(self.planner, self.contract, from)
+    }
+
+    fn change(&self, name: &str, detail: String, from: u64) -> Pending {
+        let name = format!("{}.{name}", self.contract.kind.name());
+        Pending { name, detail, from, lapses: None, due: false, contract: self.contract, apply: None, withdraw: None }
+    }
+
+    /// A value that changes by itself. Setting the current value again withdraws the change.
+    fn delayed<C, S: SolCall>(&mut self, name: &str, getter: C, setter: impl FnOnce(C::Return) -> S) -> Result<()>
+    where
+        C: SolCall<Return: PartialEq + Debug>,
+    {
+        let (value, delay) = self.planner.eventual(self.contract, &getter)?;
+        if delay > 0 {
+            let current = self.read(getter)?;
+            let change = self.change(name, format!("{current:?} becomes {value:?}"), self.now + delay);
+            self.found.push(change.withdrawn_by(setter(current)));
+        }
+        Ok(())
+    }
+
+    fn ownership(&mut self) -> Result<()> {
+        let heir = self.planner.try_read(self.contract, Ownable::pendingOwnerCall {})?.unwrap_or_default();
+        if !heir.is_zero() && heir != self.planner.owner(self.contract)? {
+            // The DittoEntryPoint refuses an offer to the zero address.
+            let keep = Ownable::transferOwnershipCall { newOwner: self.planner.owner(self.contract)? };
+            self.found
+                .push(self.change("owner", format!("{heir} may accept the ownership"), self.now).withdrawn_by(keep));
+        }
+        Ok(())
+    }
+
+    fn sets(&mut self) -> Result<()> {
+        let id = self.read(OBLS::currentSetIdCall {})?;
+        let from = if id == 0 { 0 } else { self.read(OBLS::countsFromCall { setId: id })? };
+        if from > self.now && from != u64::MAX {
+            let members = self.read(OBLS::membersOfCall { setId: id })?;
+            let members: Vec<_> =
+                members.iter().map(|member| format!("{}={}", member.controller, member.power)).collect();
+            let change = self.change("set", format!("set {id}: {}", members.join(" ")), from);
+            self.found.push(change.withdrawn_by(OBLS::withdrawSetCall {}));
+        }
+        self.delayed("settle_seconds", OBLS::settleSecondsCall {}, |seconds| OBLS::setSettleSecondsCall {
+            settleSeconds_: seconds,
+        })?;
+        self.delayed("grace_seconds", OBLS::graceSecondsCall {}, |seconds| OBLS::setGraceSecondsCall {
+            graceSeconds_: seconds,
+        })
+    }
+
+    fn task_definitions(&mut self) -> Result<()> {
+        let events = self.recent::<AttestationCenter::TaskDefinitionProposed>(OLDEST_PROPOSAL)?;
+        let latest: BTreeMap<_, _> = events.into_iter().map(|event| (event.id, event)).collect();
+        for (id, event) in latest {
+            let (from, proposed) = (event.from.saturating_to::<u64>(), event.definition);
+            let apply = AttestationCenter::applyTaskDefinitionCall { id, definition: proposed.clone() };
+            let outcome = self.planner.attempt(Address::ZERO, self.contract, &apply, from.saturating_sub(self.now))?;
+            let current = self.read(AttestationCenter::taskDefinitionCall { id })?;
+            if outcome.result.is_success() && current != proposed {
+                let change =
+                    self.change(&format!("task_definition.{id}"), format!("{proposed:?}"), from).applied_by(apply);
+                // A proposal can only be replaced: by the current definition, or by an inactive one if the id is new.
+                let is_new = current.approveDenominator == 0;
+                let definition =
+                    if is_new { AttestationCenter::TaskDefinition { active: false, ..proposed } } else { current };
+                self.found.push(change.withdrawn_by(AttestationCenter::setTaskDefinitionCall { id, definition }));
+            }
+        }
+        Ok(())
+    }
+
+    fn scheduled_rules(&mut self) {
+        for (slot, rules) in self.deployment.announced.iter().flat_map(|announced| &announced.changes) {
+            let from = self.deployment.slots.start_seconds(*slot);
+            if from > self.now {
+                let rules = toml::to_string(rules).unwrap_or_default().replace('\n', "; ");
+                let detail = format!("{rules}to withdraw it, remove it from the file and run `apply`");
+                self.found.push(self.change(&format!("changes.{slot}"), detail, from));
+            }
+        }
+    }
+
+    fn hook(&mut self) -> Result<()> {
+        let DittoValidatorModule::nextHookReturn { _0: hook, _1: from } =
+            self.read(DittoValidatorModule::nextHookCall {})?;
+        if !hook.is_zero() {
+            let change = self
+                .change("hook", hook.to_string(), from.saturating_to())
+                .applied_by(DittoValidatorModule::applyNextHookCall {});
+            self.found.push(change.withdrawn_by(DittoValidatorModule::proposeNextHookCall { next: Address::ZERO }));
+        }
+        Ok(())
+    }
+
+    fn terms(&mut self) -> Result<()> {
+        let announced = self.read(ProtocolFees::announcedTermsCall {})?;
+        if !announced.from.is_zero() {
+            let keep = ProtocolFees::setExecutionTermsCall { terms: self.read(ProtocolFees::executionTermsCall {})? };
+            let change = self.change("terms", format!("{:?}", announced.terms), announced.from.saturating_to());
+            self.found.push(change.applied_by(ProtocolFees::applyAnnouncedTermsCall {}).withdrawn_by(keep));
+        }
+        Ok(())
+    }
+
+    fn handler(&mut self) -> Result<()> {
+        let rescue = self.read(InternalTaskHandler::pendingRescueCall {})?;
+        if !rescue.rescue.is_zero() {
+            self.found.push(self.change(
+                "rescue",
+                format!("{}; only a quorum can refuse it", rescue.rescue),
+                rescue.from,
+            ));
+        }
+        self.delayed("challenges", InternalTaskHandler::challengesCall {}, |challenges_| {
+            InternalTaskHandler::setChallengesCall { challenges_ }
+        })
+    }
+
+    fn rewards(&mut self) -> Result<()> {
+        let id = self.deployment.announced.as_ref().map_or(1, |announced| announced.network.task_definition);
+        let running = self.read(Rewards::currentEpochCall {})?;
+        for epoch in [running, running + 1] {
+            let before = self.read(Rewards::ratesOfCall { taskDefinitionId: id, epoch })?;
+            let after = self.read(Rewards::ratesOfCall { taskDefinitionId: id, epoch: epoch + 1 })?.rates;
+            if before.rates != after {
+                let from = self.read(Rewards::epochEndCall { epoch })?;
+                let change = self.change(&format!("rates.{}", epoch + 1), format!("{after:?}"), from);
+                let keep =
+                    Rewards::setRatesCall { taskDefinitionId: id, rates: before.rates, attention: before.attention };
+                // The next epoch's rates are final.
+                self.found.push(if epoch == running { change } else { change.withdrawn_by(keep) });
+            }
+        }
+        let oldest = 2 * (u64::from(self.read(Rewards::epochSecondsCall {})?) + LAPSE);
+        if let Some(event) = self.recent::<Rewards::WithdrawalAnnounced>(oldest)?.pop() {
+            let (owner, call) = (self.planner.owner(self.contract)?, Rewards::withdrawCall { to: Address::ZERO });
+            if self
+                .planner
+                .attempt(owner, self.contract, &call, event.from.saturating_sub(self.now))?
+                .result
+                .is_success()
+            {
+                let detail = format!("{}; complete it with `call Rewards.withdraw ADDRESS`", ether(event.amount));
+                let change = Pending { lapses: Some(event.until), ..self.change("withdrawal", detail, event.from) };
+                self.found.push(change.withdrawn_by(Rewards::announceWithdrawalCall { amount: U256::ZERO }));
+            }
+        }
+        Ok(())
+    }
+
+    fn challenges(&mut self) -> Result<()> {
+        for (fault, key) in OPTIONAL_FAULTS {
+            if let Some(from) = penalty_start(self.planner, self.contract, self.deployment.slots, fault)? {
+                let change = self.change(&format!("penalty.{fault}"), format!("the penalty `{key}` begins"), from);
+                self.found.push(change.withdrawn_by(ChallengeManager::setPenaltyCall { fault, wad_: 0 }));
+            }
+        }
+        for number in (1..=self.read(ChallengeManager::convictionCountCall {})?).rev() {
+            let conviction = self.read(ChallengeManager::convictionOfCall { conviction: number })?;
+            // Not withdrawn in bulk: refusing a conviction releases a proven offender.
+            if conviction.finalFrom > self.now && !conviction.refused {
+                let detail =
+                    format!("of {}; refuse it with `call ChallengeManager.refuse {number}`", conviction.operator);
+                self.found.push(self.change(&format!("conviction.{number}"), detail, conviction.finalFrom));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The time from which an optional penalty changes, if that is in the future.
+pub(crate) fn penalty_start(
+    planner: &mut Planner,
+    manager: Contract,
+    slots: SlotSchedule,
+    fault: u8,
+) -> Result<Option<u64>> {
+    let current = slots.slot_at_ms(planner.head(manager.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
+    let mut penalty = |slot| planner.read(manager, ChallengeManager::penaltyOfCall { fault, slot });
+    let eventual = penalty(DISTANT_SLOT)?;
+    if penalty(current)? == eventual {
+        return Ok(None);
+    }
+    Ok(Some(slots.start_seconds(bisect(current, DISTANT_SLOT, |slot| Ok(penalty(slot)? == eventual))?)))
+}

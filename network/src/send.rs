@@ -1,0 +1,112 @@
+//! Sends a plan's steps with a key, one after the other.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use alloy::primitives::{Address, B256, U256};
+use alloy::signers::local::PrivateKeySigner;
+use ditto_chain::{Request, RpcError};
+use ditto_tx::sender::{Sender, TRANSACTION_GAS};
+use serde_json::json;
+
+use crate::decode;
+use crate::endpoints::{Endpoints, Header};
+use crate::error::{Error, Result};
+use crate::plan::Step;
+
+/// A provider's machines may differ by a block, so an estimate can miss the previous step.
+const ESTIMATE_RETRIES: u32 = 3;
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
+
+pub struct Wallet {
+    endpoints: Endpoints,
+    key: PrivateKeySigner,
+    /// For the first step on each chain. They know the transactions that an interrupted run left pending.
+    first_senders: BTreeMap<u64, Sender>,
+    /// The chains that had such a transaction.
+    interrupted: Vec<u64>,
+}
+
+impl Wallet {
+    /// Call this before planning, so that a pending transaction is either part of the fork or known to the wallet.
+    pub async fn open(endpoints: &Endpoints, key: PrivateKeySigner) -> Result<Self> {
+        let mut wallet =
+            Self { endpoints: endpoints.clone(), key, first_senders: BTreeMap::new(), interrupted: Vec::new() };
+        for chain in endpoints.chains() {
+            let sender = wallet.sender(chain).await?;
+            wallet.first_senders.insert(chain, sender);
+            if wallet.has_pending(chain).await? {
+                wallet.interrupted.push(chain);
+            }
+        }
+        Ok(wallet)
+    }
+
+    #[must_use]
+    pub fn address(&self) -> Address {
+        self.key.address()
+    }
+
+    /// A sender with the current gas price.
+    async fn sender(&self, chain: u64) -> Result<Sender> {
+        let rpc = self.endpoints.of(chain)?;
+        let base_fee = Header::latest(rpc).await?.base_fee_per_gas;
+        Sender::new(rpc.clone(), self.key.clone(), base_fee).await.map_err(Error::Send)
+    }
+
+    /// Checks that the key can pay for all steps, on each chain.
+    pub async fn check_funds(&self, steps: &[Step]) -> Result<()> {
+        for (&chain, sender) in &self.first_senders {
+            let cost = |step: &Step| U256::from(gas_limit(step)) * U256::from(sender.fees().max) + step.value;
+            let needed: U256 = steps.iter().filter(|step| step.chain == chain).map(cost).sum();
+            let balance = sender.balance().await?;
+            if balance < needed {
+                return Err(Error::Funds { sender: self.address(), chain, balance, needed });
+            }
+        }
+        Ok(())
+    }
+
+    /// Sends a step and waits for its receipt. Returns the transaction's hash.
+    pub async fn send(&mut self, step: &Step) -> Result<B256> {
+        let sender = match self.first_senders.remove(&step.chain) {
+            Some(sender) => sender,
+            None => self.sender(step.chain).await?,
+        };
+        let gas = match estimate(&sender, step).await {
+            Ok(gas) => gas,
+            // An interrupted run's transaction may have been mined since planning. The sender finds its receipt.
+            Err(RpcError::Reverted(_)) if self.interrupted.contains(&step.chain) => 0,
+            Err(RpcError::Reverted(data)) => {
+                return Err(Error::Refused { what: step.what.clone(), reason: decode::revert(&data) });
+            }
+            Err(error) => return Err(error.into()),
+        };
+        self.interrupted.retain(|chain| *chain != step.chain);
+        let receipt = sender.send(&step.intent(), gas.max(gas_limit(step))).await.map_err(Error::Send)?;
+        Ok(receipt.transaction_hash)
+    }
+
+    async fn has_pending(&self, chain: u64) -> Result<bool> {
+        let rpc = self.endpoints.of(chain)?;
+        let count =
+            |block| rpc.ask_for::<U256>(Request::new("eth_getTransactionCount", &json!([self.address(), block])));
+        Ok(count("latest").await? < count("pending").await?)
+    }
+}
+
+/// The fork's gas, and a fifth for refunds and for the gas that calls withhold.
+fn gas_limit(step: &Step) -> u64 {
+    (step.gas + step.gas / 5).min(TRANSACTION_GAS)
+}
+
+/// Asks the node, because a chain may price gas differently from the fork.
+async fn estimate(sender: &Sender, step: &Step) -> Result<u64, RpcError> {
+    for _ in 0..ESTIMATE_RETRIES {
+        if let Ok(gas) = sender.estimate(&step.intent()).await {
+            return Ok(gas);
+        }
+        tokio::time::sleep(RETRY_PAUSE).await;
+    }
+    sender.estimate(&step.intent()).await
+}

@@ -1,0 +1,109 @@
+//! The contracts that every network has.
+
+use alloy::primitives::Address;
+use alloy::sol_types::{SolError, SolValue};
+
+use super::deploy::Setup;
+use crate::bindings::{AttestationCenter, OBLS};
+use crate::contracts::Kind;
+use crate::error::Result;
+use crate::layout::ENTRY_POINT;
+use crate::spec::TaskDefinition;
+use crate::units::date;
+
+pub fn plan(setup: &mut Setup) -> Result<()> {
+    let (spec, at) = (setup.spec, setup.layout.contracts());
+    for kind in [Kind::Deployer, Kind::AccountFactory, Kind::Curators] {
+        setup.deploy_shared(kind)?;
+    }
+    let (owner, grace) = (setup.governance(Kind::Obls)?, u64::from(spec.sets.grace_seconds));
+    let obls = setup.deploy(Kind::Obls, (owner, grace).abi_encode_params(), &[])?;
+    setup.deploy(Kind::Registry, Vec::new(), &[])?;
+    setup.deploy(Kind::Module, at.hook.abi_encode(), &[])?;
+    setup.deploy(Kind::Hook, (ENTRY_POINT, at.attestation_center, at.validator_module).abi_encode_params(), &[])?;
+    let (genesis, slot) = (spec.network.genesis_seconds, spec.network.slot_seconds);
+    let center = setup.deploy(
+        Kind::Center,
+        (owner, at.obls, at.hook, ENTRY_POINT, genesis, slot, spec.aggregator_deadline_seconds).abi_encode_params(),
+        &[
+            ("genesis", "network.genesis_seconds"),
+            ("slotSeconds", "network.slot_seconds"),
+            ("aggregatorDeadline", "aggregator_deadline_seconds"),
+        ],
+    )?;
+
+    let planner = &mut *setup.planner;
+    let owner = planner.owner(obls)?;
+    // On a running network, a power source of zero is a deliberate freeze.
+    if planner.read(obls, OBLS::powerSourceCall {})?.is_zero() && planner.read(obls, OBLS::currentSetIdCall {})? == 0 {
+        planner.call("let governance assign voting power", obls, OBLS::setPowerSourceCall { powerSource_: owner })?;
+    }
+    let setter = OBLS::setGraceSecondsCall { graceSeconds_: grace };
+    planner.set_delayed(owner, "sets.grace_seconds", obls, (OBLS::graceSecondsCall {}, grace), setter)?;
+    if let Some(gas) = &spec.gas_terms {
+        let terms = AttestationCenter::GasTerms {
+            reserveBase: gas.reserve_base,
+            reservePerOperation: gas.reserve_per_operation,
+            alone: gas.alone,
+            perOperation: gas.per_operation,
+            base: gas.base,
+        };
+        planner.set("gas_terms", center, AttestationCenter::setGasTermsCall { terms })?;
+    }
+    for (id, definition) in &spec.task_definitions {
+        task_definition(setup, *id, definition)?;
+    }
+    settling(setup)
+}
+
+/// Sets the settling time only after the first set, which would otherwise wait although no account depends on it.
+pub fn settling(setup: &mut Setup) -> Result<()> {
+    let (planner, obls) = (&mut *setup.planner, setup.layout.contract(Kind::Obls));
+    if planner.read(obls, OBLS::currentSetIdCall {})? == 0 {
+        planner.note("there is no operator set yet; once operators have registered, run `ditto-network power`");
+        return Ok(());
+    }
+    let (owner, seconds) = (planner.owner(obls)?, u64::from(setup.spec.sets.settle_seconds));
+    let setter = OBLS::setSettleSecondsCall { settleSeconds_: seconds };
+    planner.set_delayed(owner, "sets.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)
+}
+
+fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Result<()> {
+    let (planner, center) = (&mut *setup.planner, setup.layout.contract(Kind::Center));
+    let definition = AttestationCenter::TaskDefinition {
+        approveNumerator: wanted.approve[0],
+        approveDenominator: wanted.approve[1],
+        rejectNumerator: wanted.reject[0],
+        rejectDenominator: wanted.reject[1],
+        minimumPower: wanted.minimum_power,
+        active: wanted.active,
+        maxAttesters: wanted.max_attesters,
+        minimumAttesterPower: wanted.minimum_attester_power,
+    };
+    if planner.read(center, AttestationCenter::taskDefinitionCall { id })? == definition {
+        return Ok(());
+    }
+    let key = format!("`task_definitions.{id}`");
+    let apply = AttestationCenter::applyTaskDefinitionCall { id, definition: definition.clone() };
+    let result = planner.attempt(Address::ZERO, center, &apply, 0)?.result;
+    if result.is_success() {
+        return planner.call_as(None, &format!("apply {key}"), center, apply);
+    }
+    // A proposal has no getter, but the revert names its time.
+    let not_due = result.output().and_then(|data| AttestationCenter::TaskDefinitionNotDue::abi_decode(data).ok());
+    let now = planner.head(center.chain)?.timestamp;
+    let mut delay = not_due.map_or(0, |error| error.from.saturating_to::<u64>().saturating_sub(now));
+    if !planner.attempt(Address::ZERO, center, &apply, delay)?.result.is_success() {
+        planner.call(&format!("set {key}"), center, AttestationCenter::setTaskDefinitionCall { id, definition })?;
+        delay = if wanted.active {
+            planner.read(setup.layout.contract(Kind::Obls), OBLS::settleSecondsCall {})?
+        } else {
+            0
+        };
+        planner.delay_last(delay);
+    }
+    if delay > 0 {
+        planner.note(format!("{key} needs another `apply` in the week after {}", date(now + delay)));
+    }
+    Ok(())
+}

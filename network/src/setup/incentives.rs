@@ -1,0 +1,120 @@
+//! Rewards, challenges and pay for stakers.
+
+use alloy::sol_types::SolValue;
+
+use super::deploy::Setup;
+use crate::bindings::{
+    AttestationCenter, AvsGovernance, ChallengeManager, DISTANT_SLOT, InternalTaskHandler, OPTIONAL_FAULTS, Rewards,
+    StakerPayments,
+};
+use crate::contracts::Kind;
+use crate::error::Result;
+use crate::pending;
+use crate::spec::Rates;
+
+/// The contract pays attesters only with an attention test. This is the rarest one.
+const ATTENTION: u16 = 1_024;
+
+pub fn rewards(setup: &mut Setup) -> Result<()> {
+    let Some(spec) = &setup.spec.rewards else { return setup.absent("rewards", Kind::Rewards) };
+    let [obls, handler, center] = [Kind::Obls, Kind::Handler, Kind::Center].map(|kind| setup.layout.contract(kind));
+    let owner = setup.governance(Kind::Rewards)?;
+    let rewards = setup.deploy(
+        Kind::Rewards,
+        (owner, handler.address, center.address, spec.epoch_seconds, encode(&spec.ceilings)).abi_encode_params(),
+        &[("epochSeconds", "rewards.epoch_seconds"), ("ceilings", "rewards.ceilings")],
+    )?;
+
+    let planner = &mut *setup.planner;
+    let (id, rates) = (setup.spec.network.task_definition, encode(&spec.rates));
+    // The rates record the number of seats, so they must be set again when it changes.
+    let seats = planner.read(center, AttestationCenter::taskDefinitionCall { id })?.maxAttesters;
+    let latest = planner.read(rewards, Rewards::ratesOfCall { taskDefinitionId: id, epoch: u64::MAX })?;
+    if latest.rates != rates || latest.seats != seats {
+        planner.call(
+            "set `rewards.rates`",
+            rewards,
+            Rewards::setRatesCall { taskDefinitionId: id, rates, attention: ATTENTION },
+        )?;
+        let epoch = planner.read(rewards, Rewards::currentEpochCall {})? + 1;
+        let delay = planner
+            .read(rewards, Rewards::epochEndCall { epoch })?
+            .saturating_sub(planner.head(rewards.chain)?.timestamp);
+        planner.delay_last(delay);
+    }
+    if planner.read(rewards, Rewards::freeCall {})?.is_zero() {
+        planner.note("there is no ether for rewards; run `ditto-network fund rewards AMOUNT`");
+    }
+    let owner = planner.owner(obls)?;
+    planner.set_as(owner, "rewards", handler, InternalTaskHandler::setRewardsCall { rewards_: rewards.address })
+}
+
+pub fn challenges(setup: &mut Setup) -> Result<()> {
+    let Some(spec) = &setup.spec.challenges else { return setup.absent("challenges", Kind::Challenges) };
+    let [obls, handler, center] = [Kind::Obls, Kind::Handler, Kind::Center].map(|kind| setup.layout.contract(kind));
+    let owner = setup.governance(Kind::Challenges)?;
+    let (challengeable, refusable) = (spec.challengeable_seconds, spec.refusable_seconds);
+    let manager = setup.deploy(
+        Kind::Challenges,
+        (owner, center.address, handler.address, challengeable, refusable, wad(spec.slash_bps), spec.bounty_wei)
+            .abi_encode_params(),
+        &[
+            ("challengeableFor", "challenges.challengeable_seconds"),
+            ("refusableFor", "challenges.refusable_seconds"),
+            ("wad", "challenges.slash_bps"),
+            ("bounty", "challenges.bounty_wei"),
+        ],
+    )?;
+
+    let planner = &mut *setup.planner;
+    for ((fault, key), bps) in OPTIONAL_FAULTS.into_iter().zip([spec.dissent_bps, spec.rejected_bps]) {
+        if planner.read(manager, ChallengeManager::penaltyOfCall { fault, slot: DISTANT_SLOT })? != wad(bps) {
+            planner.call(
+                &format!("set `{key}`"),
+                manager,
+                ChallengeManager::setPenaltyCall { fault, wad_: wad(bps) },
+            )?;
+            let from = pending::penalty_start(planner, manager, setup.spec.network.schedule(), fault)?;
+            let now = planner.head(manager.chain)?.timestamp;
+            planner.delay_last(from.map_or(0, |from| from.saturating_sub(now)));
+        }
+    }
+    if spec.bounty_wei > 0 && planner.read(manager, ChallengeManager::freeCall {})?.is_zero() {
+        planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
+    }
+    let (owner, setter) =
+        (planner.owner(obls)?, InternalTaskHandler::setChallengesCall { challenges_: manager.address });
+    planner.set_delayed(owner, "challenges", handler, (InternalTaskHandler::challengesCall {}, manager.address), setter)
+}
+
+pub fn stakers(setup: &mut Setup) -> Result<()> {
+    let Some(spec) = &setup.spec.stakers else { return setup.absent("stakers", Kind::StakerPayments) };
+    let avs = setup.layout.contract(Kind::Avs);
+    let payments = setup.deploy(
+        Kind::StakerPayments,
+        (avs.address, spec.rewards_coordinator, spec.token, spec.payer, spec.units_per_ether).abi_encode_params(),
+        &[("coordinator", "stakers.rewards_coordinator"), ("token", "stakers.token"), ("payer", "stakers.payer")],
+    )?;
+    let planner = &mut *setup.planner;
+    let owner = planner.owner(avs)?;
+    planner.set_as(
+        owner,
+        "stakers.units_per_ether",
+        payments,
+        StakerPayments::setRateCall { perEther_: spec.units_per_ether },
+    )?;
+    if planner.read(avs, AvsGovernance::stakerPaymentsCall {})? != payments.address {
+        planner.call("set `stakers`", avs, AvsGovernance::setStakerPaymentsCall { payments: payments.address })?;
+        planner.note("the payer must allow payments to stakers; run `ditto-network fund stakers UNITS`");
+    }
+    Ok(())
+}
+
+fn encode(rates: &Rates) -> Rewards::Rates {
+    Rewards::Rates { performer: rates.performer_wei, attesters: rates.attesters_wei, aggregator: rates.aggregator_wei }
+}
+
+/// Converts basis points to a fraction of 10^18.
+fn wad(bps: u16) -> u64 {
+    u64::from(bps) * 10_u64.pow(14)
+}

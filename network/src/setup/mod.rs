@@ -1,0 +1,63 @@
+//! Plans the difference between a network file and the chain. Each module declares the contracts and settings of one
+//! part of the file.
+
+mod base;
+mod deploy;
+mod incentives;
+mod prerequisites;
+mod stake;
+mod vaults;
+
+use std::path::Path;
+
+use alloy::primitives::Address;
+use alloy::primitives::aliases::U96;
+
+use crate::bindings::OBLS;
+use crate::contracts::Kind;
+use crate::deployment::Deployment;
+use crate::error::Result;
+use crate::planner::Planner;
+use crate::spec::Spec;
+use crate::units::DAY;
+use crate::{announcement, govern, spec_file};
+use deploy::Setup;
+
+/// Plans everything that is missing. `entry_point` is the EntryPoint's artifact, read only if the chain lacks it.
+pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()> {
+    spec_file::validate(spec)?;
+    spec_file::check_chain(planner, spec)?;
+    prerequisites::check(planner, spec)?;
+    let setup = &mut Setup { planner, spec, layout: spec.layout() };
+    prerequisites::entry_point(setup, entry_point)?;
+    base::plan(setup)?;
+    vaults::plan(setup)?;
+    stake::plan(setup)?;
+    incentives::rewards(setup)?;
+    incentives::challenges(setup)?;
+    incentives::stakers(setup)?;
+    stake::activate(setup)?;
+    // Last, so that nodes never see the address of a missing contract.
+    announcement::plan(planner, spec)
+}
+
+/// As [`govern::power`]. With the first operator set, also plans the settling time that later sets wait for.
+pub fn power(planner: &mut Planner, spec: &Spec, powers: &[(Address, U96)]) -> Result<()> {
+    let deployment = Deployment::of(planner, spec)?;
+    let obls = deployment.require(Kind::Obls)?;
+    let is_first = planner.read(obls, OBLS::currentSetIdCall {})? == 0;
+    // A time of zero after the first set means that this command was interrupted.
+    if !is_first && planner.read(obls, OBLS::settleSecondsCall {})? != 0 {
+        return govern::power(planner, &deployment, powers);
+    }
+    // The first set turns an unset time into a day, and lowering that would take a day.
+    if is_first && u64::from(spec.sets.settle_seconds) < DAY {
+        planner.call(
+            "allow `sets.settle_seconds` below a day",
+            obls,
+            OBLS::setSettleSecondsCall { settleSeconds_: 0 },
+        )?;
+    }
+    govern::power(planner, &deployment, powers)?;
+    base::settling(&mut Setup { planner, spec, layout: spec.layout() })
+}

@@ -1,0 +1,100 @@
+//! Stake on L1, and the switch from governance to stake as the source of voting power.
+
+use alloy::primitives::{U256, keccak256};
+use alloy::sol_types::SolValue;
+
+use super::deploy::Setup;
+use crate::bindings::{AvsGovernance, OBLS, StakePowers};
+use crate::contracts::Kind;
+use crate::error::{Result, require};
+use crate::operators;
+
+pub fn plan(setup: &mut Setup) -> Result<()> {
+    let Some(stake) = &setup.spec.stake else {
+        let deployed = setup.planner.exists(setup.layout.contract(Kind::Handler))?;
+        require!(
+            !deployed,
+            "stake",
+            "restore this table; nodes and `handover` need the contracts on L1 to stay announced"
+        );
+        return Ok(());
+    };
+    setup.deploy_shared(Kind::L1Deployer)?;
+    let owner = setup.governance(Kind::Avs)?;
+    let obls = setup.deploy(Kind::L1Obls, (owner, setup.spec.sets.grace_seconds).abi_encode_params(), &[])?;
+    let terms = AvsGovernance::Terms {
+        minimumPower: stake.minimum_power,
+        maximumPower: stake.maximum_power,
+        members: stake.members,
+        unslashableShare: stake.unslashable_share_bps,
+        permissionless: stake.permissionless,
+    };
+    let (allocations, delegation, directory) =
+        (stake.allocation_manager, stake.delegation_manager, stake.avs_directory);
+    let uri = stake.metadata_uri.clone();
+    let avs = setup.deploy(
+        Kind::Avs,
+        (owner, allocations, delegation, directory, obls.address, uri, stake.slashed_to, terms.clone())
+            .abi_encode_params(),
+        &[
+            ("allocations", "stake.allocation_manager"),
+            ("delegation", "stake.delegation_manager"),
+            ("directory", "stake.avs_directory"),
+            ("recipient", "stake.slashed_to"),
+        ],
+    )?;
+    let powers = setup.deploy(Kind::StakePowers, (obls.address, avs.address).abi_encode_params(), &[])?.address;
+    let arguments = (obls.address, stake.settle_seconds).abi_encode_params();
+    let slasher = setup.deploy(Kind::Slasher, arguments, &[("notice", "stake.settle_seconds")])?.address;
+    let arguments = (setup.layout.address(Kind::Obls), stake.rescuer).abi_encode_params();
+    setup.deploy(Kind::Handler, arguments, &[("rescuer", "stake.rescuer")])?;
+
+    let planner = &mut *setup.planner;
+    planner.set("stake", avs, AvsGovernance::setTermsCall { terms_: terms })?;
+    let weights = planner.read(avs, AvsGovernance::weightsCall {})?;
+    for weight in weights.iter().filter(|weight| !stake.weights.contains_key(&weight.strategy)) {
+        planner.call(
+            "remove from `stake.weights`",
+            avs,
+            AvsGovernance::removeStrategyCall { strategy: weight.strategy },
+        )?;
+    }
+    for (&strategy, &per_token) in &stake.weights {
+        planner.set("stake.weights", avs, AvsGovernance::setWeightCall { strategy, perToken: per_token })?;
+    }
+    let (owner, seconds) = (planner.owner(obls)?, u64::from(stake.settle_seconds));
+    let setter = OBLS::setSettleSecondsCall { settleSeconds_: seconds };
+    planner.set_delayed(owner, "stake.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)?;
+    planner.set("stake", obls, OBLS::setPowerSourceCall { powerSource_: powers })?;
+    let (owner, setter) = (planner.owner(avs)?, AvsGovernance::proposeSlasherCall { slasher_: slasher });
+    planner.set_delayed(owner, "slasher", avs, (AvsGovernance::slasherCall {}, slasher), setter)
+}
+
+/// Makes stake the power source once a quorum has stake. Any earlier, the first operator with stake would get all power.
+pub fn activate(setup: &mut Setup) -> Result<()> {
+    let kinds = [Kind::Obls, Kind::Handler, Kind::Avs, Kind::L1Obls, Kind::StakePowers];
+    let [obls, handler, avs, l1_obls, powers] = kinds.map(|kind| setup.layout.contract(kind));
+    let planner = &mut *setup.planner;
+    if setup.spec.stake.is_none() || planner.read(obls, OBLS::powerSourceCall {})? == handler.address {
+        return Ok(());
+    }
+    let operators = planner.read(avs, AvsGovernance::operatorsCall {})?;
+    let stakes = planner.read(avs, AvsGovernance::stakesOfCall { operators_: operators })?;
+    let (mut staked, mut total) = (U256::ZERO, U256::ZERO);
+    for member in operators::set_in_force(planner, obls)? {
+        total += U256::from(member.power);
+        if stakes.iter().any(|stake| stake.keyHash == keccak256(&member.key) && !stake.power.is_zero()) {
+            staked += U256::from(member.power);
+        }
+    }
+    if staked * U256::from(3) <= total * U256::from(2) {
+        planner.note(format!(
+            "governance assigns power until more than two thirds of it have stake on L1 (now {staked} of {total}); run `apply` again then"
+        ));
+        return Ok(());
+    }
+    if planner.read(l1_obls, OBLS::currentSetIdCall {})? == 0 {
+        planner.call_as(None, "commit the first operator set on L1", powers, StakePowers::syncCall {})?;
+    }
+    planner.call("make stake the power source", obls, OBLS::setPowerSourceCall { powerSource_: handler.address })
+}

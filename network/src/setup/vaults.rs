@@ -1,0 +1,82 @@
+//! The DittoEntryPoint and its fees. An executor's stake is its voting power in OBLS.
+
+use alloy::primitives::aliases::U96;
+use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolValue;
+
+use super::deploy::Setup;
+use crate::bindings::{DittoEntryPoint, ProtocolFees};
+use crate::contracts::{Contract, Kind};
+use crate::error::Result;
+use crate::planner::Planner;
+use crate::spec::ExecutionTerms;
+use crate::units::date;
+
+pub fn plan(setup: &mut Setup) -> Result<()> {
+    let Some(vaults) = &setup.spec.vaults else { return setup.absent("vaults", Kind::DittoEntryPoint) };
+    let owner = setup.governance(Kind::Fees)?;
+    let [obls, curators, registry] =
+        [Kind::Obls, Kind::Curators, Kind::Registry].map(|kind| setup.layout.address(kind));
+    let arguments = (owner, encode(&vaults.terms), encode(&vaults.ceilings)).abi_encode_params();
+    let fees = setup.deploy(Kind::Fees, arguments, &[("ceilings", "vaults.ceilings")])?;
+    let restaking = setup.deploy(Kind::Restaking, obls.abi_encode(), &[])?.address;
+    let entry_point = setup.deploy(Kind::DittoEntryPoint, (owner, restaking).abi_encode_params(), &[])?;
+    setup.deploy(Kind::CuratedCalls, (curators, registry).abi_encode_params(), &[])?;
+
+    let planner = &mut *setup.planner;
+    if planner.owner(entry_point)?.is_zero() {
+        let call = DittoEntryPoint::initializeCall { newOwner: owner, protocolFees_: fees.address };
+        planner.call_as(Some(owner), "initialize the DittoEntryPoint", entry_point, call)?;
+    }
+    let slot = U256::from(vaults.slot_blocks);
+    let epoch = slot * U256::from(vaults.epoch_slots);
+    if planner.read(entry_point, DittoEntryPoint::delegationManagerCall {})?.is_zero() {
+        let call = DittoEntryPoint::startParamsInitCall {
+            blockSlotSize: slot,
+            epochSize: epoch,
+            strategies: vec![obls],
+            delegateManager: restaking,
+            strategyManager_: Address::ZERO,
+        };
+        planner.call("start the DittoEntryPoint with `vaults`", entry_point, call)?;
+    }
+    planner.set(
+        "vaults",
+        entry_point,
+        DittoEntryPoint::setParamsCall { blockSlotSizeNext: slot, epochSizeNext: epoch },
+    )?;
+    planner.set(
+        "vaults.minimum_power",
+        entry_point,
+        DittoEntryPoint::setMinimumStakeCall { minimumStake: vaults.minimum_power },
+    )?;
+    terms(planner, fees, encode(&vaults.terms))
+}
+
+fn terms(planner: &mut Planner, fees: Contract, terms: ProtocolFees::ExecutionTerms) -> Result<()> {
+    let now = planner.head(fees.chain)?.timestamp;
+    let announced = planner.read(fees, ProtocolFees::announcedTermsCall {})?;
+    let mut from: u64 = announced.from.saturating_to();
+    let eventual = if from == 0 { planner.read(fees, ProtocolFees::executionTermsCall {})? } else { announced.terms };
+    if eventual != terms {
+        planner.call("set `vaults.terms`", fees, ProtocolFees::setExecutionTermsCall { terms })?;
+        from = planner.read(fees, ProtocolFees::announcedTermsCall {})?.from.saturating_to();
+        planner.delay_last(from.saturating_sub(now));
+    }
+    if from > now {
+        planner.note(format!("`vaults.terms` needs another `apply` in the week after {}", date(from)));
+    } else if from != 0 {
+        planner.call_as(None, "apply `vaults.terms`", fees, ProtocolFees::applyAnnouncedTermsCall {})?;
+    }
+    Ok(())
+}
+
+fn encode(terms: &ExecutionTerms) -> ProtocolFees::ExecutionTerms {
+    ProtocolFees::ExecutionTerms {
+        fixedFee: U96::from(terms.fixed_fee_wei),
+        fixedGas: terms.fixed_gas,
+        uncompensatedGas: terms.uncompensated_gas,
+        failureShare: terms.failure_share_bps,
+        maxPriorityFee: terms.max_priority_fee_wei,
+    }
+}

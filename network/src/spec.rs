@@ -1,0 +1,146 @@
+//! The network file's tables. `template.toml` documents every key.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::Address;
+use alloy::primitives::aliases::{U88, U96};
+use ditto_protocol::network::{Changes, NetworkConfig};
+use serde::{Deserialize, Serialize};
+
+use crate::layout::Layout;
+
+/// Declares tables that refuse unknown keys.
+macro_rules! tables {
+    ($($table:item)*) => {$(
+        #[derive(Clone, Debug, Serialize, Deserialize)]
+        #[serde(deny_unknown_fields)]
+        $table
+    )*};
+}
+
+tables! {
+    /// The intended state of a network.
+    pub struct Spec {
+        pub founder: Address,
+        pub registry_first_block: u64,
+        pub aggregator_deadline_seconds: u32,
+        pub network: NetworkConfig,
+        pub chains: BTreeMap<u64, Chain>,
+        #[serde(default)]
+        pub p2p: toml::Table,
+        #[serde(default, skip_serializing_if = "Changes::is_empty")]
+        pub changes: Changes,
+        pub sets: Sets,
+        pub task_definitions: BTreeMap<u16, TaskDefinition>,
+        pub gas_terms: Option<GasTerms>,
+        pub vaults: Option<Vaults>,
+        pub stake: Option<Stake>,
+        pub rewards: Option<Rewards>,
+        pub challenges: Option<Challenges>,
+        pub stakers: Option<Stakers>,
+    }
+
+    pub struct Chain {
+        pub pin_lag_seconds: u64,
+    }
+
+    pub struct Sets {
+        pub settle_seconds: u32,
+        pub grace_seconds: u32,
+    }
+
+    pub struct TaskDefinition {
+        pub active: bool,
+        pub approve: [u32; 2],
+        pub reject: [u32; 2],
+        pub max_attesters: u16,
+        #[serde(default)]
+        pub minimum_power: U96,
+        #[serde(default)]
+        pub minimum_attester_power: U96,
+    }
+
+    pub struct GasTerms {
+        pub reserve_base: u32,
+        pub reserve_per_operation: u32,
+        pub alone: u32,
+        pub per_operation: u32,
+        pub base: u32,
+    }
+
+    pub struct Vaults {
+        pub slot_blocks: u16,
+        pub epoch_slots: u16,
+        #[serde(default)]
+        pub minimum_power: U96,
+        pub terms: ExecutionTerms,
+        pub ceilings: ExecutionTerms,
+    }
+
+    pub struct ExecutionTerms {
+        pub fixed_fee_wei: u64,
+        pub fixed_gas: u32,
+        pub uncompensated_gas: u32,
+        pub failure_share_bps: u16,
+        pub max_priority_fee_wei: u64,
+    }
+
+    pub struct Stake {
+        pub chain: u64,
+        pub allocation_manager: Address,
+        pub delegation_manager: Address,
+        pub avs_directory: Address,
+        #[serde(default)]
+        pub metadata_uri: String,
+        #[serde(default)]
+        pub rescuer: Address,
+        #[serde(default)]
+        pub slashed_to: Address,
+        pub settle_seconds: u32,
+        pub minimum_power: U96,
+        pub maximum_power: U96,
+        pub members: u16,
+        #[serde(default)]
+        pub unslashable_share_bps: u16,
+        pub permissionless: bool,
+        pub weights: BTreeMap<Address, U88>,
+    }
+
+    pub struct Rewards {
+        pub epoch_seconds: u32,
+        pub rates: Rates,
+        pub ceilings: Rates,
+    }
+
+    pub struct Rates {
+        pub performer_wei: u64,
+        pub attesters_wei: u64,
+        pub aggregator_wei: u64,
+    }
+
+    pub struct Challenges {
+        pub challengeable_seconds: u32,
+        pub refusable_seconds: u32,
+        pub slash_bps: u16,
+        pub bounty_wei: u64,
+        #[serde(default)]
+        pub dissent_bps: u16,
+        #[serde(default)]
+        pub rejected_bps: u16,
+    }
+
+    pub struct Stakers {
+        pub rewards_coordinator: Address,
+        pub token: Address,
+        pub payer: Address,
+        pub units_per_ether: U96,
+    }
+}
+
+impl Spec {
+    #[must_use]
+    pub fn layout(&self) -> Layout {
+        let l1_chain = self.stake.as_ref().map(|stake| stake.chain);
+        Layout::new(self.founder, &self.network.name, self.network.target_chain, l1_chain)
+    }
+}

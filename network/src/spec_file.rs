@@ -1,0 +1,253 @@
+//! Writes, reads and validates the network file.
+
+use std::path::Path;
+
+use alloy::primitives::Address;
+use ditto_core::config::Layers;
+use ditto_core::config::presets::Preset;
+use ditto_protocol::network::Change;
+use serde_json::Value;
+
+use crate::announcement;
+use crate::error::{Error, Result, require};
+use crate::planner::Planner;
+use crate::spec::Spec;
+use crate::timing::Timing;
+use crate::units::parse_address;
+
+/// An executor's turn. The DittoEntryPoint needs at least 8 blocks.
+const VAULT_SLOT_MS: u64 = 96_000;
+const GWEI: u64 = 1_000_000_000;
+/// Governance can raise the vaults' fees to this multiple of their first values.
+const CEILING_FACTOR: u64 = 20;
+
+/// The choices that a new file needs.
+pub struct Founding {
+    pub preset: Preset,
+    pub name: String,
+    pub founder: Address,
+    pub aggregator: Address,
+    pub bootstrap: Vec<String>,
+}
+
+/// The text of a new file. Slots begin at the latest block's time, so that they align with blocks.
+pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
+    let (Preset { name, chain, .. }, found) = (founding.preset, planner.target_chain());
+    require!(
+        chain == found,
+        "--preset",
+        "{name} is chain {chain}, but `--node-url` is on chain {found}; change one of them"
+    );
+    let head = planner.head(chain)?;
+    let text = template(founding, head.number, head.timestamp);
+    parse(Path::new("the new file"), &text)?;
+    Ok(text)
+}
+
+fn template(founding: &Founding, first_block: u64, genesis: u64) -> String {
+    let preset = founding.preset;
+    let minimum_tip = preset.submission.iter().find(|(key, _)| *key == "min_priority_fee_wei");
+    let tip = 2 * minimum_tip.map_or(GWEI, |(_, wei)| *wei);
+    let fixed_fee = 5_000 * tip;
+    let numbers = [
+        ("first_block", first_block),
+        ("genesis", genesis),
+        ("chain", preset.chain),
+        ("slot_seconds", preset.slot_seconds),
+        ("deadline", (3 * preset.slot_seconds).div_ceil(2)),
+        ("set_settles_blocks", preset.set_settles_blocks),
+        ("pin_lag", preset.pin_lag_seconds),
+        // Twice the nodes' settling time, in case the chain misses blocks.
+        ("grace", 2 * preset.set_settles_blocks * preset.block_ms / 1_000),
+        ("vault_slot_blocks", VAULT_SLOT_MS.div_ceil(preset.block_ms)),
+        ("tip", tip),
+        ("tip_ceiling", CEILING_FACTOR * tip),
+        ("fixed_fee", fixed_fee),
+        ("fixed_fee_ceiling", CEILING_FACTOR * fixed_fee),
+    ];
+    let texts = [
+        ("founder", founding.founder.to_string()),
+        ("aggregator", founding.aggregator.to_string()),
+        ("bootstrap", toml::Value::from(founding.bootstrap.clone()).to_string()),
+        ("name", toml::Value::from(founding.name.as_str()).to_string()),
+    ];
+    let values = numbers.map(|(key, number)| (key, number.to_string())).into_iter().chain(texts);
+    values.fold(include_str!("template.toml").to_owned(), |text, (key, value)| {
+        text.replace(&format!("{{{key}}}"), &value)
+    })
+}
+
+pub fn load(path: &Path) -> Result<Spec> {
+    parse(path, &read(path)?)
+}
+
+fn read(path: &Path) -> Result<String> {
+    require!(path.exists(), "--file", "{} does not exist; `ditto-network init` creates it", path.display());
+    ditto_core::text::read(path).map_err(Error::file(path))
+}
+
+fn parse(path: &Path, text: &str) -> Result<Spec> {
+    let layers = || {
+        let mut layers = Layers::new();
+        layers.text(path, text)?;
+        Ok::<_, Error>(layers)
+    };
+    let spec = layers()?.load::<Spec>()?.value;
+    check_checksums("", &layers()?.load::<Value>()?.value)?;
+    validate(&spec)?;
+    Ok(spec)
+}
+
+/// A mistyped address in a constructor cannot be corrected.
+fn check_checksums(key: &str, value: &Value) -> Result<()> {
+    match value {
+        Value::String(text) if text.parse::<Address>().is_ok() => {
+            parse_address(text).map(drop).map_err(|problem| Error::invalid(key.trim_start_matches('.'), problem))
+        }
+        Value::Object(table) => {
+            table.iter().try_for_each(|(name, value)| check_checksums(&format!("{key}.{name}"), value))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// The checks that need no chain. The contracts check their own bounds on the fork.
+pub(crate) fn validate(spec: &Spec) -> Result<()> {
+    let (network, chain) = (&spec.network, spec.network.target_chain);
+    require!(!spec.founder.is_zero(), "founder", "write the address of the deploying key or Safe");
+    require!(
+        !network.aggregator.is_zero(),
+        "network.aggregator",
+        "write the address of the aggregator's submitter key"
+    );
+    require!(spec.chains.contains_key(&chain), "chains", "add a table [chains.{chain}] for the target chain");
+    let id = network.task_definition;
+    require!(
+        spec.task_definitions.contains_key(&id),
+        "task_definitions",
+        "add the table [task_definitions.{id}], which nodes use"
+    );
+    require!(spec.rewards.is_none() || spec.stake.is_some(), "rewards", "add a [stake] table, or remove this one");
+    require!(
+        spec.challenges.is_none() || spec.stake.is_some(),
+        "challenges",
+        "add a [stake] table, or remove this one"
+    );
+    require!(spec.stakers.is_none() || spec.rewards.is_some(), "stakers", "add a [rewards] table, or remove this one");
+    if let Some(stake) = &spec.stake {
+        require!(!stake.weights.is_empty(), "stake.weights", "name at least one strategy");
+        let has_bounty = spec.challenges.as_ref().is_some_and(|challenges| challenges.bounty_wei > 0);
+        require!(
+            !has_bounty || stake.unslashable_share_bps == 0,
+            "challenges.bounty_wei",
+            "set it or `stake.unslashable_share_bps` to 0, or operators profit from convicting themselves"
+        );
+    }
+    if let Some(challenges) = &spec.challenges {
+        require!((1..=10_000).contains(&challenges.slash_bps), "challenges.slash_bps", "use 1 to 10000");
+    }
+    let (_, announced) = announcement::render(spec)?;
+    let timing = Timing {
+        announced: &announced,
+        deadline: spec.aggregator_deadline_seconds.into(),
+        settle: spec.sets.settle_seconds.into(),
+        grace: spec.sets.grace_seconds.into(),
+        has_stake: spec.stake.is_some(),
+        conviction: spec
+            .challenges
+            .as_ref()
+            .map(|it| u64::from(it.challengeable_seconds) + u64::from(it.refusable_seconds)),
+    };
+    timing.check()
+}
+
+/// Appends a change of rules to the file. It takes effect in the first slot that begins more than `notice` seconds
+/// after the latest block. Returns that slot and its start.
+pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], notice: u32) -> Result<(u64, u64)> {
+    let text = read(path)?;
+    let spec = parse(path, &text)?;
+    check_chain(planner, &spec)?;
+    let slots = spec.network.schedule();
+    let time = planner.head(spec.network.target_chain)?.timestamp + u64::from(notice);
+    let slot = slots.slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default() + 1;
+    let mut layers = Layers::new();
+    layers.overrides(rules)?;
+    rules.iter().try_for_each(|(key, value)| check_checksums(key, &value.as_str().into()))?;
+    let change = toml::to_string(&layers.load::<Change>()?.value).map_err(|error| Error::invalid("changes", error))?;
+    let start = slots.start_seconds(slot);
+    let text = format!(
+        "{}\n\n# From {}. Keep it afterwards.\n[changes.{slot}]\n{change}",
+        text.trim_end(),
+        crate::units::date(start)
+    );
+    announcement::check_replaces(planner, &parse(path, &text)?)?;
+    std::fs::write(path, text).map_err(Error::file(path))?;
+    Ok((slot, start))
+}
+
+/// Checks that the node is on the file's target chain.
+pub fn check_chain(planner: &Planner, spec: &Spec) -> Result<()> {
+    let (chain, found) = (spec.network.target_chain, planner.target_chain());
+    require!(
+        chain == found,
+        "network.target_chain",
+        "it is {chain}, but `--node-url` is on chain {found}; give a node of chain {chain}"
+    );
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used, clippy::expect_used)]
+    use ditto_core::config::presets::PRESETS;
+
+    use super::*;
+
+    const FOUNDER: &str = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8";
+
+    fn text(preset: Preset) -> String {
+        let (founder, bootstrap) = (FOUNDER.parse().unwrap(), vec!["/ip4/192.0.2.1/tcp/9100".to_owned()]);
+        template(
+            &Founding { preset, name: "example".into(), founder, aggregator: founder, bootstrap },
+            7,
+            1_800_000_000,
+        )
+    }
+
+    #[test]
+    fn every_preset_announces_the_newest_edition() {
+        for preset in PRESETS {
+            let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
+            assert_eq!((announced.network.later().edition_3_from, announced.first_block), (Some(0), Some(7)));
+            assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());
+        }
+    }
+
+    #[test]
+    fn a_file_saved_on_windows_loads() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, format!("\u{feff}{}", text(PRESETS[0]).replace('\n', "\r\n"))).unwrap();
+        assert_eq!(load(file.path()).unwrap().network.name, "example");
+    }
+
+    #[test]
+    fn errors_name_the_key() {
+        for (from, to, expected) in [
+            ("set_settles_blocks", "set_settle_blocks", "set_settles_blocks"),
+            ("set_settles_blocks = 128", "set_settles_blocks = 8", "network.set_settles_blocks"),
+            ("grace_seconds = 3072", "grace_seconds = 600", "sets.grace_seconds"),
+            ("pin_lag_seconds = 16", "pin_lag_seconds = 1", "pin_lag_seconds"),
+            ("pin_lag_seconds = 16", "pin_lag_seconds = 99", "pin_lag_seconds"),
+            ("slot_seconds = 12", "slot_seconds = 0", "slot_seconds"),
+            ("deadline_seconds = 18", "deadline_seconds = 12", "aggregator_deadline_seconds"),
+            ("79C8", "79C9", "`founder`: the address has a wrong checksum"),
+            ("bootstrap =", "listen =", "p2p.listen"),
+            ("/ip4/192.0.2.1/tcp/9100", "192.0.2.1", "p2p.bootstrap"),
+            ("[task_definitions.1]", "[task_definitions.2]", "[task_definitions.1]"),
+            ("epoch_slots = 100", "epoch_slots = -1", "vaults.epoch_slots"),
+        ] {
+            let error = parse(Path::new("file"), &text(PRESETS[0]).replacen(from, to, 1)).expect_err(to).to_string();
+            assert!(error.contains(expected), "{to}: {error}");
+        }
+    }
+}
