@@ -22,7 +22,7 @@ help:
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
 	@echo "make forks    the contracts' hot paths before and after Ethereum's next fork"
 	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
-	@echo "make deb      Debian packages of both binaries, in target/debian"
+	@echo "make deb      Debian packages of the three binaries, in target/debian"
 	@echo "make packages-test   installs, upgrades and purges these packages in a clean Debian root, and builds the image"
 	@echo "make audit    licences, sources and security advisories of dependencies, by deny.toml"
 	@echo "make book     the manual as a web site, in target/book"

@@ -47,6 +47,10 @@ for package in target/debian/*.deb; do
 done
 
 inside sh -c 'dpkg --install /packages/*.older' || fail "installation"
+quietly inside ditto-network --version || fail "ditto-network does not run"
+for file in foundry.toml src/OBLS.sol node_modules/@openzeppelin/contracts/access/Ownable.sol; do
+  [ -s "$root/usr/share/ditto-network/contracts/$file" ] || fail "ditto-network lacks $file"
+done
 for name in operator aggregator; do
   unit=ditto-$name.service
   doc=$root/usr/share/doc/ditto-$name
@@ -113,10 +117,10 @@ for name in operator aggregator; do
 done
 quietly inside ditto-operator journal check || fail "the upgrade took the journal"
 
-quietly inside dpkg --remove ditto-operator ditto-aggregator || fail "removal"
+quietly inside dpkg --remove ditto-operator ditto-aggregator ditto-network || fail "removal"
 [ -e "$root/usr/bin/ditto-operator" ] && fail "the binary stayed"
 [ -e "$root/etc/ditto/operator.toml" ] || fail "removing took the configuration"
-quietly inside dpkg --purge ditto-operator ditto-aggregator || fail "purge"
+quietly inside dpkg --purge ditto-operator ditto-aggregator ditto-network || fail "purge"
 [ -e "$root/etc/ditto/operator.toml" ] && fail "purging left the configuration"
 [ -s "$root/etc/ditto/consensus.json" ] || fail "purging took a key"
 [ -s "$root/var/lib/ditto-operator/journal.redb" ] || fail "purging took the journal"
@@ -130,6 +134,6 @@ for name in operator aggregator; do
   [ -s "$root/etc/ditto/$name.toml" ] || fail "no configuration of ditto-$name without documentation"
   grep -qx 'IPAddressAllow=169.254.20.10 ' "$root/etc/systemd/system/ditto-$name.service.d/resolver.conf" || fail "ditto-$name finds no names"
 done
-quietly inside dpkg --purge ditto-operator ditto-aggregator || fail "purge without documentation"
+quietly inside dpkg --purge ditto-operator ditto-aggregator ditto-network || fail "purge without documentation"
 [ -e "$root/etc/systemd/system/ditto-operator.service.d" ] && fail "purging left the drop-in"
 echo "the packages install, run, upgrade, go and leave keys and journal alone, on $suite ($(inside ldd --version | head -1))"

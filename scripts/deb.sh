@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds target/debian/ditto-operator_*.deb and ditto-aggregator_*.deb. They contain the binaries, their units,
+# Builds target/debian/ditto-{operator,aggregator,network}_*.deb. They contain the binaries, their units,
 # example configurations, documentation, man pages and completions, the notices of dependencies, and the list of
 # dependencies (CycloneDX), which is also stored next to each package. packaging/test.sh tests them.
 set -euo pipefail
@@ -12,16 +12,20 @@ target=x86_64-unknown-linux-gnu
 scripts/tools.sh cargo-deb cargo-about cargo-cyclonedx
 tools=target/tools/bin
 # Not the whole workspace: with it, the features that only other crates need would be in these binaries.
-cargo build --release --locked --package ditto-operator --package ditto-aggregator --bin ditto-operator --bin ditto-aggregator
+cargo build --release --locked --package ditto-operator --package ditto-aggregator --package ditto-network \
+  --bin ditto-operator --bin ditto-aggregator --bin ditto-network
 rm -rf target/package target/debian
-mkdir -p target/package/man target/debian
+mkdir -p target/package/man target/package/contracts target/debian
+# The Solidity project, for `ditto-network sources`.
+(cd contracts && find foundry.toml src node_modules/@openzeppelin/contracts/ -type f \( -name '*.sol' -o -name foundry.toml \) \
+  -exec cp --parents --target-directory ../target/package/contracts {} +)
 
 # Equal sources must give an equal list, without the path of this directory. The tool writes it next to each
 # Cargo.toml, however deep that is.
 trap 'find . \( -path ./target -o -path ./node_modules -o -path ./.git \) -prune -o -name bill.ditto-sbom.json -exec rm -f {} +' EXIT
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || echo 0) $tools/cargo-cyclonedx cyclonedx --quiet --format json --spec-version 1.5 \
   --no-build-deps --target $target --override-filename bill.ditto-sbom
-for name in ditto-operator ditto-aggregator; do
+for name in ditto-operator ditto-aggregator ditto-network; do
   directory=.
   [ $name = ditto-operator ] || directory=${name#ditto-}
   sed "s|file://$PWD|file://|g" $directory/bill.ditto-sbom.json >target/package/$name.cdx.json
@@ -44,7 +48,7 @@ for name in ditto-operator ditto-aggregator; do
   done
 done
 
-for name in ditto-operator ditto-aggregator; do
+for name in ditto-operator ditto-aggregator ditto-network; do
   # The libraries that the binary needs on the machine.
   needs=$(objdump -T target/release/$name | grep -o 'GLIBC_[0-9.]*' | cut -d_ -f2 | sort -Vu | tail -1)
   if [ "$(printf '%s\n' "$needs" $glibc | sort -V | tail -1)" != $glibc ]; then

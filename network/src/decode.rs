@@ -33,7 +33,7 @@ fn advice(error: &str) -> &'static str {
         "NotRegistered" => "name the controller of an operator that has run `ditto-operator register`",
         "SetNotSettled" => "wait for the previous set, or cancel it with `ditto-network pending --withdraw`",
         "EmptySet" => "give power to at least one active operator that is not jailed",
-        "AboveCeiling" => "stay within the ceilings, which are fixed at deployment",
+        "AboveCeiling" => "keep `vaults.terms` within `vaults.ceilings`, and `rewards.rates` within `rewards.ceilings`",
         "GraceTooLong" => "set `sets.grace_seconds` to at most 14 days",
         "SettleTooLong" => "use at most 30 days",
         "TaskDefinitionInvalid" => "`approve` must be from 1/2 to below 1, and `reject` from 1 - `approve` to 1",

@@ -74,7 +74,7 @@ mod tests {
     #[test]
     fn addresses_are_stable() {
         let layout = Layout::new(Address::repeat_byte(1), "example", 1, None);
-        assert_eq!(layout.address(Kind::Center).to_string(), "PINNED");
+        assert_eq!(layout.address(Kind::Center).to_string(), "0xE2e98592E9201605FE51ca2376F6EFc9529Ab76E");
         assert_eq!(layout.address(Kind::Curators), ditto_chain::bindings::curators::ADDRESS);
     }
 }

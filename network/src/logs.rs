@@ -17,7 +17,7 @@ pub fn events<E: SolEvent>(planner: &mut Planner, contract: Contract, from: u64)
     let filter =
         LogFilter { address: vec![contract.address], topics: vec![vec![E::SIGNATURE_HASH]], from: from.min(to), to };
     let logs = Handle::current().block_on(remote.rpc.logs(BlockNumHash::new(to, hash), &filter))?;
-    Ok(logs.into_iter().filter_map(|log| E::decode_raw_log(log.topics, &log.data).ok()).collect())
+    Ok(logs.into_iter().filter_map(|log| E::decode_log_data(log.data()).ok()).collect())
 }
 
 /// The first block that is at most `age` seconds old. Searches backwards, because nodes drop old blocks.

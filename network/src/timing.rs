@@ -42,8 +42,6 @@ impl Timing<'_> {
             let key = format!("chains.{id}.pin_lag_seconds");
             let least = Preset::of(id).map_or(0, |preset| preset.block_ms / 1_000 + 1);
             require!(lag >= least, key, "use at least {least}, or a slot can begin before its block is known");
-            let most = network.longest_pin_lag();
-            require!(id != chain || lag <= most, key, "use at most {most}, or a retry can miss an earlier execution");
         }
         let (key, switch) = match network.later().set_settles_seconds {
             Some(seconds) => ("network.set_settles_seconds", seconds),

@@ -97,6 +97,14 @@ impl Chain {
         self.mine_every(1).await
     }
 
+    /// Mines each transaction at once while `work` runs, because `ditto-network` waits for one before it sends the next.
+    pub(crate) async fn automining<T>(&self, work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+        let () = self.provider.raw_request("evm_setAutomine".into(), [true]).await?;
+        let result = work.await?;
+        self.mine_on_the_second().await?;
+        Ok(result)
+    }
+
     /// The gas limit of the latest block.
     pub(crate) async fn block_gas(&self) -> anyhow::Result<u64> {
         let block = self.provider.get_block(BlockId::latest()).await.context("cannot fetch the block")?;

@@ -4,51 +4,46 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, U256};
 use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::Filter;
-use alloy::sol_types::{SolCall, SolEvent, SolValue};
+use alloy::sol_types::SolEvent;
 use anyhow::{Context, ensure};
 use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
+use ditto_network::{Kind, govern};
 use ditto_stake::L1Block;
-use ditto_stake::bindings::challenges::ChallengeManager;
-use ditto_stake::bindings::governance::AvsGovernance::proposeSlasherCall;
-use ditto_stake::bindings::handler::InternalTaskHandler::setChallengesCall;
-use ditto_stake::bindings::messages::MessageHandler;
-use ditto_stake::bindings::powers::StakePowers;
 use ditto_stake::convictions::{self, convictions, message_id};
+use serde_json::json;
 
 use crate::bindings::allocation_manager::DevnetAllocationManager::OperatorSlashed;
 use crate::bindings::delegation_manager::DevnetDelegationManager::getOperatorsSharesCall;
-use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, deploy, send, time};
+use crate::l1::{ETHER, TIMEOUT, time};
 use crate::setup::Network;
-use crate::transactions::{Sender, TxGroup};
+use crate::transactions::Sender;
 
 /// Longer than a whole run.
 const CHALLENGEABLE_SECONDS: u64 = 600;
 /// Short, so that a run includes the slashing. Governance refuses nothing here.
 const REFUSABLE_SECONDS: u64 = 2;
 /// A convicted operator loses a tenth of its stake, and its challenger gets a hundredth of that.
-const LOSS: u64 = ETHER / 10;
+const LOSS_BPS: u16 = 1_000;
 const BOUNTY: u64 = ETHER / 1_000;
-/// On a real network, L1's sets settle for as long as stake takes to unbond.
-const SETTLES_SECONDS: u64 = 1;
 /// Interval between polls of L1.
 const POLL: Duration = Duration::from_millis(200);
 
-/// Makes stake the power source of L1's OBLS, and lets its members slash. Returns the power source.
-///
-/// # Errors
-/// When L1 refuses a transaction.
-pub async fn allow_slashing(provider: &DynProvider, obls: Address, governance: Address) -> anyhow::Result<Address> {
-    let powers = deploy(provider, &StakePowers::BYTECODE, (obls, governance).abi_encode_params()).await?;
-    send(provider, GOVERNANCE, obls, &OBLS::setPowerSourceCall { powerSource_: powers }).await?;
-    send(provider, GOVERNANCE, obls, &OBLS::setSettleSecondsCall { settleSeconds_: SETTLES_SECONDS }).await?;
-    let handler = deploy(provider, &MessageHandler::BYTECODE, (obls, SETTLES_SECONDS).abi_encode_params()).await?;
-    send(provider, GOVERNANCE, governance, &proposeSlasherCall { slasher_: handler }).await?;
-    Ok(powers)
+// Released name. `ditto-network` sets up slashing, so this only returns L1's power source.
+#[doc(hidden)]
+pub async fn allow_slashing(provider: &DynProvider, obls: Address, _governance: Address) -> anyhow::Result<Address> {
+    Ok(OBLS::new(obls, provider).powerSource().call().await?)
+}
+
+/// The network file's `[challenges]`.
+pub(crate) fn table() -> serde_json::Value {
+    json!({
+        "challengeable_seconds": CHALLENGEABLE_SECONDS, "refusable_seconds": REFUSABLE_SECONDS,
+        "slash_bps": LOSS_BPS, "bounty_wei": BOUNTY,
+    })
 }
 
 /// The contracts that convict and slash operators.
@@ -61,28 +56,22 @@ pub struct SlashingContracts {
 }
 
 impl SlashingContracts {
-    /// Deploys and funds the `ChallengeManager`, and registers it with the `InternalTaskHandler`.
+    /// Funds the challengers' bounties.
     ///
     /// # Errors
     /// Names the step that failed.
     pub async fn open(
-        owner: &mut Sender,
+        _owner: &mut Sender,
         network: &Network,
-        handler: Address,
+        _handler: Address,
         (l1, governance, allocations): (Arc<Rpc>, Address, Address),
     ) -> anyhow::Result<Self> {
-        let mut row = TxGroup::new(&network.chain);
-        let center = network.contracts.attestation_center;
-        let times = (CHALLENGEABLE_SECONDS, REFUSABLE_SECONDS);
-        let arguments = (owner.address(), center, handler, times.0, times.1, LOSS, U96::from(BOUNTY));
-        let code = &ChallengeManager::BYTECODE;
-        let (manager, pending) = owner.deploy("ChallengeManager", code, arguments.abi_encode_params()).await?;
-        row.add(pending).await?;
-        let call = setChallengesCall { challenges_: manager }.abi_encode();
-        row.add(owner.call("name the ChallengeManager", handler, U256::ZERO, call, 100_000).await?).await?;
-        let bounties = U256::from(10 * BOUNTY);
-        row.add(owner.call("fund the challengers' bounties", manager, bounties, Vec::new(), 100_000).await?).await?;
-        row.finish().await?;
+        let (kind, wei) = (Kind::Challenges, U256::from(10 * BOUNTY));
+        network
+            .governance
+            .govern(move |planner, deployment| govern::fund(planner, deployment, kind, None, wei))
+            .await?;
+        let manager = network.governance.address(kind)?;
         Ok(Self { manager, l1, governance, allocations })
     }
 

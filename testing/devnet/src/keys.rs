@@ -33,7 +33,7 @@ pub enum Role {
     Recipient,
     /// Sends the signals that event and condition triggers wait for.
     Signaller,
-    /// Owns the vaults and their DittoEntryPoint.
+    /// Owns the vaults.
     VaultOwner,
     /// Delegates stake to an operator.
     Staker,

@@ -14,7 +14,7 @@ use serde_json::json;
 
 use crate::anvil::Chain;
 
-/// The sender of all L1 transactions that are not an operator's.
+/// Deploys and governs the stand-ins for EigenLayer and for tokens.
 pub const GOVERNANCE: Address = Address::repeat_byte(0x90);
 pub const ETHER: u64 = 1_000_000_000_000_000_000;
 /// Timeout for a transaction's block, and for the operators' reaction to it.

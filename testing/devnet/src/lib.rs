@@ -29,6 +29,7 @@ pub mod delegator;
 pub mod directory;
 pub mod faults;
 pub mod gas;
+pub mod governance;
 pub mod keys;
 pub mod kills;
 pub mod l1;

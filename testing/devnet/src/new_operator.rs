@@ -13,7 +13,7 @@ use crate::setup::Network;
 /// When the key cannot be written.
 pub fn introduce(network: &Network, governance: Option<&PrivateKeySigner>, dir: &Path) -> anyhow::Result<String> {
     let (url, contracts) = (&network.chain.url, &network.contracts);
-    let (center, obls) = (contracts.attestation_center, contracts.obls);
+    let center = contracts.attestation_center;
     let joins = format!("An operator of your own joins with\n\x20 --node-url {url} --contract-addr {center}\n");
     let Some(governance) = governance else {
         return Ok(joins
@@ -24,9 +24,8 @@ pub fn introduce(network: &Network, governance: Option<&PrivateKeySigner>, dir: 
     let key = key.display();
     Ok(format!(
         "{joins}\
-         `cast` (node_modules/.bin, or Foundry's) gives its controller and its signer ether, and has governance take it in:\n\
+         `cast` (node_modules/.bin, or Foundry's) gives its controller and its signer ether, and governance gives it power:\n\
          \x20 cast rpc --rpc-url {url} anvil_setBalance ADDRESS 0x8ac7230489e80000\n\
-         \x20 cast send --rpc-url {url} --private-key $(cat {key}) {obls} 'setVotingPower(address[],uint96[])' '[CONTROLLER]' '[1000]'\n\
-         \x20 cast send --rpc-url {url} --private-key $(cat {key}) {obls} 'commitSet()'"
+         \x20 ditto-network power CONTROLLER=1000 --node-url {url} --contract-addr {center} --key {key}"
     ))
 }

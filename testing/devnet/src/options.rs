@@ -59,6 +59,9 @@ pub struct Options {
     /// `never` keeps the first edition.
     #[arg(long, value_name = "SLOT", default_value = "0")]
     pub edition_2_from: Edition2From,
+    /// The same for the third edition. Default: with the second one, or `never` with `--older`.
+    #[arg(long, value_name = "SLOT")]
+    pub edition_3_from: Option<Edition2From>,
     /// Start this many of the operators, the last honest ones, without the second edition in their configuration,
     /// like an earlier release.
     #[arg(long, default_value_t = 0, value_name = "N")]
@@ -180,6 +183,10 @@ impl Options {
     #[must_use]
     pub fn pin_lag(&self) -> u64 {
         self.pin_lag_seconds.unwrap_or(self.slot_seconds + 1)
+    }
+
+    pub(crate) fn third_edition(&self) -> Option<Slot> {
+        self.edition_3_from.map_or(self.edition_2_from.0.filter(|_| self.older == 0), |from| from.0)
     }
 }
 

@@ -9,18 +9,15 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use alloy::eips::BlockId;
-use alloy::primitives::aliases::{U88, U96};
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::providers::Provider;
 use alloy::sol_types::{SolCall, SolValue};
 use anyhow::{Context, ensure};
 use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
+use ditto_network::Kind;
 use ditto_operator::config::StakeConfig;
 use ditto_protocol::bls::{Purpose, possession_digest};
-use ditto_stake::bindings::governance::AvsGovernance;
-use ditto_stake::bindings::handler::InternalTaskHandler;
-use ditto_stake::bindings::powers::StakePowers;
 use serde::Serialize;
 use serde_json::json;
 
@@ -37,7 +34,7 @@ use crate::rewards::Treasury;
 use crate::setup::Network;
 use crate::setup::operators::{Conduct, Operator, POWER, words};
 use crate::stakers::StakerFund;
-use crate::transactions::{Sender, TxGroup};
+use crate::transactions::Sender;
 
 /// L1's EIP-155 id, and its name among the child processes.
 const CHAIN_ID: u64 = 31_336;
@@ -134,28 +131,29 @@ impl Restaking {
         let arguments = ("Staked Ether", "STE").abi_encode_params();
         let token = deploy(&provider, &DemoToken::BYTECODE, arguments).await?;
         let strategy = deploy(&provider, &DevnetStrategy::BYTECODE, (token,).abi_encode_params()).await?;
-        let keys = deploy(&provider, &OBLS::BYTECODE, (GOVERNANCE, 600u64).abi_encode_params()).await?;
-        let terms = (U96::from(1), U96::from(1_000 * POWER), 256u16, 0u16, true);
-        let arguments = (GOVERNANCE, allocations, delegation, directory, keys, "devnet", Address::ZERO, terms);
-        let governance = deploy(&provider, &AvsGovernance::BYTECODE, arguments.abi_encode_params()).await?;
-        let call = AvsGovernance::setWeightCall { strategy, perToken: U88::from(POWER) };
-        send(&provider, GOVERNANCE, governance, &call).await?;
-        let powers = convictions::allow_slashing(&provider, keys, governance).await?;
-
-        // From here on, no key can grant power on the target chain.
-        let mut row = TxGroup::new(&target);
-        let arguments = (obls, Address::ZERO).abi_encode_params();
-        let (handler, pending) = owner.deploy("InternalTaskHandler", &InternalTaskHandler::BYTECODE, arguments).await?;
-        row.add(pending).await?;
-        let call = OBLS::setPowerSourceCall { powerSource_: handler }.abi_encode();
-        row.add(owner.call("make stake the power source", obls, U256::ZERO, call, 100_000).await?).await?;
-        row.finish().await?;
+        let founder = &network.governance;
+        fund(&provider, founder.founder()).await?;
+        founder.use_l1(&chain);
+        let stake = json!({
+            "chain": CHAIN_ID, "allocation_manager": allocations, "delegation_manager": delegation,
+            "avs_directory": directory, "metadata_uri": "devnet", "settle_seconds": 1, "minimum_power": 1,
+            "maximum_power": 1_000 * POWER, "members": 256, "permissionless": true,
+            "weights": { strategy.to_string(): POWER },
+        });
+        founder.apply(json!({ "stake": stake, "challenges": convictions::table() })).await?;
+        let layout = founder.spec()?.layout();
+        let [keys, governance, handler] = [Kind::L1Obls, Kind::Avs, Kind::Handler].map(|kind| layout.address(kind));
         let treasury = match connect(anvil::CHAIN_ID, &target)? {
             rpc if pays.operators => Some(Treasury::start(owner, network, handler, rpc).await?),
             _ => None,
         };
         let stakers = match pays.stakers {
-            true => Some(StakerFund::start(&provider, governance, allocations, strategy).await?),
+            true => Some(
+                StakerFund::start(&provider, governance, allocations, strategy)
+                    .await?
+                    .enable(&provider, founder)
+                    .await?,
+            ),
             false => None,
         };
 
@@ -182,7 +180,8 @@ impl Restaking {
         for operator in &restaking.operators {
             restaking.join(operator, keys, allocations).await?;
         }
-        send(&provider, GOVERNANCE, powers, &StakePowers::syncCall {}).await?;
+        // Now that the operators have stake, this makes it the power source.
+        founder.apply(json!({})).await?;
         restaking.chain.mine_every(1).await?;
         Ok(restaking)
     }

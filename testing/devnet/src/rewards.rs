@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
 use alloy::signers::local::PrivateKeySigner;
-use alloy::sol_types::{SolCall, SolValue};
+use alloy::sol_types::SolCall;
 use anyhow::ensure;
 use ditto_chain::{Batcher, Rpc, SetReader};
+use ditto_network::{Kind, govern};
 use ditto_protocol::consent::SigningDomain;
-use ditto_stake::bindings::handler::InternalTaskHandler::setRewardsCall;
 use ditto_stake::bindings::treasury::Rewards;
 use ditto_stake::rewards::{RewardsReader, Standing, Tree};
+use serde_json::json;
 
 use crate::anvil::{self, Chain};
 use crate::setup::Network;
@@ -22,8 +23,6 @@ const EPOCH_SECONDS: u32 = 4;
 /// Wei for each executed operation.
 const GWEI: u64 = 1_000_000_000;
 const RATES: (u64, u64, u64) = (1_000 * GWEI, 3_000 * GWEI, 500 * GWEI);
-/// Attesters must be silent in one of this many batches: rarely, because in a small network each vote counts.
-const ATTENTION: u16 = 1_024;
 /// Longest wait until the last slots' earnings are certified.
 const TIMEOUT: Duration = Duration::from_secs(60);
 const POLL: Duration = Duration::from_millis(200);
@@ -36,34 +35,26 @@ pub struct Treasury {
 }
 
 impl Treasury {
-    /// Deploys and funds the contract, and registers it with the `InternalTaskHandler`.
+    /// Adds rewards to the network, and funds them.
     ///
     /// # Errors
     /// Names the step that failed.
-    pub async fn start(owner: &mut Sender, network: &Network, handler: Address, rpc: Arc<Rpc>) -> anyhow::Result<Self> {
-        let (chain, contracts) = (network.chain.clone(), &network.contracts);
-        let mut row = TxGroup::new(&chain);
-        let arguments = (owner.address(), handler, contracts.attestation_center, EPOCH_SECONDS, RATES);
-        let (rewards, pending) = owner.deploy("Rewards", &Rewards::BYTECODE, arguments.abi_encode_params()).await?;
-        row.add(pending).await?;
-        let (performer, attesters, aggregator) = RATES;
-        let rates = Rewards::Rates { performer, attesters, aggregator };
-        let definition = network.config.task_definition;
-        let set_rates = Rewards::setRatesCall { taskDefinitionId: definition, rates, attention: ATTENTION };
-        let ether = U256::from(GWEI) * U256::from(GWEI);
-        for (what, to, value, data) in [
-            (
-                "name the contract that pays operators",
-                handler,
-                U256::ZERO,
-                setRewardsCall { rewards_: rewards }.abi_encode(),
-            ),
-            ("set what operators earn", rewards, U256::ZERO, set_rates.abi_encode()),
-            ("fund the operators' pay", rewards, ether, Vec::new()),
-        ] {
-            row.add(owner.call(what, to, value, data, 200_000).await?).await?;
-        }
-        row.finish().await?;
+    pub async fn start(
+        _owner: &mut Sender,
+        network: &Network,
+        _handler: Address,
+        rpc: Arc<Rpc>,
+    ) -> anyhow::Result<Self> {
+        let (chain, contracts, governance) = (network.chain.clone(), &network.contracts, &network.governance);
+        let rates = json!({ "performer_wei": RATES.0, "attesters_wei": RATES.1, "aggregator_wei": RATES.2 });
+        governance
+            .apply(json!({ "rewards": { "epoch_seconds": EPOCH_SECONDS, "rates": rates, "ceilings": rates } }))
+            .await?;
+        let ether = U256::from(GWEI * GWEI);
+        governance
+            .govern(move |planner, deployment| govern::fund(planner, deployment, Kind::Rewards, None, ether))
+            .await?;
+        let rewards = governance.address(Kind::Rewards)?;
         let domain = SigningDomain {
             chain_id: anvil::CHAIN_ID,
             attestation_center: contracts.attestation_center,

@@ -113,7 +113,8 @@ async fn drive(
         // L1 pays stakers only in a run that covers the operators' whole life cycle, because it loads their nodes.
         let pays = Pays { operators: reports, stakers: options.move_stake_at.is_some() && options.byzantine > 0 };
         let (program, unbonding) = (options.anvil.as_deref(), options.unbonding_blocks);
-        let started = Restaking::start(children, program, dir, &mut governance, &network, pays, unbonding).await?;
+        let started = Restaking::start(children, program, dir, &mut governance, &network, pays, unbonding);
+        let started = network.chain.automining(started).await?;
         if options.keep {
             let staker = Seed::new(&options.seed).ecdsa(Role::Staker, 0)?;
             delegating = Some(delegator::introduce(&delegator::prepare(&started, &network, &staker).await?));

@@ -4,19 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, U256};
 use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::Filter;
 use alloy::sol_types::{SolEvent, SolValue};
 use anyhow::{Context, ensure};
 use ditto_chain::Rpc;
-use ditto_stake::bindings::governance::AvsGovernance;
-use ditto_stake::bindings::payments::StakerPayments;
+use ditto_network::govern;
 use ditto_stake::stakers::StakerPay;
+use serde_json::json;
 
 use crate::bindings::rewards_coordinator::DevnetRewardsCoordinator;
 use crate::bindings::token::DemoToken;
+use crate::governance::Governance;
 use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, deploy, send, time};
 
 /// Short, so that a run has some payments. EigenLayer's last a week.
@@ -32,7 +32,7 @@ pub struct StakerFund {
 }
 
 impl StakerFund {
-    /// Makes governance pay one token unit for each wei that operators earn.
+    /// Deploys the stand-in for EigenLayer's RewardsCoordinator.
     ///
     /// # Errors
     /// When L1 refuses a transaction.
@@ -47,14 +47,18 @@ impl StakerFund {
         let coordinator = deploy(provider, code, arguments.abi_encode_params()).await?;
         let call = DevnetRewardsCoordinator::addStrategiesToDepositWhitelistCall { strategies: vec![strategy] };
         send(provider, GOVERNANCE, coordinator, &call).await?;
-        let token = deploy(provider, &DemoToken::BYTECODE, ("Pay", "PAY").abi_encode_params()).await?;
-        let value = U256::from(ETHER);
-        send(provider, GOVERNANCE, token, &DemoToken::mintCall { to: GOVERNANCE, amount: value }).await?;
-        let arguments = (governance, coordinator, token, GOVERNANCE, U96::from(ETHER)).abi_encode_params();
-        let payments = deploy(provider, &StakerPayments::BYTECODE, arguments).await?;
-        send(provider, GOVERNANCE, token, &DemoToken::approveCall { spender: payments, value }).await?;
-        send(provider, GOVERNANCE, governance, &AvsGovernance::setStakerPaymentsCall { payments }).await?;
         Ok(Self { governance, coordinator })
+    }
+
+    /// Makes governance pay one token unit for each wei that operators earn.
+    pub(crate) async fn enable(self, provider: &DynProvider, governance: &Governance) -> anyhow::Result<Self> {
+        let token = deploy(provider, &DemoToken::BYTECODE, ("Pay", "PAY").abi_encode_params()).await?;
+        let (payer, amount) = (governance.founder(), U256::from(ETHER));
+        send(provider, GOVERNANCE, token, &DemoToken::mintCall { to: payer, amount }).await?;
+        let stakers = json!({ "rewards_coordinator": self.coordinator, "token": token, "payer": payer, "units_per_ether": ETHER });
+        governance.apply(json!({ "stakers": stakers })).await?;
+        governance.govern(move |planner, deployment| govern::allow_staker_pay(planner, deployment, amount)).await?;
+        Ok(self)
     }
 
     /// Waits until L1 has paid for everything that was certified up to `now` on the target chain, and returns the tokens for each

@@ -6,10 +6,12 @@ pub mod growth;
 pub mod operators;
 pub mod workflows;
 
-use alloy::primitives::Address;
+use alloy::primitives::{Address, Uint};
+use alloy::providers::Provider;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::Context;
 use ditto_chain::{ChainConfig, ContractsConfig};
+use ditto_network::Kind;
 use ditto_operator::config::StakeConfig;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
@@ -21,12 +23,12 @@ pub use contracts::Demo;
 pub use operators::Operator;
 
 use crate::anvil::{CHAIN_ID, Chain};
+use crate::governance::Governance;
 use crate::keys::{Role, Seed};
 use crate::options::Options;
 use crate::transactions::{Sender, TxGroup, fund};
 use crate::triggers::Pins;
 use crate::wrong_node::{self, WrongNode};
-use contracts::Contracts;
 use workflows::Example;
 
 /// A network on a chain, before its nodes start and its workflows are published.
@@ -55,6 +57,7 @@ pub struct Network {
     pub submitter: PrivateKeySigner,
     /// Sends the owners' operations.
     pub bundler: Sender,
+    pub governance: Governance,
 }
 
 /// Sets up a network on the chain.
@@ -68,14 +71,22 @@ pub async fn prepare(chain: Chain, options: &Options) -> anyhow::Result<Network>
     let config = rules(options, submitter.address())?;
     let bootstrap = free_port()?;
 
-    let mut governance = Sender::funded(&chain, seed.ecdsa(Role::Governance, 0)?).await?;
-    let Contracts { ditto, demo, factory } =
-        contracts::deploy(&chain, &mut governance, &config, options, bootstrap).await?;
+    let founder = seed.ecdsa(Role::Governance, 0)?;
+    fund(&chain, founder.address()).await?;
+    let governance = Governance::new(&chain, founder);
+    let file = network_file(options, &config, chain.provider.get_block_number().await?, bootstrap);
+    chain.automining(governance.apply(file)).await?;
+    let (ditto, factory) = (governance.spec()?.layout().contracts(), governance.address(Kind::AccountFactory)?);
+    let mut bundler = Sender::funded(&chain, seed.ecdsa(Role::Bundler, 0)?).await?;
+    let demo = contracts::deploy(&chain, &mut bundler).await?;
 
     let operators = operators::derive(&seed, options)?;
     let mut row = TxGroup::new(&chain);
-    operators::register(&chain, &mut governance, &ditto, &operators, &mut row).await?;
-    let mut bundler = Sender::funded(&chain, seed.ecdsa(Role::Bundler, 0)?).await?;
+    operators::register(&chain, &mut bundler, &ditto, &operators, &mut row).await?;
+    row.finish().await?;
+    let powers = operators.iter().map(|operator| (operator.controller.address(), Uint::from(operators::POWER)));
+    chain.automining(governance.power(powers.collect())).await?;
+    let mut row = TxGroup::new(&chain);
     let mut examples: Vec<Example> = (0..options.workflows).map(Example::of).collect();
     examples.extend(options.hostile_workflow.then_some(Example::Hostile));
     examples.extend(options.runs_dry_after.map(Example::RunsDry));
@@ -103,6 +114,7 @@ pub async fn prepare(chain: Chain, options: &Options) -> anyhow::Result<Network>
         stake: None,
         submitter,
         bundler,
+        governance,
     })
 }
 
@@ -127,6 +139,21 @@ impl Network {
     }
 }
 
+/// The keys of `ditto-network`'s file that every run needs.
+fn network_file(options: &Options, rules: &NetworkConfig, first_block: u64, bootstrap: u16) -> serde_json::Value {
+    let quorum = json!({ "active": true, "approve": [2, 3], "reject": [1, 3], "max_attesters": options.max_attesters });
+    json!({
+        "registry_first_block": first_block,
+        "aggregator_deadline_seconds": (3 * rules.slot_seconds).div_ceil(2),
+        "network": rules,
+        "chains": { CHAIN_ID.to_string(): { "pin_lag_seconds": options.pin_lag() } },
+        "p2p": { "bootstrap": [format!("/ip4/127.0.0.1/tcp/{bootstrap}")] },
+        // On other networks, the owners of accounts need a day to notice a new set and to leave.
+        "sets": { "settle_seconds": rules.slot_seconds, "grace_seconds": 600.max(4 * rules.slot_seconds) },
+        "task_definitions": { rules.task_definition.to_string(): quorum },
+    })
+}
+
 /// The network's rules that differ from the defaults.
 fn rules(options: &Options, aggregator: Address) -> anyhow::Result<NetworkConfig> {
     let now = SystemClock.now_ms() / 1_000;
@@ -140,6 +167,7 @@ fn rules(options: &Options, aggregator: Address) -> anyhow::Result<NetworkConfig
         // An elected operator that shares its cores with all others may just be slow.
         "fallback_delay_ms": options.slot_seconds * 375,
         "edition_2_from": options.edition_2_from.0,
+        "edition_3_from": options.third_edition(),
         // The tip that anvil suggests, and so the one that submitters pay.
         "priority_fee_wei": 1_000_000_000,
         // Anvil finalizes two blocks behind its head.

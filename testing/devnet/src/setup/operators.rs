@@ -1,6 +1,6 @@
-//! Creates the operators: keys, registration with proof of possession, voting power, and the first operator set.
+//! Creates the operators: keys, and registration with proof of possession.
 
-use alloy::primitives::{Address, U256, Uint};
+use alloy::primitives::{Address, U256};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use ditto_chain::ContractsConfig;
@@ -78,13 +78,13 @@ pub fn derive(seed: &Seed, options: &Options) -> anyhow::Result<Vec<Operator>> {
         .collect()
 }
 
-/// Sends the registrations, and creates the first set.
+/// Sends the registrations.
 ///
 /// # Errors
 /// When the chain refuses a transaction.
 pub async fn register(
     chain: &Chain,
-    governance: &mut Sender,
+    _sender: &mut Sender,
     contracts: &ContractsConfig,
     operators: &[Operator],
     row: &mut TxGroup,
@@ -104,26 +104,7 @@ pub async fn register(
         // Any operator may submit if the aggregator does not.
         fund(chain, operator.signer_address()).await?;
     }
-    commit(governance, contracts, operators, row).await
-}
-
-/// Gives the operators equal power, and commits the first set.
-async fn commit(
-    governance: &mut Sender,
-    contracts: &ContractsConfig,
-    operators: &[Operator],
-    row: &mut TxGroup,
-) -> anyhow::Result<()> {
-    let each = operators.len() as u64;
-    let call = OBLS::setVotingPowerCall {
-        controllers: operators.iter().map(|operator| operator.controller.address()).collect(),
-        powers: vec![Uint::from(POWER); operators.len()],
-    };
-    let gas = 200_000 + 60_000 * each;
-    row.add(governance.call("set voting power", contracts.obls, U256::ZERO, call.abi_encode(), gas).await?).await?;
-    let call = OBLS::commitSetCall {}.abi_encode();
-    let gas = 500_000 + 100_000 * each;
-    row.add(governance.call("commit the operator set", contracts.obls, U256::ZERO, call, gas).await?).await
+    Ok(())
 }
 
 /// A G1 point as the contract's four words.

@@ -37,9 +37,7 @@ pub async fn create(
     entry_point: Address,
 ) -> anyhow::Result<Curated> {
     let (registry, counter, by) = (network.contracts.registry, network.demo.counter, sender.address());
-    let arguments = (curators::ADDRESS, registry).abi_encode_params();
-    let (calls, pending) = sender.deploy("CuratedCalls", &CuratedCalls::BYTECODE, arguments).await?;
-    row.add(pending).await?;
+    let calls = network.governance.address(ditto_network::Kind::CuratedCalls)?;
     let arguments = (by, entry_point, calls).abi_encode_params();
     let (vault, pending) = sender.deploy("CuratedVault", &CuratedVault::BYTECODE, arguments).await?;
     row.add(pending).await?;
@@ -53,7 +51,6 @@ pub async fn create(
         Curators::announceCall { registry, name: name(), codeHash: keccak256(&code), policyHash: keccak256(&policy) };
     let follow = CuratedVault::executeCall { target: calls, value: U256::ZERO, data: following(by, counter).into() };
     for (what, to, call) in [
-        ("deploy Curators", curators::DEPLOYER, [&B256::ZERO[..], &Curators::BYTECODE].concat()),
         ("publish the payment", registry, WorkflowRegistry::publishCodeCall { code: code.into() }.abi_encode()),
         ("publish its policy", registry, WorkflowRegistry::publishPolicyCall { policy: policy.into() }.abi_encode()),
         ("announce the payment", curators::ADDRESS, announce.abi_encode()),

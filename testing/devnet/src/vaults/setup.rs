@@ -9,7 +9,9 @@ use alloy::signers::SignerSync;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 use ditto_executor::contracts::DittoEntryPoint as Dep;
+use ditto_network::Kind;
 use ditto_testing::entry_point::{self as creation, RecurringCall};
+use serde_json::json;
 
 use super::curated::{self, Curated};
 use super::payments::{EVERY, Plan};
@@ -35,7 +37,7 @@ pub struct Vaults {
     pub vaults: Vec<Address>,
     /// The last one of them.
     curated: Curated,
-    /// Owns contracts and vaults.
+    /// Owns the vaults.
     owner: Sender,
 }
 
@@ -53,16 +55,13 @@ pub async fn prepare(network: &Network, options: &Options) -> anyhow::Result<Vau
         row.add(pending).await?;
         anyhow::Ok(at)
     };
-    let fees = deploy(&mut owner, &mut row, "ProtocolFees", creation::protocol_fees(by)).await?;
-    let obls = network.contracts.obls;
-    let restaking = deploy(&mut owner, &mut row, "OblsRestaking", creation::obls_restaking(obls)).await?;
-    let entry_point = deploy(&mut owner, &mut row, "DittoEntryPoint", creation::entry_point(by, restaking)).await?;
-    for (what, call) in [
-        ("initialize the DittoEntryPoint", creation::initialize(by, fees)),
-        ("start the DittoEntryPoint", creation::start(SLOT_BLOCKS, EPOCH_SLOTS, obls, restaking)),
-    ] {
-        row.add(owner.call(what, entry_point, U256::ZERO, call.to_vec(), 500_000).await?).await?;
-    }
+    let terms = json!({
+        "fixed_fee_wei": creation::REWARD, "fixed_gas": 80_000, "uncompensated_gas": 500, "failure_share_bps": 8_000,
+        "max_priority_fee_wei": 2_000_000_000,
+    });
+    let table = json!({ "slot_blocks": SLOT_BLOCKS, "epoch_slots": EPOCH_SLOTS, "terms": terms, "ceilings": terms });
+    chain.automining(network.governance.apply(json!({ "vaults": table }))).await?;
+    let entry_point = network.governance.address(Kind::DittoEntryPoint)?;
     let mut vaults = Vec::new();
     for index in 1..options.vaults {
         let vault = deploy(&mut owner, &mut row, &format!("vault {index}"), creation::vault(by, entry_point)).await?;

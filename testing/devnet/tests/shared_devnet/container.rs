@@ -7,15 +7,13 @@ use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
 
 use alloy::primitives::{Address, U256, Uint};
-use alloy::sol_types::SolCall;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_devnet::keys::{self, Role, Seed};
-use ditto_devnet::transactions::{Sender, TxGroup};
+use ditto_devnet::keys;
 use ditto_runtime::ports::free_port;
 use serde_json::json;
 
 use super::chain::ask;
-use super::harness::{SEED, SharedDevnet, bin_dir};
+use super::harness::{SharedDevnet, bin_dir};
 use super::registration::{answered, configuration, operator as with_config, refused};
 use super::said;
 
@@ -55,18 +53,8 @@ impl Drop for Running {
 
 /// Governance gives the operator power, if any is left to give, and commits a set.
 fn commit(shared: &SharedDevnet, member: Option<Address>) {
-    let (network, power) = (&shared.devnet.network, Uint::from(POWER));
-    let key = Seed::new(SEED).ecdsa(Role::Governance, 0).unwrap();
-    let power = member.map(|one| OBLS::setVotingPowerCall { controllers: vec![one], powers: vec![power] }.abi_encode());
-    shared.devnet.wait(async {
-        let mut governance = Sender::funded(&network.chain, key).await.unwrap();
-        let mut row = TxGroup::new(&network.chain);
-        for call in power.into_iter().chain([OBLS::commitSetCall {}.abi_encode()]) {
-            let sent = governance.call("a set", network.contracts.obls, U256::ZERO, call, 1_000_000).await.unwrap();
-            row.add(sent).await.unwrap();
-        }
-        row.finish().await.unwrap();
-    });
+    let powers = member.map(|controller| (controller, Uint::from(POWER))).into_iter().collect();
+    shared.devnet.wait(shared.devnet.network.governance.power(powers)).unwrap();
 }
 
 pub fn the_documented_commands_take_an_operator_from_its_keys_to_its_leaving(shared: &SharedDevnet) {

@@ -1,0 +1,111 @@
+//! An anvil, with a blocking client.
+
+use std::path::Path;
+use std::process::{Child, Command};
+use std::time::{Duration, Instant};
+
+use alloy::primitives::{Address, Bytes, U64, U256};
+use alloy::sol_types::SolCall;
+use ditto_chain::{ChainConfig, Request, Rpc};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+/// Sends the transactions that need no particular sender.
+pub const ANYBODY: Address = Address::repeat_byte(0xa1);
+
+/// Killed when dropped.
+pub struct Process(pub Child);
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        self.0.kill().ok();
+        self.0.wait().ok();
+    }
+}
+
+pub fn eventually<T>(what: &str, mut poll: impl FnMut() -> Option<T>) -> T {
+    let start = Instant::now();
+    loop {
+        if let Some(value) = poll() {
+            return value;
+        }
+        assert!(start.elapsed() < Duration::from_secs(240), "timed out waiting for {what}");
+        std::thread::sleep((start.elapsed() / 4).clamp(Duration::from_millis(10), Duration::from_secs(1)));
+    }
+}
+
+pub fn read_json(path: impl AsRef<Path>) -> Value {
+    serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap()
+}
+
+pub struct Chain {
+    pub id: u64,
+    pub url: String,
+    rpc: Rpc,
+    runtime: tokio::runtime::Runtime,
+    _anvil: Process,
+}
+
+impl Chain {
+    pub fn start(id: u64) -> Self {
+        let port = ditto_runtime::ports::free_port().unwrap();
+        let flags =
+            format!("--host 127.0.0.1 --port {port} --chain-id {id} --hardfork prague --auto-impersonate --quiet");
+        let anvil = Process(
+            Command::new(ditto_testing::npm::foundry("anvil").unwrap()).args(flags.split(' ')).spawn().unwrap(),
+        );
+        eventually("anvil", || std::net::TcpStream::connect(("127.0.0.1", port)).ok());
+        let url = format!("http://127.0.0.1:{port}");
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let config = ChainConfig { timeout_ms: 60_000, ..ChainConfig::new(vec![url.clone().into()]) };
+        let chain =
+            Self { id, url, rpc: runtime.block_on(async { Rpc::new(id, &config).unwrap() }), runtime, _anvil: anvil };
+        chain.fund(ANYBODY);
+        chain
+    }
+
+    pub fn request<T: DeserializeOwned>(&self, method: &'static str, params: Value) -> T {
+        self.runtime.block_on(self.rpc.ask_for(Request::new(method, &params))).expect(method)
+    }
+
+    pub fn control(&self, method: &'static str, params: Value) {
+        self.request::<Value>(method, params);
+    }
+
+    pub fn fund(&self, address: Address) {
+        self.control("anvil_setBalance", json!([address, U256::from(10_u128.pow(20))]));
+    }
+
+    pub fn skip_days(&self, days: u64) {
+        self.control("evm_increaseTime", json!([days * 86_400 + 60]));
+        self.control("evm_mine", json!([]));
+    }
+
+    pub fn nonce(&self, address: Address, block: &str) -> u64 {
+        self.request::<U64>("eth_getTransactionCount", json!([address, block])).to()
+    }
+
+    pub fn read<C: SolCall>(&self, to: Address, call: C) -> C::Return {
+        let output: Bytes =
+            self.request("eth_call", json!([{ "to": to, "data": Bytes::from(call.abi_encode()) }, "latest"]));
+        C::abi_decode_returns(&output).unwrap()
+    }
+
+    pub fn send(&self, from: Address, to: Address, call: impl SolCall) {
+        self.transact(from, Some(to), call.abi_encode());
+    }
+
+    pub fn deploy(&self, artifact: impl AsRef<Path>, arguments: &[u8]) -> Address {
+        let code: Bytes = serde_json::from_value(read_json(artifact)["bytecode"].take()).unwrap();
+        serde_json::from_value(self.transact(ANYBODY, None, [&code[..], arguments].concat())["contractAddress"].take())
+            .unwrap()
+    }
+
+    fn transact(&self, from: Address, to: Option<Address>, data: Vec<u8>) -> Value {
+        let transaction = json!([{ "from": from, "to": to, "data": Bytes::from(data), "gas": U64::from(1 << 24) }]);
+        let hash: Value = self.request("eth_sendTransaction", transaction);
+        let receipt: Value = eventually("a receipt", || self.request("eth_getTransactionReceipt", json!([hash])));
+        assert_eq!(receipt["status"], "0x1", "{receipt:#}");
+        receipt
+    }
+}

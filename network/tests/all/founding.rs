@@ -1,0 +1,112 @@
+//! `init`, `plan`, `apply`, `check` and `sources`.
+
+use std::process::{Command, Stdio};
+
+use alloy::primitives::Bytes;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use serde_json::{Value, json};
+
+use crate::chain::{Chain, Process, eventually, read_json};
+use crate::founder::{Founder, REPOSITORY, column, succeed};
+use crate::safe::Safe;
+
+const APPLY: &str = "apply --key founder.json --yes";
+
+#[test]
+fn mistakes_are_refused_before_anything_is_sent() {
+    let founder = Founder::new(1);
+    let init = format!("init --founder {0} --aggregator {0} --preset", founder.address);
+    founder.refused(APPLY, "`ditto-network init`");
+    founder.refused(&format!("{init} base"), "`--preset`");
+    founder.init("ethereum", founder.address);
+    founder.refused(&format!("{init} ethereum"), "exists already");
+    let other = Chain::start(5);
+    founder.refused(&format!("{APPLY} --node-url {}", other.url), "`network.target_chain`");
+    founder.refused(&format!("{APPLY} --entry-point-artifact none"), "npm install");
+    founder.refuses_edit("approve = [2, 3]", "approve = [1, 3]", "`task_definitions.1`");
+    founder.refuses_edit("slot_blocks = 8", "slot_blocks = 2", "`slot_blocks`");
+    founder.refuses_edit("fixed_gas = 80000", "fixed_gas = 900000", "`vaults.ceilings`");
+    founder.refused("apply --key founder.json", "`--yes`");
+    founder.key("stranger");
+    founder.refused("apply --key stranger --yes", &format!("only {}", founder.address));
+    founder.chain.control("anvil_setBalance", json!([founder.address, "0x38d7ea4c68000"]));
+    founder.refused(APPLY, "has 0.001 ether");
+}
+
+#[test]
+fn a_killed_apply_resumes_without_repeating_a_transaction() {
+    let founder = Founder::new(1);
+    let (chain, address) = (&founder.chain, founder.address);
+    founder.init("ethereum", address);
+    let steps = founder.run("plan")["steps"].as_array().unwrap().len() as u64;
+    chain.control("evm_setAutomine", json!([false]));
+    // Each run is killed with a transaction in the mempool. That is mined while the next run starts, plans or waits.
+    for step in 1..=steps {
+        let _run = Process(founder.command(APPLY).stdout(Stdio::null()).spawn().unwrap());
+        std::thread::sleep(std::time::Duration::from_millis(step % 4 * 200));
+        if step > 1 {
+            chain.control("evm_mine", json!([]));
+        }
+        eventually("the next transaction", || (chain.nonce(address, "pending") >= step).then_some(()));
+    }
+    chain.control("evm_mine", json!([]));
+    founder.assert_converged();
+    assert_eq!(chain.nonce(address, "pending"), steps);
+}
+
+#[test]
+fn a_safe_founds_a_network_whose_sources_compile_to_its_code() {
+    let founder = Founder::new(1);
+    let safe = Safe::deploy(&founder.chain);
+    founder.init("ethereum", safe.address);
+    for file in column(&founder.run("apply --safe-file batch.json")["safe_files"], "path") {
+        safe.execute(founder.path(&file));
+    }
+    founder.assert_converged();
+
+    succeed(founder.command("sources --from").arg(format!("{REPOSITORY}/contracts")));
+    let index = read_json(founder.path("sources/contracts.json"));
+    assert_eq!(index.as_array().unwrap().len(), 13);
+    // One small contract for each of the compiler's two pipelines.
+    for name in ["NetworkDeployer", "Curators"] {
+        let input = std::fs::File::open(founder.path(&format!("sources/{name}.json"))).unwrap();
+        let output = succeed(Command::new(format!("{REPOSITORY}/scripts/solc")).arg("--standard-json").stdin(input));
+        let compiled = &serde_json::from_str::<Value>(&output).unwrap()["contracts"][format!("src/{name}.sol")][name];
+        let code: String = founder.chain.request("eth_getCode", json!([founder.contract(name), "latest"]));
+        assert_eq!(compiled["evm"]["deployedBytecode"]["object"], code[2..]);
+        assert!(compiled["metadata"].as_str().unwrap().contains(index[0]["compilerVersion"].as_str().unwrap()));
+    }
+}
+
+#[test]
+fn check_finds_what_differs_and_apply_repairs_it() {
+    let founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    founder.send("apply");
+    founder.send(&format!("power {}=1", founder.register(1)));
+    let (center, registry) = (founder.contract("AttestationCenter"), founder.contract("WorkflowRegistry"));
+    let check = format!("check --file none --contract-addr {center}");
+    assert!(founder.run(&check).to_string().contains("a single key holds"));
+    founder.refused(&format!("check --contract-addr {registry}"), "not the expected AttestationCenter");
+    founder.refuses_edit(
+        "deadline_seconds = 18",
+        "deadline_seconds = 24",
+        "`aggregator_deadline_seconds`: it cannot change",
+    );
+    founder.refuses_edit("[network]\n", "[network]\nbatch_tasks = 8\n", "changes.SLOT.batch_tasks");
+    founder.refused("schedule batch_tasks=8 --after 5", "slots of notice");
+    founder.refused("call AttestationCenter.announce typo=1 --key founder.json --yes", "typo");
+
+    founder.send("call OBLS.setGraceSeconds 1");
+    founder.refused(&check, "`sets.grace_seconds`");
+    founder.chain.send(founder.address, center, AttestationCenter::announceCall { text: "typo = 1".into() });
+    founder.refused(&check, "typo");
+    assert_eq!(column(&founder.send("apply")["steps"], "delay_seconds"), ["86400", "0"]);
+    founder.chain.skip_days(1);
+    founder.run(&check);
+
+    let mut code = founder.chain.request::<Bytes>("eth_getCode", json!([registry, "latest"])).to_vec();
+    code[100] ^= 1;
+    founder.chain.control("anvil_setCode", json!([registry, Bytes::from(code)]));
+    founder.refused(&format!("{check} --json"), &format!("{registry} does not have this release's code"));
+}

@@ -1,0 +1,10 @@
+//! Runs `ditto-network` against anvil.
+
+#![allow(clippy::unwrap_used, clippy::expect_used)]
+
+mod chain;
+mod founder;
+mod founding;
+mod governing;
+mod safe;
+mod stake;

@@ -1,0 +1,64 @@
+//! A real Safe from its npm package, which executes batch files as the Transaction Builder does.
+
+use std::path::Path;
+
+use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::{SolCall, SolValue};
+use serde::Deserialize;
+
+use crate::chain::{ANYBODY, Chain, read_json};
+
+alloy::sol! {
+    #[derive(Default)]
+    function setup(address[] owners, uint256 threshold, address to, bytes data, address handler, address token, uint256 payment, address receiver);
+    #[derive(Default)]
+    function execTransaction(
+        address to, uint256 value, bytes data, uint8 operation, uint256 safeTxGas, uint256 baseGas, uint256 gasPrice,
+        address gasToken, address refundReceiver, bytes signatures
+    );
+    function multiSend(bytes transactions);
+}
+
+#[derive(Deserialize)]
+struct Transaction {
+    to: Address,
+    value: U256,
+    data: Bytes,
+}
+
+pub struct Safe<'a> {
+    pub address: Address,
+    multi_send: Address,
+    chain: &'a Chain,
+}
+
+impl<'a> Safe<'a> {
+    pub fn deploy(chain: &'a Chain) -> Self {
+        let deploy = |directory: &str, name: &str, arguments: &[u8]| {
+            let file =
+                format!("@safe-global/safe-smart-account/build/artifacts/contracts/{directory}/{name}.sol/{name}.json");
+            chain.deploy(ditto_testing::npm::find(&file).unwrap(), arguments)
+        };
+        let address = deploy("proxies", "SafeProxy", &deploy(".", "Safe", &[]).abi_encode());
+        chain.send(ANYBODY, address, setupCall { owners: vec![ANYBODY], threshold: U256::ONE, ..Default::default() });
+        Self { address, multi_send: deploy("libraries", "MultiSendCallOnly", &[]), chain }
+    }
+
+    pub fn execute(&self, file: impl AsRef<Path>) {
+        let mut batch = read_json(file);
+        assert_eq!(batch["chainId"], self.chain.id.to_string());
+        let mut packed = Vec::new();
+        for Transaction { to, value, data } in serde_json::from_value::<Vec<_>>(batch["transactions"].take()).unwrap() {
+            packed.push(0);
+            packed.extend((to, value, U256::from(data.len()), data).abi_encode_packed());
+        }
+        // Signature type 1: the sender is the approving owner. Operation 1 is a delegatecall.
+        let signatures = [&ANYBODY.into_word()[..], &[0; 32], &[1]].concat().into();
+        let data = multiSendCall { transactions: packed.into() }.abi_encode().into();
+        self.chain.send(
+            ANYBODY,
+            self.address,
+            execTransactionCall { to: self.multi_send, data, operation: 1, signatures, ..Default::default() },
+        );
+    }
+}

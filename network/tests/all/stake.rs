@@ -1,0 +1,74 @@
+//! The file's optional tables, on stand-ins for EigenLayer. The devnet covers the switch to stake.
+
+use alloy::primitives::Address;
+use alloy::sol_types::SolValue;
+
+use crate::chain::Chain;
+use crate::founder::{Founder, REPOSITORY, column};
+use crate::safe::Safe;
+
+/// Uncomments the optional tables, and fills in their addresses.
+fn enable_stake(founder: &Founder, l1: &Chain) {
+    let deploy = |name: &str, arguments: Vec<u8>| l1.deploy(format!("{REPOSITORY}/abi/{name}.json"), &arguments);
+    let delegation = deploy("DevnetDelegationManager", 100_800.abi_encode());
+    let allocations = deploy("DevnetAllocationManager", (delegation, 100_800, 126_000).abi_encode());
+    let directory = deploy("DevnetAVSDirectory", delegation.abi_encode());
+    let token = deploy("DemoToken", ("Stake", "STK").abi_encode_params());
+    let strategy = deploy("DevnetStrategy", token.abi_encode());
+    let coordinator = deploy("DevnetRewardsCoordinator", (allocations, 86_400, 70 * 86_400, 168 * 86_400).abi_encode());
+    let text = std::fs::read_to_string(founder.path("network.toml")).unwrap();
+    let optional = &text[text.find("\n##").unwrap()..];
+    founder.edit(optional, &optional.replace("\n# ", "\n"));
+    for address in [allocations, delegation, directory, strategy, coordinator, token, founder.address] {
+        founder.edit("0x…", &address.to_string());
+    }
+}
+
+#[test]
+fn stake_can_be_on_the_target_chain() {
+    let founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    enable_stake(&founder, &founder.chain);
+    founder.send("apply");
+    founder.assert_converged();
+    founder.run("check");
+}
+
+#[test]
+fn stake_on_another_chain_is_added_and_handed_over() {
+    let (mut founder, l1) = (Founder::new(8_453), Chain::start(1));
+    founder.init("base", founder.address);
+    founder.send("apply");
+    let operator = founder.register(1);
+    founder.send(&format!("power {operator}=1"));
+    enable_stake(&founder, &l1);
+    founder.refused("apply --key founder.json --yes", "`--l1-url`");
+    founder.l1_url = Some(l1.url.clone());
+    founder.refused("apply --key founder.json --yes", "has 0 ether on chain 1");
+    l1.fund(founder.address);
+    assert!(founder.send("apply")["notes"].to_string().contains("now 0 of 1"), "nobody has stake yet");
+    founder.assert_converged();
+    founder.refuses_edit("slash_bps = 1000", "slash_bps = 2000", "`challenges.slash_bps`");
+    for line in ["fund rewards 0.5", "fund bounties 1", "fund stakers 1000", &format!("admit {operator}")] {
+        assert_eq!(founder.send(line)["transactions"].as_array().unwrap().len(), 1);
+    }
+    founder.edit("performer_wei = 10_", "performer_wei = 20_");
+    founder.edit("dissent_bps = 0", "dissent_bps = 10");
+    assert_eq!(
+        column(&founder.send("apply")["steps"], "what"),
+        ["set `rewards.rates`", "set `challenges.dissent_bps`"]
+    );
+    founder.send("call Rewards.announceWithdrawal 5");
+    founder.send("pending --withdraw Rewards.rates.3 Rewards.withdrawal ChallengeManager.penalty.2");
+    assert!(founder.pending().iter().all(|name| name.starts_with("L1.")));
+
+    let safes = [Safe::deploy(&founder.chain), Safe::deploy(&l1)];
+    let handover =
+        |on_l1: Address| format!("handover --to {} --l1-to {on_l1} --safe-file accept.json", safes[0].address);
+    founder.refused(&handover(operator), "`--l1-to`");
+    founder.send(&handover(safes[1].address));
+    safes[0].execute(founder.path("accept.json"));
+    safes[1].execute(founder.path("accept-2.json"));
+    let report = founder.run(&format!("check --contract-addr {}", founder.contract("AttestationCenter"))).to_string();
+    assert!(report.contains("L1.AvsGovernance.owner") && !report.contains("a single key"), "{report}");
+}
