@@ -37,7 +37,7 @@ const contracts = [
   "DittoEntryPoint", "ProtocolFees", "OblsRestaking", "RecurringVault", "AccountWorkflows", "CuratedCalls", "CuratedVault",
   "DittoAccount", "DittoAccountFactory", "CallMeter", "DryRun", "SubmitProbe", "RunMeter",
   "OccurrenceCounter", "DemoToken", "DemoOracle", "DemoVault", "DemoPool", "DemoUpkeep", "Mischief",
-  "AvsGovernance", "InternalTaskHandler", "Rewards", "ChallengeManager", "MessageHandler", "StakePowers", "StakerPayments",
+  "AvsGovernance", "InternalTaskHandler", "Rewards", "ChallengeManager", "Slasher", "MessageHandler", "StakePowers", "StakerPayments",
   "DevnetAllocationManager", "DevnetDelegationManager", "DevnetAVSDirectory", "DevnetStrategy", "DevnetRewardsCoordinator",
   "DevnetOthentic", "NetworkDeployer", "ContractCreator",
 ];
@@ -72,11 +72,11 @@ artifacts.set("EntryPoint", {
   create2,
 });
 
-// No chain takes larger code (EIP-170). What stands in for others in simulations is never deployed.
+// Chains take 24,576 bytes (EIP-170), of which 2 KiB stay free for fixes. What stands in for others in simulations is never deployed.
 for (const [name, { deployedBytecode = "" }] of artifacts) {
   const size = deployedBytecode.length / 2 - 1;
-  if (size > 24576 && !["CallMeter", "DryRun"].includes(name)) {
-    console.error(`${name} has ${size} bytes of code, and chains take 24576`);
+  if (size > 24576 - 2048 && !["CallMeter", "DryRun"].includes(name)) {
+    console.error(`${name} has ${size} bytes of code, which leaves less than 2048 of 24576 free`);
     process.exit(1);
   }
 }

@@ -30,7 +30,7 @@ use tokio_util::sync::CancellationToken;
 use crate::config::{Activation, OperatorConfig, StakeConfig, make_state_dir};
 use crate::duties::activation::Presence;
 use crate::duties::attention::{Attention, Reporter};
-use crate::duties::challenges::Watcher;
+use crate::duties::challenges::{SlasherClient, Watcher};
 use crate::duties::stake;
 use crate::duties::standby::{self, Standby};
 use crate::duties::vaults;
@@ -337,12 +337,13 @@ impl Node {
                 |error| tracing::error!(%error, "cannot store evidence: other operators' faults are only counted"),
             )
             .ok();
-        if let Some(stake) = config.stake.as_ref().filter(|stake| stake.challenge) {
+        if let Some(stake) = stake.as_ref().filter(|stake| stake.config.challenge) {
             let watcher = Watcher {
                 chain: chains[&target].rpc().clone(),
                 contracts,
                 state_dir: config.state_dir.clone(),
-                step: Duration::from_secs(stake.step_seconds),
+                slasher: SlasherClient { l1: stake.l1.clone(), governance: stake.config.governance },
+                step: Duration::from_secs(stake.config.step_seconds),
                 signer: keys.signer.clone(),
                 account: account.clone(),
             };

@@ -226,6 +226,9 @@ fn refused(error: RpcError, contract: &str) -> anyhow::Error {
     if let Ok(why) = DittoEntryPointErrors::abi_decode(data) {
         return anyhow::anyhow!("{contract} would refuse it: {why:?}");
     }
+    if let Ok(why) = ditto_stake::bindings::slasher::Slasher::SlasherErrors::abi_decode(data) {
+        return anyhow::anyhow!("{contract} would refuse it: {why:?}");
+    }
     if let Ok(why) = RewardsErrors::abi_decode(data) {
         return anyhow::anyhow!("{contract} would refuse it: {why:?}");
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
+import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
@@ -20,7 +20,7 @@ import {Proposal, Batch, Certificate, TaskDefinition, GasTerms, SCHEME_BLS12_381
 /// @notice The caller cannot change what was signed. The proposal's digest covers set, slot, quorum rule and
 ///         performer. The verdict's digest covers the proposal's digest and every operation's hash, and is what the
 ///         operators must have signed. The contract computes both from the submitted operations.
-contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable, ReentrancyGuardTransient {
+contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, ReentrancyGuardTransient {
     /// @inheritdoc IAttestationCenter
     address public immutable obls;
     /// @inheritdoc IAttestationCenter
@@ -148,6 +148,8 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable, Reentran
         uint256 wanted = vector.approved != 0 ? vector.approved : vector.rejected;
         require(wanted & ~_done[_batchKey(digest, batch.index)] != 0, AlreadyDone(digest, batch.index));
         _checkQuorum(proposal, vector, _verdictDigest(digest, vector.approvedHash, vector.rejectedHash), certificate);
+        // Rewards are computed from the proposal, which a contract could keep out of the transaction's data.
+        if (msg.sender != tx.origin || msg.sender.code.length != 0) emit ProposalRelayed(proposal);
         uint256 handedOver = _settle(digest, batch, vector);
         emit BatchCertified(digest, batch.index, proposal.slot, proposal.setId, certificate.signers, handedOver);
     }
@@ -245,9 +247,7 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable, Reentran
             uint256 toHandOver = vector.approved & open;
             (bytes memory data, uint256 count, uint256 limits) =
                 VerdictVector.handoverCall(vector, toHandOver, msg.sender);
-            uint256 required = HandoverGas.required(_gasTerms, count, limits);
-            require(gasleft() >= required, InsufficientGas(gasleft(), required));
-            handedOver = VerdictVector.spread(_handover(data), toHandOver);
+            handedOver = VerdictVector.spread(_handover(data, count, limits), toHandOver);
             // The hook reverts when operations failed and none was executed, so these operations can never execute
             // any more.
             require(handedOver != 0, AlreadyDone(digest, batch.index));
@@ -257,7 +257,11 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable, Reentran
         _done[key] = before | handedOver | rejected;
     }
 
-    function _handover(bytes memory data) private returns (uint256 done_) {
+    function _handover(bytes memory data, uint256 count, uint256 limits) private returns (uint256 done_) {
+        GasTerms memory terms = _gasTerms;
+        uint256 required = HandoverGas.required(terms, count, limits);
+        uint256 available = gasleft();
+        require(available >= HandoverGas.required(terms, count, 0), InsufficientGas(available, required));
         address target = hook;
         assembly ("memory-safe") {
             if iszero(call(gas(), target, 0, add(data, 0x20), mload(data), 0, 0x20)) {
@@ -266,6 +270,12 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable, Reentran
             }
             done_ := mload(0)
         }
+        // Less than `required` is accepted if it proved to be enough. The EntryPoint starts no call without its whole
+        // limit (AA95), and if one of its own frames had run out of gas, only the reserve and three 64ths would be left.
+        require(
+            available >= required || gasleft() >= available / 16 + HandoverGas.reserve(terms, count),
+            InsufficientGas(available, required)
+        );
     }
 
     function _countRejected(bytes32 digest, Batch calldata batch, uint256 rejected) private {

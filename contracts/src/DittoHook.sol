@@ -149,7 +149,7 @@ contract DittoHook is IDittoHook {
     /// @return done the operations of the successful attempt, if any
     function _handleTogether(Handover memory all, uint256 chosen) private returns (uint256 done) {
         for (uint256 attempt = 0; chosen != 0 && attempt < ATTEMPTS; ++attempt) {
-            // The gas for the first attempt was checked before.
+            // The AttestationCenter checks the first attempt's gas.
             if (attempt != 0 && gasleft() < _neededFor(all, chosen)) break;
             (bool ok, uint256 place) = _handleAll(all, chosen);
             if (ok) return chosen;

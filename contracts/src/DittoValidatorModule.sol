@@ -38,6 +38,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     /// @dev ERC-4337: the authorizer field of validationData when the signature does not authorize the operation.
     uint256 private constant SIG_VALIDATION_FAILED = 1;
     bytes4 private constant ERC1271_INVALID = 0xffffffff;
+    /// How long after midnight an operation of the previous day may still execute.
+    uint256 private constant DAY_OVERRUN = 15 minutes;
 
     struct Grant {
         uint48 validAfter;
@@ -133,7 +135,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         if (approval == 0) return SIG_VALIDATION_FAILED;
         _checkTargets(userOp.callData, approval);
         if (packed >> 160 & 0xff != 0) _checkTargetsOfSafe(userOp.callData);
-        if (packed >> 104 & 0xff != 0) _spend(sessionKey, userOp, validAfter, validUntil);
+        if (packed >> 104 & 0xff != 0) validUntil = _spend(sessionKey, userOp, validAfter, validUntil);
 
         uint256 bit = 1 << (sessionNonce & 0xff);
         Word storage word = _spent[sessionNonce >> 8][msg.sender];
@@ -231,12 +233,14 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     }
 
     /// Checks the calls and the fee against the session's limits, and subtracts their amounts from its budgets.
-    /// @dev The day is that of validAfter, because ERC-7562 forbids TIMESTAMP here. The EntryPoint executes no
-    ///      operation outside its validity, which is at most a day long, and an earlier day is refused after a
-    ///      later one. So at worst two days' budgets are spent at the same time.
+    /// @dev The day is that of validAfter, because ERC-7562 forbids TIMESTAMP here. The quorum chooses that
+    ///      time, so the operation expires with the day that it is charged to.
+    /// @return until validUntil, cut to that day
     function _spend(address sessionKey, PackedUserOperation calldata userOp, uint256 validAfter, uint256 validUntil)
         private
+        returns (uint256 until)
     {
+        until = validUntil;
         CallReader.Call[] memory calls = CallReader.read(userOp.callData);
         Limits memory limits = abi.decode(CodeStore.read(_limits[sessionKey][msg.sender]), (Limits));
         uint256[] memory amounts = SessionLimits.amountsOf(limits, calls);
@@ -253,6 +257,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
                 BudgetExceeded(i + 1, spentBefore + amounts[i], most)
             );
             (spending.day, spending.amount) = (uint32(day), uint224(spentBefore + amounts[i]));
+            uint256 dayEnd = (day + 1) * 1 days + DAY_OVERRUN;
+            if (dayEnd < until) until = dayEnd;
         }
     }
 

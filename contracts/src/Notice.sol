@@ -6,7 +6,10 @@ pragma solidity 0.8.37;
 // For owners of accounts and vaults, who can leave within a block.
 uint64 constant NOTICE = 7 days;
 
-// For stake, which needs 14 days to leave EigenLayer, and can be slashed all that time.
+// The time that stake needs to leave EigenLayer on Ethereum. It can be slashed all that time.
+uint64 constant UNBONDING = 14 days;
+
+// For stake: unbonding, and some days to react.
 uint64 constant STAKE_NOTICE = 18 days;
 
 // Whether a change that became applicable at `from` has lapsed. Without a lapse, it could be applied years later, and

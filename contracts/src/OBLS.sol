@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
+import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
 import {Bls} from "./Bls.sol";
 import {OperatorSets} from "./OperatorSets.sol";
 import {IOBLS, Set, Member} from "./interfaces/IOBLS.sol";
@@ -10,7 +10,7 @@ import {SCHEME_BLS12_381} from "./Protocol.sol";
 /// @title Operators, and their snapshots as operator sets.
 /// @notice Registration and voting power change at any time. A certificate is verified against a set, which never
 ///         changes, except that jailed members count zero immediately. OperatorSets stores and verifies the sets.
-contract OBLS is IOBLS, OperatorSets, Ownable {
+contract OBLS is IOBLS, OperatorSets, Ownable2Step {
     /// A record stays after its operator has left, so that the operator can still be jailed in the accepted sets.
     struct Operator {
         address signer; // zero after leaving
@@ -36,6 +36,8 @@ contract OBLS is IOBLS, OperatorSets, Ownable {
     mapping(bytes32 keyHash => address controller) public controllerOfKey;
     /// @inheritdoc IOBLS
     mapping(address signer => address controller) public controllerOf;
+    /// @inheritdoc IOBLS
+    mapping(address controller => mapping(address signer => uint256)) public signerReleasedAt;
 
     /// @param owner_ governance
     /// @param graceSeconds_ how long a superseded set stays accepted; must be shorter than the unbonding period
@@ -102,7 +104,7 @@ contract OBLS is IOBLS, OperatorSets, Ownable {
     /// @inheritdoc IOBLS
     function deregister() external {
         Operator storage operator = _registered(msg.sender);
-        delete controllerOf[operator.signer];
+        _releaseSigner(operator.signer);
         // The stake behind its power may be withdrawn now: the power must be set again.
         _setPower(operator, msg.sender, 0);
         operator.signer = address(0);
@@ -112,7 +114,7 @@ contract OBLS is IOBLS, OperatorSets, Ownable {
     /// @inheritdoc IOBLS
     function setSigner(address signer) external {
         Operator storage operator = _registered(msg.sender);
-        delete controllerOf[operator.signer];
+        _releaseSigner(operator.signer);
         _takeSigner(signer);
         operator.signer = signer;
         emit SignerChanged(msg.sender, signer);
@@ -213,6 +215,11 @@ contract OBLS is IOBLS, OperatorSets, Ownable {
             _empowered.pop();
         }
         operator.power = power;
+    }
+
+    function _releaseSigner(address signer) private {
+        delete controllerOf[signer];
+        signerReleasedAt[msg.sender][signer] = block.timestamp;
     }
 
     function _takeSigner(address signer) private {

@@ -6,6 +6,7 @@ import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/Messa
 import "./Network.sol";
 
 interface IDittoAccount is IExecute {
+    function initialize(address owner, address module, Session[] calldata sessions) external;
     function setOwner(address owner) external;
     function signer() external view returns (address);
     function revokeAllSessions(address module) external;
@@ -121,5 +122,16 @@ contract AccountTest is Network {
         check(accepted(abi.encode(r, s, v), op), "one that it accepts");
         treasury.pass(address(account), abi.encodeCall(IExecute.execute, (bytes32(0), countCall())));
         eq(counter.total(), 2, "by signature, and by a call");
+    }
+
+    function test_only_a_delegating_wallet_can_initialize_itself() public {
+        address wallet = vm.addr(0x7702);
+        vm.etch(wallet, abi.encodePacked(hex"ef0100", vm.deployCode("DittoAccount.sol:DittoAccount", abi.encode(ENTRY_POINT))));
+        vm.prank(STRANGER);
+        vm.expectRevert(abi.encodeWithSignature("AccountUnauthorized(address)", STRANGER));
+        IDittoAccount(wallet).initialize(STRANGER, address(module), new Session[](0));
+        vm.prank(wallet);
+        IDittoAccount(wallet).initialize(wallet, address(module), new Session[](0));
+        eq(IDittoAccount(wallet).signer(), wallet, "its own owner");
     }
 }

@@ -234,9 +234,21 @@ contract ChallengesTest is ChallengedNetwork {
         challenges.refuse(id);
         check(isJailed(2), "still barred");
         pass(SLOT_SECONDS);
-        SignedVote memory first = approve(2, proposalIn(slotNow(), 1), 7, 1);
-        SignedVote memory second = approve(2, proposalIn(slotNow(), 2), 7, 2);
-        votesRevert(2, first, second, abi.encodeWithSelector(IChallengeManager.AlreadyConvicted.selector, id));
+        eq(convict(2), id + 1, "a bar voids no proof");
+        jail(11, new uint256[](0));
+        check(!isJailed(2), "L1 can still release it");
+    }
+
+    function test_a_cheaper_conviction_voids_no_proof() public {
+        challenges.setPenalty(Fault.Dissent, 1e15);
+        pass(18 days);
+        Proposal memory proposal = proposalIn(slotNow(), 1);
+        uint256[] memory all = new uint256[](operators.length);
+        for (uint256 i = 0; i < all.length; ++i) {
+            all[i] = i;
+        }
+        challenges.challengeDissent(1, 2, reject(2, proposal, 1), quorumOf(approve(0, proposal, 7, 1), all));
+        eq(challenges.convictionOf(convict(2)).wad, WAD, "the full penalty");
     }
 
     function test_only_the_challenge_manager_may_jail() public {
@@ -375,6 +387,9 @@ contract ChallengesTest is ChallengedNetwork {
         proposal.setId = 1;
         CertifiedVote memory quorum = quorumOf(reject(0, proposal, 1), firstOf(4));
         SignedVote memory own = approve(2, proposalIn(slot, 1), 7, 1);
+        // A verdict on another proposal is no dissent.
+        dissentReverts(own, quorum, abi.encodeWithSelector(IChallengeManager.NoContradiction.selector));
+        own = approve(2, proposal, 7, 1);
         dissentReverts(own, quorum, abi.encodeWithSelector(IChallengeManager.SetNotInOffice.selector, 1, slot));
     }
 

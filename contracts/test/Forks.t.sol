@@ -3,15 +3,9 @@ pragma solidity 0.8.37;
 
 import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
 import {GasTerms} from "../src/Protocol.sol";
+import {IWorkflowRegistry} from "../src/interfaces/IWorkflowRegistry.sol";
+import "./ForkFiles.sol";
 import "./Network.sol";
-
-interface IFiles {
-    function createDir(string calldata path, bool recursive) external;
-    function dumpState(string calldata path) external;
-    function writeFile(string calldata path, string calldata data) external;
-    function writeLine(string calldata path, string calldata data) external;
-    function toString(bytes calldata value) external pure returns (string memory);
-}
 
 interface IBurner {
     function burn() external;
@@ -19,8 +13,6 @@ interface IBurner {
 
 /// Writes chains and submissions for `contracts/forks`, which runs them under the rules of forks that forge does not know.
 contract ForksTest is Network {
-    IFiles constant files = IFiles(address(vm));
-    string constant FOLDER = "cache/forks/";
     string constant SUBMISSIONS = "cache/forks/submissions.txt";
     uint256 constant BATCH = 24;
     uint256 constant CALL_GAS = 400_000;
@@ -84,6 +76,16 @@ contract ForksTest is Network {
         string memory numbers = string.concat(vm.toString(block.timestamp), " ", vm.toString(block.chainid));
         string memory at = vm.toString(uint160(address(center)));
         files.writeFile(string.concat(FOLDER, "chain.txt"), string.concat(numbers, " ", at));
+    }
+
+    function test_write_setup_calls() public {
+        deployNetwork(127);
+        addOperator(127, 100);
+        writeCall("new-set", address(this), address(obls), abi.encodeCall(obls.commitSet, ()));
+        bytes memory create = abi.encodeCall(factory.createAccount, (AGGREGATOR, address(module), new Session[](0), 0));
+        writeCall("new-account", AGGREGATOR, address(factory), create);
+        address registry = vm.deployCode("WorkflowRegistry.sol:WorkflowRegistry");
+        writeCall("code", AGGREGATOR, registry, abi.encodeCall(IWorkflowRegistry.publishCode, (new bytes(30 * 1024))));
     }
 
     /// Executes one operation of every workflow.

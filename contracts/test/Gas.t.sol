@@ -2,6 +2,7 @@
 pragma solidity 0.8.37;
 
 import {IAccount, PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
+import {CallRule, Limits} from "../src/interfaces/IDittoValidatorModule.sol";
 import "./Network.sol";
 
 /// Replaces the EntryPoint and does nothing, so that only the cost of verification remains.
@@ -86,6 +87,46 @@ contract GasTest is Network {
 
     function row(string memory what, uint256 gas_, uint256 per) internal view {
         print(string.concat(what, vm.toString(gas_), " | ", vm.toString(gas_ / per)));
+    }
+
+    /// The gas that each of a batch's transfers burns on this day, and the gas that its account pays for.
+    function transfers(address token, uint256 day) internal returns (uint256 burnt, uint256 charged) {
+        PackedUserOperation[] memory ops = new PackedUserOperation[](BATCH);
+        for (uint256 i = 0; i < BATCH; ++i) {
+            bytes memory transfer = abi.encodeWithSignature("transfer(address,uint256)", 0xf000 + i, 1);
+            ops[i] = operationTo(accounts[i], i + 1, token, transfer);
+            // The network's default, and a limit for the call as a dry run gives it.
+            (ops[i].preVerificationGas, ops[i].accountGasLimits) = (83_600, bytes32(uint256(100_000) << 128 | 60_000));
+            uint256 number = occurrence(i + 1) + day * 1 days / SLOT_SECONDS;
+            ops[i].signature = sessionData(SESSION_KEY, number, uint48(block.timestamp - 1), uint48(block.timestamp + 9));
+        }
+        uint256 before = AGGREGATOR.balance;
+        submit(submissionOf(ops, approvals(BATCH), firstOf(4)));
+        return (vm.lastCallGas().gasTotalUsed / BATCH, (AGGREGATOR.balance - before) / 1 gwei / BATCH);
+    }
+
+    function test_a_daily_transfer() public {
+        address token = vm.deployCode("DemoToken.sol:DemoToken", abi.encode("Demo", "DEMO"));
+        for (uint256 i = 0; i < BATCH; ++i) {
+            (bool minted,) = token.call(abi.encodeWithSignature("mint(address,uint256)", accounts[i], 100));
+            check(minted, "minted");
+        }
+        transfers(token, 0);
+        (uint256 plain, uint256 charged) = transfers(token, 1);
+        print(string.concat("a daily transfer burns ", vm.toString(plain), ", and costs ", vm.toString(charged)));
+        // The limits that `publish` sets by default: the policy's call, and the fee.
+        Limits memory limits;
+        limits.rules = new CallRule[](2);
+        (limits.rules[0].target, limits.rules[0].selector) = (token, bytes4(keccak256("transfer(address,uint256)")));
+        limits.rules[1].maxValue = 1 ether;
+        for (uint256 i = 0; i < BATCH; ++i) {
+            vm.prank(accounts[i]);
+            module.enableSessionWithLimits(Session(SESSION_KEY, 0, 0, 0), limits);
+        }
+        uint256 limited;
+        (limited, charged) = transfers(token, 2);
+        print(string.concat("with default limits ", vm.toString(limited), ", and costs ", vm.toString(charged)));
+        check(plain < 100_000 && limited < plain + 15_000, "more gas than contracts/README.md states");
     }
 
     function test_verification_per_operation() public {

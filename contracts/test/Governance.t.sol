@@ -276,7 +276,9 @@ contract GovernanceTest is Restaking {
         for (uint256 i = 0; i < 5; ++i) {
             avs.setWeight(strategyOf(18), GWEI);
         }
+        vm.expectRevert(abi.encodeWithSelector(IAvsGovernance.StrategyInUse.selector, dollars));
         avs.removeStrategy(dollars);
+        retire(dollars);
         vm.expectRevert(abi.encodeWithSelector(IAvsGovernance.StrategyUnknown.selector, dollars));
         avs.removeStrategy(dollars);
         address[] memory strategies = avs.getRestakeableStrategies();

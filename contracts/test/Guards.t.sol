@@ -300,6 +300,21 @@ contract GuardsTest is Network {
         eq(bytes4(attempt(op)), IDittoValidatorModule.BudgetExceeded.selector, "what was spent yesterday counts for today");
     }
 
+    function test_an_unused_budget_ends_with_its_day() public {
+        limit();
+        uint48 midnight = uint48(block.timestamp / 1 days + 1) * 1 days;
+        PackedUserOperation[] memory ops = new PackedUserOperation[](1);
+        ops[0] = withCallData(transfer(FRIEND, 100));
+        ops[0].signature = sessionData(SESSION_KEY, occurrence(next + 100), midnight - 1, midnight + 12 hours);
+        Submission memory s = submissionOf(ops, approvals(1), firstOf(4));
+        vm.warp(midnight + 15 minutes + 1);
+        vm.prank(AGGREGATOR);
+        vm.expectRevert();
+        center.submit(s.proposal, s.performerSignature, s.batch, s.certificate);
+        vm.warp(midnight + 15 minutes);
+        eq(attempt(ops[0]).length, 0, "valid until a quarter past midnight");
+    }
+
     function test_limits_stay_until_the_session_ends() public {
         uint256 first = module.enabledAt(accounts[0], SESSION_KEY);
         vm.warp(block.timestamp + 5);

@@ -290,6 +290,16 @@ contract HandoverTest is Network {
         eq(reason.length, 0, "the approval is withdrawn");
     }
 
+    function test_a_contract_cannot_hide_the_proposal_that_it_submits() public {
+        Submission memory s = submissionOf(recordOperations(1), approvals(1), firstOf(4));
+        vm.etch(AGGREGATOR, hex"00");
+        vm.recordLogs();
+        submit(s);
+        Vm.Log memory first = vm.getRecordedLogs()[0];
+        eq(first.topics[0], IAttestationCenter.ProposalRelayed.selector, "the event");
+        eq(keccak256(first.data), keccak256(abi.encode(s.proposal)), "the proposal");
+    }
+
     // ---------------------------------------------------------------- gas
 
     function test_submission_with_little_gas() public {
@@ -297,21 +307,19 @@ contract HandoverTest is Network {
         uint256 required = center.requiredGas(s.batch.approved);
         check(required > 5 * 320_000, "at least the sum of the limits");
         uint256 state = vm.snapshotState();
-        // From too little gas to enough: either the submission reverts and uses up nothing, or all five execute.
-        bool went;
-        for (uint256 gas_ = 200_000; gas_ <= required + 500_000; gas_ += 100_000) {
+        // From too little gas to enough: each operation either succeeds or keeps its nonce.
+        uint256 enough;
+        for (uint256 gas_ = 200_000; gas_ <= required + 500_000; gas_ += enough == 0 ? 3_000 : 100_000) {
             vm.prank(AGGREGATOR);
-            try center.submit{gas: gas_}(s.proposal, s.performerSignature, s.batch, s.certificate) {
-                eq(counter.total(), 5, "all operations execute or none");
-                went = true;
-            } catch (bytes memory reason) {
-                check(!went, "it succeeds with less gas, but not with more");
-                eq(counter.total(), 0, "the failure consumes nothing");
-                if (gas_ > 600_000) eq(bytes4(reason), IAttestationCenter.InsufficientGas.selector, "named");
+            try center.submit{gas: gas_}(s.proposal, s.performerSignature, s.batch, s.certificate) {} catch {}
+            for (uint256 i = 0; i < 5; ++i) {
+                eq(uint64(recordOperation(i).nonce), recorded(i), "a nonce is spent only by a success");
             }
+            if (enough != 0) eq(counter.total(), 5, "more gas does no harm");
+            else if (counter.total() == 5) enough = gas_;
             vm.revertToState(state);
         }
-        check(went, "the required gas is enough");
+        check(enough != 0 && enough < required, "unused limits need no gas");
     }
 
     /// With increasing gas, and an operation that burns all of its limits in validation, so that the batch fails:

@@ -321,7 +321,7 @@ abstract contract Network {
     }
 
     function submit(Submission memory s) internal {
-        vm.prank(AGGREGATOR);
+        vm.prank(AGGREGATOR, AGGREGATOR);
         center.submit(s.proposal, s.performerSignature, s.batch, s.certificate);
     }
 

@@ -37,6 +37,11 @@ contract RescueTest is StakedNetwork {
         commit(nextSet(four(0, 1, 1, 1), 11), two);
     }
 
+    function test_a_rescue_lapses() public {
+        pass(14 days);
+        applyReverts(abi.encodeWithSelector(IInternalTaskHandler.RescueLapsed.selector, from));
+    }
+
     function test_a_living_network_refuses() public {
         RescueRefusal memory refusal = RescueRefusal(id, from);
         bytes32 digest = handler.refusalDigest(refusal);

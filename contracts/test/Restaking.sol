@@ -102,6 +102,12 @@ abstract contract Restaking {
         return vm.deployCode("DevnetStrategy.sol:DevnetStrategy", abi.encode(token));
     }
 
+    function retire(address strategy) internal {
+        avs.setWeight(strategy, 0);
+        vm.roll(block.number + LEAVING);
+        avs.removeStrategy(strategy);
+    }
+
     function openTerms() internal pure returns (Terms memory) {
         return Terms(GWEI, 1_000 * GWEI, 64, 5_000, true);
     }

@@ -308,30 +308,27 @@ contract RewardsTest is StakedNetwork {
 
     function test_rates() public {
         bytes memory above = abi.encodeWithSelector(IRewards.AboveCeiling.selector);
-        ratesRevert(Rates(MOST + 1, 0, 0), 64, above);
-        ratesRevert(Rates(0, MOST + 1, 0), 64, above);
-        ratesRevert(Rates(0, 0, MOST + 1), 64, above);
-        // Signing is paid only if the attention test can detect an attester that runs nothing.
-        ratesRevert(Rates(0, 1, 0), 0, abi.encodeWithSelector(IRewards.AttentionNeeded.selector, 0));
-        ratesRevert(Rates(0, 1, 0), 1, abi.encodeWithSelector(IRewards.AttentionNeeded.selector, 1));
-        ratesRevert(Rates(0, 1, 0), 1_025, abi.encodeWithSelector(IRewards.AttentionNeeded.selector, 1_025));
+        ratesRevert(Rates(MOST + 1, 0, 0), 0, above);
+        ratesRevert(Rates(0, MOST + 1, 0), 0, above);
+        ratesRevert(Rates(0, 0, MOST + 1), 0, above);
+        ratesRevert(Rates(0, 1, 0), 16, abi.encodeWithSelector(IRewards.AttentionRetired.selector));
         vm.prank(address(0xbad));
         vm.expectRevert();
         rewards.setRates(TASK, Rates(1, 0, 0), 0);
 
         rewards.setRates(TASK, Rates(1, 0, 3), 0);
-        rewards.setRates(TASK, Rates(1, 2, 3), 64); // replaces the first
-        expectRates(2, 0, 0);
-        expectRates(3, 1, 64);
+        rewards.setRates(TASK, Rates(1, 2, 3), 0); // replaces the first
+        expectRates(2, 0);
+        expectRates(3, 1);
         pass(3 * EPOCH);
         rewards.setRates(TASK, Rates(5, 0, 0), 0);
         pass(EPOCH);
         // Epochs that have begun keep their rates, so a late computation finds the same.
-        expectRates(2, 0, 0);
-        expectRates(3, 1, 64);
-        expectRates(5, 1, 64);
-        expectRates(6, 5, 0);
-        expectRates(99, 5, 0);
+        expectRates(2, 0);
+        expectRates(3, 1);
+        expectRates(5, 1);
+        expectRates(6, 5);
+        expectRates(99, 5);
 
         // Where committees attest, pay follows their seats.
         obls.setSettleSeconds(0);
@@ -344,9 +341,9 @@ contract RewardsTest is StakedNetwork {
         eq(seats, 16, "after");
     }
 
-    function expectRates(uint64 epoch, uint64 performer, uint16 attention) internal view {
-        (Rates memory rates, uint16 seldom,) = rewards.ratesOf(TASK, epoch);
-        check(rates.performer == performer && seldom == attention, string.concat("epoch ", vm.toString(epoch)));
+    function expectRates(uint64 epoch, uint64 performer) internal view {
+        (Rates memory rates, uint16 attention,) = rewards.ratesOf(TASK, epoch);
+        check(rates.performer == performer && attention == 0, string.concat("epoch ", vm.toString(epoch)));
     }
 
     /// Operators keep the pay for their current work, even while governance withdraws funds.
@@ -388,7 +385,7 @@ contract RewardsTest is StakedNetwork {
             claim(earned, sizes[i] / 2);
             uint256 claimed = vm.lastCallGas().gasTotalUsed;
             print(string.concat(vm.toString(sizes[i]), " | ", vm.toString(certified), " | ", vm.toString(claimed)));
-            check(certified < 16_777_216 / 4, "an epoch of the largest set fits a transaction with room to spare");
+            check(certified < 14_000_000, "the largest set's first epoch fits a transaction, with the sender's margin");
         }
     }
 }

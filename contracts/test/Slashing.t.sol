@@ -31,7 +31,7 @@ contract Counter {
     }
 }
 
-/// L1's own set, whose powers follow stake, and slashing by its members.
+/// L1's own set, whose powers follow stake, and the retired MessageHandler.
 contract SlashingTest is Restaking {
     uint64 constant SETTLE = 18 days;
     address constant ALICE = address(0xa11ce);
@@ -333,18 +333,29 @@ contract SlashingTest is Restaking {
         eq(keys.setOf(2).totalPower, total, "total");
     }
 
-    function test_gas_of_a_sync() public {
-        for (uint256 i = 4; i < 64; ++i) {
+    function test_128_operators_with_13_strategies_sync_in_parts() public {
+        address[3] memory held;
+        for (uint256 i = 2; i < 13; ++i) {
+            avs.setWeight(held[i % 3] = strategyOf(18), GWEI);
+        }
+        for (uint256 i = 4; i < 128; ++i) {
             address operator = address(uint160(0xe0000 + i));
             addOperator(operator, 100 ether);
+            for (uint256 j = 0; j < held.length; ++j) {
+                setShares(operator, held[j], 1 ether);
+                allocate(operator, held[j], WHOLE);
+            }
             join(operator);
         }
-        vm.warp(block.timestamp + SETTLE);
-        powers.sync();
-        print(string.concat("64 operators, new members: ", vm.toString(vm.lastCallGas().gasTotalUsed)));
-        vm.warp(block.timestamp + SETTLE);
-        setShares(ALICE, ether_, 300 ether);
-        powers.sync();
-        print(string.concat("the same members: ", vm.toString(vm.lastCallGas().gasTotalUsed)));
+        (uint256 calls, uint256 most) = (0, 0);
+        for (; powers.isStale(); ++calls) {
+            eq(keys.currentSetId(), 1, "no set from a part");
+            powers.sync();
+            uint256 used = vm.lastCallGas().gasTotalUsed;
+            if (used > most) most = used;
+        }
+        print(string.concat(vm.toString(calls), " calls, the largest: ", vm.toString(most)));
+        check(most < 14_000_000, "fits a transaction, with the sender's margin");
+        eq(keys.setOf(2).totalPower, (350 + 124 * 103) * GWEI, "all stake");
     }
 }

@@ -30,12 +30,12 @@ contract StakerPayTest is StakerPaying {
         return abi.encodeWithSelector(IStakerPayments.NotDue.selector, SOURCE, from);
     }
 
-    /// Records the first sums, and advances to a week's beginning.
-    function begin() internal returns (uint64 week) {
+    /// Records the first sums, and advances to a day's beginning.
+    function begin() internal returns (uint64 day) {
         switchOn();
         pay.pay(SOURCE, uint64(block.timestamp), sums(5 ether, 7 ether));
-        week = pay.dueFrom(SOURCE);
-        vm.warp(week + 1 hours);
+        day = pay.dueFrom(SOURCE);
+        vm.warp(day + 1 hours);
         vm.recordLogs();
     }
 
@@ -57,31 +57,31 @@ contract StakerPayTest is StakerPaying {
         eq(coordinator.claimerFor(address(avs)), PAYER, "who gets back what EigenLayer cannot pay out");
     }
 
-    function test_stakers_are_paid_for_whole_weeks() public {
+    function test_stakers_are_paid_for_whole_days() public {
         fund(100 ether);
-        uint64 week = begin();
-        eq(week % WEEK, 0, "EigenLayer's weeks");
+        uint64 day = begin();
+        eq(day % DAY, 0, "EigenLayer's days");
         eq(token.balanceOf(PAYER), 100 ether, "nobody is paid for what was before");
-        vm.expectRevert(notDue(week));
-        pay.pay(SOURCE, week - 1, sums(6 ether, 7 ether));
-        vm.expectRevert(notDue(week));
+        vm.expectRevert(notDue(day));
+        pay.pay(SOURCE, day - 1, sums(6 ether, 7 ether));
+        vm.expectRevert(notDue(day));
         pay.pay(SOURCE, uint64(block.timestamp + 1), sums(6 ether, 7 ether));
 
-        pay.pay(SOURCE, week + 1 minutes, sums(6 ether, 10 ether));
+        pay.pay(SOURCE, day + 1 minutes, sums(6 ether, 10 ether));
         OperatorDirectedRewardsSubmission[] memory all = submitted(OF_SET);
         eq(all.length, 1, "submissions");
-        check(all[0].startTimestamp == week - WEEK && all[0].duration == WEEK, "the week that is over");
+        check(all[0].startTimestamp == day - DAY && all[0].duration == DAY, "the day that is over");
         check(all[0].operatorRewards.length == 2 && all[0].token == address(token), "both");
         check(all[0].operatorRewards[0].operator == BOB && all[0].operatorRewards[0].amount == 6 ether, "Bob");
         check(all[0].operatorRewards[1].operator == ALICE && all[0].operatorRewards[1].amount == 2 ether, "Alice");
         eq(token.balanceOf(address(coordinator)), 8 ether, "all of it");
         eq(token.balanceOf(address(avs)), 0, "nothing stays here");
         (uint256 available, uint256 last) = pay.fundsFor(SOURCE);
-        check(available == 92 ether && last == 8 ether, "for eleven more weeks");
+        check(available == 92 ether && last == 8 ether, "for eleven more days");
 
         // Another chain's sums are others.
         bytes32 other = keccak256("another chain");
-        pay.pay(other, week + 1 minutes, sums(50 ether, 50 ether));
+        pay.pay(other, day + 1 minutes, sums(50 ether, 50 ether));
         eq(token.balanceOf(address(coordinator)), 8 ether, "its first sums");
     }
 
@@ -101,7 +101,7 @@ contract StakerPayTest is StakerPaying {
         // A strategy that gives no power earns nothing, and EigenLayer need not know it any more.
         avs.setWeight(dollars, 0);
         coordinator.removeStrategiesFromDepositWhitelist(only(dollars));
-        vm.warp(block.timestamp + WEEK);
+        vm.warp(block.timestamp + DAY);
         vm.recordLogs();
         pay.pay(SOURCE, uint64(block.timestamp), sums(7 ether, 7 ether));
         counted = submitted(OF_SET)[0].strategiesAndMultipliers;
@@ -111,8 +111,8 @@ contract StakerPayTest is StakerPaying {
     /// For any tokens, rates and weights, two strategies' shares are in the same proportion as in the power.
     function testFuzz_multipliers(uint256 seed) public {
         Dice memory dice = Dice(seed);
-        avs.removeStrategy(ether_);
-        avs.removeStrategy(dollars);
+        retire(ether_);
+        retire(dollars);
         address[2] memory strategies;
         uint256[2] memory worths;
         for (uint256 i = 0; i < 2; ++i) {
@@ -141,52 +141,52 @@ contract StakerPayTest is StakerPaying {
     }
 
     /// Messages may be lost, or come in any order: nobody is paid twice, and nothing is forgotten.
-    function test_a_week_that_is_left_out_is_paid_with_the_next() public {
+    function test_a_day_that_is_left_out_is_paid_with_the_next() public {
         fund(100 ether);
-        uint64 week = begin();
-        vm.warp(week + WEEK + 1);
-        pay.pay(SOURCE, week + WEEK, sums(8 ether, 9 ether));
+        uint64 day = begin();
+        vm.warp(day + DAY + 1);
+        pay.pay(SOURCE, day + DAY, sums(8 ether, 9 ether));
         OperatorDirectedRewardsSubmission memory both = submitted(OF_SET)[0];
-        check(both.startTimestamp == week - WEEK && both.duration == 2 * WEEK, "two weeks");
-        vm.expectRevert(notDue(week + 2 * WEEK));
-        pay.pay(SOURCE, week, sums(7 ether, 8 ether));
+        check(both.startTimestamp == day - DAY && both.duration == 2 * DAY, "two days");
+        vm.expectRevert(notDue(day + 2 * DAY));
+        pay.pay(SOURCE, day, sums(7 ether, 8 ether));
         eq(token.balanceOf(address(coordinator)), 10 ether, "once");
 
-        // EigenLayer takes ten weeks at once.
-        vm.warp(week + 30 * WEEK);
+        // EigenLayer takes nothing older than 168 days.
+        vm.warp(day + 800 days + 2);
         vm.recordLogs();
         pay.pay(SOURCE, uint64(block.timestamp) - 1, sums(9 ether, 9 ether));
         OperatorDirectedRewardsSubmission memory last = submitted(OF_SET)[0];
-        check(last.startTimestamp == week + 19 * WEEK && last.duration == 10 * WEEK, "the last ten");
+        check(last.startTimestamp == day + 633 days && last.duration == 167 days, "the days that it takes");
         eq(last.operatorRewards[0].amount, 2 ether, "with everything that was earned");
     }
 
     function test_a_payment_waits_for_its_money() public {
         fund(7 ether);
-        uint64 week = begin();
+        uint64 day = begin();
         eq(pay.costOf(SOURCE, sums(6 ether, 10 ether)), 8 ether, "what it takes");
         vm.expectRevert();
-        pay.pay(SOURCE, week, sums(6 ether, 10 ether));
-        eq(pay.dueFrom(SOURCE), week, "still due");
+        pay.pay(SOURCE, day, sums(6 ether, 10 ether));
+        eq(pay.dueFrom(SOURCE), day, "still due");
         fund(8 ether);
-        pay.pay(SOURCE, week, sums(6 ether, 10 ether));
+        pay.pay(SOURCE, day, sums(6 ether, 10 ether));
         eq(token.balanceOf(address(coordinator)), 8 ether, "the same message");
         (uint256 available,) = pay.fundsFor(SOURCE);
         eq(available, 0, "no more than the payer allowed");
     }
 
-    function test_weeks_without_work() public {
-        uint64 week = begin();
-        pay.pay(SOURCE, week, sums(5 ether, 7 ether));
+    function test_days_without_work() public {
+        uint64 day = begin();
+        pay.pay(SOURCE, day, sums(5 ether, 7 ether));
         eq(submitted(OF_SET).length, 0, "nothing to submit");
-        eq(pay.dueFrom(SOURCE), week + WEEK, "and nothing to ask for again");
+        eq(pay.dueFrom(SOURCE), day + DAY, "and nothing to ask for again");
         // An amount below the token's smallest unit waits until it is larger.
         pay.setRate(1e17);
         fund(100);
-        vm.warp(week + 2 * WEEK + 1);
-        pay.pay(SOURCE, week + WEEK, sums(5 ether + 9, 7 ether + 10));
+        vm.warp(day + 2 * DAY + 1);
+        pay.pay(SOURCE, day + DAY, sums(5 ether + 9, 7 ether + 10));
         eq(token.balanceOf(address(coordinator)), 1, "a tenth of ten");
-        pay.pay(SOURCE, week + 2 * WEEK, sums(5 ether + 10, 7 ether + 10));
+        pay.pay(SOURCE, day + 2 * DAY, sums(5 ether + 10, 7 ether + 10));
         eq(token.balanceOf(address(coordinator)), 2, "with the tenth wei");
     }
 
@@ -204,18 +204,18 @@ contract StakerPayTest is StakerPaying {
         avs.registerOperatorToAVS(carol, signature);
 
         fund(100 ether);
-        uint64 week = begin();
+        uint64 day = begin();
         Work[] memory work = new Work[](2);
         (work[0], work[1]) =
             carol < ALICE ? (Work(carol, 3), Work(ALICE, 5 ether + 1)) : (Work(ALICE, 5 ether + 1), Work(carol, 3));
         uint256 state = vm.snapshotState();
-        pay.pay(SOURCE, week, work);
+        pay.pay(SOURCE, day, work);
         OperatorDirectedRewardsSubmission[] memory all = submitted(OF_AVS);
         check(all.length == 1 && all[0].operatorRewards.length == 1, "one of them");
         check(all[0].operatorRewards[0].operator == carol && all[0].operatorRewards[0].amount == 6, "Carol");
         vm.revertToState(state);
         vm.recordLogs();
-        pay.pay(SOURCE, week, work);
+        pay.pay(SOURCE, day, work);
         all = submitted(OF_SET);
         check(all.length == 1 && all[0].operatorRewards.length == 1, "the other one");
         check(all[0].operatorRewards[0].operator == ALICE && all[0].operatorRewards[0].amount == 2, "Alice");
@@ -223,23 +223,23 @@ contract StakerPayTest is StakerPaying {
 
     function test_off_and_on_again() public {
         fund(100 ether);
-        uint64 week = begin();
+        uint64 day = begin();
         avs.setStakerPayments(address(0));
         vm.expectRevert(IStakerPayments.NotNamed.selector);
-        pay.pay(SOURCE, week, sums(6 ether, 7 ether));
+        pay.pay(SOURCE, day, sums(6 ether, 7 ether));
         switchOn();
-        pay.pay(SOURCE, week, sums(6 ether, 7 ether));
+        pay.pay(SOURCE, day, sums(6 ether, 7 ether));
         eq(token.balanceOf(address(coordinator)), 2 ether, "a pause");
 
         // Another contract starts from scratch, and the old one pays no more.
         IStakerPayments old = pay;
         pay = deployPay(RATE);
         switchOn();
-        vm.warp(week + WEEK + 1);
-        pay.pay(SOURCE, week + WEEK, sums(50 ether, 70 ether));
+        vm.warp(day + DAY + 1);
+        pay.pay(SOURCE, day + DAY, sums(50 ether, 70 ether));
         eq(token.balanceOf(address(coordinator)), 2 ether, "nothing for what was before");
         vm.expectRevert(IStakerPayments.NotNamed.selector);
-        old.pay(SOURCE, week + WEEK, sums(50 ether, 70 ether));
+        old.pay(SOURCE, day + DAY, sums(50 ether, 70 ether));
     }
 
     function test_gas_of_a_payment() public {
@@ -258,7 +258,7 @@ contract StakerPayTest is StakerPaying {
             for (uint256 j = 0; j < work.length; ++j) {
                 work[j].earned = 2 ether;
             }
-            vm.warp(block.timestamp + WEEK);
+            vm.warp(block.timestamp + DAY);
             pay.pay(source, uint64(block.timestamp), work);
             uint256 paid = vm.lastCallGas().gasTotalUsed;
             print(string.concat(vm.toString(sizes[i]), " | ", vm.toString(first), " | ", vm.toString(paid)));

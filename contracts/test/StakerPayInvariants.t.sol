@@ -64,7 +64,7 @@ contract StakerPayInvariantTest is StakerPaying {
 
     function work(uint256 seed) public {
         Dice memory dice = diceOf(seed);
-        vm.warp(block.timestamp + 1 + dice.roll(3 * WEEK));
+        vm.warp(block.timestamp + 1 + dice.roll(dice.oneIn(8) ? 900 days : 3 days));
         for (uint256 i = 0; i < OPERATORS; ++i) {
             if (!dice.oneIn(3)) earned[i] += uint96(dice.magnitude(60));
         }
@@ -95,16 +95,10 @@ contract StakerPayInvariantTest is StakerPaying {
         assembly ("memory-safe") {
             mstore(list, size)
         }
-        uint64 due = begun ? (paidUntil / WEEK + 1) * WEEK : paidUntil;
+        uint64 due = begun ? (paidUntil / DAY + 1) * DAY : paidUntil;
         (uint256 available,) = pay.fundsFor(SOURCE);
         eq(pay.costOf(SOURCE, list), owed, "what it takes");
         bool sound = on && sums.until >= due && owed <= available;
-        if (owed != 0) {
-            // EigenLayer takes ten weeks at once, none of which may begin more than 24 weeks ago.
-            uint256 weeks_ = sums.until / WEEK - (paidUntil < sums.until ? paidUntil : sums.until) / WEEK;
-            uint256 start = (sums.until / WEEK - (weeks_ < 10 ? weeks_ : 10)) * WEEK;
-            sound = sound && block.timestamp - 24 * WEEK <= start;
-        }
         vm.recordLogs();
         (bool ok,) = address(pay).call(abi.encodeCall(IStakerPayments.pay, (SOURCE, sums.until, list)));
         check(ok == sound, ok ? "a message was taken" : "a message was refused");

@@ -20,7 +20,7 @@ interface IDevnetCoordinator {
 /// L1 with a token for stakers. This contract is governance, and the slasher, who also brings the sums.
 abstract contract StakerPaying is Restaking {
     /// EigenLayer's, on Ethereum.
-    uint32 constant WEEK = 7 days;
+    uint32 constant DAY = 1 days;
     address constant PAYER = address(0x9a7e6);
     bytes32 constant SOURCE = keccak256("Rewards of a target chain");
     bytes32 constant OF_SET = keccak256(
@@ -41,7 +41,7 @@ abstract contract StakerPaying is Restaking {
         coordinator = IDevnetCoordinator(
             vm.deployCode(
                 "DevnetRewardsCoordinator.sol:DevnetRewardsCoordinator",
-                abi.encode(allocations, WEEK, 10 * WEEK, 24 * WEEK)
+                abi.encode(allocations, DAY, 730 days, 168 days)
             )
         );
         coordinator.addStrategiesToDepositWhitelist(avs.getRestakeableStrategies());

@@ -45,7 +45,7 @@ abstract contract Witness is Network {
             if (logs[i].emitter == address(counter) && logs[i].topics[0] == RECORDED) {
                 if (abi.decode(logs[i].data, (uint256)) != 1) ++repeated;
             }
-            if (logs[i].emitter != ENTRY_POINT || logs[i].topics[0] != EXECUTED) continue;
+            if (logs[i].emitter != ENTRY_POINT || logs[i].topics[0] != EXECUTED || wasUndone(logs, i)) continue;
             ++count;
             if (!take(certified, logs[i].topics[1])) ++uncertified;
             (,, uint256 cost,) = abi.decode(logs[i].data, (uint256, bool, uint256, uint256));
@@ -57,6 +57,16 @@ abstract contract Witness is Network {
         }
         executed += count;
         received += beneficiary.balance - had;
+    }
+
+    /// forge also records the logs of a handleOps that later reverted. Such an operation kept its nonce, or ran again.
+    function wasUndone(Vm.Log[] memory logs, uint256 i) private view returns (bool) {
+        for (uint256 j = i + 1; j < logs.length; ++j) {
+            if (logs[j].topics[0] == EXECUTED && logs[j].topics[1] == logs[i].topics[1]) return true;
+        }
+        uint256 nonce = abi.decode(logs[i].data, (uint256));
+        address sender = address(uint160(uint256(logs[i].topics[2])));
+        return IEntryPointNonces(ENTRY_POINT).getNonce(sender, uint192(nonce >> 64)) <= nonce;
     }
 
     /// Whether the list contains the hash. Removes it from the list.

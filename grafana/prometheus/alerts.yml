@@ -414,9 +414,9 @@ groups:
           summary: "The Rewards contract has ether for only {{ printf \"%.2f\" $value }} epochs"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittorewardsunfunded"
 
-      # A payment a week on Ethereum: there is at least a week left.
+      # Payments are daily on Ethereum, so about a week is left.
       - alert: DittoStakerPayUnfunded
-        expr: max by (job) (ditto_operator_funded_staker_payments) < 2
+        expr: max by (job) (ditto_operator_funded_staker_payments) < 7
         for: 30m
         labels: { severity: warning }
         annotations:

@@ -1193,9 +1193,9 @@ tests:
     interval: 5m
     input_series:
       - series: ditto_operator_funded_staker_payments{job="ditto-operator",instance="one"}
-        values: 2.5x6 1.5x20 NaN NaN NaN NaN NaN NaN
+        values: 7.5x6 1.5x20 NaN NaN NaN NaN NaN NaN
       - series: ditto_operator_funded_staker_payments{job="ditto-operator",instance="two"}
-        values: 2.5x6 1.5x20 NaN NaN NaN NaN NaN NaN
+        values: 7.5x6 1.5x20 NaN NaN NaN NaN NaN NaN
     alert_rule_test:
       - eval_time: 30m
         alertname: DittoStakerPayUnfunded

@@ -9,13 +9,14 @@ use alloy::sol_types::SolCall;
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_chain::Rpc;
+use ditto_chain::{ContractsConfig, Rpc};
 use ditto_settlement::evidence::{self, Evidence, Listed};
 use ditto_stake::bindings::challenges::ChallengeManager::{bountyCall, convictionOfCall, freeCall, payBountyCall};
+use ditto_stake::convictions::ProofStatus;
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
-use crate::duties::challenges::{Answer, Challenger, files};
+use crate::duties::challenges::{Answer, Challenger, SlasherClient, files};
 use crate::keyring::Keys;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{BOLD, DIM};
@@ -26,6 +27,9 @@ pub struct ChallengeOptions {
     /// The record to prove, as the list names it, or any other file with one, such as an aggregator's. Without it, the
     /// records that this node keeps are listed; with `--send`, the first one that convicts is proved.
     file: Option<PathBuf>,
+    /// Prove the record to the Slasher on L1, which takes the stake without a conviction on the target chain.
+    #[arg(long, requires = "file")]
+    l1: bool,
     #[command(flatten)]
     sending: SendFlags,
 }
@@ -43,13 +47,17 @@ struct ChallengeClient {
 pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Result<()> {
     let known = files(&config.state_dir);
     block_on(async {
+        // The list names files without their directories.
+        let file = options
+            .file
+            .as_ref()
+            .map(|file| known.iter().find(|path| path.file_name() == Some(file.as_os_str())).unwrap_or(file));
+        if let Some(file) = file.filter(|_| options.l1) {
+            return slash(file, &options.sending, config).await;
+        }
         let court = ChallengeClient::find(config).await?;
-        match &options.file {
-            Some(file) => {
-                // The list names files without their directories.
-                let file = known.iter().find(|path| path.file_name() == Some(file.as_os_str())).unwrap_or(file);
-                court.prove(file, &options.sending, config).await
-            }
+        match file {
+            Some(file) => court.prove(file, &options.sending, config).await,
             None if options.sending.send => match court.first(&known).await? {
                 Some(file) => court.prove(file, &options.sending, config).await,
                 None => already(&options.sending, "no record would convict anybody", &json!([])),
@@ -59,12 +67,48 @@ pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Resul
     })
 }
 
+async fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Arc<Rpc>, ContractsConfig)> {
+    let target = config.network.target_chain;
+    let contracts = config.contracts().context("the target chain names no contracts")?;
+    let rpc = Arc::new(Rpc::new(target, config.chains.get(&target).context("the target chain has no table")?)?);
+    rpc.check_chain_ids().await?;
+    Ok((rpc, contracts))
+}
+
+/// Shows or sends a record's proof to L1.
+async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
+    let stake = config.stake.as_ref().context("`--l1` needs `[stake]` in the configuration")?;
+    let record = evidence::read(file);
+    let evidence = record.evidence.as_ref().map_err(|error| anyhow::anyhow!("{}: {error}", record.file))?;
+    record.proven.with_context(|| format!("{} proves nothing", record.file))?;
+    let l1 = Arc::new(Rpc::new(stake.chain, &stake.l1(&config.chains).context("`stake.rpc` is missing")?)?);
+    l1.check_chain_ids().await?;
+    let (target, contracts) = target_chain(config).await?;
+    let proof = SlasherClient { l1, governance: stake.governance }.simulate(evidence, &target, contracts).await?;
+    let proof = proof.with_context(|| format!("{} does not prove double signing in this network", record.file))?;
+    match proof.status {
+        ProofStatus::Unsupported => bail!("this network has no Slasher on L1; run the command without `--l1`"),
+        ProofStatus::Spent => {
+            let text = "the fault is slashed already, older than 14 days, or by a key that L1 does not know";
+            already(flags, text, &json!({ "slashes": false }))
+        }
+        ProofStatus::Slashes | ProofStatus::Blocked => {
+            let key = Keys::signer(config)?;
+            let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
+            let call = Call {
+                what: &format!("slash {} on L1 for double signing; this cannot be undone", evidence.operator),
+                name: "Slasher.slash",
+                data: proof.call.into(),
+                next: "Next: the operator is barred, and the others jail it on every target chain.",
+            };
+            carry_out(flags, &proof.slasher, &signer, call).await
+        }
+    }
+}
+
 impl ChallengeClient {
     async fn find(config: &OperatorConfig) -> anyhow::Result<Self> {
-        let target = config.network.target_chain;
-        let contracts = config.contracts().context("the target chain names no contracts")?;
-        let rpc = Arc::new(Rpc::new(target, config.chains.get(&target).context("the target chain has no table")?)?);
-        rpc.check_chain_ids().await?;
+        let (rpc, contracts) = target_chain(config).await?;
         let now = ContractView::now(rpc.clone(), contracts.obls).await?;
         let found = Challenger::find(rpc.clone(), contracts, now.block()).await?;
         let challenger = found.context("this network convicts nobody: its power source names no ChallengeManager")?;

@@ -389,8 +389,9 @@ fn certify_sets(
         obls,
         rests: suspensions,
         sets: SetReader::new(target.clone(), obls, 0),
+        convictions: stake::Convictions::new(l1.clone(), target.clone(), governance, own, report.clone())
+            .with_proofs(earnings.proof_reader(obls)),
         earnings,
-        convictions: stake::Convictions::new(l1.clone(), target.clone(), governance, own, report.clone()),
         stakers: stake::Stakers::new(l1.clone(), governance, obls, report.clone()),
         verdicts,
         key: public,

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use revm::context::TxEnv;
 use revm::context::result::{ExecutionResult, ResultGas};
+use revm::context::tx::TxEnvBuilder;
 use revm::database::{CacheDB, EmptyDB};
 use revm::primitives::hardfork::SpecId;
 use revm::primitives::{Address, B256, Bytes, TxKind, U256, address, keccak256};
@@ -15,6 +16,9 @@ use serde::Deserialize;
 
 /// The submitter in the contracts' tests.
 const AGGREGATOR: Address = address!("000000000000000000000000000000000000a99e");
+
+/// The gas price of replayed transactions, in wei.
+pub const GAS_PRICE: u64 = 1_000_000_000;
 
 /// The written chains and submissions.
 pub struct Recorded {
@@ -66,11 +70,6 @@ impl Recorded {
     /// Reads forge's output.
     #[must_use]
     pub fn read() -> Self {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../cache/forks");
-        let text = |name: &str| {
-            let path = folder.join(name);
-            fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}; run `make forks`", path.display()))
-        };
         let facts = text("chain.txt");
         let facts: Vec<U256> = facts.split(' ').map(|number| number.parse().unwrap()).collect();
         let [timestamp, chain, center] = facts[..] else { panic!("three numbers") };
@@ -111,6 +110,34 @@ impl Recorded {
     }
 
     fn call(&self, state: CacheDB<EmptyDB>, to: Address, data: Bytes, gas: u64, fork: SpecId) -> ExecutionResult {
+        let transaction = TxEnv::builder().caller(AGGREGATOR).kind(TxKind::Call(to)).data(data).gas_limit(gas);
+        self.transact(state, (U256::from(1_000), self.timestamp), transaction, fork)
+    }
+
+    /// Runs a transaction that `writeCall` wrote, with this gas under a fork's rules.
+    #[must_use]
+    pub fn replay(&self, name: &str, gas: u64, fork: SpecId) -> ExecutionResult {
+        let line = text(&format!("{name}.call"));
+        let [number, time, from, to, data] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("five words") };
+        let mut state = database(&text(&format!("{name}.json")));
+        let from = from.parse().unwrap();
+        state.insert_account_info(from, AccountInfo { balance: U256::from(u64::MAX), ..AccountInfo::default() });
+        let transaction = TxEnv::builder()
+            .caller(from)
+            .kind(TxKind::Call(to.parse().unwrap()))
+            .data(data.parse().unwrap())
+            .gas_price(GAS_PRICE.into())
+            .gas_limit(gas);
+        self.transact(state, (number.parse().unwrap(), time.parse().unwrap()), transaction, fork)
+    }
+
+    fn transact(
+        &self,
+        state: CacheDB<EmptyDB>,
+        (number, timestamp): (U256, U256),
+        transaction: TxEnvBuilder,
+        fork: SpecId,
+    ) -> ExecutionResult {
         let context = Context::mainnet()
             .with_db(state)
             .modify_cfg_chained(|rules| {
@@ -119,16 +146,11 @@ impl Recorded {
                 rules.disable_nonce_check = true;
             })
             .modify_block_chained(|block| {
-                block.timestamp = self.timestamp;
-                block.number = U256::from(1_000);
+                block.timestamp = timestamp;
+                block.number = number;
                 block.gas_limit = 60_000_000;
             });
-        let transaction = TxEnv::builder()
-            .caller(AGGREGATOR)
-            .kind(TxKind::Call(to))
-            .data(data)
-            .gas_limit(gas)
-            .chain_id(Some(self.chain));
+        let transaction = transaction.chain_id(Some(self.chain));
         context.build_mainnet().transact(transaction.build().unwrap()).unwrap().result
     }
 }
@@ -146,6 +168,11 @@ impl Submission {
             data: next().parse().unwrap(),
         }
     }
+}
+
+fn text(name: &str) -> String {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../cache/forks").join(name);
+    fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}; run `make forks`", path.display()))
 }
 
 fn database(alloc: &str) -> CacheDB<EmptyDB> {

@@ -36,6 +36,8 @@ contract DittoAccount is AccountERC7579, SignerECDSA, Initializable {
     /// @param module the DittoValidatorModule
     /// @param sessions the sessions enabled from the start
     function initialize(address owner, address module, Session[] calldata sessions) external initializer {
+        // The factory initializes a proxy as it creates it. A wallet that delegates here (EIP-7702) must do so itself.
+        require(msg.sender == address(this) || bytes3(address(this).code) != 0xef0100, AccountUnauthorized(msg.sender));
         _setSigner(owner);
         _installModule(MODULE_TYPE_VALIDATOR, module, abi.encode(sessions));
     }

@@ -10,7 +10,8 @@ import {
 import {IDittoEntryPoint} from "../interfaces/IDittoEntryPoint.sol";
 import {IProtocolFees} from "../interfaces/IProtocolFees.sol";
 import {IWorkflowVault} from "../interfaces/IWorkflowVault.sol";
-import {RecurringCall} from "./RecurringCall.sol";
+import {depositDue} from "./EntryDeposit.sol";
+import {RecurringCall, checkResult} from "./RecurringCall.sol";
 
 /// @title Makes an ERC-7579 account a vault: recurring calls that the entry point runs, paid by the account.
 /// @notice Install it as executor (type 2), and as fallback handler (type 3) for `payPrefund(uint256)` and
@@ -62,7 +63,8 @@ contract AccountWorkflows is IERC7579Module, IWorkflowVault {
     {
         workflowId = ++countOf[msg.sender];
         _items[msg.sender][workflowId] = Item(maxGasLimit, maxGasPrice, call_);
-        _execute(dittoEntryPoint, 0, abi.encodeCall(IDittoEntryPoint.registerWorkflow, (workflowId)));
+        uint256 deposit = depositDue(dittoEntryPoint, msg.sender);
+        _execute(dittoEntryPoint, deposit, abi.encodeCall(IDittoEntryPoint.registerWorkflow, (workflowId)));
     }
 
     /// @notice Ends a workflow of the calling account.
@@ -93,7 +95,7 @@ contract AccountWorkflows is IERC7579Module, IWorkflowVault {
     function runFromDEP(uint256 workflowId) external onlyDittoEntryPoint {
         RecurringCall memory call_ = _items[msg.sender][workflowId].call_;
         if (_items[msg.sender][workflowId].call_.advance()) _end(workflowId);
-        _execute(call_.target, call_.value, call_.data);
+        checkResult(call_, _execute(call_.target, call_.value, call_.data));
     }
 
     function _end(uint256 workflowId) private {
@@ -102,8 +104,10 @@ contract AccountWorkflows is IERC7579Module, IWorkflowVault {
     }
 
     /// Lets the account make a call.
-    function _execute(address target, uint256 value, bytes memory data) private {
-        IERC7579Execution(msg.sender).executeFromExecutor(SINGLE_CALL, abi.encodePacked(target, value, data));
+    function _execute(address target, uint256 value, bytes memory data) private returns (bytes memory result) {
+        bytes[] memory results =
+            IERC7579Execution(msg.sender).executeFromExecutor(SINGLE_CALL, abi.encodePacked(target, value, data));
+        if (results.length != 0) result = results[0];
     }
 
     // ---------------------------------------------------------------- module

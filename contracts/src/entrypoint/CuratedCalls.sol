@@ -79,9 +79,12 @@ contract CuratedCalls is IERC7579Module, ICuratedCalls {
         require(following.number != 0, NotFollowed(curator, name));
         Version memory version;
         (number, version) = curators.inForce(registry, curator, name, following.notice, time);
-        // A version that was withdrawn before the follower joined stays in force only for earlier followers.
-        bool gone = version.withdrawnAt != 0 && version.withdrawnAt < following.since;
-        if (number < following.number || gone) (number, version) = (following.number, following.first);
+        // The notice of versions that were announced before the follower joined counts from its joining.
+        uint256 earliest = following.since + following.notice;
+        bool gone = version.withdrawnAt != 0 && version.withdrawnAt < earliest;
+        if (time < earliest || number < following.number || gone) {
+            (number, version) = (following.number, following.first);
+        }
         bytes memory code = registry.codeOf(version.codeHash);
         require(bytes16(code) == DECLARED, NoCalls(number));
         calls = Bytes.splice(code, 16);

@@ -14,15 +14,12 @@ import {WorkflowList} from "./WorkflowList.sol";
 /// @notice For every workflow: the vault sends the money for its whole limit, the workflow runs with exactly its gas limit,
 ///         the executor's pay is computed from the gas used, and the vault gets the rest back. The pay is never more than
 ///         the vault sent, so there is neither a deficit nor a common pool. Between transactions this contract holds only
-///         money that a recipient did not accept.
+///         credits and the entries' deposits.
 /// @dev No vault can harm the others in a transaction: every call to one has a gas limit, and no step begins without
 ///      the gas for the steps after it. Deploy it without a proxy: an upgrade could ask vaults for prefunds repeatedly.
 contract DittoEntryPoint is Epochs, WorkflowList {
     /// Gas of payPrefund.
     uint256 private constant PREFUND_GAS = 100_000;
-
-    /// Gas for receiving money. Proxies need some 3,000.
-    uint256 private constant RECEIVE_GAS = 10_000;
 
     /// The highest limit of a workflow. A transaction has at most 16,777,216 gas (EIP-7825).
     uint256 private constant MAX_GAS_LIMIT = 10_000_000;
@@ -32,8 +29,8 @@ contract DittoEntryPoint is Epochs, WorkflowList {
 
     /// Gas that cannot be measured: per transaction (shared by its workflows), and per workflow. With these the pay
     /// equals the transaction's cost; a test fails when they drift.
-    uint256 private constant BASE_GAS = 50_470;
-    uint256 private constant ITEM_GAS = 9_050;
+    uint256 private constant BASE_GAS = 50_670;
+    uint256 private constant ITEM_GAS = 9_080;
 
     /// Most bytes of a reason.
     uint256 private constant MAX_REASON = 256;
@@ -58,8 +55,6 @@ contract DittoEntryPoint is Epochs, WorkflowList {
     bool private transient _running;
     /// Whether the transaction's base is shared out already. A contract can call several times in a transaction.
     bool private transient _based;
-
-    mapping(address account => uint256) private _credits;
 
     /// @param deployer calls initialize
     /// @param avsDirectory_ EigenLayer's AVSDirectory, or a contract that answers like it
@@ -219,31 +214,6 @@ contract DittoEntryPoint is Epochs, WorkflowList {
         if (earned == 0) return;
         emit DittoEntryPointExecutorPaid(msg.sender, earned);
         _send(msg.sender, earned);
-    }
-
-    /// Sends money, or keeps it as a credit, so that a recipient cannot stop a run by refusing.
-    function _send(address to, uint256 amount) private {
-        if (amount == 0) return;
-        bool ok;
-        assembly ("memory-safe") {
-            ok := call(RECEIVE_GAS, to, amount, 0, 0, 0, 0)
-        }
-        if (ok) return;
-        _credits[to] += amount;
-        emit DittoEntryPointCredited(to, amount);
-    }
-
-    /// @inheritdoc IDittoEntryPoint
-    function creditOf(address account) external view returns (uint256) {
-        return _credits[account];
-    }
-
-    /// @inheritdoc IDittoEntryPoint
-    function withdrawCredit(address to) external {
-        uint256 amount = _credits[msg.sender];
-        _credits[msg.sender] = 0;
-        (bool ok,) = to.call{value: amount}("");
-        require(ok, TransferHelper_SafeTransferNativeError());
     }
 
     // ---------------------------------------------------------------- views

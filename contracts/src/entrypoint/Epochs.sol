@@ -53,6 +53,8 @@ abstract contract Epochs is Executors {
 
     /// @inheritdoc IDittoEntryPoint
     function setParams(uint256 blockSlotSizeNext, uint256 epochSizeNext) external onlyOwner {
+        // Otherwise startParamsInit could never be called.
+        require(_settings.blockSlotSize != 0, DittoEntryPoint_StartParamsMissing());
         _setParams(blockSlotSizeNext, epochSizeNext);
     }
 

@@ -23,6 +23,8 @@ abstract contract Governed is IDittoEntryPoint {
     /// @inheritdoc IDittoEntryPoint
     address public owner;
     Settings internal _settings;
+    /// @inheritdoc IDittoEntryPoint
+    address public pendingOwner;
 
     constructor(address deployer) {
         _deployer = deployer;
@@ -48,7 +50,16 @@ abstract contract Governed is IDittoEntryPoint {
 
     /// @inheritdoc IDittoEntryPoint
     function transferOwnership(address newOwner) external onlyOwner {
-        _setOwner(newOwner);
+        require(newOwner != address(0), Ownable_NewOwnerCannotBeAddressZero());
+        pendingOwner = newOwner;
+        emit OwnershipTransferStarted(owner, newOwner);
+    }
+
+    /// @inheritdoc IDittoEntryPoint
+    function acceptOwnership() external {
+        require(msg.sender == pendingOwner, Ownable_SenderIsNotOwner(msg.sender));
+        delete pendingOwner;
+        _setOwner(msg.sender);
     }
 
     function _setOwner(address newOwner) private {

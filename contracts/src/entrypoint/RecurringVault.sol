@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
-import {RecurringCall} from "./RecurringCall.sol";
+import {RecurringCall, checkResult} from "./RecurringCall.sol";
 import {VaultWorkflows} from "./VaultWorkflows.sol";
 
 /// @title A vault that makes its owner's recurring calls: a complete example.
@@ -56,6 +56,7 @@ contract RecurringVault is VaultWorkflows, Ownable {
         }
         (bool ok, bytes memory reason) = call_.target.call{value: call_.value}(call_.data);
         _require(ok, reason);
+        checkResult(call_, reason);
     }
 
     /// Passes on the reason of a failure.

@@ -4,10 +4,11 @@ pragma solidity 0.8.37;
 import {IDittoEntryPoint} from "../interfaces/IDittoEntryPoint.sol";
 import {IProtocolFees} from "../interfaces/IProtocolFees.sol";
 import {IWorkflowVault, IWorkflowVaultViews} from "../interfaces/IWorkflowVault.sol";
+import {depositDue} from "./EntryDeposit.sol";
 
 /// @title Base contract for vaults whose workflows the entry point runs.
 /// @notice Implement `_runWorkflow`, and `_isDue` if the workflow has a condition. Register with `_registerWorkflow`. The
-///         contract needs ether for the runs; unused ether comes back through `receive`.
+///         contract needs ether for deposits and runs; unused ether comes back through `receive`.
 /// @dev The most that a run can cost is `maxGasPrice * (maxGasLimit + fixed gas) + fixed fee`. Both fixed parts are within
 ///      the ceilings of ProtocolFees.
 abstract contract VaultWorkflows is IWorkflowVault, IWorkflowVaultViews {
@@ -79,7 +80,8 @@ abstract contract VaultWorkflows is IWorkflowVault, IWorkflowVaultViews {
     /// @param maxGasPrice in wei; no run begins while the price is higher
     function _registerWorkflow(uint256 workflowId, uint64 maxGasLimit, uint128 maxGasPrice) internal {
         _limits[workflowId] = Limits(maxGasLimit, maxGasPrice);
-        IDittoEntryPoint(dittoEntryPoint).registerWorkflow(workflowId);
+        uint256 deposit = depositDue(dittoEntryPoint, address(this));
+        IDittoEntryPoint(dittoEntryPoint).registerWorkflow{value: deposit}(workflowId);
     }
 
     /// Also from `_runWorkflow`, when a workflow is finished.

@@ -2,45 +2,82 @@
 pragma solidity 0.8.37;
 
 import {IDittoEntryPoint, Workflow} from "../interfaces/IDittoEntryPoint.sol";
+import {Credits} from "./Credits.sol";
+import {Governed} from "./Governed.sol";
 
 /// @title The active workflows, and when each may run.
-abstract contract WorkflowList is IDittoEntryPoint {
+abstract contract WorkflowList is Governed, Credits {
     /// After ten failures in a row a workflow is suspended for 512 slots. It is not cancelled: an executor could make
     /// a swap fail by its own trades around it.
     uint256 private constant MAX_DOUBLINGS = 9;
+    /// Vaults pay the deposit that is set when they register, so it needs a ceiling.
+    uint256 private constant MAX_DEPOSIT = 0.1 ether;
+    /// Longer than the pause of a yearly payment.
+    uint256 private constant ABANDONED_AFTER = 400 days;
 
     /// One storage slot.
     /// @param place in _workflows, from 1; 0: not registered
+    /// @param activeAt unix second of the registration or the last run
     struct Entry {
         uint32 place;
         uint40 lastRun;
         uint40 restsUntil;
         uint8 failures;
+        uint40 activeAt;
+        uint96 deposit;
     }
 
+    /// @inheritdoc IDittoEntryPoint
+    uint96 public entryDeposit;
     Workflow[] private _workflows;
     mapping(address vault => mapping(uint256 workflowId => Entry)) private _entries;
 
     /// @inheritdoc IDittoEntryPoint
-    function registerWorkflow(uint256 workflowId) external {
+    function registerWorkflow(uint256 workflowId) external payable {
         Entry storage entry = _entries[msg.sender][workflowId];
         require(entry.place == 0, DittoEntryPoint_AlreadyRegistered(msg.sender, workflowId));
+        uint96 deposit = entryDeposit;
+        uint256 funds = _credits[msg.sender] + msg.value;
+        require(funds >= deposit, DittoEntryPoint_DepositTooLow(funds, deposit));
+        _credits[msg.sender] = funds - deposit;
         _workflows.push(Workflow(msg.sender, workflowId));
-        entry.place = uint32(_workflows.length);
+        (entry.place, entry.activeAt, entry.deposit) = (uint32(_workflows.length), uint40(block.timestamp), deposit);
         emit DittoEntryPointRegisterWorkflow(msg.sender, workflowId);
     }
 
     /// @inheritdoc IDittoEntryPoint
     function cancelWorkflow(uint256 workflowId) external {
-        uint256 place = _entries[msg.sender][workflowId].place;
-        require(place != 0, DittoEntryPoint_NotRegistered(msg.sender, workflowId));
+        _remove(msg.sender, workflowId);
+    }
+
+    /// @inheritdoc IDittoEntryPoint
+    function removeDeadWorkflow(address vault, uint256 workflowId) external {
+        Entry memory entry = _entries[vault][workflowId];
+        // A funded vault may wait for its condition for any length of time.
+        bool abandoned = block.timestamp > entry.activeAt + ABANDONED_AFTER && vault.balance <= entry.deposit;
+        require(vault.code.length == 0 || abandoned, DittoEntryPoint_NotDead(vault, workflowId));
+        _remove(vault, workflowId);
+    }
+
+    /// Removes an entry, and pays its deposit to the caller.
+    function _remove(address vault, uint256 workflowId) private {
+        Entry memory entry = _entries[vault][workflowId];
+        require(entry.place != 0, DittoEntryPoint_NotRegistered(vault, workflowId));
         Workflow memory last = _workflows[_workflows.length - 1];
-        _workflows[place - 1] = last;
-        _entries[last.vaultAddress][last.workflowId].place = uint32(place);
+        _workflows[entry.place - 1] = last;
+        _entries[last.vaultAddress][last.workflowId].place = entry.place;
         _workflows.pop();
         // The block of the last run stays, so that registering again allows no second run in the same block.
-        _entries[msg.sender][workflowId] = Entry(0, _entries[msg.sender][workflowId].lastRun, 0, 0);
-        emit DittoEntryPointCancelWorkflow(msg.sender, workflowId);
+        _entries[vault][workflowId] = Entry(0, entry.lastRun, 0, 0, 0, 0);
+        emit DittoEntryPointCancelWorkflow(vault, workflowId);
+        _send(msg.sender, entry.deposit);
+    }
+
+    /// @inheritdoc IDittoEntryPoint
+    function setEntryDeposit(uint96 deposit) external onlyOwner {
+        require(deposit <= MAX_DEPOSIT, DittoEntryPoint_DepositTooHigh(MAX_DEPOSIT));
+        entryDeposit = deposit;
+        emit DittoEntryPointEntryDepositChanged(deposit);
     }
 
     /// @inheritdoc IDittoEntryPoint
@@ -84,7 +121,8 @@ abstract contract WorkflowList is IDittoEntryPoint {
     function _noteRun(address vault, uint256 workflowId) internal returns (uint256 failures) {
         Entry memory entry = _entries[vault][workflowId];
         failures = entry.failures;
-        _entries[vault][workflowId] = Entry(entry.place, uint40(block.number), 0, 0);
+        _entries[vault][workflowId] =
+            Entry(entry.place, uint40(block.number), 0, 0, uint40(block.timestamp), entry.deposit);
     }
 
     /// The run's changes are undone, so the entry is as _noteRun left it.

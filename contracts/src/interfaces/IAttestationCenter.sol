@@ -9,6 +9,8 @@ interface IAttestationCenter {
     event BatchCertified(
         bytes32 indexed proposal, uint16 index, uint64 indexed slot, uint32 setId, bytes signers, uint256 handedOver
     );
+    /// @notice The proposal of a batch that a contract submits.
+    event ProposalRelayed(Proposal proposal);
     event TaskRejected(bytes32 indexed proposal, bytes32 indexed userOpHash, uint8 reason);
     event TaskDefinitionSet(uint16 indexed id, TaskDefinition definition);
     event TaskDefinitionProposed(uint16 indexed id, TaskDefinition definition, uint256 from);

@@ -52,6 +52,8 @@ interface IDittoEntryPoint {
     event DittoEntryPointParamsChanged(uint256 blockSlotSizeNext, uint256 epochSizeNext);
     event DittoEntryPointStrategyChanged(address indexed strategy, uint256 multiplier);
     event DittoEntryPointMinimumStakeChanged(uint256 minimumStake);
+    event DittoEntryPointEntryDepositChanged(uint256 deposit);
+    event OwnershipTransferStarted(address indexed previousOwner, address indexed newOwner);
     event OwnershipTransferred(address indexed previousOwner, address indexed newOwner);
 
     error DittoEntryPoint_AlreadyInitialized();
@@ -62,6 +64,10 @@ interface IDittoEntryPoint {
     error TransferHelper_SafeTransferNativeError();
 
     error DittoEntryPoint_AlreadyRegistered(address vault, uint256 workflowId);
+    error DittoEntryPoint_DepositTooLow(uint256 got, uint256 needed);
+    error DittoEntryPoint_DepositTooHigh(uint256 most);
+    error DittoEntryPoint_NotDead(address vault, uint256 workflowId);
+    error DittoEntryPoint_StartParamsMissing();
     error DittoEntryPoint_NotRegistered(address vault, uint256 workflowId);
     error DittoEntryPoint_OperatorNotRegistered(address operator);
     /// @notice Only the operator itself can do this.
@@ -93,11 +99,22 @@ interface IDittoEntryPoint {
 
     // ---------------------------------------------------------------- vaults
 
-    /// @notice Registers a workflow of the caller. Its limits for gas and price stay in the vault.
-    function registerWorkflow(uint256 workflowId) external;
+    /// @notice Registers a workflow of the caller. Its limits for gas and price stay in the vault. The deposit comes
+    ///         from the ether sent and the caller's credit; a surplus becomes credit.
+    function registerWorkflow(uint256 workflowId) external payable;
 
-    /// @notice Ends a workflow of the caller, at any time, also while it runs.
+    /// @notice Ends a workflow of the caller, at any time, also while it runs, and returns its deposit.
     function cancelWorkflow(uint256 workflowId) external;
+
+    /// @notice Removes an entry whose vault has no code, or that has not run for 400 days while its vault holds no more
+    ///         ether than the deposit. Anybody; the caller gets the deposit.
+    function removeDeadWorkflow(address vault, uint256 workflowId) external;
+
+    /// @notice The deposit for a new entry, in wei.
+    function entryDeposit() external view returns (uint96);
+
+    /// @notice Adds the ether sent to an account's credit, for vaults that cannot send a deposit themselves.
+    function addCredit(address account) external payable;
 
     function getAllActiveWorkflows() external view returns (Workflow[] memory);
 
@@ -249,7 +266,13 @@ interface IDittoEntryPoint {
     /// @notice Sets this service's metadata URI at EigenLayer. Only the owner.
     function updateAVSMetadataURI(string calldata metadataURI) external;
 
+    /// @notice Sets the deposit for later entries, up to 0.1 ether. Only the owner.
+    function setEntryDeposit(uint96 deposit) external;
+
+    /// @notice Names the next owner, which must call acceptOwnership. Only the owner.
     function transferOwnership(address newOwner) external;
+    function acceptOwnership() external;
+    function pendingOwner() external view returns (address);
     function owner() external view returns (address);
     function avsDirectory() external view returns (address);
     function delegationManager() external view returns (address);

@@ -179,6 +179,9 @@ interface IOBLS {
     /// @notice The controller with this delegated signer; zero if there is none.
     function controllerOf(address signer) external view returns (address);
 
+    /// @notice The unix second at which a controller last gave up this signer; 0 if it never did.
+    function signerReleasedAt(address controller, address signer) external view returns (uint256);
+
     /// @notice The controller that registered the key with this hash (of its 256 bytes), also after leaving; zero if
     ///         nobody did.
     function controllerOfKey(bytes32 keyHash) external view returns (address controller);

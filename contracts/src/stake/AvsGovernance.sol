@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
+import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
 import {EnumerableSet} from "@openzeppelin/contracts/utils/structs/EnumerableSet.sol";
 import {IOBLS, Member} from "../interfaces/IOBLS.sol";
 import {IAVSDirectory, SignatureWithSaltAndExpiry} from "../interfaces/IRestaking.sol";
@@ -13,6 +13,7 @@ import {
     IDelegationManager,
     IPermissionController,
     IRewardsCoordinator,
+    IStrategyManager,
     OperatorSet,
     SlashingParams
 } from "./EigenLayer.sol";
@@ -25,7 +26,7 @@ import {StakeWeights} from "./StakeWeights.sol";
 ///         record that could differ. Operators of the target chains read the powers here, and certify them there
 ///         (InternalTaskHandler). A key identifies an operator on all chains, so its controllers may be different
 ///         addresses, such as Safes that do not exist on every chain.
-contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
+contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
     using EnumerableSet for EnumerableSet.AddressSet;
 
     /// The network's only operator set.
@@ -56,10 +57,18 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
     uint256 private _nextSlasherFrom;
     /// @inheritdoc IAvsGovernance
     address public stakerPayments;
+    /// Until an operator has joined, no stake is at risk, and the setup need not wait.
+    bool private _hasOperators;
+    /// The block from which a strategy without weight can be removed.
+    mapping(address strategy => uint256) private _removableFrom;
+    /// EigenLayer numbers an operator set's slashings from 1.
+    uint256 private _lastSlashId;
+    uint256 private _lastClearedId;
 
     /// @param owner_ governance; a timelock, because operators need time to leave
     /// @param keys OBLS on this chain
-    /// @param recipient receives slashed stake; zero: it is burnt. EigenLayer never changes it
+    /// @param recipient receives slashed stake; zero: it is burnt. It cannot be changed, and with a recipient
+    ///        EigenLayer refuses native ether and EIGEN as strategies
     constructor(
         address owner_,
         IAllocationManager allocations,
@@ -142,6 +151,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
         require(_powerOf(operator) != 0, TooLittleStake(operator, _terms.minimumPower));
         bytes32 keyHash = keccak256(member.key);
         keyHashOf[operator] = keyHash;
+        _hasOperators = true;
         emit OperatorJoined(operator, keyHash, slashable);
     }
 
@@ -189,19 +199,41 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
         Terms memory terms_ = _terms;
         address[] memory one = new address[](1);
         one[0] = operator;
-        uint256 power;
+        address[] memory strategies = _strategies();
+        uint256[] memory shares = _delegation.getOperatorsShares(one, strategies)[0];
+        uint256 power = 0;
         if (_signed.contains(operator)) {
-            uint256 whole = _weigh(_delegation.getOperatorsShares(one, _strategies())[0]);
+            uint256 whole = _weigh(shares);
             // Divided first, because the power may be the largest number.
             power = whole / WHOLE * terms_.unslashableShare + whole % WHOLE * terms_.unslashableShare / WHOLE;
         } else if (_inSet(operator)) {
-            // Deallocated stake stops counting from the next block on, and can be slashed for the whole
-            // delay: so it stays slashable while sets that counted it are accepted.
-            uint32 until = uint32(block.number) + _allocations.DEALLOCATION_DELAY();
-            power = _weigh(_allocations.getMinimumSlashableStake(_set(), one, _strategies(), until)[0]);
+            _keepSlashable(one, strategies, shares);
+            power = _weigh(shares);
         }
         if (power < terms_.minimumPower) return 0;
         return power < terms_.maximumPower ? uint96(power) : terms_.maximumPower;
+    }
+
+    /// Reduces an operator's delegated shares to those that it has allocated. Allocations are expensive to read, so
+    /// strategies without shares are left out.
+    function _keepSlashable(address[] memory operator, address[] memory strategies, uint256[] memory shares)
+        private
+        view
+    {
+        uint256 held = 0;
+        for (uint256 i = 0; i < shares.length; ++i) {
+            if (shares[i] != 0) strategies[held++] = strategies[i];
+        }
+        assembly ("memory-safe") {
+            mstore(strategies, held)
+        }
+        // Deallocated stake stops counting from the next block on, and can be slashed for the whole delay: so it
+        // stays slashable while sets that counted it are accepted.
+        uint32 until = uint32(block.number) + _allocations.DEALLOCATION_DELAY();
+        uint256[] memory slashable = _allocations.getMinimumSlashableStake(_set(), operator, strategies, until)[0];
+        for (uint256 i = shares.length; i > 0; --i) {
+            if (shares[i - 1] != 0) shares[i - 1] = slashable[--held];
+        }
     }
 
     function _inSet(address operator) private view returns (bool) {
@@ -228,7 +260,14 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
         for (uint256 i = 0; i < wads.length; ++i) {
             wads[i] = wad;
         }
-        _allocations.slashOperator(address(this), SlashingParams(operator, SET, strategies, wads, evidence));
+        (_lastSlashId,) =
+            _allocations.slashOperator(address(this), SlashingParams(operator, SET, strategies, wads, evidence));
+    }
+
+    /// @inheritdoc IAvsGovernance
+    function clearSlashed() external {
+        require(_lastClearedId < _lastSlashId, NothingToClear());
+        IStrategyManager(_delegation.strategyManager()).clearBurnOrRedistributableShares(_set(), ++_lastClearedId);
     }
 
     /// @inheritdoc IAvsGovernance
@@ -239,7 +278,8 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
     /// @inheritdoc IAvsGovernance
     function proposeSlasher(address slasher_) external onlyOwner {
         _slasher = slasher();
-        (_nextSlasher, _nextSlasherFrom) = (slasher_, block.number + _allocations.SLASHER_CONFIGURATION_DELAY());
+        uint256 delay = _hasOperators || _nextSlasherFrom != 0 ? _allocations.SLASHER_CONFIGURATION_DELAY() : 0;
+        (_nextSlasher, _nextSlasherFrom) = (slasher_, block.number + delay);
         emit SlasherProposed(slasher_, _nextSlasherFrom);
     }
 
@@ -257,6 +297,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
 
     /// @inheritdoc IAvsGovernance
     function setWeight(address strategy, uint88 perToken) external onlyOwner {
+        _removableFrom[strategy] = perToken == 0 ? block.number + _allocations.DEALLOCATION_DELAY() : type(uint256).max;
         if (_setWeight(strategy, perToken)) {
             _allocations.addStrategiesToOperatorSet(address(this), SET, _only(strategy));
         }
@@ -266,6 +307,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
     /// @inheritdoc IAvsGovernance
     function removeStrategy(address strategy) external onlyOwner {
         _removeWeight(strategy);
+        require(!_hasOperators || block.number >= _removableFrom[strategy], StrategyInUse(strategy));
         _allocations.removeStrategiesFromOperatorSet(address(this), SET, _only(strategy));
         emit StrategyRemoved(strategy);
     }
@@ -319,6 +361,23 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable {
     function _only(address strategy) private pure returns (address[] memory list) {
         list = new address[](1);
         list[0] = strategy;
+    }
+
+    // ---------------------------------------------------------------- wiring
+
+    /// @inheritdoc IAvsGovernance
+    function obls() external view returns (address) {
+        return address(_keys);
+    }
+
+    /// @inheritdoc IAvsGovernance
+    function allocationManager() external view returns (address) {
+        return address(_allocations);
+    }
+
+    /// @inheritdoc IAvsGovernance
+    function delegationManager() external view returns (address) {
+        return address(_delegation);
     }
 
     // ---------------------------------------------------------------- EigenLayer's site

@@ -5,28 +5,21 @@ import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {IAttestationCenter} from "../interfaces/IAttestationCenter.sol";
 import {Electorate, Member} from "../interfaces/IOBLS.sol";
 import {Proposal, TaskDefinition, UserOpConsent, UserOpRejection} from "../Protocol.sol";
+import {Contradictions} from "./Contradictions.sol";
 import {Convictions} from "./Convictions.sol";
 import {CertifiedVote, Fault, IChallengeManager, SignedProposal, SignedVote} from "./IChallengeManager.sol";
 import {IInternalTaskHandler} from "./IInternalTaskHandler.sol";
 
-/// @title Checks proofs against operators.
+/// @title Checks proofs against operators on a target chain, to jail them at once. L1's Slasher takes their stake.
 /// @notice An honest operator never commits the faults Votes and Proposals, whatever its node returns and however often
 ///         it crashes: its signing journal refuses both. An approval and a rejection of one operation are no such
 ///         fault: a rejection does not name its occurrence, and the operation may also have been proposed for a wrong
 ///         one.
 contract ChallengeManager is Convictions {
-    /// A verdict as its vote contains it. Only approvals name their occurrence.
-    struct Verdict {
-        bool approves;
-        bytes32 userOpHash;
-        uint256 occurrence;
-    }
-
     /// @param owner_ governance
     /// @param handler_ the power source of the center's OBLS
-    /// @param challengeableFor_ together with refusableFor_ and the time that L1 needs, it must be shorter than the time
-    ///        for which stake that has left can be slashed (14 days)
-    /// @param wad_ the penalty for contradictory signatures, up to 1e18
+    /// @param challengeableFor_ at most 12 days, together with refusableFor_
+    /// @param wad_ the penalty for contradictory signatures, as in the Slasher
     /// @param bounty_ must be less than the smallest operator's loss, or it pays to convict oneself. So it must be 0
     ///        where stake that cannot be slashed gives power
     constructor(
@@ -44,10 +37,7 @@ contract ChallengeManager is Convictions {
         external
         returns (uint64 conviction)
     {
-        Verdict memory one = _verdictAt(first.approved, first.rejected, first.index);
-        Verdict memory other = _verdictAt(second.approved, second.rejected, second.index);
-        // The same occurrence may have another operation in a later slot.
-        require(first.proposal.slot == second.proposal.slot && _approvesAnother(one, other), NoContradiction());
+        require(Contradictions.inVotes(first, second), NoContradiction());
         (Member memory accused, bytes memory alone) = _memberOf(setId, member);
         _checkVote(setId, alone, first);
         _checkVote(setId, alone, second);
@@ -61,11 +51,7 @@ contract ChallengeManager is Convictions {
         SignedProposal calldata first,
         SignedProposal calldata second
     ) external returns (uint64 conviction) {
-        require(
-            first.proposal.slot == second.proposal.slot && first.proposal.targetChainId == second.proposal.targetChainId
-                && keccak256(abi.encode(first.proposal)) != keccak256(abi.encode(second.proposal)),
-            NoContradiction()
-        );
+        require(Contradictions.inProposals(first, second), NoContradiction());
         Member memory accused = _performerOf(setId, member, first);
         _checkProposal(accused.signer, second);
         return _convict(accused, Fault.Proposals, first.proposal.slot);
@@ -76,13 +62,15 @@ contract ChallengeManager is Convictions {
         external
         returns (uint64 conviction)
     {
-        Verdict memory own = _verdictAt(vote.approved, vote.rejected, vote.index);
-        Verdict memory common = _verdictAt(quorum.approved, quorum.rejected, quorum.index);
-        bool opposite = own.userOpHash == common.userOpHash && own.approves != common.approves;
+        Contradictions.Verdict memory own = Contradictions.verdictAt(vote.approved, vote.rejected, vote.index);
+        Contradictions.Verdict memory common = Contradictions.verdictAt(quorum.approved, quorum.rejected, quorum.index);
+        // An operation is rightly rejected in a proposal that names a wrong occurrence for it.
+        bool opposite = own.userOpHash == common.userOpHash && own.approves != common.approves
+            && keccak256(abi.encode(vote.proposal)) == keccak256(abi.encode(quorum.proposal));
         // Another definition may have other attesters, with other rules.
         bool together = vote.proposal.slot == quorum.proposal.slot
             && vote.proposal.taskDefinitionId == quorum.proposal.taskDefinitionId;
-        require(together && (opposite || _approvesAnother(own, common)), NoContradiction());
+        require(together && (opposite || Contradictions.approvesAnother(own, common)), NoContradiction());
         (Member memory accused, bytes memory alone) = _memberOf(setId, member);
         _checkVote(setId, alone, vote);
         _checkQuorum(quorum);
@@ -97,36 +85,13 @@ contract ChallengeManager is Convictions {
         CertifiedVote calldata quorum
     ) external returns (uint64 conviction) {
         require(
-            !_verdictAt(quorum.approved, quorum.rejected, quorum.index).approves
+            !Contradictions.verdictAt(quorum.approved, quorum.rejected, quorum.index).approves
                 && keccak256(abi.encode(proposal.proposal)) == keccak256(abi.encode(quorum.proposal)),
             NoContradiction()
         );
         Member memory accused = _performerOf(setId, member, proposal);
         _checkQuorum(quorum);
         return _convict(accused, Fault.Rejected, proposal.proposal.slot);
-    }
-
-    // ---------------------------------------------------------------- verdicts
-
-    function _verdictAt(UserOpConsent[] calldata approved, UserOpRejection[] calldata rejected, uint256 index)
-        private
-        pure
-        returns (Verdict memory)
-    {
-        if (index >= approved.length) return Verdict(false, rejected[index - approved.length].userOpHash, 0);
-        return Verdict(true, approved[index].userOpHash, _occurrenceOf(approved[index].sessionNonce));
-    }
-
-    /// Workflow and slot. An operation that leaves events to the next run spends another number of the same occurrence: with
-    /// the 64th bit, and two numbers for each slot.
-    function _occurrenceOf(uint256 number) private pure returns (uint256) {
-        uint256 place = uint64(number);
-        return number - place + (place >> 63 == 0 ? place : uint64(place << 1) >> 2);
-    }
-
-    function _approvesAnother(Verdict memory one, Verdict memory other) private pure returns (bool) {
-        return
-            one.approves && other.approves && one.occurrence == other.occurrence && one.userOpHash != other.userOpHash;
     }
 
     // ---------------------------------------------------------------- signatures

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
+import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {IAttestationCenter} from "../interfaces/IAttestationCenter.sol";
 import {IOBLS, Member} from "../interfaces/IOBLS.sol";
-import {STAKE_NOTICE} from "../Notice.sol";
+import {STAKE_NOTICE, UNBONDING} from "../Notice.sol";
 import {Conviction, Fault, IChallengeManager} from "./IChallengeManager.sol";
 import {IInternalTaskHandler} from "./IInternalTaskHandler.sol";
 
 /// @title The consequences of a proof: the operator is jailed, governance may refuse, the challenger is paid.
-/// @notice Governance can only refuse. That protects honest operators from a fault of their software.
-abstract contract Convictions is IChallengeManager, Ownable {
+/// @notice A refusal releases the operator here. A proof of double signing stays valid on L1.
+abstract contract Convictions is IChallengeManager, Ownable2Step {
     uint64 private constant WHOLE = 1e18;
+    /// Leaves two days to reach L1 before stake can have left.
+    uint256 private constant MAX_PERIODS = UNBONDING - 2 days;
 
     /// @param from unix second; earlier slots cost nothing
     struct Penalty {
@@ -57,6 +59,7 @@ abstract contract Convictions is IChallengeManager, Ownable {
         uint96 bounty_
     ) Ownable(owner_) {
         require(wad_ != 0 && wad_ <= WHOLE, WadOutOfBounds(wad_));
+        require(uint256(challengeableFor_) + refusableFor_ <= MAX_PERIODS, PeriodsTooLong(MAX_PERIODS));
         (_center, _handler, _obls) = (center_, handler_, IOBLS(center_.obls()));
         (challengeableFor, refusableFor, wad, bounty) = (challengeableFor_, refusableFor_, wad_, bounty_);
     }
@@ -73,9 +76,7 @@ abstract contract Convictions is IChallengeManager, Ownable {
         require(penalty != 0, NotPunished(fault, slot));
         address operator = accused.controller;
         Record memory record = _records[operator];
-        // A jailed operator's node may keep signing: that is one fault, and is punished once.
-        (, bool jailed,) = _obls.operatorOf(operator);
-        require(!jailed && start > record.coveredUntil, AlreadyConvicted(record.last));
+        require(!_isCovered(operator, record, start, penalty), AlreadyConvicted(record.last));
         uint96 promised = uint96(Math.min(bounty, free()));
         _promised += promised;
         uint64 now_ = uint64(block.timestamp);
@@ -97,6 +98,20 @@ abstract contract Convictions is IChallengeManager, Ownable {
         _records[operator] = Record(conviction, now_);
         emit Convicted(conviction, operator, fault, slot, msg.sender);
         _handler.convict(operator);
+    }
+
+    /// Whether the operator's last conviction also settles a fault at this time. It never settles a more costly one.
+    function _isCovered(address operator, Record memory record, uint256 start, uint64 penalty)
+        private
+        view
+        returns (bool)
+    {
+        if (record.last == 0) return false;
+        Conviction storage last = _convictions[record.last - 1];
+        if (penalty > last.wad) return false;
+        // A convicted operator's node may keep signing: that is one fault, and is punished once.
+        (, bool jailed,) = _obls.operatorOf(operator);
+        return start <= record.coveredUntil || (jailed && !last.refused);
     }
 
     /// @inheritdoc IChallengeManager

@@ -95,7 +95,14 @@ interface IAllocationManager {
     function SLASHER_CONFIGURATION_DELAY() external view returns (uint32);
 }
 
+interface IStrategyManager {
+    /// @notice Burns a slashing's tokens, or sends them to the set's recipient. Does nothing if they are gone.
+    function clearBurnOrRedistributableShares(OperatorSet calldata operatorSet, uint256 slashId) external;
+}
+
 interface IDelegationManager {
+    function strategyManager() external view returns (address);
+
     /// @return shares delegated to each operator, by strategy
     function getOperatorsShares(address[] calldata operators, address[] calldata strategies)
         external
@@ -125,6 +132,7 @@ interface IRewardsCoordinator {
     function permissionController() external view returns (IPermissionController);
 
     function CALCULATION_INTERVAL_SECONDS() external view returns (uint32);
+    function MAX_RETROACTIVE_LENGTH() external view returns (uint32);
     function MAX_REWARDS_DURATION() external view returns (uint32);
 }
 

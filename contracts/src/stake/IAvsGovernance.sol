@@ -64,6 +64,9 @@ interface IAvsGovernance is IAVSRegistrar {
     error NotMember(address operator);
     error TermsInvalid();
     error StrategyUnknown(address strategy);
+    error StrategyInUse(address strategy);
+    error TooManyStrategies(uint256 most);
+    error NothingToClear();
     error TooManyDecimals(address strategy, uint8 decimals);
 
     /// @notice Registers an operator with its signature for AVSDirectory (a Safe's by ERC-1271), the older way. Its stake cannot be slashed,
@@ -84,20 +87,26 @@ interface IAvsGovernance is IAVSRegistrar {
     /// @param wad the part; 1e18 is all that it allocated to this network
     function slash(address operator, uint256 wad, string calldata evidence) external;
 
+    /// @notice Has EigenLayer burn or pass on the tokens of the oldest slashing that still holds them. Anybody.
+    ///         EigenLayer refuses for 50,400 blocks after the slashing.
+    function clearSlashed() external;
+
     /// @notice Sets the terms. Only the owner.
     function setTerms(Terms calldata terms) external;
 
     /// @notice Sets the weight of a strategy's whole token; adds the strategy if it is new. Only the owner.
     function setWeight(address strategy, uint88 perToken) external;
 
-    /// @notice Removes a strategy; from then on, stake in it cannot be slashed. Only the owner.
+    /// @notice Removes a strategy; from then on, stake in it cannot be slashed. Only the owner. Its weight must have
+    ///         been 0 for the deallocation delay, so that a removal cannot void a proof.
     function removeStrategy(address strategy) external;
 
     /// @notice Admits or bars an operator, or neither. Only the owner.
     function setStanding(address operator, Standing standing) external;
 
     /// @notice Names the only address that may slash. Only the owner. It waits as long as EigenLayer lets a change of
-    ///         slasher wait, so that operators who do not trust it can withdraw their stake before.
+    ///         slasher wait, so that operators who do not trust it can withdraw their stake before. The first one
+    ///         applies at once if no operator has joined yet.
     function proposeSlasher(address slasher) external;
 
     /// @notice Names the contract that pays stakers, and lets it submit rewards to EigenLayer for this AVS; zero: they are not paid. Only the
@@ -131,6 +140,11 @@ interface IAvsGovernance is IAVSRegistrar {
 
     /// @notice All barred operators with their keys, registered or not.
     function barred() external view returns (Stake[] memory);
+
+    /// @notice L1's OBLS, where operators register their keys.
+    function obls() external view returns (address);
+    function allocationManager() external view returns (address);
+    function delegationManager() external view returns (address);
 
     // Views that EigenLayer's site calls.
     function avsDirectory() external view returns (address);

@@ -90,8 +90,7 @@ interface IChallengeManager {
     error MemberUnknown(uint32 setId, uint256 member);
     /// @notice The slot is longer ago than challengeableFor, or before this contract.
     error TooOld(uint64 slot);
-    /// @notice This conviction covers everything that the operator signed before it; or the operator is jailed, for this
-    ///         or, if it is 0, for something else.
+    /// @notice This conviction covers what the operator signed before it or while jailed, unless that costs more.
     error AlreadyConvicted(uint64 conviction);
     error ConvictionUnknown(uint64 conviction);
     error ConvictionFinal(uint64 conviction);
@@ -99,6 +98,7 @@ interface IChallengeManager {
     error NothingToPay(uint64 conviction);
     error PaymentRefused(address to);
     error WadOutOfBounds(uint64 wad);
+    error PeriodsTooLong(uint256 maxSeconds);
     error PenaltyFixed(Fault fault);
 
     /// @notice Convicts an attester that approved two operations for one occurrence in one slot. Anybody.
@@ -138,7 +138,7 @@ interface IChallengeManager {
     function setPenalty(Fault fault, uint64 wad) external;
 
     /// @notice Refuses a conviction before it is final, and releases the operator. Only the owner. The operator's
-    ///         signatures until now are forgiven. A conviction always needs a proof, even from the owner.
+    ///         signatures until now are forgiven on this chain, but not on L1.
     function refuse(uint64 conviction) external;
 
     /// @notice Pays the bounty of a final conviction to its challenger. Anybody may call it.

@@ -77,6 +77,8 @@ interface IInternalTaskHandler {
     error OnlyGovernance(address caller);
     error OnlyChallenges(address caller);
     error RescueUnknown(bytes32 rescue);
+    error SetsOutliveStake();
+    error RescueLapsed(uint64 from);
     error RescueTooEarly(uint64 from);
 
     /// @notice Commits the next set. Anybody may send it. More than two thirds of the power of the set in force must

@@ -15,6 +15,8 @@ struct Message {
     bytes data;
 }
 
+bytes32 constant MESSAGE_TYPEHASH = keccak256("Message(bytes32 id,address to,bytes data)");
+
 /// @title Executes on L1 the calls that operators certify about other chains.
 /// @notice Messages need no order and no balance, and anybody may send them. If the call fails, the transaction
 ///         reverts, and the message can be sent again.
@@ -39,6 +41,6 @@ interface IMessageHandler {
     /// @notice L1's OBLS.
     function obls() external view returns (address);
 
-    /// @notice Seconds for which a new set must wait there, at least, before its members can take stake.
+    /// @notice Seconds of warning before the terms of slashing can change.
     function notice() external view returns (uint64);
 }

@@ -34,6 +34,7 @@ interface IRewards {
 
     error AboveCeiling();
     error AttentionNeeded(uint16 attention);
+    error AttentionRetired();
     error EpochZero();
     error OnlyHandler(address caller);
     error EpochNotNewer(uint64 epoch, uint64 last);
@@ -42,6 +43,8 @@ interface IRewards {
     error AccountsNotAscending(uint256 index);
     error RootMismatch(bytes32 root, bytes32 computed);
     error TotalFell(uint256 total, uint256 last);
+    /// @notice An account is missing, or has less than in an earlier root.
+    error EarningsFell();
     error NotFunded(uint256 owed, uint256 balance);
     error RootUnknown(bytes32 root);
     error NothingToClaim(address account);
@@ -70,18 +73,17 @@ interface IRewards {
     /// @param earned every account that ever earned anything, ascending
     function certify(uint64 epoch, uint64 lastBlock, bytes32 root, Earned[] calldata earned) external;
 
-    /// @notice Reveals the reads of the runs behind a certificate, and so the attesters that signed without running.
-    /// @dev Emits an event. Operators check it, and count it in the epoch of its block, in which the certificate must
-    ///      be, too.
-    /// @param runs for every approved task of the certificate, in order, the 352 bytes that its proof of task is the
-    ///        hash of
+    /// @notice Retired with the attention test: emits an event that has no effect on earnings.
     function expose(bytes32 proposal, uint16 index, bytes calldata runs) external;
 
     /// @notice Sets a task definition's rates, from the epoch after the next one on. Only the owner, within the
     ///         ceilings. Records the definition's cap on attesters, so call it again after a change of the cap.
-    /// @param attention an attester has to stay silent in one of this many batches, 2 to 1,024. Without this
-    ///        test attesters cannot be paid, because signing without running would be paid as well
+    /// @param attention must be 0
     function setRates(uint16 taskDefinitionId, Rates calldata rates, uint16 attention) external;
+
+    /// @notice All rates together pay at most this much gas for an operation, at its block's base fee. So operations
+    ///         that exist only to earn rewards lose money. Operators apply the limit.
+    function maxGasRewarded() external view returns (uint32);
 
     /// @notice Announces that governance takes ether out that nobody has earned. Only the owner. `withdraw` is possible
     ///         once everything that was earned before the announcement can have been certified, and for a week.

@@ -3,10 +3,12 @@ pragma solidity 0.8.37;
 
 /// @title The power source of L1's OBLS: stake is on the same chain, so nobody has to certify it.
 interface IStakePowers {
-    /// @notice Gives every operator the power that its stake has now, and commits the set. Anybody.
+    /// @notice Gives every operator the power that its stake has now, and commits the set. Anybody. A large network
+    ///         needs several calls.
+    /// @return setId 0 if another call is needed
     function sync() external returns (uint32 setId);
 
-    /// @notice Whether an operator has gained or lost its power since the last set, or more than a tenth of it changed.
+    /// @notice Whether a sync is unfinished, or an operator's power has changed by more than a tenth.
     function isStale() external view returns (bool);
 
     function obls() external view returns (address);

@@ -4,7 +4,7 @@ pragma solidity 0.8.37;
 import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 import {IOBLS} from "../interfaces/IOBLS.sol";
-import {STAKE_NOTICE} from "../Notice.sol";
+import {STAKE_NOTICE, UNBONDING, hasLapsed} from "../Notice.sol";
 import {Certificate} from "../Protocol.sol";
 import {ExecutorVerdicts} from "./ExecutorVerdicts.sol";
 import {IInternalTaskHandler, JailList, NextSet, RescueRefusal, RewardsRoot} from "./IInternalTaskHandler.sol";
@@ -56,6 +56,8 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     address[] private _jailed;
 
     constructor(IOBLS obls_, address rescuer_) EIP712("Ditto", "1") {
+        // Stake must stay slashable while a set that counted it is accepted.
+        require(obls_.settleSeconds() + obls_.graceSeconds() < UNBONDING, SetsOutliveStake());
         (_obls, rescuer) = (obls_, rescuer_);
     }
 
@@ -144,6 +146,7 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
         bytes32 hash = keccak256(abi.encode(controllers, powers));
         require(rescue.from != 0 && hash == rescue.hash, RescueUnknown(hash));
         require(block.timestamp >= rescue.from, RescueTooEarly(rescue.from));
+        require(!hasLapsed(rescue.from), RescueLapsed(rescue.from));
         delete _rescue;
         setId = _replace(controllers, powers);
         emit RescueApplied(hash, setId);
@@ -158,17 +161,23 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
 
     /// @inheritdoc IInternalTaskHandler
     function convict(address controller) external onlyChallenges {
-        isConvicted[controller] = true;
+        // L1 decides when an operator on its list may come back.
+        isConvicted[controller] = !_isListed(controller);
         _obls.setJailed(controller, true);
     }
 
     /// @inheritdoc IInternalTaskHandler
     function acquit(address controller) external onlyChallenges {
         delete isConvicted[controller];
-        for (uint256 i = 0; i < _jailed.length; ++i) {
-            if (_jailed[i] == controller) return;
+        if (!_isListed(controller)) _obls.setJailed(controller, false);
+    }
+
+    function _isListed(address controller) private view returns (bool) {
+        uint256 count = _jailed.length;
+        for (uint256 i = 0; i < count; ++i) {
+            if (_jailed[i] == controller) return true;
         }
-        _obls.setJailed(controller, false);
+        return false;
     }
 
     // ---------------------------------------------------------------- governance
@@ -187,7 +196,7 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     /// @inheritdoc IInternalTaskHandler
     function setChallenges(address challenges_) external onlyGovernance {
         uint64 from = uint64(block.timestamp);
-        // Without a ChallengeManager no stake can be lost. The first one is set before the sets follow stake.
+        // The first one is set before the sets follow stake.
         if (challenges_ != address(0) && (_from != 0 || _blocks.ofSet != 0)) from += STAKE_NOTICE;
         _formerChallenges = challenges();
         _challenges = challenges_;

@@ -5,11 +5,9 @@ import {Address} from "@openzeppelin/contracts/utils/Address.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 import {IOBLS} from "../interfaces/IOBLS.sol";
 import {Certificate} from "../Protocol.sol";
-import {IMessageHandler, Message} from "./IMessageHandler.sol";
+import {IMessageHandler, Message, MESSAGE_TYPEHASH} from "./IMessageHandler.sol";
 
-bytes32 constant MESSAGE_TYPEHASH = keccak256("Message(bytes32 id,address to,bytes data)");
-
-/// @title Makes the calls on L1 that operators sign together.
+/// @title Retired: deploy Slasher instead. This is the slasher of the first deployments, which trusts any quorum.
 /// @notice It has no rights of its own. Contracts on L1 decide which calls they accept from it: AvsGovernance slashes.
 ///         So other kinds of messages need no other handler.
 contract MessageHandler is IMessageHandler, EIP712 {

@@ -1,25 +1,26 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
+import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
 import {IAttestationCenter} from "../interfaces/IAttestationCenter.sol";
 import {IRewards, Rates} from "./IRewards.sol";
 
 /// @title Epochs, and the reward rates of each.
 /// @notice A rate applies from the epoch after the next one on. So operators always know the rates of the running epoch
 ///         and the next one, and a later computation of an epoch's earnings finds the same rates.
-abstract contract RewardRates is IRewards, Ownable {
+abstract contract RewardRates is IRewards, Ownable2Step {
     /// One storage slot.
     struct Setting {
         uint32 fromEpoch;
-        uint16 attention;
         uint16 seats;
         uint64 performer;
         uint64 attesters;
         uint64 aggregator;
     }
 
-    uint16 private constant MOST_SELDOM = 1_024;
+    /// @inheritdoc IRewards
+    /// @dev The cheapest operation burns more than twice this, which leaves as much again for the stakers' pay.
+    uint32 public constant maxGasRewarded = 20_000;
 
     /// @inheritdoc IRewards
     uint32 public immutable epochSeconds;
@@ -45,17 +46,14 @@ abstract contract RewardRates is IRewards, Ownable {
                 && rates.aggregator <= most.aggregator,
             AboveCeiling()
         );
-        require(
-            attention >= 2 && attention <= MOST_SELDOM || attention == 0 && rates.attesters == 0,
-            AttentionNeeded(attention)
-        );
+        require(attention == 0, AttentionRetired());
         uint16 seats = IAttestationCenter(attestationCenter).taskDefinition(taskDefinitionId).maxAttesters;
         uint64 from = currentEpoch() + 2;
         Setting[] storage settings = _settings[taskDefinitionId];
         uint256 count = settings.length;
         // A second change in one epoch replaces the first.
         if (count != 0 && settings[count - 1].fromEpoch == from) settings.pop();
-        settings.push(Setting(uint32(from), attention, seats, rates.performer, rates.attesters, rates.aggregator));
+        settings.push(Setting(uint32(from), seats, rates.performer, rates.attesters, rates.aggregator));
         emit RatesSet(taskDefinitionId, from, rates, attention, seats);
     }
 
@@ -70,7 +68,7 @@ abstract contract RewardRates is IRewards, Ownable {
             Setting memory setting = settings[i - 1];
             if (setting.fromEpoch > epoch) continue;
             rates = Rates(setting.performer, setting.attesters, setting.aggregator);
-            return (rates, setting.attention, setting.seats);
+            return (rates, 0, setting.seats);
         }
     }
 

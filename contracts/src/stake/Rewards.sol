@@ -48,6 +48,7 @@ contract Rewards is RewardRates {
     mapping(bytes32 root => uint64) public certifiedAt;
     /// @inheritdoc IRewards
     mapping(address account => uint256) public settledOf;
+    mapping(address account => uint256) private _certifiedOf;
 
     /// @param owner_ governance
     /// @param handler_ the InternalTaskHandler of this chain
@@ -79,6 +80,8 @@ contract Rewards is RewardRates {
         require(computed == root, RootMismatch(root, computed));
         Totals memory totals = _totals;
         require(total >= totals.certified, TotalFell(total, totals.certified));
+        // Otherwise a later quorum could give unclaimed earnings to other accounts.
+        require(totals.certified + _recordIncreases(earned) == total, EarningsFell());
         require(
             total - totals.settled <= address(this).balance, NotFunded(total - totals.settled, address(this).balance)
         );
@@ -88,6 +91,15 @@ contract Rewards is RewardRates {
         // An epoch without work has the root of the one before.
         if (certifiedAt[root] == 0) certifiedAt[root] = uint64(block.timestamp);
         emit EpochCertified(epoch, lastBlock, root, earned);
+    }
+
+    function _recordIncreases(Earned[] calldata earned) private returns (uint256 increase) {
+        for (uint256 i = 0; i < earned.length; ++i) {
+            (uint256 sum, uint256 before) = (EarningsTree.sumOf(earned[i]), _certifiedOf[earned[i].account]);
+            if (sum <= before) continue;
+            _certifiedOf[earned[i].account] = sum;
+            increase += sum - before;
+        }
     }
 
     /// @inheritdoc IRewards

@@ -10,6 +10,8 @@ import {IAvsGovernance, Weight} from "./IAvsGovernance.sol";
 /// @notice A weight is the power of a whole token, so tokens with 6 and with 18 decimals have comparable weights.
 abstract contract StakeWeights is IAvsGovernance {
     uint8 private constant MAX_DECIMALS = 36;
+    /// A slashing covers all strategies, and must fit a transaction.
+    uint256 private constant MAX_STRATEGIES = 32;
 
     /// In ascending order of the strategies, as AllocationManager.slashOperator wants them.
     Weight[] private _weights;
@@ -45,6 +47,7 @@ abstract contract StakeWeights is IAvsGovernance {
     function _setWeight(address strategy, uint88 perToken) internal returns (bool added) {
         (bool known, uint256 place) = _find(strategy);
         if (!known) {
+            require(_weights.length < MAX_STRATEGIES, TooManyStrategies(MAX_STRATEGIES));
             uint8 decimals =
                 strategy == BEACON_ETHER ? 18 : IERC20Metadata(IStrategy(strategy).underlyingToken()).decimals();
             require(decimals <= MAX_DECIMALS, TooManyDecimals(strategy, decimals));

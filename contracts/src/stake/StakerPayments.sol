@@ -63,7 +63,7 @@ contract StakerPayments is IStakerPayments {
     // ---------------------------------------------------------------- paying
 
     /// @inheritdoc IStakerPayments
-    /// @dev The slasher is already trusted with stake, so letting it report earnings needs no further trust.
+    /// @dev The slasher relays the sums that a quorum of L1's operator set signed.
     function pay(bytes32 source, uint64 until, Work[] calldata work) external {
         require(msg.sender == _avs.slasher(), OnlySlasher(msg.sender));
         require(_avs.stakerPayments() == address(this), NotNamed());
@@ -133,13 +133,15 @@ contract StakerPayments is IStakerPayments {
         return one.earned > paid ? (one.earned - paid) * perEther / 1 ether : 0;
     }
 
-    /// EigenLayer's whole intervals between two times, or the latest ones if there are more than it takes at once.
+    /// EigenLayer's whole intervals between two times, cut to the length and the age that it accepts. Work that is
+    /// older altogether is paid for the oldest interval that it accepts.
     function _intervals(uint64 from, uint64 until) private view returns (uint32 start, uint32 duration) {
-        uint64 interval = coordinator.CALCULATION_INTERVAL_SECONDS();
-        uint64 most = coordinator.MAX_REWARDS_DURATION() / interval;
-        uint64 count = until / interval - from / interval;
-        duration = uint32((count < most ? count : most) * interval);
-        start = uint32(until - until % interval) - duration;
+        uint256 interval = coordinator.CALCULATION_INTERVAL_SECONDS();
+        uint256 oldest = Math.ceilDiv(block.timestamp - coordinator.MAX_RETROACTIVE_LENGTH(), interval);
+        uint256 first = Math.max(from / interval, oldest);
+        uint256 end = Math.max(until / interval, first + 1);
+        uint256 count = Math.min(end - first, coordinator.MAX_REWARDS_DURATION() / interval);
+        return (uint32((end - count) * interval), uint32(count * interval));
     }
 
     /// How much a share of each strategy counts among an operator's stakers: as much as in its power. Strategies that give no

@@ -48,6 +48,14 @@ contract CuratedTest is CuratedSetting {
         check(!run(address(vault)), "once a day");
     }
 
+    function test_a_follower_begins_with_the_version_that_it_named() public {
+        announce(8);
+        vm.warp(START + 2 * NOTICE);
+        vault.execute(address(curated), 0, following(1, NOTICE, limits()));
+        check(run(address(vault)) && fund.last() == 7, "the signed version");
+        check(versionAt(START + 3 * NOTICE - 1) == 1 && versionAt(START + 3 * NOTICE) == 2, "a whole notice");
+    }
+
     function test_the_owner_leaves_before() public {
         announce(8);
         vm.warp(START + NOTICE - 1);

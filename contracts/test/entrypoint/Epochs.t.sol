@@ -311,7 +311,7 @@ contract EpochsTest is Setting {
             (ok,) = address(dep).call(calls[i]);
             check(ok, "the owner can");
         }
-        eq(dep.owner(), address(1), "another owner");
+        eq(dep.pendingOwner(), address(1), "the next owner");
         // Nobody can be quicker than the deployer.
         IDittoEntryPoint fresh = IDittoEntryPoint(
             vm.deployCode("DittoEntryPoint.sol:DittoEntryPoint", abi.encode(address(this), restaking))

@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {RecurringCall} from "../../src/entrypoint/RecurringCall.sol";
 import {VaultWorkflows} from "../../src/entrypoint/VaultWorkflows.sol";
 import {IOBLS, Member} from "../../src/interfaces/IOBLS.sol";
+import {RunMeter} from "../../src/sim/RunMeter.sol";
 import "./Examples.sol";
 
 /// The vaults that others can use as they are: a contract, and a module that makes an account a vault.
@@ -45,6 +46,80 @@ contract ExamplesTest is ExampleSetting {
     function test_vault() public {
         eq(vault.schedule(salary(), 150_000, uint128(2 * GWEI)), 1, "numbered from 1");
         checkSalary(address(vault));
+    }
+
+    /// The executor's METER_GAS: the part of a simulated run that a real one does not cost.
+    function test_overhead_of_a_simulation() public {
+        Workflow[] memory two = new Workflow[](2);
+        for (uint256 i = 0; i < 2; ++i) {
+            two[i] = Workflow(address(vault), vault.schedule(salary(), 150_000, uint128(2 * GWEI)));
+        }
+        vm.warp(START + DAY);
+        vm.etch(signer, type(RunMeter).runtimeCode);
+        RunMeter.Tried memory tried = RunMeter(payable(signer)).tryRuns(address(dep), two)[1];
+        (, uint256 paid) = abi.decode(tried.result, (uint256, uint256));
+        uint256 overhead = tried.gasUsed - (paid - REWARD) / GWEI;
+        print(string.concat("overhead of a simulation: ", vm.toString(overhead)));
+        check(overhead < 20_000, "executors would skip ordinary runs");
+    }
+
+    function test_an_entry_locks_a_deposit() public {
+        dep.setEntryDeposit(0.01 ether);
+        vault.schedule(salary(), 150_000, uint128(2 * GWEI));
+        eq(address(dep).balance, 0.01 ether, "locked");
+        dep.setEntryDeposit(0.1 ether);
+        vault.cancel(1);
+        eq(address(vault).balance, 1 ether, "returned as it was paid");
+
+        vm.expectRevert(abi.encodeWithSelector(IDittoEntryPoint.DittoEntryPoint_DepositTooLow.selector, 0, 0.1 ether));
+        dep.registerWorkflow(1);
+        vm.deal(address(this), 1 ether);
+        dep.addCredit{value: 0.15 ether}(address(this));
+        dep.registerWorkflow(1);
+        eq(dep.creditOf(address(this)), 0.05 ether, "a vault that sends no ether pays from its credit");
+        vm.expectRevert(abi.encodeWithSelector(IDittoEntryPoint.DittoEntryPoint_DepositTooHigh.selector, 0.1 ether));
+        dep.setEntryDeposit(0.1 ether + 1);
+    }
+
+    function test_anybody_removes_dead_entries_only() public {
+        dep.setEntryDeposit(0.01 ether);
+        vault.schedule(salary(), 150_000, uint128(2 * GWEI));
+        (address noVault, address finder) = (address(0xdead), address(0xf1d));
+        vm.deal(noVault, 1 ether);
+        vm.prank(noVault);
+        dep.registerWorkflow{value: 0.01 ether}(1);
+        vm.startPrank(finder);
+        dep.removeDeadWorkflow(noVault, 1);
+
+        bytes memory alive = abi.encodeWithSelector(IDittoEntryPoint.DittoEntryPoint_NotDead.selector, vault, 1);
+        vm.deal(address(vault), 0);
+        vm.warp(START + 400 days);
+        vm.expectRevert(alive);
+        dep.removeDeadWorkflow(address(vault), 1);
+        vm.deal(address(vault), 1 ether);
+        vm.warp(START + 401 days);
+        vm.expectRevert(alive);
+        dep.removeDeadWorkflow(address(vault), 1);
+        vm.deal(address(vault), 0);
+        dep.removeDeadWorkflow(address(vault), 1);
+        check(finder.balance == 0.02 ether && dep.getAmountActiveWorkflows() == 0, "both deposits");
+    }
+
+    function test_a_transfer_that_returns_false_is_not_made() public {
+        vm.etch(address(0x70ce), hex"60205ff3");
+        bytes memory transfer = abi.encodeWithSignature("transfer(address,uint256)", payee, 1);
+        vault.schedule(RecurringCall(address(0x70ce), 0, 0, 0, 1, transfer), 150_000, uint128(2 * GWEI));
+        check(!run(address(vault)) && dep.getAmountActiveWorkflows() == 1, "still due");
+    }
+
+    function test_ownership_moves_in_two_steps() public {
+        dep.transferOwnership(signer);
+        eq(dep.owner(), address(this), "not yet");
+        vm.expectRevert();
+        dep.acceptOwnership();
+        vm.prank(signer);
+        dep.acceptOwnership();
+        check(dep.owner() == signer && dep.pendingOwner() == address(0), "accepted");
     }
 
     function test_account() public {

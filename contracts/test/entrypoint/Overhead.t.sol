@@ -136,15 +136,15 @@ contract OverheadTest is Setting {
     }
 
     function test_workflow_1() public {
-        checkWorkflow(1, 84_500);
+        checkWorkflow(1, 85_600);
     }
 
     function test_workflow_8() public {
-        checkWorkflow(8, 40_300);
+        checkWorkflow(8, 41_200);
     }
 
     function test_workflow_32() public {
-        checkWorkflow(32, 35_600);
+        checkWorkflow(32, 36_500);
     }
 
     function test_recurring_1() public {

@@ -10,6 +10,7 @@ use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_tx::Fees;
 
 use crate::backoff::RefusalBackoff;
+use crate::budget::SimulationBudget;
 use crate::config::ExecutorConfig;
 use crate::contracts::DittoEntryPoint::runMultipleWorkflowsCall;
 use crate::contracts::Workflow;
@@ -21,7 +22,7 @@ use crate::packing::{MOST_GAS, Packed, affordable, pack, smallest};
 use crate::prices::{asked, earns, rule};
 use crate::situation::{Role, Situation};
 use crate::skip_reason::SkipReason;
-use crate::trial::{check, try_each};
+use crate::trial::{check, search};
 use crate::turn::Turn;
 use crate::workflows::Workflows;
 
@@ -37,6 +38,7 @@ pub struct Choose {
     pub config: ExecutorConfig,
     pub workflows: Workflows,
     pub doubts: RefusalBackoff,
+    pub budget: SimulationBudget,
     pub flying: InFlight,
     pub send: Outbox<Order>,
     pub turn: Turn,
@@ -140,7 +142,7 @@ impl Choose {
     async fn find(&self, now: &Situation, fees: Fees) -> Result<Option<Packed>, NotFound> {
         let mut all = self.workflows.from_place(now.head.number);
         all.retain(|workflow| !self.doubts.waits(workflow, now.head.number));
-        let found = try_each(&self.node, now, fees, all, ENOUGH).await.map_err(NotFound::Rpc)?;
+        let found = search(&self.node, now, fees, all, ENOUGH, &self.budget).await.map_err(NotFound::Rpc)?;
         let mut packed = pack(&found, affordable(now.balance, fees.max));
         if packed.workflows.is_empty() && !found.is_empty() {
             let needed = U256::from(smallest(&found)).saturating_mul(U256::from(fees.max));

@@ -19,8 +19,11 @@ pub struct ExecutorConfig {
     pub patience_blocks: u64,
     /// Blocks after which a transaction's result counts.
     pub confirmations: u64,
-    /// Maximum number of tracked workflows. Registration is permissionless and unlimited.
+    /// Maximum number of tracked workflows.
     pub max_workflows: usize,
+    /// Gas per block that one vault can use in simulations that find nothing to send. A workflow that is not due uses
+    /// about 20,000.
+    pub vault_simulation_gas: u64,
     /// Maximum bytes on disk for checks of other executors' turns: about 300 per block, plus 64 per due workflow.
     /// 0 disables these checks.
     pub checks_bytes: u64,
@@ -37,6 +40,7 @@ impl Default for ExecutorConfig {
             patience_blocks: 2,
             confirmations: 2,
             max_workflows: 20_000,
+            vault_simulation_gas: 10_000_000,
             // Two weeks of twelve-second blocks, with a few due workflows in each.
             checks_bytes: 67_108_864,
             activates: true,

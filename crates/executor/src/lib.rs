@@ -17,6 +17,7 @@
 //! while no block arrives.
 
 pub mod backoff;
+pub mod budget;
 pub mod checks;
 pub mod choose;
 pub mod config;

@@ -7,13 +7,14 @@ use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 
+use crate::budget::SimulationBudget;
 use crate::checks::{Check, Checks};
 use crate::contracts::DittoEntryPoint::{executorAtCall, getAssignedOperatorCall};
 use crate::contracts::Workflow;
 use crate::node::{Node, decoded};
 use crate::prices::expected;
 use crate::situation::Situation;
-use crate::trial::try_each;
+use crate::trial::search;
 
 /// A block in another executor's turn, with the active workflows.
 #[derive(Clone, Debug)]
@@ -25,6 +26,7 @@ pub struct ObservedBlock {
 pub struct Observe {
     pub node: Node,
     pub checks: Checks,
+    pub budget: SimulationBudget,
 }
 
 impl Actor for Observe {
@@ -61,7 +63,7 @@ impl Observe {
         let due = match expected(&now) {
             Some(fees) => {
                 let node = Node { signer: executor, ..self.node.clone() };
-                let found = try_each(&node, &now, fees, workflows, u64::MAX).await?;
+                let found = search(&node, &now, fees, workflows, u64::MAX, &self.budget).await?;
                 found.into_iter().map(|success| success.workflow).collect()
             }
             None => Vec::new(),

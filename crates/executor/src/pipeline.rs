@@ -28,6 +28,7 @@ use ditto_tx::{Account, Broadcast};
 use tokio_util::sync::CancellationToken;
 
 use crate::backoff::RefusalBackoff;
+use crate::budget::SimulationBudget;
 use crate::checks::Checks;
 use crate::choose::Choose;
 use crate::config::ExecutorConfig;
@@ -82,7 +83,10 @@ pub fn start(parts: Parts) -> Pipeline {
 
     let observe = checks.map(|checks| {
         let (observe, to_observe) = pipeline.queue("executor_observe", &DROPPING);
-        pipeline.actor(to_observe, Observe { node: node.clone(), checks });
+        pipeline.actor(
+            to_observe,
+            Observe { node: node.clone(), checks, budget: SimulationBudget::new(config.vault_simulation_gas) },
+        );
         observe
     });
 
@@ -113,6 +117,7 @@ pub fn start(parts: Parts) -> Pipeline {
             config: config.clone(),
             workflows: Workflows::default(),
             doubts: doubts.clone(),
+            budget: SimulationBudget::new(config.vault_simulation_gas),
             flying: flying.clone(),
             send,
             turn: turn.clone(),

@@ -4,10 +4,16 @@ use alloy::primitives::U256;
 use ditto_tx::{FeeRule, Fees};
 
 use crate::config::ExecutorConfig;
+use crate::packing::Success;
 use crate::situation::Situation;
 
 /// Fee increase of a replacement, in percent. Nodes require at least ten.
 pub const MORE: u64 = 12;
+
+/// Gas that a run sent alone costs beyond its simulation: the transaction, its data and cold accounts.
+const TRANSACTION_GAS: u64 = 40_000;
+/// Most gas of a simulated run that the real one does not use. The contracts' tests check it.
+const METER_GAS: u64 = 20_000;
 
 /// The rule for replacements. An underpriced run is replaced at a later block, with a new list of workflows.
 pub(crate) fn rule(config: &ExecutorConfig) -> FeeRule {
@@ -39,6 +45,17 @@ pub fn expected(now: &Situation) -> Option<Fees> {
 #[must_use]
 pub fn earns(now: &Situation, fees: &Fees) -> bool {
     U256::from(now.terms.fixedFee) > U256::from(now.terms.uncompensatedGas) * U256::from(fees.max)
+}
+
+/// Whether a run pays for its gas, even if it is sent alone. The entry point reimburses at most the vault's limit plus
+/// the fixed gas, and a vault can use more than that by working in `payPrefund`. It can also burn gas in its refund,
+/// after its payment was computed.
+pub(crate) fn covers_its_gas(now: &Situation, fees: &Fees, run: &Success, paid: U256) -> bool {
+    let reimbursed = run.gas_limit.saturating_add(now.terms.fixedGas.into());
+    let excess = run.gas_used.saturating_add(TRANSACTION_GAS).saturating_sub(reimbursed);
+    let unpaid = U256::from(excess) + U256::from(now.terms.uncompensatedGas);
+    unpaid * U256::from(fees.max) <= U256::from(now.terms.fixedFee)
+        && U256::from(run.gas_used.saturating_sub(METER_GAS)) * U256::from(fees.max) <= paid
 }
 
 fn with_tip(now: &Situation, priority: u64) -> Option<Fees> {

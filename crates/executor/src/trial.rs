@@ -3,18 +3,22 @@
 //! Simulations match the real transaction: the offered gas price, the signer on duty, and the next block number.
 //! Without a gas price, a vault's price limit and most of its prefund would not be checked.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use alloy::primitives::{Address, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolError, SolValue};
 use ditto_chain::{Anchor, Request, RpcError, at};
 use ditto_tx::Fees;
-use futures::StreamExt;
+use futures::{StreamExt, TryStreamExt};
 use serde_json::{Value, json};
 
+use crate::budget::SimulationBudget;
 use crate::contracts::DittoEntryPoint::{DittoEntryPoint_NotEnoughGas as NotEnoughGas, runMultipleWorkflowsCall};
 use crate::contracts::Workflow;
 use crate::contracts::run_meter::RunMeter;
 use crate::node::{Node, decoded};
 use crate::packing::{MOST_GAS, Success};
+use crate::prices::covers_its_gas;
 use crate::situation::Situation;
 
 /// Workflows simulated per call. Most are not due, and use about 20,000 gas.
@@ -38,23 +42,54 @@ pub async fn try_each(
     all: Vec<Workflow>,
     enough: u64,
 ) -> Result<Vec<Success>, RpcError> {
-    let groups: Vec<Vec<Workflow>> = all.chunks(TOGETHER).map(<[_]>::to_vec).collect();
-    let groups = groups.into_iter().map(|group| async move { try_group(node, now, fees, group).await });
-    let mut groups = futures::stream::iter(groups).buffered(AT_ONCE);
-    let mut found: Vec<Success> = Vec::new();
-    while let Some(group) = groups.next().await {
-        found.extend(group?);
-        if found.iter().map(|success| success.gas_used).sum::<u64>() > enough {
-            break;
-        }
-    }
-    Ok(found)
+    search(node, now, fees, all, enough, &SimulationBudget::new(u64::MAX)).await
 }
 
-async fn try_group(node: &Node, now: &Situation, fees: Fees, group: Vec<Workflow>) -> Result<Vec<Success>, RpcError> {
+/// Like [`try_each`], within a budget. Once something can be sent, expensive failures count towards `enough` too.
+pub(crate) async fn search(
+    node: &Node,
+    now: &Situation,
+    fees: Fees,
+    mut all: Vec<Workflow>,
+    enough: u64,
+    budget: &SimulationBudget,
+) -> Result<Vec<Success>, RpcError> {
+    budget.begin(now.head.number);
+    all.retain(|workflow| budget.allows(workflow));
+    let search = &Search { budget, enough, found_gas: AtomicU64::new(0) };
+    let groups: Vec<Vec<Workflow>> = all.chunks(TOGETHER).map(<[_]>::to_vec).collect();
+    let groups = groups.into_iter().map(|group| async move { try_group(node, now, fees, group, search).await });
+    futures::stream::iter(groups).buffered(AT_ONCE).try_concat().await
+}
+
+/// The progress that concurrent groups share.
+struct Search<'a> {
+    budget: &'a SimulationBudget,
+    enough: u64,
+    found_gas: AtomicU64,
+}
+
+impl Search<'_> {
+    fn is_over(&self) -> bool {
+        let found = self.found_gas.load(Ordering::Relaxed);
+        found > 0 && found.saturating_add(self.budget.expensive()) > self.enough
+    }
+}
+
+async fn try_group(
+    node: &Node,
+    now: &Situation,
+    fees: Fees,
+    group: Vec<Workflow>,
+    search: &Search<'_>,
+) -> Result<Vec<Success>, RpcError> {
     let mut found = Vec::new();
     let mut left = vec![group];
-    while let Some(group) = left.pop() {
+    while let Some(mut group) = left.pop() {
+        group.retain(|workflow| search.budget.allows(workflow));
+        if group.is_empty() || search.is_over() {
+            continue;
+        }
         let tried = match measure(node, now, fees, &group).await {
             Ok(tried) => tried,
             Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error),
@@ -72,7 +107,15 @@ async fn try_group(node: &Node, now: &Situation, fees: Fees, group: Vec<Workflow
         // The first workflow had all the available gas. Later ones that ran short are simulated again.
         let short = |one: &RunMeter::Tried| !one.ok && one.result.starts_with(&NotEnoughGas::SELECTOR);
         let enough = tried.iter().skip(1).position(short).map_or(tried.len(), |place| place + 1).max(1);
-        found.extend(group.iter().zip(&tried).take(enough).filter_map(|(workflow, one)| success(workflow, one)));
+        for (workflow, one) in group.iter().zip(&tried).take(enough) {
+            match success(workflow, one).filter(|(run, paid)| covers_its_gas(now, &fees, run, *paid)) {
+                Some((run, _)) => {
+                    search.found_gas.fetch_add(run.gas_used, Ordering::Relaxed);
+                    found.push(run);
+                }
+                None => search.budget.failed(workflow, one.gasUsed.saturating_to::<u64>().min(MOST_GAS)),
+            }
+        }
         if enough < group.len() {
             left.push(group[enough..].to_vec());
         }
@@ -80,14 +123,15 @@ async fn try_group(node: &Node, now: &Situation, fees: Fees, group: Vec<Workflow
     Ok(found)
 }
 
-fn success(workflow: &Workflow, one: &RunMeter::Tried) -> Option<Success> {
+/// A successful run, and the wei that it pays.
+fn success(workflow: &Workflow, one: &RunMeter::Tried) -> Option<(Success, U256)> {
     if !one.ok {
         tracing::trace!(?workflow, reason = %one.result, "would not run");
         return None;
     }
-    let (gas_limit, _paid) = <(U256, U256)>::abi_decode(&one.result).ok()?;
+    let (gas_limit, paid) = <(U256, U256)>::abi_decode(&one.result).ok()?;
     let gas_used = one.gasUsed.saturating_to();
-    Some(Success { workflow: workflow.clone(), gas_used, gas_limit: gas_limit.saturating_to() })
+    Some((Success { workflow: workflow.clone(), gas_used, gas_limit: gas_limit.saturating_to() }, paid))
 }
 
 /// The predicted result of a workflow's run.

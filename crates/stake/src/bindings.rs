@@ -47,6 +47,14 @@ pub mod messages {
     );
 }
 
+pub mod slasher {
+    alloy::sol!(
+        #[derive(Debug, PartialEq, Eq)]
+        Slasher,
+        "../../abi/Slasher.json"
+    );
+}
+
 pub mod powers {
     alloy::sol!(
         #[sol(rpc)]

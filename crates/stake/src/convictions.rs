@@ -1,20 +1,23 @@
 //! From a conviction on a target chain to a slashing on L1.
 //!
 //! `ChallengeManager` on the target chain convicts an operator by a proof, and jails it there. Its stake is on L1,
-//! where `AvsGovernance` slashes when `MessageHandler` calls it. `MessageHandler` accepts calls signed by operators
-//! with more than two thirds of the power on L1. So once a conviction is final, all operators compute the same call
-//! from both chains' finalized states, sign it, and one of them sends it.
+//! where the `Slasher` verifies a proof of double signing again, so any operator can relay it. The optional penalties
+//! need the signatures of more than two thirds of L1's power, and so does every slashing in a deployment that still has
+//! a `MessageHandler`. Operators act only on proofs that they have verified ([`crate::proofs`]).
 
 use alloy::primitives::{Address, B256, U256, keccak256};
-use alloy::sol_types::{SolCall, SolValue};
+use alloy::sol_types::{SolCall, SolInterface, SolValue};
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Rpc, RpcError};
+use ditto_chain::{Request, Rpc, RpcError};
 
 use crate::bindings::challenges::ChallengeManager::{convictionCountCall, convictionOfCall};
-use crate::bindings::governance::AvsGovernance::{slashCall, slasherCall};
+use crate::bindings::governance::AvsGovernance::{clearSlashedCall, slashCall, slasherCall};
 use crate::bindings::handler::InternalTaskHandler::challengesCall;
 use crate::bindings::messages::MessageHandler::{Message as L1Message, isDeliveredCall, oblsCall};
 use crate::bindings::powers::StakePowers::isStaleCall;
+use crate::bindings::slasher::Slasher::{SlasherErrors as Refusal, penaltyCapCall};
+use crate::proofs::VerifiedFault;
+use crate::reads::known;
 use crate::{Certified, Domain, L1Block, Message};
 
 pub use crate::bindings::challenges::ChallengeManager::Conviction;
@@ -25,6 +28,9 @@ const MAX_SETS_SEARCHED: u32 = 4;
 
 /// Seconds. A set that takes longer to settle must be created before any conviction: stake can leave in 14 days.
 const SLOW_SETTLING_SECONDS: u64 = 86_400;
+
+/// Convictions read at a time: one for each member of the largest set. The contract that counts them is not trusted.
+const MAX_CONVICTIONS: usize = 512;
 
 /// The stage of a conviction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,7 +64,7 @@ pub async fn challenges(target: &Rpc, handler: Address, block: B256) -> Result<O
     Ok(named.filter(|manager| !manager.is_zero()))
 }
 
-/// The convictions from this number on, in order.
+/// The convictions from this number on, in order; at most 512.
 ///
 /// # Errors
 /// When there is no answer.
@@ -69,7 +75,7 @@ pub async fn convictions(
     block: B256,
 ) -> Result<Vec<(u64, Conviction)>, RpcError> {
     let count = target.call(manager, &convictionCountCall {}, block).await?;
-    let read = (from.max(1)..=count).map(|conviction| async move {
+    let read = (from.max(1)..=count).take(MAX_CONVICTIONS).map(|conviction| async move {
         Ok::<_, RpcError>((conviction, target.call(manager, &convictionOfCall { conviction }, block).await?))
     });
     futures::future::try_join_all(read).await
@@ -84,7 +90,7 @@ pub fn message_id(chain_id: u64, manager: Address, conviction: u64) -> B256 {
 /// The L1 contracts that execute certified calls, at one block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct L1Contracts {
-    /// Of `MessageHandler`.
+    /// Of the `Slasher`, or the `MessageHandler` of an older deployment.
     pub domain: Domain,
     /// L1's OBLS.
     pub obls: Address,
@@ -145,6 +151,53 @@ impl L1Contracts {
         Ok((!operator.is_zero()).then_some(call))
     }
 
+    /// The next step for a final conviction with this [`message_id`].
+    ///
+    /// # Errors
+    /// When there is no answer.
+    pub async fn step(
+        &self,
+        l1: &Rpc,
+        id: B256,
+        conviction: &Conviction,
+        fault: VerifiedFault,
+    ) -> Result<Step, RpcError> {
+        let (slasher, block) = (self.domain.handler, self.block.hash);
+        match fault {
+            VerifiedFault::DoubleSigning(data) => match proof_status(l1, slasher, &data, block).await? {
+                ProofStatus::Slashes => {
+                    let message = Message::Unsigned { name: "proof of double signing", data };
+                    return Ok(Step::Send(Box::new(Certified::by_nobody(message, self.domain))));
+                }
+                ProofStatus::Blocked => return Ok(Step::Wait),
+                ProofStatus::Spent => return Ok(Step::Done),
+                ProofStatus::Unsupported => {}
+            },
+            // The target chain's governance can install a quorum, so its word counts only under a cap on L1.
+            VerifiedFault::Disagreement => {
+                if known(l1.call(slasher, &penaltyCapCall {}, block).await)?.unwrap_or_default() == 0 {
+                    return Ok(Step::Done);
+                }
+            }
+        }
+        if self.is_delivered(l1, id).await? {
+            return Ok(Step::Done);
+        }
+        Ok(self.slashing(l1, id, conviction).await?.map_or(Step::Done, Step::Sign))
+    }
+
+    /// The call that has EigenLayer burn or pass on slashed tokens, if any are due.
+    ///
+    /// # Errors
+    /// When there is no answer.
+    pub async fn clearing(&self, l1: &Rpc) -> Result<Option<Certified>, RpcError> {
+        let data = clearSlashedCall {}.abi_encode().into();
+        let message = Message::Unsigned { name: "clearing of slashed tokens", data };
+        let domain = Domain { handler: self.governance, ..self.domain };
+        let done = message.is_done(l1, &domain, self.block.hash).await?;
+        Ok((!done).then(|| Certified::by_nobody(message, domain)))
+    }
+
     /// Whether a new set would settle too late for calls that are already pending.
     ///
     /// # Errors
@@ -173,11 +226,46 @@ impl L1Contracts {
     }
 }
 
-/// A contract's response; `None` when the address has no contract or no such function.
-pub(crate) fn known<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
-    match answer {
-        Ok(value) => Ok(Some(value)),
-        Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => Ok(None),
+/// An operator's next step for a verified conviction.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Step {
+    /// Relay the proof.
+    Send(Box<Certified>),
+    /// Certify this call with the other operators.
+    Sign(L1Message),
+    /// L1 cannot take it yet.
+    Wait,
+    /// L1 has slashed, or never will.
+    Done,
+}
+
+/// The result of simulating a proof on L1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProofStatus {
+    /// It would slash.
+    Slashes,
+    /// It may slash later: for example, L1's clock is behind, or EigenLayer is paused.
+    Blocked,
+    /// The fault is punished already, too old, or not attributable on L1.
+    Spent,
+    /// The network's slasher takes no proofs.
+    Unsupported,
+}
+
+/// Simulates a call from [`crate::proofs::slasher_call`].
+///
+/// # Errors
+/// When there is no answer.
+pub async fn proof_status(l1: &Rpc, slasher: Address, call: &[u8], block: B256) -> Result<ProofStatus, RpcError> {
+    if known(l1.call(slasher, &penaltyCapCall {}, block).await)?.is_none() {
+        return Ok(ProofStatus::Unsupported);
+    }
+    match l1.ask(Request::call(slasher, call, block)).await {
+        Ok(_) => Ok(ProofStatus::Slashes),
+        Err(RpcError::Reverted(reason)) => Ok(match Refusal::abi_decode(&reason) {
+            Ok(Refusal::AlreadySlashed(_) | Refusal::TooOld(_) | Refusal::OperatorUnknown(_)) => ProofStatus::Spent,
+            _ => ProofStatus::Blocked,
+        }),
         Err(error) => Err(error),
     }
 }

@@ -9,8 +9,8 @@
 //! 4. a [`Round`] signs the [`Message`]s with the operator's consensus key, counts other operators' [`Vote`]s, and
 //!    returns the transactions that a quorum certified. Any account may send them.
 //!
-//! Slashings for proven faults reach L1 in the same way ([`convictions`]): the same members sign, and their power on
-//! L1 decides. So do payments to stakers ([`stakers`]).
+//! Payments to stakers ([`stakers`]) reach L1 in the same way: the same members sign, and their power on L1 decides.
+//! Proofs of double signing need no signatures ([`convictions`]).
 //!
 //! Signing two different sets for one number is not a fault: each is true at its own L1 block, and the contract accepts
 //! only one. Reasons: `docs/decisions/0017-power-follows-stake.md`.
@@ -22,6 +22,8 @@ mod finalized;
 mod l1;
 mod message;
 mod plan;
+pub mod proofs;
+mod reads;
 pub mod rewards;
 mod round;
 pub mod stakers;

@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{Eip712Domain, SolCall, SolStruct};
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Rpc, RpcError};
+use ditto_chain::{Request, Rpc, RpcError};
 
 use crate::Certificate;
 use crate::bindings::handler::InternalTaskHandler::{
@@ -17,9 +17,10 @@ use crate::bindings::messages::MessageHandler::{
 use crate::bindings::payments::StakerPayments::payCall;
 use crate::bindings::powers::StakePowers::{isStaleCall, syncCall};
 use crate::bindings::treasury::Rewards::lastCertifiedCall;
+use crate::reads::known;
 use crate::rewards::Certifiable;
 
-/// Where signatures are valid: a target chain's `InternalTaskHandler`, or L1's `MessageHandler`.
+/// Where signatures are valid: a target chain's `InternalTaskHandler`, or L1's slasher.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Domain {
     /// EIP-155 id of the contract's chain.
@@ -50,6 +51,8 @@ pub enum Message {
     Idle(IdleExecutor),
     /// Suspends a performer most of whose proposals were rejected.
     Rest(PerformerRest),
+    /// A permissionless call that reverts once it has been made.
+    Unsigned { name: &'static str, data: Bytes },
 }
 
 impl Message {
@@ -66,6 +69,7 @@ impl Message {
             Self::Sync => "operator set of L1",
             Self::Idle(_) => "verdict on an idle executor",
             Self::Rest(_) => "suspension of a performer",
+            Self::Unsigned { name, .. } => name,
         }
     }
 
@@ -92,7 +96,7 @@ impl Message {
             Self::Set(next) => next.eip712_signing_hash(&domain),
             Self::Rewards(next) => next.root.eip712_signing_hash(&domain),
             Self::OnL1 { call, .. } => call.eip712_signing_hash(&domain),
-            Self::Sync => B256::ZERO,
+            Self::Sync | Self::Unsigned { .. } => B256::ZERO,
             Self::Idle(idle) => idle.eip712_signing_hash(&domain),
             Self::Rest(rest) => rest.eip712_signing_hash(&domain),
         }
@@ -114,6 +118,7 @@ impl Message {
                 let certificate = L1Certificate { signers, signature };
                 deliverCall { message: call, setId: set, certificate }.abi_encode()
             }
+            Self::Unsigned { data, .. } => return data,
             Self::Sync => syncCall {}.abi_encode(),
             Self::Idle(idle) => certifyIdleCall { idle, certificate }.abi_encode(),
             Self::Rest(rest) => certifyRestCall { rest, certificate }.abi_encode(),
@@ -142,6 +147,7 @@ impl Message {
                 chain.call(root.rewards, &lastCertifiedCall {}, block).await?.epoch >= root.epoch
             }
             Self::OnL1 { call, .. } => chain.call(handler, &isDeliveredCall { id: call.id }, block).await?,
+            Self::Unsigned { data, .. } => known(chain.ask(Request::call(handler, data, block)).await)?.is_none(),
             Self::Sync => !chain.call(handler, &isStaleCall {}, block).await?,
             Self::Idle(IdleExecutor { entryPoint, epoch, operator, .. }) => {
                 let asked = wasIdleCall { entryPoint: *entryPoint, epoch: U256::from(*epoch), operator: *operator };

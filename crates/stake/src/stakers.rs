@@ -18,7 +18,8 @@ use crate::bindings::governance::AvsGovernance::stakerPaymentsCall;
 use crate::bindings::messages::MessageHandler::Message as L1Message;
 use crate::bindings::payments::StakerPayments::{Work, costOfCall, dueFromCall, fundsForCall, payCall};
 use crate::bindings::treasury::Rewards::lastCertifiedCall;
-use crate::convictions::{L1Contracts, known};
+use crate::convictions::L1Contracts;
+use crate::reads::known;
 use crate::rewards::{Earned, RewardsReader};
 
 /// The staker payments for the work recorded in one `Rewards` contract, at an L1 block.

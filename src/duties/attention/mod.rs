@@ -6,7 +6,7 @@
 //! loses an epoch's pay as an attester, and half of it goes to the reporter. [`exposed`] detects such reports about
 //! this operator.
 //!
-//! In a network that pays no attesters, there is no such test, and none of this does anything.
+//! The test is retired. This module acts only where a `Rewards` contract of release `eb6ccadc` demands it.
 
 mod exposed;
 mod reporter;

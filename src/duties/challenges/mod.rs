@@ -3,12 +3,14 @@
 //! Every node sees two proposals of one performer for one slot, and a vote collector sees two approvals of different
 //! operations for one occurrence. Both faults are recorded with their signatures
 //! ([`ditto_settlement::evidence`]). `ChallengeManager` checks such a record by itself: [`Challenger`] asks whether it would
-//! convict, `ditto-operator challenge` sends the proof, and [`Watcher`] does so in a running operator.
+//! convict, `ditto-operator challenge` sends the proof, and [`Watcher`] does so in a running operator. Both
+//! also send it to L1 ([`SlasherClient`]), which slashes.
 //!
 //! An approval and a rejection of one operation are recorded as well, but cannot convict: a rejection does not name
 //! its occurrence.
 
 mod proof;
+mod slasher;
 mod watcher;
 
 use std::path::{Path, PathBuf};
@@ -22,6 +24,7 @@ use ditto_settlement::evidence::{self, Evidence};
 use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors as Refusal;
 use ditto_stake::convictions::challenges;
 
+pub use slasher::SlasherClient;
 pub use watcher::Watcher;
 
 /// The contract's answer to a record.
@@ -79,9 +82,7 @@ impl Challenger {
     /// When there is no answer.
     pub async fn rank(&self, evidence: &Evidence, signer: Address, block: B256) -> Result<Option<usize>, SetError> {
         let set = self.sets.set(evidence.set_id, block).await?;
-        let accused = set.members.iter().find(|member| member.controller == evidence.operator);
-        let is_other = accused.is_none_or(|accused| accused.signer != signer);
-        Ok(set.standby_rank(evidence.slot, signer).filter(|_| is_other))
+        Ok(proof::rank(evidence, &set, signer))
     }
 
     /// Asks whether the contract would convict.

@@ -1,7 +1,7 @@
 //! Encodes a fault's record as the call that convicts the operator.
 
 use alloy::primitives::aliases::U48;
-use alloy::primitives::{B256, U256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolCall;
 use ditto_protocol::bls::{PublicKey, Signature};
 use ditto_protocol::operators::OperatorSet;
@@ -38,6 +38,13 @@ pub(super) fn call(evidence: &Evidence, set: &OperatorSet) -> Result<Vec<u8>, Re
             Ok(challengeProposalsCall { setId: set.id, member, first, second }.abi_encode())
         }
     }
+}
+
+/// A signer's rank among the senders of a proof. The accused and operators without power have none.
+pub(super) fn rank(evidence: &Evidence, set: &OperatorSet, signer: Address) -> Option<usize> {
+    let accused = set.members.iter().find(|member| member.controller == evidence.operator);
+    let is_other = accused.is_none_or(|accused| accused.signer != signer);
+    set.standby_rank(evidence.slot, signer).filter(|_| is_other)
 }
 
 /// The indices of two approved operations for one occurrence.

@@ -5,14 +5,16 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{B256, U256};
+use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::signers::local::PrivateKeySigner;
-use ditto_chain::{ContractsConfig, Rpc, SetError};
-use ditto_settlement::evidence;
+use ditto_chain::bindings::obls::OBLS::controllerOfCall;
+use ditto_chain::{ContractsConfig, Rpc, RpcError, SetReader};
+use ditto_settlement::evidence::{self, Evidence};
 use ditto_settlement::tx::Account;
+use ditto_stake::convictions::ProofStatus;
 use tokio_util::sync::CancellationToken;
 
-use super::{Answer, Challenger, files};
+use super::{Answer, Challenger, SlasherClient, files, proof};
 use crate::transactions::ContractView;
 use ditto_tx::sender::Intent;
 
@@ -26,6 +28,7 @@ pub struct Watcher {
     /// The target chain.
     pub chain: Arc<Rpc>,
     pub contracts: ContractsConfig,
+    pub slasher: SlasherClient,
     pub state_dir: PathBuf,
     /// Delay between one challenger and the next, because only the first one convicts.
     pub step: Duration,
@@ -61,11 +64,8 @@ impl Watcher {
             return Ok(());
         }
         let block = ContractView::now(self.chain.clone(), self.contracts.obls).await?.block();
-        let Some(challenger) = Challenger::find(self.chain.clone(), self.contracts, block).await? else {
-            return Ok(());
-        };
         for path in due {
-            let next = self.challenge(&challenger, &path, turns.contains_key(&path), block).await;
+            let next = self.challenge(&path, turns.contains_key(&path), block).await;
             let next = next.unwrap_or_else(|error| {
                 tracing::debug!(file = %path.display(), "cannot judge a record yet: {error:#}");
                 Some(Instant::now() + self.step)
@@ -76,39 +76,72 @@ impl Watcher {
     }
 
     /// Sends a file's proof, if it is this operator's turn. Returns when to check the file again.
-    async fn challenge(
-        &self,
-        challenger: &Challenger,
-        path: &Path,
-        waited: bool,
-        block: B256,
-    ) -> Result<Option<Instant>, SetError> {
+    async fn challenge(&self, path: &Path, waited: bool, block: B256) -> anyhow::Result<Option<Instant>> {
         let record = evidence::read(path);
         let Some(evidence) = record.evidence.ok().filter(|_| record.proven.is_ok()) else { return Ok(None) };
-        let Answer::Convicts(call) = challenger.ask(&evidence, block).await? else { return Ok(None) };
-        let Some(rank) = challenger.rank(&evidence, self.signer.address(), block).await? else { return Ok(None) };
+        let network = (self.chain.chain(), self.contracts.attestation_center);
+        if (evidence.chain_id, evidence.attestation_center) != network
+            || evidence.operator == self.controller(block).await?
+        {
+            return Ok(None);
+        }
+        let set = SetReader::new(self.chain.clone(), self.contracts.obls, 0).set(evidence.set_id, block).await?;
+        // Operators without power come last, so that jailing the witnesses does not silence them.
+        let rank = proof::rank(&evidence, &set, self.signer.address()).unwrap_or(set.members.len());
         if rank > 0 && !waited {
             let wait = self.step.saturating_mul(u32::try_from(rank).unwrap_or(u32::MAX));
             return Ok(Some(Instant::now() + wait));
         }
-        let what = format!("prove that {} contradicted itself in slot {}", evidence.operator, evidence.slot);
-        let intent = Intent { what, to: challenger.manager, value: U256::ZERO, data: call.into() };
-        match self.send(&intent).await {
-            Ok(transaction) => {
-                tracing::warn!(operator = %evidence.operator, slot = evidence.slot, %transaction, "an operator is convicted");
-                Ok(None)
-            }
-            Err(error) => {
-                tracing::warn!("cannot {}: {error:#}", intent.what);
-                Ok(Some(Instant::now() + RETRY_DELAY))
-            }
-        }
+        // A failure on one chain does not hold back the other.
+        let results = [self.jail(&evidence, block).await, self.slash(&evidence).await];
+        let retries = results.into_iter().filter_map(|result| {
+            result.unwrap_or_else(|error| {
+                tracing::warn!(operator = %evidence.operator, slot = evidence.slot, "cannot send a proof: {error:#}");
+                Some(RETRY_DELAY)
+            })
+        });
+        Ok(retries.min().map(|delay| Instant::now() + delay))
     }
 
-    async fn send(&self, intent: &Intent) -> anyhow::Result<B256> {
-        let place = ContractView::of(self.chain.clone(), intent.to, "ChallengeManager").await?;
-        let sender = place.sender(self.signer.clone()).await?.sharing(self.account.clone());
-        let gas = sender.estimate(intent).await?;
-        Ok(sender.send(intent, gas).await?.transaction_hash)
+    async fn controller(&self, block: B256) -> Result<Address, RpcError> {
+        self.chain.call(self.contracts.obls, &controllerOfCall { signer: self.signer.address() }, block).await
+    }
+
+    /// Convicts on the target chain. Returns the delay before another attempt, if one is needed.
+    async fn jail(&self, evidence: &Evidence, block: B256) -> anyhow::Result<Option<Duration>> {
+        let Some(challenger) = Challenger::find(self.chain.clone(), self.contracts, block).await? else {
+            return Ok(Some(RETRY_DELAY));
+        };
+        let manager = ContractView::of(self.chain.clone(), challenger.manager, "ChallengeManager").await?;
+        if let Answer::Convicts(call) = challenger.ask(evidence, manager.block()).await? {
+            let transaction = self.send(evidence, &manager, call.into(), self.account.clone()).await?;
+            tracing::warn!(operator = %evidence.operator, slot = evidence.slot, %transaction, "an operator is convicted");
+        }
+        Ok(None)
+    }
+
+    /// Slashes on L1. Returns the delay before another attempt, if one is needed.
+    async fn slash(&self, evidence: &Evidence) -> anyhow::Result<Option<Duration>> {
+        let Some(proof) = self.slasher.simulate(evidence, &self.chain, self.contracts).await? else { return Ok(None) };
+        if proof.status == ProofStatus::Slashes {
+            let account = self.account.clone().filter(|_| self.slasher.l1.chain() == self.chain.chain());
+            let transaction = self.send(evidence, &proof.slasher, proof.call, account).await?;
+            tracing::warn!(operator = %evidence.operator, slot = evidence.slot, %transaction, "an operator is slashed");
+        }
+        Ok((proof.status == ProofStatus::Blocked).then_some(self.step))
+    }
+
+    async fn send(
+        &self,
+        evidence: &Evidence,
+        contract: &ContractView,
+        data: Bytes,
+        account: Option<Arc<Account>>,
+    ) -> anyhow::Result<B256> {
+        let what = format!("prove that {} contradicted itself in slot {}", evidence.operator, evidence.slot);
+        let intent = Intent { what, to: contract.obls, value: U256::ZERO, data };
+        let sender = contract.sender(self.signer.clone()).await?.sharing(account);
+        let gas = sender.estimate(&intent).await?;
+        Ok(sender.send(&intent, gas).await?.transaction_hash)
     }
 }

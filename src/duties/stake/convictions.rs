@@ -5,8 +5,9 @@ use std::sync::Arc;
 use alloy::primitives::{Address, B256};
 use ditto_chain::Rpc;
 use ditto_stake::bindings::messages::MessageHandler::Message as L1Message;
-use ditto_stake::convictions::{Conviction, Court, Progress, challenges, convictions, message_id};
-use ditto_stake::{L1State, ReadError};
+use ditto_stake::convictions::{Conviction, L1Contracts, Progress, Step, challenges, convictions, message_id};
+use ditto_stake::proofs::{PROOF_LIFETIME, ProofReader};
+use ditto_stake::{Certified, L1Block, L1State, ReadError};
 use parking_lot::Mutex;
 
 use super::Report;
@@ -24,15 +25,30 @@ pub struct Convictions {
     /// This operator's key, as both chains name it.
     own: B256,
     report: Report,
-    /// The first conviction that may still need action. Earlier ones are not read again.
-    open_from: Mutex<u64>,
+    proofs: Option<ProofReader>,
+    /// A manager, and its first conviction that may still need action. Earlier ones are not read again.
+    open_from: Mutex<(Address, u64)>,
+}
+
+/// A round's requests to L1.
+#[derive(Default)]
+pub(super) struct Slashings {
+    /// These need a quorum.
+    pub calls: Vec<L1Message>,
+    pub proofs: Vec<Certified>,
 }
 
 impl Convictions {
     /// For the operator with this key.
     #[must_use]
     pub fn new(l1: Arc<Rpc>, target: Arc<Rpc>, governance: Address, own: B256, report: Report) -> Self {
-        Self { l1, target, governance, own, report, open_from: Mutex::new(1) }
+        Self { l1, target, governance, own, report, proofs: None, open_from: Mutex::new((Address::ZERO, 1)) }
+    }
+
+    /// Verifies convictions with this reader. Without one, they are only reported.
+    #[must_use]
+    pub fn with_proofs(self, proofs: ProofReader) -> Self {
+        Self { proofs: Some(proofs), ..self }
     }
 
     /// The calls that follow from the target chain's state at a block, and from L1's. Only convictions that were final
@@ -47,38 +63,67 @@ impl Convictions {
         l1: &L1State,
         over_by: u64,
     ) -> Result<Vec<L1Message>, ReadError> {
+        Ok(self.review(handler, block, l1, over_by).await?.calls)
+    }
+
+    /// Like [`Self::look`], and also returns the proofs to relay.
+    pub(super) async fn review(
+        &self,
+        handler: Address,
+        block: B256,
+        l1: &L1State,
+        over_by: u64,
+    ) -> Result<Slashings, ReadError> {
         let mut found = Convicted { own: l1.barred.contains(&self.own), ..Convicted::default() };
-        let mut calls = Vec::new();
-        let mut court = None;
+        let mut slashings = Slashings::default();
         if let Some(manager) = challenges(&self.target, handler, block).await? {
-            let from = *self.open_from.lock();
-            let all = convictions(&self.target, manager, from, block).await?;
-            if all.iter().any(|(_, conviction)| Progress::of(conviction, over_by) == Progress::Final) {
-                court = Court::find(&self.l1, self.governance, l1.block).await?;
-            }
-            let mut closed = from;
-            for (number, conviction) in &all {
-                let mut progress = Progress::of(conviction, over_by);
-                // The block with a refusal may be replaced until the conviction would be final.
-                let mut settled = progress == Progress::Over && conviction.finalFrom <= over_by;
-                if let (Progress::Final, Some(court)) = (progress, &court) {
-                    let id = message_id(self.target.chain(), manager, *number);
-                    settled = court.is_delivered(&self.l1, id).await?;
-                    let call = if settled { None } else { court.slashing(&self.l1, id, conviction).await? };
-                    // An operator that L1 does not know may still register there.
-                    progress = if call.is_some() { Progress::Final } else { Progress::Over };
-                    calls.extend(call);
+            let (known, from) = *self.open_from.lock();
+            // Each manager numbers its convictions from 1.
+            let mut closed = if known == manager { from } else { 1 };
+            for (number, conviction) in convictions(&self.target, manager, closed, block).await? {
+                let mut progress = Progress::of(&conviction, over_by);
+                if progress == Progress::Final && slashings.calls.len() + slashings.proofs.len() < AT_ONCE {
+                    match self.step(manager, number, &conviction, block, l1.block).await? {
+                        Step::Send(proof) => slashings.proofs.push(*proof),
+                        Step::Sign(call) => slashings.calls.push(call),
+                        Step::Wait => {}
+                        Step::Done => progress = Progress::Over,
+                    }
                 }
-                if settled && closed == *number {
+                // The block with a refusal may be replaced until the conviction would be final.
+                if progress == Progress::Over && conviction.finalFrom <= over_by && closed == number {
                     closed += 1;
                 }
-                self.count(&mut found, conviction, progress);
+                self.count(&mut found, &conviction, progress);
             }
-            *self.open_from.lock() = closed;
+            *self.open_from.lock() = (manager, closed);
         }
         self.report.convicted(found);
-        calls.truncate(AT_ONCE);
-        Ok(calls)
+        Ok(slashings)
+    }
+
+    async fn step(
+        &self,
+        manager: Address,
+        number: u64,
+        conviction: &Conviction,
+        block: B256,
+        l1: L1Block,
+    ) -> Result<Step, ReadError> {
+        if l1.timestamp > conviction.convictedAt.saturating_add(PROOF_LIFETIME) {
+            return Ok(Step::Done);
+        }
+        let Some(contracts) = L1Contracts::find(&self.l1, self.governance, l1).await? else { return Ok(Step::Wait) };
+        let id = message_id(self.target.chain(), manager, number);
+        if contracts.is_delivered(&self.l1, id).await? {
+            return Ok(Step::Done);
+        }
+        let Some(proofs) = &self.proofs else { return Ok(Step::Wait) };
+        let Some(fault) = proofs.verify(manager, number, conviction, block).await? else {
+            tracing::warn!(%manager, number, "a conviction's transaction holds no valid proof; not asking L1 to slash");
+            return Ok(Step::Wait);
+        };
+        Ok(contracts.step(&self.l1, id, conviction, fault).await?)
     }
 
     fn count(&self, found: &mut Convicted, conviction: &Conviction, progress: Progress) {

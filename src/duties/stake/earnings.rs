@@ -11,6 +11,7 @@ use ditto_chain::{Batcher, RpcError, SetReader};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
+use ditto_stake::proofs::ProofReader;
 use ditto_stake::rewards::{Books, Certifiable};
 use ditto_stake::{Message, ReadError};
 use tokio::sync::Mutex;
@@ -47,6 +48,11 @@ impl Earnings {
     pub fn new(chain: Batcher, obls: Address, domain: SigningDomain, schedule: SlotSchedule) -> Self {
         let sets = Arc::new(SetReader::new(chain.rpc().clone(), obls, 0));
         Self { chain, sets, domain, schedule, computed: Mutex::default() }
+    }
+
+    /// A reader of proofs for the same chain and signing domain.
+    pub(crate) fn proof_reader(&self, obls: Address) -> ProofReader {
+        ProofReader { chain: self.chain.clone(), obls, domain: self.domain, schedule: self.schedule }
     }
 
     /// The books of the contract that pays operators, as the target chain names it at a block; `None` if there is none.

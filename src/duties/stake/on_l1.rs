@@ -19,7 +19,7 @@ pub struct OnL1 {
 
 impl OnL1 {
     /// Reads the set that decides on these calls at a block of L1. Stale powers there are synchronised with the stake:
-    /// before the next call if that is soon enough, and otherwise on their own.
+    /// before the next call if that is soon enough, and otherwise on their own. An idle round clears slashed tokens.
     ///
     /// # Errors
     /// When there is no answer.
@@ -32,6 +32,7 @@ impl OnL1 {
         let Some(court) = Court::find(l1, governance, block).await? else { return Ok(Self::default()) };
         if calls.is_empty() {
             let ready = if court.settles_slowly(l1).await? { court.sync(l1).await? } else { None };
+            let ready = if ready.is_some() { ready } else { court.clearing(l1).await? };
             return Ok(Self { messages: None, ready });
         }
         let ready = court.sync(l1).await?;

@@ -15,6 +15,7 @@ use ditto_stake::{ChainState, Domain, L1Block, L1State, ReadError, finalized_at,
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
+use super::convictions::Slashings;
 use super::report::Reading;
 use super::{Abstention, Convictions, Earnings, Input, OnL1, Planned, Report, Stakers, Verdicts};
 use crate::config::StakeConfig;
@@ -126,10 +127,11 @@ impl Reader {
         // The target chain has finalized as much as L1, because rollups are final with it.
         let over_by = time.saturating_sub(self.config.lag_seconds);
         // Powers do not wait for it either.
-        let mut calls = self.convictions.look(handler, pin.hash, &l1, over_by).await.unwrap_or_else(|why| {
-            tracing::debug!(round, %why, "convictions are left to a later round");
-            Vec::new()
-        });
+        let Slashings { mut calls, proofs } =
+            self.convictions.review(handler, pin.hash, &l1, over_by).await.unwrap_or_else(|why| {
+                tracing::debug!(round, %why, "convictions are left to a later round");
+                Slashings::default()
+            });
         if set.by_key(&self.key).is_none_or(|(_, member)| member.power == 0) {
             return Err(Abstention::NoPower(set.id));
         }
@@ -169,7 +171,7 @@ impl Reader {
             OnL1::default()
         });
         let OnL1 { messages: on_l1, ready } = on_l1;
-        Ok(Planned { round, domain, set, messages, on_l1, ready: ready.into_iter().collect() })
+        Ok(Planned { round, domain, set, messages, on_l1, ready: proofs.into_iter().chain(ready).collect() })
     }
 
     /// The time of the block of L1 that the last certified set names; `None` when none was certified yet, or while L1

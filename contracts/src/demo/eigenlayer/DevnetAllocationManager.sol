@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {Checkpoints} from "@openzeppelin/contracts/utils/structs/Checkpoints.sol";
 import {EnumerableSet} from "@openzeppelin/contracts/utils/structs/EnumerableSet.sol";
 import {
+    BEACON_ETHER,
     CreateSetParamsV2,
     DeregisterParams,
     IAVSRegistrar,
@@ -80,6 +81,7 @@ contract DevnetAllocationManager is IAllocationManager {
     error InvalidCaller();
     error InvalidOperator();
     error InvalidOperatorSet();
+    error InvalidStrategy();
     error InvalidWadToSlash();
     error NonexistentAVSMetadata();
     error AlreadyMemberOfSet();
@@ -135,7 +137,7 @@ contract DevnetAllocationManager is IAllocationManager {
         onlyItself(avs)
     {
         for (uint256 i = 0; i < strategies.length; ++i) {
-            _strategies[_existing(OperatorSet(avs, operatorSetId))].add(strategies[i]);
+            _addStrategy(_existing(OperatorSet(avs, operatorSetId)), strategies[i]);
         }
     }
 
@@ -193,8 +195,14 @@ contract DevnetAllocationManager is IAllocationManager {
         require(_slashers[set] == address(0), InvalidOperatorSet());
         (_slashers[set], _recipients[set]) = (params.slasher, recipient);
         for (uint256 i = 0; i < params.strategies.length; ++i) {
-            _strategies[set].add(params.strategies[i]);
+            _addStrategy(set, params.strategies[i]);
         }
+    }
+
+    /// Validators' ether cannot be passed on to a recipient.
+    function _addStrategy(bytes32 set, address strategy) private {
+        require(strategy != BEACON_ETHER || _recipients[set] == address(0), InvalidStrategy());
+        _strategies[set].add(strategy);
     }
 
     // ---------------------------------------------------------------- operators

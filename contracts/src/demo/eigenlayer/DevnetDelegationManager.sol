@@ -7,7 +7,20 @@ import {DevnetStakers, IMagnitudes} from "./DevnetStakers.sol";
 /// @title Stands in for EigenLayer's DelegationManager on devnets, and for its StrategyManager, which takes deposits.
 /// @notice Has EigenLayer's signatures. It has no pausing, and operators need not approve their delegators.
 contract DevnetDelegationManager is IDelegationManager, DevnetStakers {
+    struct Slashed {
+        address strategy;
+        uint256 shares;
+        uint256 clearableFrom;
+    }
+
+    mapping(address avs => mapping(uint256 slashId => Slashed[])) private _slashed;
+
+    event BurnOrRedistributableSharesDecreased(
+        OperatorSet operatorSet, uint256 slashId, address strategy, uint256 shares
+    );
+
     error OnlyAllocationManager();
+    error SlashResolutionDelayNotElapsed();
 
     /// @param withdrawalDelay blocks for which a withdrawal waits, and can be slashed; 100,800 on Ethereum
     constructor(uint32 withdrawalDelay) DevnetStakers(withdrawalDelay) {}
@@ -49,8 +62,8 @@ contract DevnetDelegationManager is IDelegationManager, DevnetStakers {
     /// @notice Removes the part of the shares that the magnitude lost. Queued withdrawals lose theirs on completion.
     function slashOperatorShares(
         address operator,
-        OperatorSet calldata,
-        uint256,
+        OperatorSet calldata operatorSet,
+        uint256 slashId,
         address strategy,
         uint64 prevMaxMagnitude,
         uint64 newMaxMagnitude
@@ -59,5 +72,17 @@ contract DevnetDelegationManager is IDelegationManager, DevnetStakers {
         uint256 shares = _shares[operator][strategy];
         lost = shares - shares * newMaxMagnitude / prevMaxMagnitude;
         _shares[operator][strategy] = shares - lost;
+        // 50,400 blocks on Ethereum.
+        _slashed[operatorSet.avs][slashId].push(Slashed(strategy, lost, block.number + minWithdrawalDelayBlocks / 2));
+    }
+
+    /// @notice Writes off a slashing's shares. No tokens move, because `setShares` creates shares without any.
+    function clearBurnOrRedistributableShares(OperatorSet calldata operatorSet, uint256 slashId) external {
+        Slashed[] memory all = _slashed[operatorSet.avs][slashId];
+        delete _slashed[operatorSet.avs][slashId];
+        for (uint256 i = 0; i < all.length; ++i) {
+            require(block.number > all[i].clearableFrom, SlashResolutionDelayNotElapsed());
+            emit BurnOrRedistributableSharesDecreased(operatorSet, slashId, all[i].strategy, all[i].shares);
+        }
     }
 }

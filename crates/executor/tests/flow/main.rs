@@ -5,7 +5,7 @@
 use alloy::primitives::{Address, B256, U256};
 use ditto_core::telemetry::measured;
 use ditto_executor::checks::{Check, Records};
-use ditto_executor::contracts::DittoEntryPoint::deregisterOperatorFromAVSCall;
+use ditto_executor::contracts::DittoEntryPoint::{deregisterOperatorFromAVSCall, registerWorkflowCall};
 use ditto_executor::contracts::Workflow;
 use ditto_executor::situation::Slot;
 use ditto_executor::verdict::Idle;
@@ -111,6 +111,54 @@ async fn a_late_transaction_is_replaced() {
         .await;
     assert_eq!(fixture.anvil.balance(PAYEE).await, U256::from(3), "each ran once");
     assert_eq!(fixture.anvil.nonce(fixture.signers[0].address()).await, nonce + 1, "in one transaction");
+}
+
+/// Registers workflows of a vault that answers each call with this code.
+async fn custom_vault(fixture: &Fixture, code: &str, workflows: u8) -> Address {
+    let vault = Address::repeat_byte(0x66);
+    fixture.anvil.set_balance(vault, U256::from(100 * GWEI) * U256::from(GWEI)).await;
+    for id in 0..workflows {
+        fixture.send(vault, fixture.dep, registerWorkflowCall { workflowId: U256::from(id) }).await;
+    }
+    fixture.anvil.ask::<serde_json::Value>("anvil_setCode", serde_json::json!([vault, code])).await;
+    vault
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_run_that_does_not_cover_its_gas_is_not_sent() {
+    let fixture = Fixture::new(1).await;
+    let executor = on_duty(&fixture).await;
+    // With more than 50,000 gas, as in `payPrefund`: sends 0.07 ether, burns its gas, and names a limit of 2,000.
+    let code = concat!(
+        "0x61c3505a11600957005b",
+        "5f5f5f5f66ffffffffffffff335af150",
+        "5b6103e85a11601a57",
+        "6107d05f5260205ff3"
+    );
+    fixture.anvil.next_base_fee(40 * GWEI).await;
+    let vault = custom_vault(&fixture, code, 1).await;
+    let balance = fixture.anvil.balance(vault).await;
+    fixture.vault(PAYEE, 0, 100 * GWEI).await;
+    let runs_at = async |base_fee, runs| {
+        fixture.anvil.next_base_fee(base_fee).await;
+        executor.totals().succeeded >= runs
+    };
+    fixture.mine_until("the ordinary vault runs", async || runs_at(30 * GWEI, 1).await).await;
+    assert_eq!(fixture.anvil.balance(vault).await, balance);
+    fixture.mine_until("the reward covers cheap gas", async || runs_at(1_000, 2).await).await;
+    assert!(fixture.anvil.balance(vault).await < balance);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn workflows_that_burn_their_gas_do_not_hold_back_other_vaults() {
+    let fixture = Fixture::new(1).await;
+    // With more than 1M gas, as in a run: burns it. Otherwise: sends 0.07 ether, and names a limit of 10M.
+    let code = concat!("0x620f42405a10600a57fe5b", "5f5f5f5f66ffffffffffffff335af150", "629896805f5260205ff3");
+    custom_vault(&fixture, code, 30).await;
+    fixture.vault(PAYEE, 0, 100 * GWEI).await;
+    let executor = on_duty(&fixture).await;
+    fixture.mine_until("the ordinary vault runs", async || executor.totals().succeeded == 1).await;
+    assert_eq!(executor.totals().failed, 0);
 }
 
 /// A vault that loses its money between the simulation and the block costs gas once, and is not tried again at once.

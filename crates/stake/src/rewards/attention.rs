@@ -1,4 +1,5 @@
 //! The attention test: detects attesters that sign without running the workflows.
+//! It is retired, and runs only where a `Rewards` contract of release `eb6ccadc` demands it.
 //!
 //! The proposal contains everything that a vote signs, so a vote alone proves no work. The runs' *reads* are not
 //! sent: the proof of task only commits to their hash. From the reads, each attester derives for each batch whether it
@@ -38,7 +39,10 @@ pub fn secret_of(runs: &[u8]) -> Option<B256> {
 #[must_use]
 pub fn shown(runs: &[u8], approved: &[B256]) -> Option<B256> {
     let chunks = runs.as_chunks::<RUN_BYTES>().0;
-    let sound = chunks.len() == approved.len() && chunks.iter().map(proof_of).eq(approved.iter().copied());
+    // Nobody stays silent on a vote that approves nothing.
+    let sound = !approved.is_empty()
+        && chunks.len() == approved.len()
+        && chunks.iter().map(proof_of).eq(approved.iter().copied());
     if sound { secret_of(runs) } else { None }
 }
 

@@ -3,9 +3,10 @@
 use alloy::primitives::{Address, B256, Bytes, LogData};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, submitCall, submitWithSchemeCall};
-use ditto_chain::{Batcher, LogEntry, Request, RpcError};
+use ditto_chain::{Batcher, LogEntry, RpcError};
 use ditto_protocol::consent::{Proposal, SigningDomain};
-use serde::Deserialize;
+
+use crate::reads::Transaction;
 
 /// A proposal has eight fields of fixed size, and stands directly behind the function's selector.
 const PROPOSAL_BYTES: usize = 8 * 32;
@@ -66,15 +67,8 @@ impl CertificateLocation {
 pub struct Submission {
     pub event: BatchCertified,
     pub certified: Certified,
-    /// From the function's selector on; something else may follow it.
+    /// Empty if the transaction went through another contract, because its data could then hold a decoy.
     call: Bytes,
-}
-
-/// The part of a transaction that counts.
-#[derive(Deserialize)]
-struct Sent {
-    from: Address,
-    input: Bytes,
 }
 
 impl Submission {
@@ -88,30 +82,31 @@ impl Submission {
         domain: &SigningDomain,
         place: CertificateLocation,
     ) -> Result<Option<Self>, RpcError> {
-        let request = Request::new("eth_getTransactionByHash", &serde_json::json!([place.transaction]));
-        let answer = chain.ask(request).await?;
-        let shape = |error: serde_json::Error| RpcError::shape(chain.rpc().chain(), error.to_string());
-        let Sent { from, input } = serde_json::from_str(answer.get()).map_err(shape)?;
-        Ok(Self::find(place.event, from, &input, domain))
+        let transaction = Transaction::read(chain, place.transaction).await?;
+        Ok(Self::find(place.event, transaction, domain, None))
     }
 
-    /// Finds the call in a transaction's data. It may be the transaction's own, or part of another contract's, such as a
-    /// Safe's: the proposal's digest in the event says which bytes are meant.
-    fn find(event: BatchCertified, sender: Address, input: &Bytes, domain: &SigningDomain) -> Option<Self> {
-        let calls = input.windows(4 + PROPOSAL_BYTES).enumerate();
-        let mut calls = calls.filter(|(_, call)| {
+    /// Takes the proposal from a `ProposalRelayed` event, or else from the transaction's data, where it may be part of
+    /// another contract's call. The digest in `event` identifies it.
+    pub(super) fn find(
+        event: BatchCertified,
+        Transaction { from, to, input }: Transaction,
+        domain: &SigningDomain,
+        relayed: Option<Proposal>,
+    ) -> Option<Self> {
+        let calls = input.windows(4 + PROPOSAL_BYTES).filter(|call| {
             call.starts_with(&submitCall::SELECTOR) || call.starts_with(&submitWithSchemeCall::SELECTOR)
         });
-        let (at, proposal) = calls.find_map(|(at, call)| {
-            let proposal = Proposal::abi_decode(&call[4..]).ok()?;
-            (domain.proposal_digest(&proposal) == event.proposal).then_some((at, proposal))
-        })?;
+        let mut proposals = relayed.into_iter().chain(calls.filter_map(|call| Proposal::abi_decode(&call[4..]).ok()));
+        let proposal = proposals.find(|proposal| domain.proposal_digest(proposal) == event.proposal)?;
         let executed = event.handedOver.count_ones().try_into().unwrap_or_default();
-        let certified = Certified { proposal, executed, signers: event.signers.clone(), sender };
-        Some(Self { event, certified, call: input.slice(at..) })
+        let certified = Certified { proposal, executed, signers: event.signers.clone(), sender: from };
+        let call = if to == Some(domain.attestation_center) { input } else { Bytes::new() };
+        Some(Self { event, certified, call })
     }
 
-    /// The proofs of the tasks that the certificate approved, in the batch's order; `None` when the call is malformed.
+    /// The proofs of the tasks that the certificate approved, in the batch's order; `None` unless the
+    /// AttestationCenter was called directly.
     #[must_use]
     pub fn approved(&self) -> Option<Vec<B256>> {
         let batch = if self.call.starts_with(&submitCall::SELECTOR) {

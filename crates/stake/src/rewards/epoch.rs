@@ -21,6 +21,24 @@ pub struct Rates {
     pub seats: u16,
 }
 
+impl Rates {
+    /// The rates, reduced in proportion so that together they pay at most this many wei.
+    #[must_use]
+    pub fn capped(self, most: u128) -> Self {
+        let total = u128::from(self.performer) + u128::from(self.attesters) + u128::from(self.aggregator);
+        if total <= most {
+            return self;
+        }
+        let scale = |rate: u64| (U256::from(rate) * U256::from(most) / U256::from(total)).saturating_to();
+        Self {
+            performer: scale(self.performer),
+            attesters: scale(self.attesters),
+            aggregator: scale(self.aggregator),
+            ..self
+        }
+    }
+}
+
 impl From<ratesOfReturn> for Rates {
     fn from(read: ratesOfReturn) -> Self {
         let ratesOfReturn { rates, attention, seats } = read;

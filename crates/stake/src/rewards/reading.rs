@@ -5,10 +5,10 @@ use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::B256;
-use alloy::sol_types::SolEvent;
-use ditto_chain::RpcError;
-use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+use alloy::primitives::{B256, U256};
+use alloy::sol_types::{SolEvent, SolValue};
+use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, ProposalRelayed};
+use ditto_chain::{LogEntry, Request, RpcError};
 use ditto_protocol::consent::Proposal;
 use ditto_protocol::operators::OperatorSet;
 use futures::{StreamExt, TryStreamExt};
@@ -17,13 +17,20 @@ use super::books::{Epochs, RewardsReader};
 use super::certified::event;
 use super::{CertificateLocation, Epoch, Exposure, Rates, Submission};
 use crate::ReadError;
-use crate::bindings::treasury::Rewards::{Exposed, ratesOfCall};
+use crate::bindings::treasury::Rewards::{Exposed, maxGasRewardedCall, ratesOfCall};
+use crate::reads::{Transaction, batched, known};
 
 /// Requests for logs at once, each of as many blocks as endpoints give
 /// ([`ditto_chain::RpcLimits::log_blocks`]).
 const RANGES: u64 = 8;
 /// Transactions that are requested at once. Each has up to 128 KiB, and is not kept.
 const TRANSACTIONS: usize = 16;
+
+#[derive(serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Header {
+    base_fee_per_gas: U256,
+}
 
 /// One epoch, up to its last block.
 pub(super) struct Reading<'a> {
@@ -43,19 +50,29 @@ impl Reading<'_> {
         // By batch, for exposures: they come after the certificate.
         let mut places: BTreeMap<(B256, u16), Vec<CertificateLocation>> = BTreeMap::new();
         let mut exposed: BTreeMap<(B256, u16), Vec<Exposed>> = BTreeMap::new();
+        // The contract of release eb6ccadc has no such limit.
+        let max_gas = known(self.books.chain.rpc().call(self.books.rewards, &maxGasRewardedCall {}, self.now).await)?;
         let step = RANGES * self.books.chain.rpc().limits().log_blocks.max(1);
         let mut from = first;
         while from <= self.end.number {
             let to = self.end.number.min(from.saturating_add(step - 1));
-            let events = [BatchCertified::SIGNATURE_HASH, Exposed::SIGNATURE_HASH];
+            let events = [BatchCertified::SIGNATURE_HASH, ProposalRelayed::SIGNATURE_HASH, Exposed::SIGNATURE_HASH];
             let logs = self.books.logs(&events, from, to, self.end).await?;
             for event in logs.iter().filter_map(event::<Exposed>) {
                 exposed.entry((event.proposal, event.index)).or_default().push(event);
             }
-            let found = logs.iter().filter_map(CertificateLocation::of).map(|place| self.submission(place));
+            let relayed: BTreeMap<B256, Proposal> = logs.iter().filter_map(|log| self.relayed(log)).collect();
+            let center = self.books.domain.attestation_center;
+            let found: Vec<_> = logs
+                .iter()
+                .filter(|log| log.address == center)
+                .filter_map(|log| Some(self.certificate(CertificateLocation::of(log)?, log.block_number, max_gas)))
+                .collect();
             let mut found = futures::stream::iter(found).buffered(TRANSACTIONS);
-            while let Some(submission) = found.try_next().await? {
-                let Some(Submission { event, certified, .. }) = submission.1 else { continue };
+            while let Some((location, transaction, max_pay)) = found.try_next().await? {
+                let proposal = relayed.get(&location.event.proposal).cloned();
+                let submission = Submission::find(location.event.clone(), transaction, &self.books.domain, proposal);
+                let Some(Submission { event, certified, .. }) = submission else { continue };
                 let Proposal { taskDefinitionId: definition, setId: set, .. } = certified.proposal;
                 let rates = match rates.entry(definition) {
                     Entry::Occupied(known) => known.into_mut(),
@@ -65,8 +82,8 @@ impl Reading<'_> {
                     Entry::Occupied(known) => known.into_mut(),
                     Entry::Vacant(new) => new.insert(self.set(set).await?),
                 };
-                earnings.add(&certified, set, rates);
-                places.entry((event.proposal, event.index)).or_default().push(submission.0);
+                earnings.add(&certified, set, &rates.capped(max_pay));
+                places.entry((event.proposal, event.index)).or_default().push(location);
             }
             from = to + 1;
         }
@@ -85,7 +102,9 @@ impl Reading<'_> {
         place: CertificateLocation,
         exposed: &[Exposed],
     ) -> Result<(), ReadError> {
-        let Some(submission) = self.submission(place).await?.1 else { return Ok(()) };
+        let Some(submission) = Submission::read(&self.books.chain, &self.books.domain, place).await? else {
+            return Ok(());
+        };
         let Some(proofs) = submission.approved() else { return Ok(()) };
         let certified = submission.certified;
         let set = self.set(certified.proposal.setId).await?;
@@ -100,12 +119,23 @@ impl Reading<'_> {
         Ok(())
     }
 
-    async fn submission(
+    /// The proposal of a `ProposalRelayed` log, with its digest.
+    fn relayed(&self, log: &LogEntry) -> Option<(B256, Proposal)> {
+        let proposal = Proposal::abi_decode(&event::<ProposalRelayed>(log)?.proposal.abi_encode()).ok()?;
+        Some((self.books.domain.proposal_digest(&proposal), proposal))
+    }
+
+    /// Reads a certificate's transaction, and the most wei that an operation in its final block can earn.
+    async fn certificate(
         &self,
-        place: CertificateLocation,
-    ) -> Result<(CertificateLocation, Option<Submission>), RpcError> {
-        let submission = Submission::read(&self.books.chain, &self.books.domain, place.clone()).await?;
-        Ok((place, submission))
+        location: CertificateLocation,
+        block: u64,
+        max_gas: Option<u32>,
+    ) -> Result<(CertificateLocation, Transaction, u128), RpcError> {
+        let transaction = Transaction::read(&self.books.chain, location.transaction).await?;
+        let Some(gas) = max_gas else { return Ok((location, transaction, u128::MAX)) };
+        let header: Header = batched(&self.books.chain, Request::block(block)).await?;
+        Ok((location, transaction, header.base_fee_per_gas.saturating_mul(U256::from(gas)).saturating_to()))
     }
 
     async fn set(&self, id: u32) -> Result<Arc<OperatorSet>, ReadError> {

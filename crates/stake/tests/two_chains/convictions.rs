@@ -1,21 +1,25 @@
 //! An operator is proven to have contradicted itself. It is jailed on the target chain, and then slashed on L1.
 
 use alloy::primitives::aliases::U96;
-use alloy::primitives::{Address, B256, U256};
-use alloy::sol_types::SolValue;
-use ditto_chain::SetReader;
+use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{Batcher, SetReader};
 use ditto_protocol::bls::{Purpose, SecretKey};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::challenges::ChallengeManager::{self, Proposal, SignedVote, UserOpConsent};
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler::setChallengesCall;
-use ditto_stake::convictions::{L1Contracts, Progress, challenges, convictions, message_id};
-use ditto_stake::{Certified, Message, RemoteMessages, finalized_at};
+use ditto_stake::convictions::{Conviction, L1Contracts, Step, convictions, message_id};
+use ditto_stake::proofs::{ProofReader, VerifiedFault};
+use ditto_stake::{Message, RemoteMessages, finalized_at};
+use serde_json::json;
 
-use crate::network::{Network, OWNER};
+use crate::network::{Network, OWNER, Release};
 
 /// Seconds for which governance can refuse a conviction.
 const REFUSABLE: u64 = 1_000;
@@ -25,28 +29,51 @@ struct Fixture {
     network: Network,
     center: Address,
     manager: Address,
+    proofs: ProofReader,
 }
 
 impl Fixture {
-    async fn start() -> Self {
-        let network = Network::start().await;
+    async fn start(release: Release) -> Self {
+        let network = Network::of(release).await;
         let target = &network.target;
         // Hook, module and AttestationCenter refer to each other.
         let entry_point = Address::repeat_byte(0xe4);
         let hook = target.next_address(OWNER, 0).await;
         let (module, center) = (target.next_address(OWNER, 1).await, target.next_address(OWNER, 2).await);
-        target.create(OWNER, &DittoHook::BYTECODE, (entry_point, center, module).abi_encode_params()).await;
-        target.create(OWNER, &DittoValidatorModule::BYTECODE, (hook,).abi_encode_params()).await;
+        target
+            .create(
+                OWNER,
+                &release.code("DittoHook", &DittoHook::BYTECODE),
+                (entry_point, center, module).abi_encode_params(),
+            )
+            .await;
+        target
+            .create(
+                OWNER,
+                &release.code("DittoValidatorModule", &DittoValidatorModule::BYTECODE),
+                (hook,).abi_encode_params(),
+            )
+            .await;
         let (_, now) = target.latest().await;
         let arguments = (OWNER, network.obls, hook, entry_point, now, 2u32, 3u32).abi_encode_params();
-        assert_eq!(target.create(OWNER, &AttestationCenter::BYTECODE, arguments).await, center);
+        assert_eq!(
+            target.create(OWNER, &release.code("AttestationCenter", &AttestationCenter::BYTECODE), arguments).await,
+            center
+        );
         let wad = 100_000_000_000_000_000u64;
         let arguments = (OWNER, center, network.handler, 10_000u64, REFUSABLE, wad, U96::ZERO).abi_encode_params();
-        let manager = target.create(OWNER, &ChallengeManager::BYTECODE, arguments).await;
+        let manager =
+            target.create(OWNER, &release.code("ChallengeManager", &ChallengeManager::BYTECODE), arguments).await;
         target.send(OWNER, network.handler, setChallengesCall { challenges_: manager }).await;
 
-        network.unite_on_l1().await;
-        Self { network, center, manager }
+        network.unite_on_l1(release, center, now).await;
+        let proofs = ProofReader {
+            chain: Batcher::start(target.rpc.clone(), 10),
+            obls: network.obls,
+            domain: SigningDomain { chain_id: target.chain, attestation_center: center, entry_point },
+            schedule: SlotSchedule { genesis_seconds: now, slot_seconds: 2 },
+        };
+        Self { network, center, manager, proofs }
     }
 
     /// A vote that approves this operation for the occurrence 5.
@@ -83,69 +110,159 @@ impl Fixture {
         SignedVote { proposal, approved: vec![consent], rejected: vec![], index: 0, signature }
     }
 
-    /// The messages that one operator computes for L1, over its own connections.
-    async fn asked_of_l1(&self, operator: usize, time: u64) -> (Option<RemoteMessages>, Option<Certified>) {
-        let operator = &self.network.operators[operator];
-        let (l1, target) = (&operator.l1, &operator.target);
-        let (hash, _) = self.network.target.latest().await;
-        let block = finalized_at(l1, time).await.unwrap();
-        let manager = challenges(target, self.network.handler, hash).await.unwrap().unwrap();
-        let all = convictions(target, manager, 1, hash).await.unwrap();
-        let [(1, conviction)] = &all[..] else { panic!("{all:?}") };
-        if Progress::of(conviction, self.network.target.latest().await.1) != Progress::Final {
-            return (None, None);
-        }
-        let court = L1Contracts::find(l1, self.network.governance, block).await.unwrap().unwrap();
-        let id = message_id(target.chain(), manager, 1);
-        if court.is_delivered(l1, id).await.unwrap() {
-            return (None, None);
-        }
-        let call = court.slashing(l1, id, conviction).await.unwrap().unwrap();
-        let sync = court.sync(l1).await.unwrap();
-        let Some(set) = court.set_in_force(l1).await.unwrap() else { return (None, sync) };
-        let members = SetReader::new(l1.clone(), court.obls, 0).set(set, block.hash).await.unwrap();
-        let messages = vec![Message::OnL1 { call, set }];
-        (Some(RemoteMessages { domain: court.domain, set: members, messages }), sync)
+    /// A challenge of the guilty operator, with two votes of `signer` for these operations.
+    async fn challenge(&self, signer: usize, operations: [u8; 2]) -> ChallengeManager::challengeVotesCall {
+        let secret = &self.network.operators[signer].secret;
+        let (first, second) = (self.vote(secret, operations[0]).await, self.vote(secret, operations[1]).await);
+        ChallengeManager::challengeVotesCall { setId: 1, member: self.network.member(GUILTY).await, first, second }
+    }
+
+    /// Convicts the guilty operator, and verifies the conviction as operators do.
+    async fn convict(&self) -> (Conviction, VerifiedFault) {
+        let target = &self.network.target;
+        target.send(OWNER, self.manager, self.challenge(GUILTY, [1, 2]).await).await;
+        let call = OBLS::operatorOfCall { controller: self.network.operators[GUILTY].controller };
+        assert!(target.read(self.network.obls, call).await.jailed);
+        let (_, conviction) =
+            convictions(&target.rpc, self.manager, 1, target.latest().await.0).await.unwrap().remove(0);
+        let fault = self.verify(self.manager, &conviction).await.unwrap();
+        (conviction, fault)
+    }
+
+    async fn verify(&self, manager: Address, conviction: &Conviction) -> Option<VerifiedFault> {
+        let target = &self.network.target;
+        target.pass(10).await;
+        target.mine(4).await;
+        target.pass(10).await;
+        self.proofs.verify(manager, 1, conviction, target.latest().await.0).await.unwrap()
+    }
+
+    async fn l1(&self) -> L1Contracts {
+        let l1 = &self.network.l1.rpc;
+        let block = finalized_at(l1, self.network.finalize().await).await.unwrap();
+        L1Contracts::find(l1, self.network.governance, block).await.unwrap().unwrap()
+    }
+
+    async fn step(&self, conviction: &Conviction, fault: &VerifiedFault) -> Step {
+        let id = message_id(self.network.target.chain, self.manager, 1);
+        self.l1().await.step(&self.network.l1.rpc, id, conviction, fault.clone()).await.unwrap()
+    }
+
+    /// Has the other operators certify and deliver a step.
+    async fn deliver(&self, step: Step) {
+        let (network, l1) = (&self.network, &self.network.l1);
+        let Step::Sign(call) = step else { panic!("{step:?}") };
+        assert!(network.send_on_l1(&self.l1().await.sync(&l1.rpc).await.unwrap().unwrap()).await);
+        l1.pass(2).await;
+        let contracts = self.l1().await;
+        let set = contracts.set_in_force(&l1.rpc).await.unwrap().unwrap();
+        let members = SetReader::new(l1.rpc.clone(), contracts.obls, 0).set(set, l1.latest().await.0).await.unwrap();
+        let remote =
+            RemoteMessages { domain: contracts.domain, set: members, messages: vec![Message::OnL1 { call, set }] };
+        let certified = network.certify_on_l1([0, 1, 3].map(|operator| (operator, remote.clone())).into()).await;
+        assert!(network.send_on_l1(&certified).await);
+        assert!(!network.send_on_l1(&certified).await, "once");
+    }
+
+    async fn assert_slashed_to(&self, ether: u64) {
+        let guilty = self.network.operators[GUILTY].account;
+        assert_eq!(self.network.stake_of(guilty).await, ether);
+        let barred = self.network.l1.read(self.network.governance, AvsGovernance::barredCall {}).await;
+        assert_eq!(barred.iter().map(|stake| stake.operator).collect::<Vec<_>>(), [guilty]);
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_equivocating_operator_is_jailed_at_once_and_slashed_on_l1() {
-    let fixture = Fixture::start().await;
-    let (network, guilty) = (&fixture.network, &fixture.network.operators[GUILTY]);
-    let votes = [fixture.vote(&guilty.secret, 1).await, fixture.vote(&guilty.secret, 2).await];
-    let challenge = |member, [first, second]: [SignedVote; 2]| ChallengeManager::challengeVotesCall {
-        setId: 1,
-        member,
-        first,
-        second,
+async fn a_relayed_proof_slashes_without_a_quorum() {
+    let fixture = Fixture::start(Release::Current).await;
+    let network = &fixture.network;
+    let (conviction, fault) = fixture.convict().await;
+    assert_eq!(fixture.step(&conviction, &fault).await, Step::Wait, "L1's clock is behind");
+    network.l1.pass(2_000).await;
+    let Step::Send(proof) = fixture.step(&conviction, &fault).await else { panic!("no proof") };
+    assert!(network.send_on_l1(&proof).await);
+    fixture.assert_slashed_to(90).await;
+    assert_eq!(fixture.step(&conviction, &fault).await, Step::Done);
+
+    network.l1.mine(10).await;
+    assert!(network.send_on_l1(&fixture.l1().await.clearing(&network.l1.rpc).await.unwrap().unwrap()).await);
+    assert_eq!(fixture.l1().await.clearing(&network.l1.rpc).await.unwrap(), None);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_quorum_takes_at_most_the_cap() {
+    let fixture = Fixture::start(Release::Current).await;
+    let (conviction, _) = fixture.convict().await;
+    fixture.deliver(fixture.step(&conviction, &VerifiedFault::Disagreement).await).await;
+    fixture.assert_slashed_to(99).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_released_deployment_slashes_by_quorum() {
+    let fixture = Fixture::start(Release::Eb6ccadc).await;
+    let (conviction, fault) = fixture.convict().await;
+    assert_eq!(fixture.step(&conviction, &VerifiedFault::Disagreement).await, Step::Done, "L1 has no cap");
+    fixture.deliver(fixture.step(&conviction, &fault).await).await;
+    fixture.assert_slashed_to(90).await;
+    assert_eq!(fixture.step(&conviction, &fault).await, Step::Done);
+    assert_eq!(fixture.l1().await.clearing(&fixture.network.l1.rpc).await.unwrap(), None);
+    assert!(fixture.network.round(&[0, 1, 3]).await > 0, "the target chain follows");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_released_deployment_can_adopt_the_slasher() {
+    let fixture = Fixture::start(Release::Eb6ccadc).await;
+    fixture.network.unite_on_l1(Release::Current, fixture.center, fixture.proofs.schedule.genesis_seconds).await;
+    fixture.network.l1.pass(2_000).await;
+    let (conviction, fault) = fixture.convict().await;
+    let Step::Send(proof) = fixture.step(&conviction, &fault).await else { panic!("no proof") };
+    assert!(fixture.network.send_on_l1(&proof).await);
+    fixture.assert_slashed_to(90).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_manager_that_checks_nothing_is_not_believed() {
+    let fixture = Fixture::start(Release::Current).await;
+    let (network, target) = (&fixture.network, &fixture.network.target);
+    let (real, _) = fixture.convict().await;
+    // Emits `Convicted(1)` for any call.
+    let code =
+        Bytes::from([&[0x60, 1, 0x7f], &ChallengeManager::Convicted::SIGNATURE_HASH[..], &[0x5f, 0x5f, 0xa2]].concat());
+    let manager = Address::repeat_byte(0xba);
+    target.ask("anvil_setCode", json!([manager, code])).await;
+    let verify = async |data: Vec<u8>, accused: usize| {
+        assert!(target.try_send(OWNER, manager, data.into()).await);
+        let key = keccak256(network.operators[accused].secret.public().to_eip2537());
+        let conviction = Conviction { keyHash: key, convictedAt: target.latest().await.1, ..real.clone() };
+        fixture.verify(manager, &conviction).await
     };
-    let index = network.member(GUILTY).await;
-    network.target.send(OWNER, fixture.manager, challenge(index, votes)).await;
-    let call = OBLS::operatorOfCall { controller: guilty.controller };
-    assert!(network.target.read(network.obls, call).await.jailed);
+    let valid = fixture.challenge(GUILTY, [1, 2]).await;
+    assert!(verify([vec![7; 101], valid.abi_encode()].concat(), GUILTY).await.is_some(), "through a Safe");
+    assert_eq!(verify(valid.abi_encode(), 0).await, None, "a proof against another operator");
+    assert_eq!(verify(vec![], GUILTY).await, None, "no proof");
+    assert_eq!(verify(fixture.challenge(GUILTY, [1, 1]).await.abi_encode(), GUILTY).await, None, "no conflict");
+    assert_eq!(verify(fixture.challenge(0, [1, 2]).await.abi_encode(), GUILTY).await, None, "forged votes");
 
-    let time = network.finalize().await;
-    assert!(fixture.asked_of_l1(0, time).await.0.is_none(), "governance can refuse it");
-    network.target.pass(REFUSABLE).await;
-    // L1's members have no power yet.
-    let (None, Some(sync)) = fixture.asked_of_l1(0, time).await else { panic!("L1 has a set") };
-    assert!(network.send_on_l1(&sync).await);
-    network.l1.pass(2).await;
-    let time = network.finalize().await;
-
-    let mut asked = Vec::new();
-    for operator in [0, 1, 3] {
-        let (elsewhere, sync) = fixture.asked_of_l1(operator, time).await;
-        assert!(sync.is_none(), "the powers are new");
-        asked.push((operator, elsewhere.unwrap()));
+    for (signers, expected) in [(&[0, 1, 3][..], Some(VerifiedFault::Disagreement)), (&[0, 1], None)] {
+        let (mut bitmap, mut sum) = (0u8, Bytes::from(vec![0; 128]));
+        for signer in signers {
+            bitmap |= 1 << network.member(*signer).await;
+            let signature = fixture.vote(&network.operators[*signer].secret, 2).await.signature.concat();
+            // The precompile that adds points of G1.
+            let add =
+                json!({ "to": Address::with_last_byte(0x0b), "data": Bytes::from([&sum[..], &signature].concat()) });
+            sum = serde_json::from_value(target.ask("eth_call", json!([add, "latest"])).await).unwrap();
+        }
+        let signature = <[B256; 4]>::abi_decode(&sum).unwrap();
+        let certificate = ChallengeManager::Certificate { signers: vec![bitmap].into(), signature };
+        let SignedVote { proposal, approved, rejected, index, .. } = valid.second.clone();
+        let quorum = ChallengeManager::CertifiedVote { proposal, approved, rejected, index, certificate };
+        let dissent = ChallengeManager::challengeDissentCall {
+            setId: 1,
+            member: valid.member,
+            vote: valid.first.clone(),
+            quorum,
+        };
+        assert_eq!(verify(dissent.abi_encode(), GUILTY).await, expected);
     }
-    let certified = &network.certify_on_l1(asked).await;
-    assert!(network.send_on_l1(certified).await);
-    assert!(!network.send_on_l1(certified).await, "once");
-    assert_eq!(network.stake_of(guilty.account).await, 90);
-    let barred = network.l1.read(network.governance, AvsGovernance::barredCall {}).await;
-    assert_eq!(barred.iter().map(|stake| stake.operator).collect::<Vec<_>>(), [guilty.account]);
-    let time = network.finalize().await;
-    assert!(fixture.asked_of_l1(0, time).await.0.is_none(), "it is done");
 }

@@ -20,7 +20,7 @@ use ditto_stake::rewards::{Certifiable, Earned, RewardsReader, Tree};
 use ditto_stake::{Message, Round, Vote};
 use serde_json::json;
 
-use crate::network::{Network, OWNER};
+use crate::network::{Network, OWNER, Release};
 use crate::node::connect;
 
 const CENTER: Address = Address::repeat_byte(0xac);
@@ -46,8 +46,8 @@ pub struct Paid {
 }
 
 impl Paid {
-    pub async fn start() -> Self {
-        let network = Network::start().await;
+    pub async fn start(release: Release) -> Self {
+        let network = Network::of(release).await;
         let target = &network.target;
         target.ask("anvil_setCode", json!([CENTER, EMITTER])).await;
         for sender in [AGGREGATOR, Address::repeat_byte(0x82)] {
@@ -55,10 +55,11 @@ impl Paid {
         }
         let most = Rewards::Rates { performer: GWEI, attesters: GWEI, aggregator: GWEI };
         let arguments = (OWNER, network.handler, CENTER, EPOCH, most).abi_encode_params();
-        let rewards = target.create(OWNER, &Rewards::BYTECODE, arguments).await;
+        let rewards = target.create(OWNER, &release.code("Rewards", &Rewards::BYTECODE), arguments).await;
         target.send(OWNER, network.handler, setRewardsCall { rewards_: rewards }).await;
+        let attention = if release == Release::Current { 0 } else { 2 };
         let rates = Rewards::Rates { performer: 100, attesters: 4_000, aggregator: 10 };
-        target.send(OWNER, rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention: 2 }).await;
+        target.send(OWNER, rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention }).await;
         target.ask("anvil_setBalance", json!([rewards, U256::from(GWEI)])).await;
         let begin = target.read(rewards, Rewards::epochEndCall { epoch: 0 }).await;
         // Rates count from the epoch after the next one on.
@@ -158,7 +159,7 @@ fn of(next: &Certifiable, account: Address) -> [u128; 3] {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn certificates_are_paid() {
-    let paid = Paid::start().await;
+    let paid = Paid::start(Release::Current).await;
     let target = &paid.network.target;
     let everybody = 0b1111;
     paid.certify(1_000, everybody, 3, vec![], AGGREGATOR, false).await;
@@ -202,8 +203,23 @@ async fn certificates_are_paid() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_attester_that_signs_without_running_is_exposed() {
-    let paid = Paid::start().await;
+async fn an_operation_earns_less_than_it_burns() {
+    let paid = Paid::start(Release::Current).await;
+    let target = &paid.network.target;
+    let rates = Rewards::Rates { performer: GWEI / 2, attesters: GWEI, aggregator: GWEI / 2 };
+    target.send(OWNER, paid.rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention: 0 }).await;
+    target.pass(2 * u64::from(EPOCH)).await;
+    target.ask("anvil_setNextBlockBaseFeePerGas", json!([U256::from(100)])).await;
+    paid.certify(1_000, 0b1111, 3, vec![], AGGREGATOR, false).await;
+    target.pass(EPOCH.into()).await;
+    let next = paid.round().await.unwrap();
+    assert_eq!(next.earned.iter().map(Earned::total).sum::<u128>(), 3 * 20_000 * 100);
+    assert_eq!(of(&next, AGGREGATOR), [0, 0, 3 * 5_000 * 100]);
+}
+
+/// The earnings of two operators and the witness, after an exposure of the first operator.
+async fn after_an_exposure(wrapped: bool) -> [[u128; 3]; 3] {
+    let paid = Paid::start(Release::Eb6ccadc).await;
     // Reads under which the first operator has to stay silent, and the second may sign.
     let silent = |reads: B256, operator| is_silent(secret([reads]), paid.controller(operator), 2);
     let mut reads = (0u64..).map(|seed| keccak256(seed.to_be_bytes()));
@@ -211,7 +227,7 @@ async fn an_attester_that_signs_without_running_is_exposed() {
     let mut run = [7u8; RUN_BYTES];
     run[160..192].copy_from_slice(reads.as_slice());
     let proof = keccak256([keccak256(&run[..256]).as_slice(), &run[256..]].concat());
-    let proposal = paid.certify(1_000, 0b0011, 1, vec![proof], AGGREGATOR, true).await;
+    let proposal = paid.certify(1_000, 0b0011, 1, vec![proof], AGGREGATOR, wrapped).await;
 
     let witness = AGGREGATOR;
     for runs in [vec![0; RUN_BYTES], run.to_vec()] {
@@ -220,7 +236,15 @@ async fn an_attester_that_signs_without_running_is_exposed() {
     }
     paid.network.target.pass(EPOCH.into()).await;
     let next = paid.round().await.unwrap();
-    assert_eq!(of(&next, paid.controller(0)), [100, 0, 0], "its work as a performer is not in doubt");
-    assert_eq!(of(&next, paid.controller(1)), [0, 1_000, 0]);
-    assert_eq!(of(&next, witness), [0, 0, 510]);
+    [paid.controller(0), paid.controller(1), witness].map(|account| of(&next, account))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_released_deployment_keeps_its_attention_test() {
+    assert_eq!(after_an_exposure(false).await, [[100, 0, 0], [0, 1_000, 0], [0, 0, 510]]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_call_inside_other_data_may_be_a_decoy_and_exposes_nobody() {
+    assert_eq!(after_an_exposure(true).await, [[100, 1_000, 0], [0, 1_000, 0], [0, 0, 10]]);
 }

@@ -7,7 +7,7 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_core::telemetry::measured;
 use ditto_protocol::bls::SecretKey;
 use ditto_stake::bindings::challenges::ChallengeManager::{convictionCountCall, convictionOfCall};
-use ditto_stake::bindings::governance::AvsGovernance::{slashCall, slasherCall};
+use ditto_stake::bindings::governance::AvsGovernance::{clearSlashedCall, slashCall, slasherCall};
 use ditto_stake::bindings::handler::InternalTaskHandler::challengesCall;
 use ditto_stake::bindings::messages::MessageHandler::{isDeliveredCall, oblsCall};
 use ditto_stake::bindings::powers::StakePowers::isStaleCall;
@@ -31,6 +31,8 @@ struct Chain {
     read: Vec<u64>,
     /// For how long L1's sets settle.
     settles: u64,
+    /// Replaces `MANAGER`.
+    manager: Option<Address>,
 }
 
 fn conviction(number: u64) -> Conviction {
@@ -56,7 +58,8 @@ impl Script for Chain {
         let data: Bytes = serde_json::from_value(params[0]["data"].clone()).unwrap();
         let word = data.get(4..36).map(U256::from_be_slice).unwrap_or_default();
         let said = match *data.first_chunk::<4>().unwrap() {
-            challengesCall::SELECTOR => MANAGER.abi_encode(),
+            challengesCall::SELECTOR => self.manager.unwrap_or(MANAGER).abi_encode(),
+            clearSlashedCall::SELECTOR => Vec::new(),
             convictionCountCall::SELECTOR => 3u64.abi_encode(),
             convictionOfCall::SELECTOR => {
                 self.read.push(word.to());
@@ -93,7 +96,7 @@ impl Script for Chain {
 }
 
 #[tokio::test]
-async fn l1_is_asked_to_slash_for_final_unslashed_convictions() {
+async fn convictions_are_followed_until_l1_has_slashed() {
     let told = |state| measured("ditto_operator_convictions", &[("state", state)]);
     assert!(told("final") >= 0.0, "the recorder begins here");
     let (l1, _) = node(1, Chain::default()).await;
@@ -106,7 +109,10 @@ async fn l1_is_asked_to_slash_for_final_unslashed_convictions() {
     let state = L1State { block, members: 4, stakes: vec![], barred: vec![] };
 
     let calls = convictions.look(Address::repeat_byte(7), B256::ZERO, &state, FINAL).await.unwrap();
-    let found = OnL1::of(calls, &l1, governance, block).await.unwrap();
+    assert!(calls.is_empty(), "nothing is signed without a verified proof");
+    let contracts = L1Contracts::find(&l1, governance, block).await.unwrap().unwrap();
+    let call = contracts.slashing(&l1, message_id(TARGET, MANAGER, 2), &conviction(2)).await.unwrap().unwrap();
+    let found = OnL1::of(vec![call], &l1, governance, block).await.unwrap();
     let on_l1 = found.messages.unwrap();
     assert_eq!((on_l1.set.id, on_l1.domain.chain_id), (3, 1));
     let [Message::OnL1 { call, set: 3 }] = &on_l1.messages[..] else { panic!("{:?}", on_l1.messages) };
@@ -127,16 +133,20 @@ async fn l1_is_asked_to_slash_for_final_unslashed_convictions() {
     read.sort_unstable();
     assert_eq!(read, [2, 3]);
     assert_eq!(report.show(0).refusable_convictions, 2, "nothing is final yet");
+
+    on_target.lock().unwrap().manager = Some(Address::repeat_byte(0xc5));
+    convictions.look(Address::repeat_byte(7), B256::ZERO, &state, FINAL).await.unwrap();
+    assert_eq!(report.show(0).unslashed_convictions, 2, "a new manager's first conviction counts");
 }
 
 /// A set that takes effect weeks after a conviction is useless.
 #[tokio::test]
 async fn powers_on_l1_follow_in_good_time() {
-    for (settles, ready) in [(3_600, None), (18 * 86_400, Some(Message::Sync))] {
+    for (settles, ready) in [(3_600, "clearing of slashed tokens"), (18 * 86_400, Message::Sync.name())] {
         let (l1, _) = node(1, Chain { settles, ..Chain::default() }).await;
         let block = L1Block { number: 1, hash: B256::repeat_byte(1), timestamp: FINAL };
         let found = OnL1::of(Vec::new(), &l1, Address::repeat_byte(6), block).await.unwrap();
-        assert_eq!(found.ready.map(|certified| certified.message), ready);
+        assert_eq!(found.ready.unwrap().message.name(), ready);
         assert!(found.messages.is_none());
     }
 }
