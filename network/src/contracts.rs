@@ -76,7 +76,7 @@ kinds! {
         Avs = "AvsGovernance",
         L1Obls = "OBLS",
         StakePowers = "StakePowers",
-        Slasher = "MessageHandler",
+        Slasher = "Slasher",
         StakerPayments = "StakerPayments",
     }
 }

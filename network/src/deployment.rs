@@ -38,6 +38,8 @@ pub const LINKS: &[(Kind, &str, Kind)] = &[
     (Kind::Challenges, "attestationCenter", Kind::Center),
     (Kind::Avs, "slasher", Kind::Slasher),
     (Kind::Avs, "stakerPayments", Kind::StakerPayments),
+    (Kind::Avs, "obls", Kind::L1Obls),
+    (Kind::Slasher, "avsGovernance", Kind::Avs),
     (Kind::Slasher, "obls", Kind::L1Obls),
     (Kind::L1Obls, "powerSource", Kind::StakePowers),
     (Kind::StakePowers, "obls", Kind::L1Obls),

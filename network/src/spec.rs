@@ -71,6 +71,7 @@ tables! {
     pub struct Vaults {
         pub slot_blocks: u16,
         pub epoch_slots: u16,
+        pub entry_deposit_wei: U96,
         #[serde(default)]
         pub minimum_power: U96,
         pub terms: ExecutionTerms,
@@ -123,6 +124,8 @@ tables! {
         pub refusable_seconds: u32,
         pub slash_bps: u16,
         pub bounty_wei: u64,
+        #[serde(default)]
+        pub penalty_cap_bps: u16,
         #[serde(default)]
         pub dissent_bps: u16,
         #[serde(default)]

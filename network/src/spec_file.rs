@@ -129,9 +129,9 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
     );
     require!(spec.rewards.is_none() || spec.stake.is_some(), "rewards", "add a [stake] table, or remove this one");
     require!(
-        spec.challenges.is_none() || spec.stake.is_some(),
+        spec.challenges.is_some() == spec.stake.is_some(),
         "challenges",
-        "add a [stake] table, or remove this one"
+        "write both [stake] and [challenges], or neither"
     );
     require!(spec.stakers.is_none() || spec.rewards.is_some(), "stakers", "add a [rewards] table, or remove this one");
     if let Some(stake) = &spec.stake {
@@ -145,6 +145,12 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
     }
     if let Some(challenges) = &spec.challenges {
         require!((1..=10_000).contains(&challenges.slash_bps), "challenges.slash_bps", "use 1 to 10000");
+        let (least, most) = (challenges.dissent_bps.max(challenges.rejected_bps), (challenges.slash_bps - 1).min(100));
+        require!(
+            (least..=most).contains(&challenges.penalty_cap_bps),
+            "challenges.penalty_cap_bps",
+            "keep it within {most}, and `dissent_bps` and `rejected_bps` within it"
+        );
     }
     let (_, announced) = announcement::render(spec)?;
     let timing = Timing {

@@ -12,9 +12,6 @@ use crate::error::Result;
 use crate::pending;
 use crate::spec::Rates;
 
-/// The contract pays attesters only with an attention test. This is the rarest one.
-const ATTENTION: u16 = 1_024;
-
 pub fn rewards(setup: &mut Setup) -> Result<()> {
     let Some(spec) = &setup.spec.rewards else { return setup.absent("rewards", Kind::Rewards) };
     let [obls, handler, center] = [Kind::Obls, Kind::Handler, Kind::Center].map(|kind| setup.layout.contract(kind));
@@ -34,7 +31,7 @@ pub fn rewards(setup: &mut Setup) -> Result<()> {
         planner.call(
             "set `rewards.rates`",
             rewards,
-            Rewards::setRatesCall { taskDefinitionId: id, rates, attention: ATTENTION },
+            Rewards::setRatesCall { taskDefinitionId: id, rates, attention: 0 },
         )?;
         let epoch = planner.read(rewards, Rewards::currentEpochCall {})? + 1;
         let delay = planner
@@ -115,6 +112,6 @@ fn encode(rates: &Rates) -> Rewards::Rates {
 }
 
 /// Converts basis points to a fraction of 10^18.
-fn wad(bps: u16) -> u64 {
+pub fn wad(bps: u16) -> u64 {
     u64::from(bps) * 10_u64.pow(14)
 }

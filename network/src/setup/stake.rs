@@ -4,13 +4,14 @@ use alloy::primitives::{U256, keccak256};
 use alloy::sol_types::SolValue;
 
 use super::deploy::Setup;
+use super::incentives::wad;
 use crate::bindings::{AvsGovernance, OBLS, StakePowers};
 use crate::contracts::Kind;
 use crate::error::{Result, require};
 use crate::operators;
 
 pub fn plan(setup: &mut Setup) -> Result<()> {
-    let Some(stake) = &setup.spec.stake else {
+    let (Some(stake), Some(challenges)) = (&setup.spec.stake, &setup.spec.challenges) else {
         let deployed = setup.planner.exists(setup.layout.contract(Kind::Handler))?;
         require!(
             !deployed,
@@ -44,8 +45,16 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
         ],
     )?;
     let powers = setup.deploy(Kind::StakePowers, (obls.address, avs.address).abi_encode_params(), &[])?.address;
-    let arguments = (obls.address, stake.settle_seconds).abi_encode_params();
-    let slasher = setup.deploy(Kind::Slasher, arguments, &[("notice", "stake.settle_seconds")])?.address;
+    let network = &setup.spec.network;
+    let targets =
+        vec![(network.target_chain, setup.layout.address(Kind::Center), network.genesis_seconds, network.slot_seconds)];
+    let arguments = (avs.address, obls.address, targets, wad(challenges.slash_bps), wad(challenges.penalty_cap_bps));
+    let fixed = [
+        ("targets", "network.target_chain"),
+        ("wad", "challenges.slash_bps"),
+        ("penaltyCap", "challenges.penalty_cap_bps"),
+    ];
+    let slasher = setup.deploy(Kind::Slasher, arguments.abi_encode_params(), &fixed)?.address;
     let arguments = (setup.layout.address(Kind::Obls), stake.rescuer).abi_encode_params();
     setup.deploy(Kind::Handler, arguments, &[("rescuer", "stake.rescuer")])?;
 
@@ -93,7 +102,8 @@ pub fn activate(setup: &mut Setup) -> Result<()> {
         ));
         return Ok(());
     }
-    if planner.read(l1_obls, OBLS::currentSetIdCall {})? == 0 {
+    // A large network takes several calls.
+    while planner.read(l1_obls, OBLS::currentSetIdCall {})? == 0 {
         planner.call_as(None, "commit the first operator set on L1", powers, StakePowers::syncCall {})?;
     }
     planner.call("make stake the power source", obls, OBLS::setPowerSourceCall { powerSource_: handler.address })

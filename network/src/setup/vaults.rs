@@ -50,6 +50,11 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
         entry_point,
         DittoEntryPoint::setMinimumStakeCall { minimumStake: vaults.minimum_power },
     )?;
+    planner.set(
+        "vaults.entry_deposit_wei",
+        entry_point,
+        DittoEntryPoint::setEntryDepositCall { deposit: vaults.entry_deposit_wei },
+    )?;
     terms(planner, fees, encode(&vaults.terms))
 }
 

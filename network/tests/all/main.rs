@@ -6,5 +6,6 @@ mod chain;
 mod founder;
 mod founding;
 mod governing;
+mod guide;
 mod safe;
 mod stake;

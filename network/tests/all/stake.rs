@@ -19,6 +19,7 @@ fn enable_stake(founder: &Founder, l1: &Chain) {
     let text = std::fs::read_to_string(founder.path("network.toml")).unwrap();
     let optional = &text[text.find("\n##").unwrap()..];
     founder.edit(optional, &optional.replace("\n# ", "\n"));
+    founder.edit("penalty_cap_bps = 0", "penalty_cap_bps = 50");
     for address in [allocations, delegation, directory, strategy, coordinator, token, founder.address] {
         founder.edit("0x…", &address.to_string());
     }
@@ -60,7 +61,7 @@ fn stake_on_another_chain_is_added_and_handed_over() {
     );
     founder.send("call Rewards.announceWithdrawal 5");
     founder.send("pending --withdraw Rewards.rates.3 Rewards.withdrawal ChallengeManager.penalty.2");
-    assert!(founder.pending().iter().all(|name| name.starts_with("L1.")));
+    assert!(founder.pending().is_empty());
 
     let safes = [Safe::deploy(&founder.chain), Safe::deploy(&l1)];
     let handover =

@@ -59,7 +59,7 @@ pub async fn prepare(network: &Network, options: &Options) -> anyhow::Result<Vau
         "fixed_fee_wei": creation::REWARD, "fixed_gas": 80_000, "uncompensated_gas": 500, "failure_share_bps": 8_000,
         "max_priority_fee_wei": 2_000_000_000,
     });
-    let table = json!({ "slot_blocks": SLOT_BLOCKS, "epoch_slots": EPOCH_SLOTS, "terms": terms, "ceilings": terms });
+    let table = json!({ "slot_blocks": SLOT_BLOCKS, "epoch_slots": EPOCH_SLOTS, "entry_deposit_wei": 10_u64.pow(15), "terms": terms, "ceilings": terms });
     chain.automining(network.governance.apply(json!({ "vaults": table }))).await?;
     let entry_point = network.governance.address(Kind::DittoEntryPoint)?;
     let mut vaults = Vec::new();

@@ -1,0 +1,165 @@
+//! Runs the commands of the founders' guide, with real nodes and the preset `ethereum`.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use alloy::primitives::Address;
+use alloy::rpc::types::Log;
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_runtime::ports::free_port;
+use serde_json::{Value, json};
+
+use crate::chain::{Process, eventually};
+use crate::founder::{Founder, succeed};
+use crate::safe::Safe;
+
+const GUIDE: &str = include_str!("../../../docs/founders-guide.md");
+
+/// A participant's shell.
+#[derive(Clone)]
+struct Shell<'a> {
+    founder: &'a Founder,
+    directory: &'static str,
+    variables: BTreeMap<&'static str, String>,
+}
+
+impl Shell<'_> {
+    fn set(&mut self, name: &'static str, value: impl ToString) {
+        self.variables.insert(name, value.to_string());
+    }
+
+    /// A node's shell, with its own directory and ports.
+    fn node(&self, directory: &'static str, p2p: &str) -> Self {
+        let mut shell = Self { directory, ..self.clone() };
+        fs::create_dir(self.founder.path(directory)).unwrap();
+        let config = format!("state_dir = 'state'\np2p.listen = ['{p2p}']\np2p.allow_loopback_colocation = true\n");
+        let config = format!("{config}telemetry.listen = '127.0.0.1:{}'\n", free_port().unwrap());
+        fs::write(self.founder.path(directory).join("node.toml"), config).unwrap();
+        shell.set("DITTO_CONFIG", "node.toml");
+        shell
+    }
+
+    fn key(&self, name: &str) -> Address {
+        self.founder.key(&format!("{}/{name}", self.directory))
+    }
+
+    fn command(&self, script: &str) -> Command {
+        // There is no terminal to confirm on.
+        let script = script.replace(" --key ", " --yes --key ").replace(" --send", " --yes --send");
+        let mut command = Command::new("bash");
+        command.args(["-euc", &script]).env_clear().envs(&self.variables).stdin(Stdio::null());
+        command.current_dir(self.founder.path(self.directory));
+        command
+    }
+
+    fn run(&self, script: &str) -> String {
+        succeed(&mut self.command(script))
+    }
+
+    /// Runs a block whose last line starts a node.
+    fn start(&self, script: &str) -> Node {
+        let (setup, run) = script.rsplit_once('\n').unwrap_or(("", script));
+        self.run(setup);
+        let log = self.founder.path(self.directory).join("log");
+        let child = self.command(&format!("exec {run} 2>&1")).stdout(File::create(&log).unwrap()).spawn().unwrap();
+        Node { process: Process(child), log }
+    }
+}
+
+/// Prints its log if the test fails.
+struct Node {
+    process: Process,
+    log: std::path::PathBuf,
+}
+
+impl Drop for Node {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            eprintln!("{}:\n{}", self.log.display(), fs::read_to_string(&self.log).unwrap_or_default());
+        }
+    }
+}
+
+fn loopback() -> String {
+    format!("/ip4/127.0.0.1/tcp/{}", free_port().unwrap())
+}
+
+/// Waits for a successful operation of the account in one of this submitter's transactions.
+fn await_execution(founder: &Founder, nodes: &mut [Node], account: Address, submitter: Address) {
+    let filter =
+        json!([{ "fromBlock": "0x0", "topics": [UserOperationEvent::SIGNATURE_HASH, null, account.into_word()] }]);
+    eventually("an execution", || {
+        assert!(nodes.iter_mut().all(|node| node.process.0.try_wait().unwrap().is_none()), "a node has exited");
+        founder.chain.request::<Vec<Log>>("eth_getLogs", filter.clone()).into_iter().find(|log| {
+            let transaction: Value = founder.chain.request("eth_getTransactionByHash", json!([log.transaction_hash]));
+            transaction["from"] == json!(submitter) && UserOperationEvent::decode_log_data(log.data()).unwrap().success
+        })
+    });
+}
+
+#[test]
+#[ignore = "needs all binaries, and waits for slots of 12 seconds: `make guide`"]
+fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
+    let blocks: Vec<_> = GUIDE.split("```sh\n").skip(1).map(|rest| rest.split("\n```").next().unwrap()).collect();
+    let [deploy, operate, power, aggregate, create_account, publish, handover, rotate, check] = blocks[..] else {
+        panic!("the guide has other blocks");
+    };
+    let founder = &Founder::new(1);
+    let (chain, safe, bootstrap) = (&founder.chain, Safe::deploy(&founder.chain), loopback());
+    let binaries = Path::new(env!("CARGO_BIN_EXE_ditto-network")).parent().unwrap();
+    let mut shell = Shell { founder, directory: ".", variables: BTreeMap::new() };
+    shell.set("PATH", format!("{}:/usr/bin:/bin", binaries.display()));
+    shell.set("DITTO_NODE_URL", &chain.url);
+    let mut aggregators = [shell.node("old-aggregator", &bootstrap), shell.node("new-aggregator", &loopback())];
+    let [old, new] = aggregators.each_ref().map(|shell| shell.key("aggregator.json"));
+    for (name, address) in
+        [("FOUNDER", founder.address), ("SAFE", safe.address), ("AGGREGATOR", old), ("NEW_AGGREGATOR", new)]
+    {
+        shell.set(name, address);
+    }
+    shell.set("BOOTSTRAP", bootstrap);
+    shell.run(deploy);
+    for shell in aggregators.iter_mut().chain([&mut shell]) {
+        shell.set("NETWORK", founder.contract("AttestationCenter"));
+    }
+
+    let mut nodes = Vec::new();
+    for name in ["ALICE", "BOB"] {
+        let mut operator = shell.node(name, &loopback());
+        for (variable, file) in [("DITTO_KEYS__CONSENSUS__FILE", "consensus"), ("DITTO_KEYS__SIGNER__FILE", "signer")] {
+            operator.key(file);
+            operator.set(variable, file);
+        }
+        shell.set(name, operator.key("controller.json"));
+        nodes.push(operator.start(operate));
+    }
+    shell.run(power);
+    // Lets the set settle, without moving the chain's clock.
+    for _ in 0..130 {
+        chain.control("evm_mine", json!([]));
+    }
+    chain.control("evm_setIntervalMining", json!([1]));
+    nodes.push(aggregators[0].start(aggregate));
+
+    shell.key("author.key");
+    let mut created: Value = serde_json::from_str(&shell.run(&format!("{create_account} --json"))).unwrap();
+    let account = serde_json::from_value(created["account"].take()).unwrap();
+    chain.fund(account);
+    shell.set("ACCOUNT", account);
+    // The example is due every five minutes, and pays until its recipient has enough.
+    let edit = "sed -i 's/^cron = .*/every = 1/; s/^amount = .*/amount = \"1\"/' *.toml";
+    shell.run(&publish.replace("cd hello", &format!("cd hello; {edit}")));
+
+    shell.run(handover);
+    safe.execute(founder.path("accept.json"));
+    shell.set("NOTICE_SECONDS", 132);
+    shell.run(rotate);
+    safe.execute(founder.path("rotate.json"));
+    nodes.push(aggregators[1].start(aggregate));
+    await_execution(founder, &mut nodes, account, old);
+    await_execution(founder, &mut nodes, account, new);
+    assert!(shell.run(check).contains("all is well"));
+}
