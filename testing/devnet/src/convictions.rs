@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::Filter;
 use alloy::sol_types::SolEvent;
@@ -13,7 +13,8 @@ use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_network::{Kind, govern};
 use ditto_stake::L1Block;
-use ditto_stake::convictions::{self, convictions, message_id};
+use ditto_stake::bindings::governance::AvsGovernance::barredCall;
+use ditto_stake::convictions::convictions;
 use serde_json::json;
 
 use crate::bindings::allocation_manager::DevnetAllocationManager::OperatorSlashed;
@@ -87,8 +88,8 @@ impl SlashingContracts {
     ) -> anyhow::Result<BTreeMap<Address, u64>> {
         let deadline = tokio::time::Instant::now() + TIMEOUT;
         let convicted = convictions(target, self.manager, 1, time(target_provider).await?.0).await?;
-        for (number, conviction) in &convicted {
-            while !self.is_delivered(target.chain(), *number).await? {
+        for (_, conviction) in &convicted {
+            while !self.is_barred(conviction.keyHash).await? {
                 let late = tokio::time::Instant::now() >= deadline;
                 ensure!(!late, "L1 has not slashed {}, although it is convicted", conviction.operator);
                 tokio::time::sleep(POLL).await;
@@ -111,11 +112,10 @@ impl SlashingContracts {
         Ok(slashed)
     }
 
-    async fn is_delivered(&self, target: u64, conviction: u64) -> anyhow::Result<bool> {
+    /// Only a slashing bars an operator in a devnet.
+    async fn is_barred(&self, key: B256) -> anyhow::Result<bool> {
         let block = L1Block::finalized(&self.l1).await?;
-        let court = convictions::L1Contracts::find(&self.l1, self.governance, block).await?;
-        let court = court.context("no MessageHandler may slash on L1")?;
-        Ok(court.is_delivered(&self.l1, message_id(target, self.manager, conviction)).await?)
+        Ok(self.l1.call(self.governance, &barredCall {}, block.hash).await?.iter().any(|stake| stake.keyHash == key))
     }
 }
 
