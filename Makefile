@@ -17,6 +17,7 @@ help:
 	@echo "make test     everything that CI checks"
 	@echo "make lint     only the linters: Rust, Python, shell, TypeScript and JavaScript"
 	@echo "make e2e      only the end-to-end tests, in a debug build"
+	@echo "make guide    the founders' guide on anvil, from an empty chain to a rotated aggregator"
 	@echo "make sim      simulated networks from 200 seeds, in two minutes"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
@@ -41,7 +42,7 @@ test: setup
 	scripts/abi.sh --check
 	node_modules/.bin/tsc --project workflows
 	cargo $(TEST) --workspace
-	$(MAKE) --no-print-directory sim
+	$(MAKE) --no-print-directory --jobs=2 sim guide
 	$(MAKE) --no-print-directory e2e
 	tests/released/check target/debug
 	systemd/check.sh
@@ -61,6 +62,12 @@ sim: setup
 	cargo build --workspace --bins
 	target/debug/ditto-sim --seeds 200
 	target/debug/ditto-sim --overload
+
+# The commands of docs/founders-guide.md. It mostly waits for slots, so `make test` runs it beside `sim`.
+.PHONY: guide
+guide: setup
+	cargo build --workspace --bins
+	cargo test --workspace --test all -- --ignored the_guide_leads_from_an_empty_chain
 
 SEEDS ?= 5000
 FROM ?= 1000

@@ -89,10 +89,13 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
 }
 
 pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
-    let (text, _) = render(spec)?;
+    let (text, announced) = render(spec)?;
     let current = check_replaces(planner, spec)?;
     if text == current {
         return Ok(());
+    }
+    if announced.p2p.bootstrap.is_empty() {
+        planner.note("`p2p.bootstrap` is empty, so each node must name its peers itself; add the aggregator's address");
     }
     if spec.network.edition_3_from.is_none() {
         planner.note("without `network.edition_3_from`, the network runs an old edition of the protocol");

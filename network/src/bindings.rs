@@ -10,6 +10,7 @@ pub use ditto_stake::bindings::governance::AvsGovernance;
 pub use ditto_stake::bindings::handler::InternalTaskHandler;
 pub use ditto_stake::bindings::payments::StakerPayments;
 pub use ditto_stake::bindings::powers::StakePowers;
+pub use ditto_stake::bindings::slasher::Slasher;
 pub use ditto_stake::bindings::treasury::Rewards;
 
 /// Values of the ChallengeManager's `Fault` that have an optional penalty, with their keys in the file.

@@ -4,7 +4,7 @@ use alloy::primitives::Address;
 use ditto_core::doctor::{Finding, Findings};
 use revm::bytecode::opcode::PUSH32;
 
-use crate::bindings::{AttestationCenter, ChallengeManager, OBLS, Safe};
+use crate::bindings::{AttestationCenter, ChallengeManager, OBLS, Safe, Slasher};
 use crate::contracts::{Contract, Kind};
 use crate::deployment::{Deployment, LINKS, read_address};
 use crate::error::{Error, Result};
@@ -82,6 +82,14 @@ fn wiring(planner: &mut Planner, deployment: &Deployment, findings: &mut Finding
             Some(Address::ZERO) => findings.warn("wiring", what, "not set yet", "wait for its delay, or run `apply`"),
             Some(found) => findings.fail("wiring", what, format!("{found} instead of {expected}"), DISTRUST),
             None => findings.fail("wiring", what, "cannot be read", DISTRUST),
+        }
+    }
+    if let Some(slasher) = deployment.get(Kind::Slasher) {
+        let (center, slots) = (deployment.require(Kind::Center)?, deployment.slots);
+        let own = (center.chain, center.address, slots.genesis_seconds, slots.slot_seconds);
+        let targets = planner.read(slasher, Slasher::targetsCall {})?;
+        if !targets.iter().any(|it| (it.chainId, it.attestationCenter, it.genesis, u64::from(it.slotSeconds)) == own) {
+            findings.fail("wiring", "L1.Slasher.targets", "double signing on this network cannot be slashed", DISTRUST);
         }
     }
     findings.ok("wiring", "references", format!("{correct} are correct"));

@@ -20,7 +20,7 @@ use crate::units::{DAY, ether};
 use crate::{govern, logs};
 
 /// A proposal lapses this long after it became due.
-const LAPSE: u64 = 7 * DAY;
+pub(crate) const LAPSE: u64 = 7 * DAY;
 /// The longest settling time, and the week after it.
 const OLDEST_PROPOSAL: u64 = 30 * DAY + LAPSE;
 

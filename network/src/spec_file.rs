@@ -82,7 +82,12 @@ pub fn load(path: &Path) -> Result<Spec> {
 }
 
 fn read(path: &Path) -> Result<String> {
-    require!(path.exists(), "--file", "{} does not exist; `ditto-network init` creates it", path.display());
+    require!(
+        path.exists(),
+        "--file",
+        "{} does not exist; `ditto-network init` creates it, and `--contract-addr` names an existing network",
+        path.display()
+    );
     ditto_core::text::read(path).map_err(Error::file(path))
 }
 
@@ -114,6 +119,13 @@ fn check_checksums(key: &str, value: &Value) -> Result<()> {
 /// The checks that need no chain. The contracts check their own bounds on the fork.
 pub(crate) fn validate(spec: &Spec) -> Result<()> {
     let (network, chain) = (&spec.network, spec.network.target_chain);
+    // The name becomes part of the peers' protocol names.
+    let is_plain = network.name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte));
+    require!(
+        is_plain && (1..=32).contains(&network.name.len()),
+        "network.name",
+        "use 1 to 32 letters, digits, `-`, `_` or `.`"
+    );
     require!(!spec.founder.is_zero(), "founder", "write the address of the deploying key or Safe");
     require!(
         !network.aggregator.is_zero(),
@@ -247,6 +259,7 @@ mod tests {
             ("slot_seconds = 12", "slot_seconds = 0", "slot_seconds"),
             ("deadline_seconds = 18", "deadline_seconds = 12", "aggregator_deadline_seconds"),
             ("79C8", "79C9", "`founder`: the address has a wrong checksum"),
+            ("\"example\"", "\"my/net\"", "network.name"),
             ("bootstrap =", "listen =", "p2p.listen"),
             ("/ip4/192.0.2.1/tcp/9100", "192.0.2.1", "p2p.bootstrap"),
             ("[task_definitions.1]", "[task_definitions.2]", "[task_definitions.1]"),

@@ -8,6 +8,7 @@ use crate::bindings::{AttestationCenter, OBLS};
 use crate::contracts::Kind;
 use crate::error::Result;
 use crate::layout::ENTRY_POINT;
+use crate::pending::LAPSE;
 use crate::spec::TaskDefinition;
 use crate::units::date;
 
@@ -80,19 +81,22 @@ fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Resul
         maxAttesters: wanted.max_attesters,
         minimumAttesterPower: wanted.minimum_attester_power,
     };
-    if planner.read(center, AttestationCenter::taskDefinitionCall { id })? == definition {
-        return Ok(());
-    }
+    let is_current = planner.read(center, AttestationCenter::taskDefinitionCall { id })? == definition;
     let key = format!("`task_definitions.{id}`");
     let apply = AttestationCenter::applyTaskDefinitionCall { id, definition: definition.clone() };
     let result = planner.attempt(Address::ZERO, center, &apply, 0)?.result;
-    if result.is_success() {
+    if result.is_success() && !is_current {
         return planner.call_as(None, &format!("apply {key}"), center, apply);
     }
     // A proposal has no getter, but the revert names its time.
     let not_due = result.output().and_then(|data| AttestationCenter::TaskDefinitionNotDue::abi_decode(data).ok());
     let now = planner.head(center.chain)?.timestamp;
-    let mut delay = not_due.map_or(0, |error| error.from.saturating_to::<u64>().saturating_sub(now));
+    let from = not_due.map_or(0, |error| error.from.saturating_to::<u64>());
+    // Anybody could apply another open proposal, so it is replaced even if the current definition is the wanted one.
+    if is_current && from + LAPSE <= now {
+        return Ok(());
+    }
+    let mut delay = from.saturating_sub(now);
     if !planner.attempt(Address::ZERO, center, &apply, delay)?.result.is_success() {
         planner.call(&format!("set {key}"), center, AttestationCenter::setTaskDefinitionCall { id, definition })?;
         delay = if wanted.active {
@@ -102,7 +106,7 @@ fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Resul
         };
         planner.delay_last(delay);
     }
-    if delay > 0 {
+    if delay > 0 && !is_current {
         planner.note(format!("{key} needs another `apply` in the week after {}", date(now + delay)));
     }
     Ok(())

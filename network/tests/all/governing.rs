@@ -42,6 +42,13 @@ fn a_safe_takes_over_and_governs() {
     by_safe("pending --withdraw AttestationCenter.task_definition.1");
     assert_eq!(founder.pending(), ["ProtocolFees.terms"]);
     by_safe("apply");
+    // Reverting the file withdraws a proposal too.
+    founder.edit("max_attesters = 16", "max_attesters = 0");
+    by_safe("apply");
+    founder.assert_converged();
+    assert_eq!(founder.pending(), ["ProtocolFees.terms"]);
+    founder.edit("max_attesters = 0", "max_attesters = 16");
+    by_safe("apply");
     chain.skip_days(1);
     by_safe(&format!("power {alice}=99"));
     assert_eq!(

@@ -13,7 +13,7 @@ fn crates(root: &Path) -> Vec<String> {
         let entries = fs::read_dir(root.join(group)).unwrap();
         entries.map(move |entry| format!("{group}/{}", entry.unwrap().file_name().display()))
     };
-    [".".to_owned(), "aggregator".to_owned()]
+    [".".to_owned(), "aggregator".to_owned(), "network".to_owned()]
         .into_iter()
         .chain(below("crates"))
         .chain(below("testing"))
