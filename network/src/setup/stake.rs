@@ -1,5 +1,6 @@
 //! Stake on L1, and the switch from governance to stake as the source of voting power.
 
+use alloy::primitives::aliases::U88;
 use alloy::primitives::{U256, keccak256};
 use alloy::sol_types::SolValue;
 
@@ -9,6 +10,7 @@ use crate::bindings::{AvsGovernance, OBLS, StakePowers};
 use crate::contracts::Kind;
 use crate::error::{Result, require};
 use crate::operators;
+use crate::planner::Planner;
 
 pub fn plan(setup: &mut Setup) -> Result<()> {
     let (Some(stake), Some(challenges)) = (&setup.spec.stake, &setup.spec.challenges) else {
@@ -61,15 +63,25 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     let planner = &mut *setup.planner;
     planner.set("stake", avs, AvsGovernance::setTermsCall { terms_: terms })?;
     let weights = planner.read(avs, AvsGovernance::weightsCall {})?;
-    for weight in weights.iter().filter(|weight| !stake.weights.contains_key(&weight.strategy)) {
-        planner.call(
-            "remove from `stake.weights`",
-            avs,
-            AvsGovernance::removeStrategyCall { strategy: weight.strategy },
-        )?;
+    let set_weight = |planner: &mut Planner, strategy, per_token| {
+        if weights.iter().any(|weight| weight.strategy == strategy && weight.perToken == per_token) {
+            return Ok(());
+        }
+        planner.call("set `stake.weights`", avs, AvsGovernance::setWeightCall { strategy, perToken: per_token })
+    };
+    for strategy in
+        weights.iter().map(|weight| weight.strategy).filter(|strategy| !stake.weights.contains_key(strategy))
+    {
+        set_weight(planner, strategy, U88::ZERO)?;
+        let (owner, remove) = (planner.owner(avs)?, AvsGovernance::removeStrategyCall { strategy });
+        if planner.attempt(owner, avs, &remove, 0)?.result.is_success() {
+            planner.call("remove from `stake.weights`", avs, remove)?;
+        } else {
+            planner.note(format!("{strategy} stays slashable for 14 days without weight; `apply` then removes it"));
+        }
     }
     for (&strategy, &per_token) in &stake.weights {
-        planner.set("stake.weights", avs, AvsGovernance::setWeightCall { strategy, perToken: per_token })?;
+        set_weight(planner, strategy, per_token)?;
     }
     let (owner, seconds) = (planner.owner(obls)?, u64::from(stake.settle_seconds));
     let setter = OBLS::setSettleSecondsCall { settleSeconds_: seconds };
