@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use alloy::primitives::{Address, B256, Bytes, b256};
+use alloy::primitives::{Address, B256, Bytes, address, b256};
 use ditto_chain::Request;
 use serde::Deserialize;
 
@@ -15,6 +15,8 @@ use crate::units::date;
 
 /// The salt of the EntryPoint's canonical deployment.
 const ENTRY_POINT_SALT: B256 = b256!("90d8084deab30c2a37c45e8d47f49f2f7965183cb6990a98943ef94940681de3");
+/// EigenLayer's strategy for native ether, which is not a contract.
+const BEACON_ETHER: Address = address!("beac0eeeeeeeeeeeeeeeeeeeeeeeeeeeeeebeac0");
 /// EIP-2537's addition of two points of 128 bytes.
 const G1_ADD: Address = Address::with_last_byte(0x0b);
 
@@ -52,7 +54,9 @@ pub fn check(planner: &mut Planner, spec: &Spec) -> Result<()> {
         ("stake.delegation_manager", stake.delegation_manager),
         ("stake.avs_directory", stake.avs_directory),
     ];
-    external.extend(stake.weights.keys().map(|strategy| ("stake.weights", *strategy)));
+    external.extend(
+        stake.weights.keys().filter(|strategy| **strategy != BEACON_ETHER).map(|strategy| ("stake.weights", *strategy)),
+    );
     if let Some(stakers) = &spec.stakers {
         external
             .extend([("stakers.rewards_coordinator", stakers.rewards_coordinator), ("stakers.token", stakers.token)]);

@@ -7,8 +7,8 @@ use crate::chain::Chain;
 use crate::founder::{Founder, REPOSITORY, column};
 use crate::safe::Safe;
 
-/// Uncomments the optional tables, and fills in their addresses. Returns a second strategy.
-fn enable_stake(founder: &Founder, l1: &Chain) -> Address {
+/// Uncomments the optional tables, and fills in their addresses.
+fn enable_stake(founder: &Founder, l1: &Chain) {
     let deploy = |name: &str, arguments: Vec<u8>| l1.deploy(format!("{REPOSITORY}/abi/{name}.json"), &arguments);
     let delegation = deploy("DevnetDelegationManager", 100_800.abi_encode());
     let allocations = deploy("DevnetAllocationManager", (delegation, 100_800, 126_000).abi_encode());
@@ -23,25 +23,22 @@ fn enable_stake(founder: &Founder, l1: &Chain) -> Address {
     for address in [allocations, delegation, directory, strategy, coordinator, token, founder.address] {
         founder.edit("0x…", &address.to_string());
     }
-    deploy("DevnetStrategy", token.abi_encode())
 }
 
 #[test]
 fn stake_can_be_on_the_target_chain() {
     let founder = Founder::new(1);
     founder.init("ethereum", founder.address);
-    let second = format!("{} = 5, ", enable_stake(&founder, &founder.chain));
-    founder.edit("weights = { ", &format!("weights = {{ {second}"));
+    enable_stake(&founder, &founder.chain);
+    let native_ether = "0xbeac0eeeeeeeeeeeeeeeeeeeeeeeeeeeeeebeac0 = 5, ";
+    founder.edit("weights = { ", &format!("weights = {{ {native_ether}"));
     founder.send("apply");
     founder.assert_converged();
     founder.run("check");
 
-    founder.edit(&second, "");
-    assert_eq!(column(&founder.send("apply")["steps"], "what"), ["set `stake.weights`"]);
-    founder.chain.skip_days(1);
+    founder.edit(native_ether, "");
+    assert_eq!(column(&founder.send("apply")["steps"], "what"), ["set `stake.weights`", "remove from `stake.weights`"]);
     founder.assert_converged();
-    founder.chain.skip_days(13);
-    assert_eq!(column(&founder.send("apply")["steps"], "what"), ["remove from `stake.weights`"]);
 }
 
 #[test]
