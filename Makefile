@@ -22,6 +22,7 @@ help:
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
 	@echo "make forks    the contracts' hot paths before and after Ethereum's next fork"
+	@echo "make slither  static analysis of the contracts (needs slither-analyzer from PyPI)"
 	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
 	@echo "make deb      Debian packages of the three binaries, in target/debian"
 	@echo "make packages-test   installs, upgrades and purges these packages in a clean Debian root, and builds the image"
@@ -85,6 +86,10 @@ bench: setup
 forks: setup
 	cd contracts && $(FORGE) test --match-contract ForksTest
 	cargo test --manifest-path contracts/forks/Cargo.toml -- --nocapture
+
+.PHONY: slither
+slither: setup
+	scripts/slither.sh
 
 # Not part of `make test`, which lints the fuzzer and runs every target only on its seeds.
 .PHONY: fuzz

@@ -12,6 +12,8 @@ contract Curators is ICurators {
     uint256 public constant MOST_VERSIONS = 64;
     uint256 public constant PERIOD = 90 days;
 
+    // Written through storage references.
+    // slither-disable-next-line uninitialized-state
     mapping(bytes32 publication => Version[]) private _versions;
 
     /// @inheritdoc ICurators

@@ -49,6 +49,8 @@ contract WorkflowRegistry is IWorkflowRegistry {
 
     uint64 public count;
     mapping(uint64 id => Record) private _records;
+    // Written through storage references.
+    // slither-disable-next-line uninitialized-state
     mapping(bytes32 contentHash => address[]) private _content;
 
     /// @inheritdoc IWorkflowRegistry

@@ -54,6 +54,8 @@ contract RecurringVault is VaultWorkflows, Ownable {
             delete calls[workflowId];
             _cancelWorkflow(workflowId);
         }
+        // The owner scheduled this call.
+        // slither-disable-next-line arbitrary-send-eth
         (bool ok, bytes memory reason) = call_.target.call{value: call_.value}(call_.data);
         _require(ok, reason);
         checkResult(call_, reason);

@@ -160,6 +160,8 @@ abstract contract Convictions is IChallengeManager, Ownable2Step {
 
     /// Everything is written before this, so a recipient that calls back finds nothing left to take.
     function _pay(address payable to, uint256 amount) private {
+        // The challenger, or the owner's choice for free funds.
+        // slither-disable-next-line arbitrary-send-eth
         (bool paid,) = to.call{value: amount}("");
         require(paid, PaymentRefused(to));
     }

@@ -92,6 +92,8 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
             // From now on L1 decides when it may come back.
             delete isConvicted[list.controllers[i]];
         }
+        // OBLS calls no other contract.
+        // slither-disable-next-line reentrancy-no-eth
         _jailed = list.controllers;
         emit JailListCertified(list.l1Block, list.l1BlockHash, list.controllers);
     }

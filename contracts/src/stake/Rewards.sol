@@ -156,6 +156,8 @@ contract Rewards is RewardRates {
 
     /// Everything is written before this, so a recipient that calls back finds nothing left to take.
     function _pay(address payable to, uint256 amount) private {
+        // The account, its own choice, or the owner's for unearned funds.
+        // slither-disable-next-line arbitrary-send-eth
         (bool paid,) = to.call{value: amount}("");
         require(paid, PaymentRefused(to));
     }

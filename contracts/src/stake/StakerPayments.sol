@@ -89,6 +89,8 @@ contract StakerPayments is IStakerPayments {
         (one[0].startTimestamp, one[0].duration) = _intervals(from, until);
         emit StakersPaid(source, one[0].startTimestamp, one[0].startTimestamp + one[0].duration, total);
         if (total == 0) return;
+        // The payer is fixed, and approved this contract for these payments.
+        // slither-disable-next-line arbitrary-send-erc20
         IERC20(token).safeTransferFrom(payer, address(this), total);
         IERC20(token).forceApprove(address(coordinator), total);
         one[0].strategiesAndMultipliers = _multipliers();

@@ -114,7 +114,12 @@ fn apply(chain: &ChainState, messages: &[Message]) -> ChainState {
                 (after.next_set, after.last_blocks.0) = (next.setId + 1, next.l1Block);
             }
             // These do not follow from L1's stakes.
-            Message::Rewards(_) | Message::Idle(_) | Message::Rest(_) | Message::OnL1 { .. } | Message::Sync => {}
+            Message::Rewards(_)
+            | Message::Idle(_)
+            | Message::Rest(_)
+            | Message::OnL1 { .. }
+            | Message::Sync
+            | Message::Unsigned { .. } => {}
         }
     }
     after

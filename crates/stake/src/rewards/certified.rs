@@ -123,3 +123,30 @@ impl Submission {
 pub(super) fn event<E: SolEvent>(log: &LogEntry) -> Option<E> {
     E::decode_log_data(&LogData::new(log.topics.clone(), log.data.clone())?).ok()
 }
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+    use super::*;
+
+    #[test]
+    fn a_proposal_that_the_transaction_hides_is_taken_from_its_event() {
+        let domain = ditto_testing::domain();
+        let proposal = Proposal::abi_decode(&[0; PROPOSAL_BYTES]).unwrap();
+        let find = |relayed| {
+            let event = BatchCertified {
+                proposal: domain.proposal_digest(&proposal),
+                index: 0,
+                slot: 0,
+                setId: 0,
+                signers: Bytes::new(),
+                handedOver: Default::default(),
+            };
+            let transaction = Transaction { from: Address::ZERO, to: None, input: Bytes::new() };
+            Submission::find(event, transaction, &domain, relayed).map(|found| found.certified.proposal)
+        };
+        assert_eq!(find(Some(proposal.clone())), Some(proposal.clone()));
+        assert_eq!(find(Some(Proposal { slot: 1, ..proposal.clone() })), None);
+        assert_eq!(find(None), None);
+    }
+}
