@@ -10,8 +10,10 @@ use crate::situation::Situation;
 /// Fee increase of a replacement, in percent. Nodes require at least ten.
 pub const MORE: u64 = 12;
 
-/// Gas that a run sent alone costs beyond its simulation: the transaction, its data and cold accounts.
-const TRANSACTION_GAS: u64 = 40_000;
+/// Gas that a run sent alone costs beyond its simulation: the transaction's base cost.
+const TRANSACTION_GAS: u64 = 21_000;
+/// Gas for the entry point's cold state, which only the first run of a simulation includes.
+const COLD_GAS: u64 = 19_000;
 /// Most gas of a simulated run that the real one does not use. The contracts' tests check it.
 const METER_GAS: u64 = 20_000;
 
@@ -50,9 +52,10 @@ pub fn earns(now: &Situation, fees: &Fees) -> bool {
 /// Whether a run pays for its gas, even if it is sent alone. The entry point reimburses at most the vault's limit plus
 /// the fixed gas, and a vault can use more than that by working in `payPrefund`. It can also burn gas in its refund,
 /// after its payment was computed.
-pub(crate) fn covers_its_gas(now: &Situation, fees: &Fees, run: &Success, paid: U256) -> bool {
+pub(crate) fn covers_its_gas(now: &Situation, fees: &Fees, run: &Success, paid: U256, is_first: bool) -> bool {
     let reimbursed = run.gas_limit.saturating_add(now.terms.fixedGas.into());
-    let excess = run.gas_used.saturating_add(TRANSACTION_GAS).saturating_sub(reimbursed);
+    let unmeasured = TRANSACTION_GAS + if is_first { 0 } else { COLD_GAS };
+    let excess = run.gas_used.saturating_add(unmeasured).saturating_sub(reimbursed);
     let unpaid = U256::from(excess) + U256::from(now.terms.uncompensatedGas);
     unpaid * U256::from(fees.max) <= U256::from(now.terms.fixedFee)
         && U256::from(run.gas_used.saturating_sub(METER_GAS)) * U256::from(fees.max) <= paid

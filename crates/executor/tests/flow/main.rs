@@ -128,11 +128,11 @@ async fn custom_vault(fixture: &Fixture, code: &str, workflows: u8) -> Address {
 async fn a_run_that_does_not_cover_its_gas_is_not_sent() {
     let fixture = Fixture::new(1).await;
     let executor = on_duty(&fixture).await;
-    // With more than 50,000 gas, as in `payPrefund`: sends 0.07 ether, burns its gas, and names a limit of 2,000.
+    // With more than 50,000 gas, as in `payPrefund`: sends 0.07 ether, burns 30,000 gas, and names a limit of 2,000.
     let code = concat!(
         "0x61c3505a11600957005b",
         "5f5f5f5f66ffffffffffffff335af150",
-        "5b6103e85a11601a57",
+        "5b61ea605a11601a57",
         "6107d05f5260205ff3"
     );
     fixture.anvil.next_base_fee(40 * GWEI).await;
