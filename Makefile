@@ -63,6 +63,7 @@ sim: setup
 	cargo build --workspace --bins
 	target/debug/ditto-sim --seeds 200
 	target/debug/ditto-sim --overload
+	target/debug/ditto-sim --full-chain
 
 # The commands of docs/founders-guide.md. It mostly waits for slots, so `make test` runs it beside `sim`.
 .PHONY: guide

@@ -168,7 +168,7 @@ pub(crate) async fn carry_out(
         Some(key) => Some(place.sender(key.clone()).await?),
         None => None,
     };
-    let price = sender.as_ref().map_or(base_fee.saturating_mul(2), |sender| sender.fees().max);
+    let price = sender.as_ref().map_or(base_fee.saturating_mul(2), |sender| sender.fees().max.into());
     let cost = U256::from(gas).saturating_mul(U256::from(price));
     let balance: U256 = rpc.ask_for(Request::new("eth_getBalance", &json!([caller.address, "latest"]))).await?;
     let mut told = json!({

@@ -114,8 +114,7 @@ groups:
       - alert: DittoSlotsMissed
         expr: |
           (
-            sum by (job, instance) (increase(ditto_stage_items_total{stage="plan",outcome!="planned"}[10m]))
-            + sum by (job, instance) (increase(ditto_stage_drops_total{stage="plan"}[10m]))
+            sum by (job, instance) (increase(ditto_stage_drops_total{stage="plan"}[10m]))
             + sum by (job, instance) (increase(ditto_operator_slots_missed_total[10m]))
           ) > 2
         labels: { severity: warning }
@@ -142,6 +141,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is overloaded and defers over 10% of due occurrences"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittooverloaded"
+
+      - alert: DittoChainFull
+        expr: ditto_operator_waiting_for_room > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The chain is full: {{ $value }} occurrences wait for room at {{ $labels.instance }}"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittochainfull"
 
       # The depth is only known at each scrape: a queue that is full at every scrape for two minutes is not a burst.
       - alert: DittoQueueSaturated

@@ -142,7 +142,7 @@ tests:
       - series: ditto_stage_drops_total{job="ditto-operator",instance="bad",stage="plan",reason="deadline"}
         values: '0x20'
       - series: ditto_operator_slots_missed_total{job="ditto-operator",instance="bad"}
-        values: '0x20'
+        values: 0x10 1+1x9
       - series: ditto_operator_slots_missed_total{job="ditto-operator",instance="good"}
         values: 9x20
       - series: ditto_stage_items_total{job="ditto-operator",instance="good",stage="plan",outcome="planned"}
@@ -247,6 +247,26 @@ tests:
             exp_annotations:
               summary: "bad is overloaded and defers over 10% of due occurrences"
               runbook: docs/runbook.md#dittooverloaded
+  - name: 'DittoChainFull: a backlog for five minutes, and not a burst'
+    interval: 1m
+    input_series:
+      - series: ditto_operator_waiting_for_room{job="ditto-operator",instance="bad"}
+        values: 0 300x10
+      - series: ditto_operator_waiting_for_room{job="ditto-operator",instance="good"}
+        values: 0 900 900 0x8
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: DittoChainFull
+      - eval_time: 8m
+        alertname: DittoChainFull
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: ditto-operator
+              instance: bad
+            exp_annotations:
+              summary: "The chain is full: 300 occurrences wait for room at bad"
+              runbook: docs/runbook.md#dittochainfull
   - name: 'DittoStageDrops: drops for lack of room or time, and not those of a stop'
     interval: 1m
     input_series:

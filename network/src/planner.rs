@@ -41,7 +41,7 @@ impl Planner {
             let base_fee = fork.remote().head.base_fee_per_gas;
             let tip = Payer::new(fork.remote().rpc.clone(), Address::ZERO, base_fee).await.fees().priority;
             for step in plan.steps.iter_mut().filter(|step| step.chain == chain) {
-                step.cost_wei = U256::from(step.gas) * U256::from(base_fee.saturating_add(tip));
+                step.cost_wei = U256::from(step.gas) * U256::from(base_fee.saturating_add(tip.into()));
             }
         }
         Ok((value, plan))

@@ -1,9 +1,8 @@
-//! Limits the occurrences in progress at once, so that an overloaded operator finishes some of them.
+//! The gate in front of simulation: starts occurrences in their order, while there is time and room on the chain.
 //!
-//! An operator that begins everything and finishes little by the end of the slot has wasted its work. So it begins
-//! another occurrence only when it can finish it soon. When the next slot's occurrences arrive, those that have not
-//! begun are deferred, except the proposed ones, which need votes. From then on a [`Quota`] decides how many are
-//! attempted.
+//! Only a part of a slot's work is in progress at once, so that an overloaded operator finishes what it begins. When
+//! the next slot's occurrences arrive, those that have not begun are deferred, except the proposed ones, which need
+//! votes.
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
@@ -13,85 +12,83 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
+use tokio::sync::{Notify, oneshot, watch};
 
 use crate::load::quota::Quota;
+use crate::load::room::Room;
 
-/// The outcome of a deferred occurrence.
+/// The outcome of an occurrence that is deferred for lack of time.
 pub const DEFERRED: &str = "put_off";
+/// The outcome of one that is deferred for lack of room on the chain.
+pub const CHAIN_FULL: &str = "chain_full";
 
-/// The part of a slot that an occurrence may take from its start to its operation. A longer time would lose more work
-/// at the slot's end, and a shorter one would leave processors and endpoints idle.
-const PART_OF_SLOT: u32 = 8;
-/// The same for early work: the slot's end is far, and more occurrences at once share more requests.
-const EARLY_PART_OF_SLOT: u32 = 3;
-/// With a distant endpoint even a single occurrence is slow. Only time beyond this multiple of it counts as queueing.
-const WAITING: u32 = 2;
-/// An occurrence that takes this many times longer than usual releases its permit. Otherwise a few workflows with
-/// slow reads could hold all permits.
-const SLOW: u32 = 4;
-/// The initial and the minimum limit.
-const INITIAL_LIMIT: f64 = 16.0;
-const MIN_LIMIT: f64 = 4.0;
-/// The largest changes of the limit in one step.
-const DOWN: f64 = 0.5;
-const UP: f64 = 1.25;
-/// The usual time is that of the fastest quarter of this many operations, so that slow workflows do not change it.
-const SAMPLE_SIZE: usize = 8;
-/// After this many measurements, the shortest time is measured again, because endpoints change.
-const SERIES_LENGTH: u32 = 64;
+/// One in this many of a slot's occurrences is in progress at once, so each takes about that part of a slot (Little's
+/// law). More would lose work at the slot's end, and fewer would share fewer requests.
+const PARTS: usize = 6;
+/// The same for an operator that works ahead, and so is far from the slot's end.
+const EARLY_PARTS: usize = 3;
+/// Further occurrences in progress: far from the operator's limit, and near it.
+const BASE: usize = 16;
+const BASE_BUSY: usize = 5;
+/// This many are in progress even if fewer operations would fill the room, because most runs may have none.
+const MIN_IN_PROGRESS: usize = 8;
 /// Most slots that are remembered.
 const SLOTS: usize = 4;
 
-/// Counts deferred occurrences.
+/// Counts occurrences that are deferred for lack of time.
 pub fn count_deferred(count: usize) {
     metrics::counter!("ditto_operator_put_off_total").increment(count as u64);
 }
 
-/// Limits the occurrences in progress.
+/// Why an occurrence does not begin in its slot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Deferral {
+    NoTime,
+    NoRoom,
+}
+
+/// Decides when occurrences begin.
 #[derive(Debug)]
 pub struct LoadControl {
     /// How many occurrences of a slot are attempted.
     pub quota: Arc<Quota>,
-    permits: Arc<Semaphore>,
-    most: f64,
+    most: usize,
     /// The length of a slot.
     slot: Duration,
     /// The last slot whose occurrences have arrived.
     newest: watch::Sender<Slot>,
+    /// Held by the next occurrence to begin. The lock is fair, so it keeps their order.
+    queue: tokio::sync::Mutex<()>,
+    released: Notify,
     state: Mutex<State>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct State {
-    limit: f64,
-    /// The permits that exist, free or taken.
-    permits: usize,
-    /// How often the limit has fallen.
-    falls: u64,
-    times: Times,
-    proposed: BTreeMap<Slot, HashSet<Occurrence>>,
+    in_progress: usize,
+    /// The occurrences that ended during the newest slot, and during the one before.
+    done: [usize; 2],
+    /// When the newest slot's occurrences arrived.
+    since: Option<Instant>,
+    slots: BTreeMap<Slot, SlotState>,
 }
 
-/// The times that occurrences took from their start to their operation.
 #[derive(Debug, Default)]
-struct Times {
-    last: Vec<Duration>,
-    usual: Option<Duration>,
-    /// The shortest usual times of the current and the previous series of measurements.
-    shortest: [Option<Duration>; 2],
-    measured: u32,
+struct SlotState {
+    room: Arc<Room>,
+    proposed: HashSet<Occurrence>,
+}
+
+impl State {
+    fn slot(&mut self, slot: Slot) -> &mut SlotState {
+        self.slots.retain(|other, _| other.abs_diff(slot) < SLOTS as u64);
+        self.slots.entry(slot).or_default()
+    }
 }
 
 /// The permit of an occurrence in progress. Dropping it releases it.
 #[derive(Debug)]
 pub struct Permit {
-    control: Arc<LoadControl>,
-    since: Instant,
-    is_early: bool,
-    /// How often the limit had fallen when it began.
-    falls: u64,
-    /// Dropping this releases the permit.
     _held: oneshot::Sender<()>,
 }
 
@@ -99,65 +96,88 @@ impl LoadControl {
     /// At most `most` occurrences are in progress. `slot` is the length of a slot.
     #[must_use]
     pub fn new(most: usize, slot: Duration) -> Arc<Self> {
-        let most = (most as f64).max(MIN_LIMIT);
-        let limit = INITIAL_LIMIT.min(most);
-        let permits = limit as usize;
-        let state = Mutex::new(State { limit, permits, falls: 0, times: Times::default(), proposed: BTreeMap::new() });
-        let (permits, newest) = (Arc::new(Semaphore::new(permits)), watch::Sender::new(0));
-        Arc::new(Self { quota: Quota::new(slot), permits, most, slot, newest, state })
+        let (newest, queue, released, state) = Default::default();
+        Arc::new(Self { quota: Quota::new(slot), most: most.max(1), slot, newest, queue, released, state })
+    }
+
+    /// Limits a slot's operations to `room`, which continues that of the previous slot.
+    pub fn limit_to(&self, slot: Slot, room: Arc<Room>, validity_slots: u64) {
+        let mut state = self.state.lock();
+        let previous = state.slots.range(..slot).next_back().map(|(_, previous)| previous.room.clone());
+        room.follow(&previous.unwrap_or_default(), validity_slots);
+        state.slot(slot).room = room;
     }
 
     /// Records that a slot's occurrences have arrived. They take precedence over earlier ones.
     pub fn begin(&self, slot: Slot) {
-        self.newest.send_if_modified(|newest| {
-            let later = slot > *newest;
-            *newest = slot.max(*newest);
-            later
-        });
+        if self.newest.send_if_modified(|newest| std::mem::replace(newest, slot) != slot) {
+            let mut state = self.state.lock();
+            (state.done, state.since) = ([0, state.done[0]], Some(Instant::now()));
+        }
     }
 
-    /// Acquires a permit; `None` when the occurrence is deferred. `useful` is the time until which a performer may
-    /// still propose its operation, and `until` the time until which it could get votes.
+    /// Records the occurrences that a performer has proposed.
+    pub fn proposed(&self, slot: Slot, occurrences: impl Iterator<Item = Occurrence>) {
+        self.state.lock().slot(slot).proposed.extend(occurrences);
+    }
+
+    /// Waits until an occurrence may begin. `useful` is the time until which a performer may still propose its
+    /// operation, and `until` the time until which it could get votes.
+    ///
+    /// # Errors
+    /// When it is deferred.
     pub async fn acquire(
         self: &Arc<Self>,
         (slot, occurrence): (Slot, Occurrence),
         useful: Deadline,
         until: Deadline,
-    ) -> Option<Permit> {
-        let free = tokio::select! {
+    ) -> Result<Permit, Deferral> {
+        tokio::select! {
             biased;
             () = self.given_up(slot, occurrence, useful, until) => {
                 count_deferred(1);
-                return None;
+                return Err(Deferral::NoTime);
             }
-            free = self.permits.clone().acquire_owned() => free,
-        };
-        // The semaphore is never closed.
-        let permit = free.ok()?;
-        let work = self.quota.begin(slot);
-        let (usual, falls) = {
-            let state = self.state.lock();
-            (state.times.usual.unwrap_or(self.slot / SLOW), state.falls)
-        };
-        let slow = usual.max(self.slot / PART_OF_SLOT) * SLOW;
+            entered = self.enter(slot, occurrence) => entered.inspect_err(|_| self.quota.skip(slot))?,
+        }
+        let (control, work) = (self.clone(), self.quota.begin(slot));
         let (held, ended) = oneshot::channel::<()>();
-        let control = self.clone();
         tokio::spawn(async move {
-            // The permit is released when the occurrence ends or the timeout expires.
-            tokio::time::timeout(slow, ended).await.ok();
-            control.free(permit);
+            // With a timeout, because a few workflows with slow reads could otherwise hold all permits.
+            let has_ended = tokio::time::timeout(control.slot, ended).await.is_ok();
             drop(work);
+            let mut state = control.state.lock();
+            state.in_progress -= 1;
+            state.done[0] += usize::from(has_ended);
+            control.released.notify_one();
         });
-        Some(Permit { control: self.clone(), since: Instant::now(), is_early: false, falls, _held: held })
+        Ok(Permit { _held: held })
     }
 
-    /// Passes a permit to the next occurrence, or discards it when there are more than the limit.
-    fn free(&self, permit: OwnedSemaphorePermit) {
-        let mut state = self.state.lock();
-        if state.permits > state.limit as usize {
-            state.permits -= 1;
-            permit.forget();
+    async fn enter(&self, slot: Slot, occurrence: Occurrence) -> Result<(), Deferral> {
+        let _first = self.queue.lock().await;
+        while !self.try_enter(slot, occurrence)? {
+            self.released.notified().await;
         }
+        Ok(())
+    }
+
+    fn try_enter(&self, slot: Slot, occurrence: Occurrence) -> Result<bool, Deferral> {
+        let base = if self.quota.capacity().is_some() { BASE_BUSY } else { BASE };
+        let parts = if self.quota.works_ahead(slot) { EARLY_PARTS } else { PARTS };
+        let mut state = self.state.lock();
+        let limited = state.slots.get(&slot).filter(|of_slot| !of_slot.proposed.contains(&occurrence));
+        let room = limited.map_or(usize::MAX, |of_slot| of_slot.room.operations_left());
+        if room == 0 {
+            return Err(Deferral::NoRoom);
+        }
+        // In the first part of a slot, the limit doubles with every round of occurrences.
+        let passed = state.since.map_or(0.0, |since| since.elapsed().div_duration_f64(self.slot)) * parts as f64;
+        let limit = base + ((state.done[0] as f64 / passed.max(1.0)) as usize).max(state.done[1] / parts);
+        // Those in progress may fill the room.
+        let enters = state.in_progress < limit.min(room.max(MIN_IN_PROGRESS)).min(self.most);
+        state.in_progress += usize::from(enters);
+        Ok(enters)
     }
 
     /// Waits until beginning an occurrence has become useless.
@@ -168,74 +188,8 @@ impl LoadControl {
             _ = newest.wait_for(|newest| *newest > slot) => {}
             () = passed(useful) => {}
         }
-        if self.state.lock().proposed.get(&slot).is_some_and(|proposed| proposed.contains(&occurrence)) {
+        if self.state.lock().slots.get(&slot).is_some_and(|of_slot| of_slot.proposed.contains(&occurrence)) {
             passed(until).await;
-        }
-    }
-
-    /// Records the occurrences that a performer has proposed.
-    pub fn proposed(&self, slot: Slot, occurrences: impl Iterator<Item = Occurrence>) {
-        let mut state = self.state.lock();
-        state.proposed.entry(slot).or_default().extend(occurrences);
-        while state.proposed.len() > SLOTS {
-            state.proposed.pop_first();
-        }
-    }
-
-    /// Adapts the limit to the time that an operation took.
-    fn measure(&self, took: Duration, is_early: bool) {
-        let idle = self.permits.available_permits() > 0;
-        let mut state = self.state.lock();
-        let Some((usual, shortest)) = state.times.note(took) else { return };
-        let part = if is_early { EARLY_PART_OF_SLOT } else { PART_OF_SLOT };
-        let wanted = (self.slot / part).max(shortest * WAITING);
-        let factor = (wanted.as_secs_f64() / usual.as_secs_f64().max(f64::MIN_POSITIVE)).clamp(DOWN, UP);
-        // While no occurrence waits, a higher limit would change nothing.
-        if factor > 1.0 && idle {
-            return;
-        }
-        state.falls += u64::from(factor < 1.0);
-        // A lower limit could not reach the measured capacity, and would only make smaller, costlier groups.
-        let least = (self.quota.capacity().unwrap_or_default() / f64::from(part)).clamp(MIN_LIMIT, self.most);
-        state.limit = (state.limit * factor).clamp(least, self.most);
-        let more = (state.limit as usize).saturating_sub(state.permits);
-        state.permits += more;
-        self.permits.add_permits(more);
-    }
-}
-
-impl Times {
-    /// Adds a time. Returns the usual and the shortest usual time when there are enough new ones.
-    fn note(&mut self, took: Duration) -> Option<(Duration, Duration)> {
-        self.last.push(took);
-        if self.last.len() < SAMPLE_SIZE {
-            return None;
-        }
-        let (_, usual, _) = self.last.select_nth_unstable(SAMPLE_SIZE / 4);
-        let usual = *usual;
-        self.last.clear();
-        self.usual = Some(usual);
-        self.measured += 1;
-        if self.measured > SERIES_LENGTH {
-            (self.measured, self.shortest) = (0, [None, self.shortest[0]]);
-        }
-        self.shortest[0] = Some(self.shortest[0].map_or(usual, |shortest| shortest.min(usual)));
-        Some((usual, self.shortest.into_iter().flatten().min().unwrap_or(usual)))
-    }
-}
-
-impl Permit {
-    /// Records whether the occurrence begins long before the slot's end.
-    #[must_use]
-    pub fn early(self, is_early: bool) -> Self {
-        Self { is_early, ..self }
-    }
-
-    /// Records the time that the occurrence took to produce an operation, or to run out of time.
-    pub fn measure(&self) {
-        // Occurrences that began under a higher limit were slow because of it, and would lower the limit repeatedly.
-        if self.control.state.lock().falls == self.falls {
-            self.control.measure(self.since.elapsed(), self.is_early);
         }
     }
 }
@@ -250,102 +204,71 @@ async fn passed(deadline: Deadline) {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+    use futures::FutureExt;
+
     use super::*;
+    use crate::load::room::Supply;
 
-    const SLOT: Duration = Duration::from_secs(2);
+    /// No permit times out during a test.
+    const SLOT: Duration = Duration::from_secs(1_000);
 
-    fn name(workflow: u64, slot: Slot) -> (Slot, Occurrence) {
-        (slot, Occurrence { workflow, slot })
+    fn occurrence(workflow: u64) -> Occurrence {
+        Occurrence { workflow, slot: 7 }
     }
 
-    /// Whether an occurrence gets a permit at once (`Some(true)`), is deferred (`Some(false)`), or waits.
-    async fn try_acquire(load: &Arc<LoadControl>, name: (Slot, Occurrence), held: &mut Vec<Permit>) -> Option<bool> {
-        let acquire = load.acquire(name, Deadline::none(), Deadline::none());
-        let acquire = tokio::time::timeout(Duration::from_millis(5), acquire).await.ok()?;
-        let got = acquire.is_some();
-        held.extend(acquire);
-        Some(got)
+    /// `None` if the occurrence has to wait.
+    async fn acquire(load: &Arc<LoadControl>, workflow: u64) -> Option<Result<Permit, Deferral>> {
+        // Lets dropped permits return.
+        tokio::task::yield_now().await;
+        load.acquire((7, occurrence(workflow)), Deadline::none(), Deadline::none()).now_or_never()
+    }
+
+    async fn all_permits(load: &Arc<LoadControl>) -> Vec<Permit> {
+        let mut held = Vec::new();
+        while let Some(permit) = acquire(load, 0).await {
+            held.push(permit.unwrap());
+        }
+        held
     }
 
     #[tokio::test]
     async fn the_next_slot_defers_waiting_occurrences_that_are_not_proposed() {
         let load = LoadControl::new(4, SLOT);
         load.begin(7);
-        let mut held = Vec::new();
-        for workflow in 0..4 {
-            assert_eq!(try_acquire(&load, name(workflow, 7), &mut held).await, Some(true));
-        }
-        assert_eq!(try_acquire(&load, name(4, 7), &mut held).await, None, "four are in progress");
-        load.proposed(7, [name(5, 7).1].into_iter());
+        let mut held = all_permits(&load).await;
+        assert_eq!(held.len(), 4);
+        load.proposed(7, [occurrence(5)].into_iter());
         load.begin(8);
         let count = || ditto_core::telemetry::measured("ditto_operator_put_off_total", &[]) as u64;
         let before = count();
-        assert_eq!(try_acquire(&load, name(4, 7), &mut held).await, Some(false));
+        assert_eq!(acquire(&load, 4).await.unwrap().err(), Some(Deferral::NoTime));
         assert!(count() > before);
-        assert_eq!(try_acquire(&load, name(5, 7), &mut held).await, None, "the proposal still needs votes");
+        assert!(acquire(&load, 5).await.is_none(), "the proposal still needs votes");
         held.pop();
-        assert_eq!(try_acquire(&load, name(5, 7), &mut held).await, Some(true));
+        assert!(acquire(&load, 5).await.unwrap().is_ok());
     }
 
     #[tokio::test]
-    async fn the_limit_follows_the_time_of_operations() {
-        let load = LoadControl::new(128, SLOT);
-        let limit = || load.state.lock().limit;
-        let note = |times: usize, ms: u64| {
-            (0..times * SAMPLE_SIZE).for_each(|_| load.measure(Duration::from_millis(ms), false))
-        };
-        note(1, 100);
-        assert_eq!(limit(), INITIAL_LIMIT, "permits are free, so the limit does not matter");
-        note(2, 1_000);
-        assert_eq!(limit(), INITIAL_LIMIT / 4.0, "an eighth of a slot is 250 ms");
-        for slow in 0..4 * SAMPLE_SIZE {
-            load.measure(Duration::from_millis(if slow % 2 == 0 { 3_000 } else { 100 }), false);
-        }
-        assert_eq!(limit(), INITIAL_LIMIT / 4.0, "half of the workflows are slow, which is not the load");
-        note(20, 60_000);
-        assert_eq!(limit(), MIN_LIMIT);
-    }
-
-    #[tokio::test]
-    async fn the_limit_leaves_room_for_the_measured_capacity() {
-        let load = LoadControl::new(128, SLOT);
-        load.quota.overload(96);
-        for took in [100, 60_000, 60_000, 60_000, 60_000] {
-            (0..SAMPLE_SIZE).for_each(|_| load.measure(Duration::from_millis(took), true));
-        }
-        assert_eq!(load.state.lock().limit, 32.0, "each may take a third of a slot");
-    }
-
-    #[tokio::test]
-    async fn the_limit_falls_once_for_all_that_were_slow_together() {
-        let load = LoadControl::new(16, SLOT);
-        (0..SAMPLE_SIZE).for_each(|_| load.measure(Duration::from_millis(100), false));
-        let mut held = Vec::new();
-        for workflow in 0..16 {
-            try_acquire(&load, name(workflow, 7), &mut held).await;
-        }
-        for mut acquire in held {
-            acquire.since -= SLOT;
-            acquire.measure();
-        }
-        assert_eq!(load.state.lock().limit, INITIAL_LIMIT * DOWN);
-    }
-
-    #[tokio::test]
-    async fn permits_are_discarded_when_the_limit_has_fallen() {
-        let load = LoadControl::new(16, SLOT);
+    async fn concurrency_follows_the_work_that_a_slot_completes() {
+        let load = LoadControl::new(512, SLOT);
+        assert_eq!(all_permits(&load).await.len(), BASE);
+        assert_eq!(all_permits(&load).await.len(), 2 * BASE);
+        tokio::task::yield_now().await;
         load.begin(7);
-        let mut held = Vec::new();
-        for workflow in 0..16 {
-            assert_eq!(try_acquire(&load, name(workflow, 7), &mut held).await, Some(true));
+        assert_eq!(all_permits(&load).await.len(), BASE + 3 * BASE / PARTS);
+    }
+
+    #[tokio::test]
+    async fn only_operations_use_up_the_room_and_proposed_ones_still_run() {
+        let (load, room) = (LoadControl::new(512, SLOT), Arc::new(Room::default()));
+        load.limit_to(7, room.clone(), 2);
+        room.set(Supply { per_block: 1_000_000, per_slot: 1_000_000 });
+        for idle in 0..100 {
+            assert!(acquire(&load, idle).await.unwrap().is_ok());
         }
-        for took in [100, 1_000, 1_000] {
-            (0..SAMPLE_SIZE).for_each(|_| load.measure(Duration::from_millis(took), false));
-        }
-        held.clear();
-        for workflow in 16..20 {
-            assert_eq!(try_acquire(&load, name(workflow, 7), &mut held).await, Some(true));
-        }
-        assert_eq!(try_acquire(&load, name(20, 7), &mut held).await, None, "the limit is four now");
+        room.add(occurrence(100), 2_000_000);
+        assert_eq!(acquire(&load, 101).await.unwrap().err(), Some(Deferral::NoRoom));
+        load.proposed(7, [occurrence(102)].into_iter());
+        assert!(acquire(&load, 102).await.unwrap().is_ok());
     }
 }

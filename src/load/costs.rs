@@ -1,13 +1,14 @@
 //! Limits the CPU time of expensive workflows, so that cheap ones still run.
 //!
 //! Anybody may publish code that computes until its timeout, in every slot and for free: a few such workflows could
-//! occupy the whole machine. A workflow's last run predicts the next one best. So expensive workflows come last in
-//! a slot, and may use only half of the processors. Those that have not started by the slot's end get an
-//! abstention.
+//! occupy the whole machine. A workflow's last run predicts the next one best. So it gets a weight in the slot's order,
+//! and the most expensive ones may use only half of the processors. Those that have not started by the slot's end get
+//! an abstention.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::time::Duration;
 
+use ditto_protocol::paymaster::Payer;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
@@ -17,6 +18,11 @@ use ditto_runtime::eviction::keep_most;
 
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.
 const EXPENSIVE_CPU_TIME: Duration = Duration::from_millis(100);
+/// Runs up to this CPU time have the least weight. It is far above a normal run, so that operators agree on their order.
+const CHEAP_CPU_TIME: Duration = Duration::from_millis(15);
+/// A longer run weighs the square of its time in this unit. So many payers with slow scripts together still use less
+/// time than they would with ordinary ones.
+const WEIGHT_UNIT: Duration = Duration::from_millis(4);
 /// Most expensive workflows that are remembered; when exceeded, the memory is cleared.
 const MAX_WORKFLOWS: usize = 65_536;
 
@@ -24,6 +30,8 @@ const MAX_WORKFLOWS: usize = 65_536;
 #[derive(Debug)]
 pub struct Costs {
     costly: Mutex<HashSet<WorkflowId>>,
+    /// The weights of the last runs, for payers that have had a heavy one.
+    weights: Mutex<HashMap<(Payer, Option<WorkflowId>), u64>>,
     permits: Semaphore,
 }
 
@@ -34,7 +42,11 @@ impl Costs {
     /// For a sandbox with this many workers, one per processor.
     #[must_use]
     pub fn new(workers: usize) -> Self {
-        Self { costly: Mutex::default(), permits: Semaphore::new(workers.div_ceil(2).max(1)) }
+        Self {
+            costly: Mutex::default(),
+            weights: Mutex::default(),
+            permits: Semaphore::new(workers.div_ceil(2).max(1)),
+        }
     }
 
     /// Records the CPU time of a run. Ignores runs that did not finish: they may have been stopped early, or never
@@ -52,6 +64,27 @@ impl Costs {
             costly.retain(|_| keep());
         }
         costly.insert(workflow);
+    }
+
+    /// Records the CPU time of a run for [`Self::weight`].
+    pub fn charge(&self, payer: Payer, workflow: WorkflowId, took: Duration) {
+        let weight = if took > CHEAP_CPU_TIME { took.div_duration_f64(WEIGHT_UNIT).powi(2) as u64 } else { 1 };
+        let mut weights = self.weights.lock();
+        if weights.len() >= MAX_WORKFLOWS {
+            let mut keep = keep_most();
+            weights.retain(|_, _| keep());
+        }
+        if weight > 1 || weights.contains_key(&(payer, None)) {
+            weights.extend([((payer, None), weight), ((payer, Some(workflow)), weight)]);
+        }
+    }
+
+    /// The number of its payer's turns that a workflow takes in the slot's order. One that has not run yet counts like
+    /// the payer's last run, so publishing copies gains nothing.
+    #[must_use]
+    pub fn weight(&self, payer: Payer, workflow: WorkflowId) -> u64 {
+        let weights = self.weights.lock();
+        weights.get(&(payer, Some(workflow))).or_else(|| weights.get(&(payer, None))).copied().unwrap_or(1)
     }
 
     /// Whether a workflow's last run was expensive.

@@ -2,7 +2,8 @@
 //!
 //! - [`quota`]: the number of occurrences that it attempts in a slot, derived from its measured capacity;
 //! - [`offers`]: the quotas of the other operators, so that a quorum attempts the same occurrences;
-//! - [`control`]: the number of occurrences in progress at once;
+//! - [`room`]: the operations that the chain can include;
+//! - [`control`]: starts occurrences while there is time and room;
 //! - [`costs`]: keeps expensive workflows from occupying all processors.
 
 mod capacity;
@@ -10,3 +11,4 @@ pub mod control;
 pub mod costs;
 pub mod offers;
 pub mod quota;
+pub mod room;

@@ -65,12 +65,14 @@ struct State {
 struct Counts {
     quota: Option<usize>,
     /// If at most this many are due, all are attempted in spite of the quota: that costs only lead.
-    room: usize,
+    ceiling: usize,
     /// Whether operators have agreed on the quota.
     is_agreed: bool,
     /// The operator's offer for the next slot.
     offered: Option<usize>,
     planned: Option<Instant>,
+    /// Whether pins are known before their slots.
+    works_ahead: bool,
     /// The operator's [lead](Timing::spare) when the slot was planned.
     spare: f64,
     /// Workflows whose triggers were checked, and those that were left out.
@@ -81,19 +83,21 @@ struct Counts {
     admitted: usize,
     begun: usize,
     last_begun: Option<Instant>,
+    /// Admitted occurrences for which the chain had no room.
+    skipped: usize,
 }
 
 impl Counts {
     /// The most occurrences to attempt, given the number known to be due.
     fn limit(&self) -> Option<usize> {
-        let beyond = self.due.saturating_sub(self.room);
-        let room = match beyond {
+        let beyond = self.due.saturating_sub(self.ceiling);
+        let ceiling = match beyond {
             _ if self.left_out > 0 => 0,
             1.. if self.is_agreed => 0,
-            // Without a step, so that operators with nearly the same room attempt nearly the same.
-            _ => self.room.saturating_sub(beyond),
+            // Without a step, so that operators with nearly the same ceiling attempt nearly the same.
+            _ => self.ceiling.saturating_sub(beyond),
         };
-        self.quota.map(|quota| quota.max(room))
+        self.quota.map(|quota| quota.max(ceiling))
     }
 
     fn admit(&mut self, due: usize) -> usize {
@@ -112,11 +116,16 @@ impl Counts {
     }
 
     fn have_all_begun(&self) -> bool {
-        self.begun >= self.admitted
+        self.begun + self.skipped >= self.admitted
     }
 
     fn has_deferred(&self) -> bool {
         self.left_out > 0 || self.admitted < self.due
+    }
+
+    /// Whether time or the chain's room was short.
+    fn is_limited(&self) -> bool {
+        self.has_deferred() || self.skipped > 0
     }
 
     fn is_overloaded(&self) -> bool {
@@ -215,14 +224,29 @@ impl Quota {
         self.work(true)
     }
 
+    /// Whether the operator can work ahead around this slot.
+    pub(super) fn works_ahead(&self, slot: Slot) -> bool {
+        self.state().slots.get(&slot).is_some_and(|counts| counts.works_ahead)
+    }
+
+    /// An admitted occurrence does not begin, because the chain has no room for it.
+    pub(super) fn skip(&self, slot: Slot) {
+        if let Some(counts) = self.state().slots.get_mut(&slot) {
+            counts.skipped += 1;
+            if counts.have_all_begun() {
+                self.begun.notify_waiters();
+            }
+        }
+    }
+
     /// Whether a slot's quota defers work.
     pub fn has_deferred(&self, slot: Slot) -> bool {
         self.state().slots.get(&slot).is_some_and(Counts::has_deferred)
     }
 
-    /// Whether a recent slot's quota deferred work.
+    /// Whether a recent slot deferred work, for lack of time or of room on the chain.
     pub fn has_recently_deferred(&self) -> bool {
-        self.state().has_recently_deferred()
+        self.state().slots.values().any(Counts::is_limited)
     }
 
     /// Whether a slot had more work than time.
@@ -239,7 +263,7 @@ impl Quota {
     pub async fn used_up(&self, slot: Slot) {
         loop {
             let begun = self.begun.notified();
-            if self.state().slots.get(&slot).is_some_and(|of| of.has_deferred() && of.have_all_begun()) {
+            if self.state().slots.get(&slot).is_some_and(|of| of.is_limited() && of.have_all_begun()) {
                 return;
             }
             begun.await;
@@ -274,7 +298,7 @@ impl State {
             false if self.has_recently_deferred() => with_lead(capacity, spare),
             false => with_lead(capacity * NEW_WORKFLOW_SPEED, spare),
         });
-        let room = capacity.map_or(0, |capacity| {
+        let ceiling = capacity.map_or(0, |capacity| {
             let wanted = if last.is_overloaded() { capacity } else { HEADROOM * capacity.max(most_done as f64) };
             with_lead(capacity, spare).max(wanted.min(capacity * timing.time(left, length)) as usize)
         });
@@ -285,13 +309,25 @@ impl State {
         let agreed = agreed.filter(is_in_reach);
         let quota = agreed.or(own).map(|quota| quota.max(MIN_QUOTA));
         let checked = quota.map_or(triggers, |quota| {
-            tracing::debug!(slot, quota, room, capacity, own, agreed, spare, "this operator has a quota");
-            triggers.min(last.triggers_to_check(quota.max(room)))
+            tracing::debug!(slot, quota, ceiling, capacity, own, agreed, spare, "this operator has a quota");
+            triggers.min(last.triggers_to_check(quota.max(ceiling)))
         });
         let (planned, left_out) = (Some(timing.now), triggers - checked);
         let is_agreed = agreed.is_some();
-        self.slots
-            .insert(slot, Counts { quota, room, is_agreed, planned, spare, checked, left_out, ..Counts::default() });
+        self.slots.insert(
+            slot,
+            Counts {
+                quota,
+                ceiling,
+                is_agreed,
+                planned,
+                works_ahead: !timing.ahead.is_zero(),
+                spare,
+                checked,
+                left_out,
+                ..Counts::default()
+            },
+        );
         checked
     }
 

@@ -41,9 +41,11 @@ pub fn describe() {
         "ditto_operator_carried_over_total",
         "Occurrences carried over because the chain does not show their execution."
     );
-    describe_counter!(
-        "ditto_operator_put_off_total",
-        "Occurrences that this operator deferred because of load; some of them may not have been due."
+    describe_counter!("ditto_operator_put_off_total", "Due occurrences that this operator deferred for lack of time.");
+    describe_gauge!("ditto_operator_chain_room_gas", "Gas that the chain has for one slot's operations.");
+    describe_gauge!(
+        "ditto_operator_waiting_for_room",
+        "Due occurrences of a slot that wait because the chain is full."
     );
     describe_gauge!(
         "ditto_operator_quota",
@@ -55,7 +57,7 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_operator_slots_missed_total",
-        "Slots missed because this process did not run or was stalled."
+        "Slots without a plan: the process was stalled, or a pin, operator set or endpoint was missing."
     );
     describe_histogram!("ditto_operator_slot_lag_seconds", Unit::Seconds, "Time from a slot's start to its planning.");
     describe_counter!("ditto_operator_simulations_total", "Finished runs, by outcome.");
@@ -140,6 +142,7 @@ fn zero() {
         "ditto_operator_journal_failures_total",
         "ditto_operator_undecodable_total",
     ];
+    metrics::gauge!("ditto_operator_chain_room_gas").set(0.0);
     for name in plain {
         counter!(name).increment(0);
     }

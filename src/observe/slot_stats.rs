@@ -14,7 +14,7 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
-use crate::load::control::DEFERRED;
+use crate::load::control::{CHAIN_FULL, DEFERRED};
 use crate::observe::agreement::Agreement;
 use crate::observe::failures::Failures;
 use crate::observe::history::{Event, History};
@@ -27,6 +27,8 @@ const RETAINED_SLOTS: usize = 64;
 const TOO_MANY: u64 = 10;
 /// Fewest late occurrences that count as overload: fewer may be a single slow workflow.
 const LEAST: u64 = 5;
+/// The backlog is the largest of this many slots, because the newest two may be incomplete.
+const BACKLOG_SLOTS: usize = 3;
 /// Interval between two checks of the load.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -78,6 +80,8 @@ pub(crate) struct Shown {
     counts: SlotCounts,
     /// Due occurrences that were deferred, or not finished in time.
     late: u64,
+    /// Due occurrences that were deferred because the chain is full.
+    waiting_for_room: u64,
 }
 
 /// The role in a slot without a plan.
@@ -89,6 +93,7 @@ struct SlotRecord {
     counts: SlotCounts,
     /// Occurrences that were not finished in time.
     late: u64,
+    waiting_for_room: u64,
     /// Whether there was no peer to send votes to.
     alone: bool,
 }
@@ -166,9 +171,28 @@ impl SlotStats {
 
     /// Counts occurrences that are deferred for lack of time in a slot, and reports them to their authors.
     pub fn deferred(&self, slot: Slot, occurrences: impl IntoIterator<Item = Occurrence>) {
+        let count = self.record_deferrals(slot, occurrences, DEFERRED, "");
+        self.change(slot, |noted| noted.late += count);
+    }
+
+    /// Counts occurrences that are deferred because the chain is full, and reports them to their authors.
+    pub fn no_room(&self, slot: Slot, occurrences: impl IntoIterator<Item = Occurrence>) {
+        let SlotCounts { due, .. } = self.of(slot);
+        let detail = format!("this run waits for its turn among the {due} that were due in its slot");
+        let count = self.record_deferrals(slot, occurrences, CHAIN_FULL, &detail);
+        self.change(slot, |noted| noted.waiting_for_room += count);
+    }
+
+    fn record_deferrals(
+        &self,
+        slot: Slot,
+        occurrences: impl IntoIterator<Item = Occurrence>,
+        outcome: &str,
+        detail: &str,
+    ) -> u64 {
         let event = || Event::Simulated {
-            outcome: DEFERRED.to_owned(),
-            detail: String::new(),
+            outcome: outcome.into(),
+            detail: detail.into(),
             wall_ms: 0,
             reads: 0,
             memory_bytes: 0,
@@ -178,7 +202,19 @@ impl SlotStats {
             self.record(occurrence, slot, event);
             count += 1;
         }
-        self.change(slot, |noted| noted.late += count);
+        count
+    }
+
+    /// Describes the backlog if the chain is the limit, and updates its metric.
+    #[must_use]
+    pub fn chain_backlog(&self) -> Option<String> {
+        let slots = self.slots.lock();
+        let recent = slots.values().rev().take(BACKLOG_SLOTS);
+        let (waiting, due) = recent.map(|noted| (noted.waiting_for_room, noted.counts.due)).max().unwrap_or_default();
+        metrics::gauge!("ditto_operator_waiting_for_room").set(waiting as f64);
+        (waiting > 0).then(|| {
+            format!("the chain is full: {waiting} of a slot's {due} due occurrences wait for room in its blocks")
+        })
     }
 
     /// Describes the overload, if too many due occurrences are not finished in time.
@@ -255,6 +291,7 @@ impl SlotStats {
         let shown = |noted: &SlotRecord| Shown {
             counts: SlotCounts { attests: noted.counts.attests && !noted.alone, ..noted.counts },
             late: noted.late,
+            waiting_for_room: noted.waiting_for_room,
         };
         let prepared = *self.prepared.lock();
         slots.values().map(shown).filter(|shown| Some(shown.counts.slot) != prepared).collect()
@@ -267,10 +304,10 @@ impl fmt::Debug for SlotStats {
     }
 }
 
-/// Reports to `check` whether too much is not finished in time, until `stop`.
+/// Reports to `check` whether the chain is full or too much is not finished in time, until `stop`.
 pub async fn watch_load(stats: Arc<SlotStats>, check: Check, stop: CancellationToken) {
     loop {
-        match stats.overload() {
+        match stats.chain_backlog().or_else(|| stats.overload()) {
             Some(why) => check.warn(why),
             None => check.ready(),
         }
@@ -335,6 +372,19 @@ mod tests {
         assert_eq!(over(&clock(10_500_000), 9).await, 10);
         assert_eq!(over(&clock(20_000_000), 9).await, 20, "the machine slept");
         assert_eq!(over(&clock(1_000_000), 9).await, 1, "the clock was set back");
+    }
+
+    #[test]
+    fn a_full_chain_is_reported_with_its_backlog_and_is_no_overload() {
+        let waiting = || ditto_core::telemetry::measured("ditto_operator_waiting_for_room", &[]) as u64;
+        let stats = SlotStats::default();
+        assert_eq!(waiting(), 0);
+        stats.due(7, 100);
+        stats.no_room(7, (0..60).map(|workflow| Occurrence { workflow, slot: 7 }));
+        assert!(stats.chain_backlog().is_some_and(|text| text.contains("60 of a slot's 100")));
+        assert_eq!((waiting(), stats.overload()), (60, None));
+        (8..=10).for_each(|slot| stats.due(slot, 1));
+        assert_eq!((stats.chain_backlog(), waiting()), (None, 0));
     }
 
     #[test]

@@ -97,6 +97,10 @@ impl InFlight {
     /// Records the workflows that this operator attempts in an overloaded slot.
     pub fn attempts(&self, slot: Slot, workflows: impl IntoIterator<Item = WorkflowId>) {
         let attempted = &mut self.known().attempted;
+        // A late result of the previous slot.
+        if attempted.0 == slot + 1 {
+            return;
+        }
         if attempted.0 != slot {
             *attempted = (slot, HashSet::new());
         }

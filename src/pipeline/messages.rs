@@ -23,6 +23,7 @@ use ditto_runtime::stage::{Deadline, Outbox};
 use tokio_util::sync::CancellationToken;
 
 use crate::load::control::{DEFERRED, Permit};
+use crate::load::room::Room;
 use crate::observe::history::Event;
 use crate::pipeline::gate::Gate;
 use ditto_workflow::reads::SlotReads;
@@ -60,6 +61,8 @@ pub struct SlotContext {
     pub own_eligibility: Eligibility,
     /// The funds of accounts and paymasters at the pin, in wei, if known.
     pub funds: OnceLock<BTreeMap<Payer, U256>>,
+    /// The chain's room for its operations.
+    pub room: Arc<Room>,
     /// The chain reads of the slot's runs.
     pub reads: Arc<SlotReads>,
     /// The end of the slot. Due occurrences must be found and their code read by then.
@@ -110,6 +113,7 @@ impl SlotContext {
             own_index: None,
             own_eligibility: Eligibility::Attests,
             funds: OnceLock::new(),
+            room: Arc::default(),
             reads: Arc::new(SlotReads::new(Arc::default(), &[])),
             end: Deadline::none(),
             proposed_until: Deadline::none(),
@@ -210,7 +214,7 @@ impl LocalResult {
 /// A local reason for having no result. The operator abstains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trouble {
-    /// More occurrences were due than this operator can simulate.
+    /// More occurrences were due than this operator can simulate, or than the chain can include.
     Deferred,
     /// An earlier operation of the workflow may still execute.
     InFlight,

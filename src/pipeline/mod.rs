@@ -236,6 +236,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     };
     let planning = Arc::new(Plan {
         finder: Finder {
+            costs: costs.clone(),
             network: network.clone(),
             contracts,
             target: target.clone(),
@@ -267,6 +268,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             stats: stats.clone(),
         },
         admission: Admission {
+            validity_slots: network.validity_slots,
             contracts,
             clock: clock.clone(),
             target: target.clone(),

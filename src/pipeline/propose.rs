@@ -3,7 +3,8 @@
 //! The elected performer proposes as soon as every due occurrence has been simulated, or at the cut-off. Rank r
 //! waits r delays longer, and then proposes those of its own results that nobody has proposed: all of them if the
 //! earlier ranks are silent, otherwise those that were not ready in time. An operator makes one proposal per slot,
-//! ever, because two would be a fault. Occurrences in no proposal are carried over.
+//! ever, because two would be a fault. Together the ranks propose no more than the [chain's room](crate::load::room).
+//! Occurrences in no proposal are carried over.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
@@ -36,6 +37,8 @@ const CUT_OFF_PERCENT: u64 = 85;
 const STEP_PERCENT: u64 = 25;
 /// Attesters get no results after [`SlotContext::results_until`], and need some time themselves.
 const LAST_PERCENT: u64 = 140;
+/// A later rank adds nothing to proposals that fill this much of the chain's room.
+const FILLED_PERCENT: usize = 85;
 /// Pause before a proposal is gossiped again.
 const GOSSIP_RETRY_DELAY: Duration = Duration::from_millis(10);
 /// Longest pause between two checks of open slots, so that a changed clock is noticed.
@@ -163,17 +166,24 @@ impl Propose {
                 continue;
             }
             // In the order of the work: attesters that are behind, or have a smaller quota, can vote on the first batches.
-            let tasks: Vec<OwnTask> = open
+            let mut tasks: Vec<OwnTask> = open
                 .due
                 .iter()
                 .filter_map(|occurrence| {
                     let result = open.results.get(occurrence)?;
                     let LocalResult::Operation { task, hash } = result.as_ref() else { return None };
                     let hashes = TaskHashes { operation: *hash, proof: task.proof() };
-                    (!open.covered.contains(&hashes.id())).then(|| (task.as_ref().clone(), hashes))
+                    Some((task.as_ref().clone(), hashes))
                 })
                 .collect();
-            if tasks.is_empty() {
+            let fitting = open.context.room.fitting(tasks.iter().map(|(task, _)| task.occurrence));
+            let is_proposed = |(_, hashes): &OwnTask| open.covered.contains(&hashes.id());
+            let proposed = tasks.iter().filter(|task| is_proposed(task)).count();
+            // Estimates of the room differ a little, which is not worth another batch.
+            let is_filled = fitting < tasks.len() && proposed * 100 >= fitting * FILLED_PERCENT;
+            tasks.retain(|task| !is_proposed(task));
+            tasks.truncate(fitting.saturating_sub(proposed));
+            if tasks.is_empty() || is_filled {
                 continue;
             }
             let tasks = covered(tasks, &open.context);
@@ -184,7 +194,7 @@ impl Propose {
     }
 
     async fn propose(&self, context: &Arc<SlotContext>, rank: u64, tasks: Vec<OwnTask>) {
-        let batches = self.cut(context.slot, tasks);
+        let batches = self.cut(context, tasks);
         let hash = |tasks: &Vec<OwnTask>| hash_tasks(tasks.iter().map(|(_, hashes)| *hashes));
         let batch_hashes: Vec<B256> = batches.iter().map(hash).collect();
         let proposal = Proposal {
@@ -273,8 +283,9 @@ impl Propose {
 
     /// Divides tasks into batches that one transaction can execute and one message can contain. Tasks beyond the
     /// last allowed batch are carried over.
-    fn cut(&self, slot: Slot, tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
-        let rules = self.network.at(slot);
+    fn cut(&self, context: &SlotContext, tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
+        let rules = self.network.at(context.slot);
+        let most_gas = rules.batch_gas.min(context.room.batch_gas());
         let most = rules.batch_tasks.clamp(1, MAX_TASKS);
         let room = self.max_message_bytes.saturating_sub(HEADER_BYTES);
         let count = tasks.len();
@@ -285,7 +296,7 @@ impl Propose {
             let task_bytes = task_bytes(&task);
             let full = batches.last().is_none_or(|batch| {
                 batch.len() >= most
-                    || gas + task_gas > rules.batch_gas
+                    || gas + task_gas > most_gas
                     || submitted + task_submitted > NetworkConfig::TRANSACTION_BYTES
                     || exceeds_fee_cap(gas + task_gas, &task)
                     || bytes + task_bytes > room

@@ -13,7 +13,7 @@ use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use crate::load::control::{DEFERRED, LoadControl};
+use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral, LoadControl};
 pub use crate::load::costs::Costs;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
@@ -79,18 +79,19 @@ impl Handler for Simulate {
         "crashed",
         "busy",
         "put_off",
+        "chain_full",
     ];
 
     async fn handle(&self, due: Due, _deadline: Deadline) -> Outcome {
         let context = &due.context;
         let name = (context.slot, due.occurrence);
-        let Some(permit) = self.load.acquire(name, context.proposed_until, context.results_until).await else {
-            return self.defer(due).await;
+        let permit = match self.load.acquire(name, context.proposed_until, context.results_until).await {
+            Ok(permit) => Some(permit),
+            Err(deferral) => return self.defer(due, deferral).await,
         };
         if context.gate.is_void() {
             return DEFERRED;
         }
-        let permit = Some(permit.early(context.is_early()));
         if let Some(outcome) = declared(&due.code) {
             let kind = outcome.kind();
             metrics::counter!("ditto_operator_simulations_total", "outcome" => kind).increment(1);
@@ -99,7 +100,7 @@ impl Handler for Simulate {
             return kind;
         }
         let Some(costly_permit) = self.costs.acquire(due.workflow.id, due.context.end).await else {
-            return self.defer(due).await;
+            return self.defer(due, Deferral::NoTime).await;
         };
         let time_factor = if due.context.own_rank == Some(0) { 1 } else { ATTESTER_TIME_FACTOR };
         let limits = self.sandbox.limits_of(&due.workflow.id.to_string()).times(time_factor);
@@ -127,6 +128,7 @@ impl Handler for Simulate {
             }
         };
         self.costs.note(due.workflow.id, report.cpu, !report.outcome.trouble());
+        self.costs.charge(due.workflow.payer(due.context.edition), due.workflow.id, report.cpu);
         let kind = report.outcome.kind();
         self.stats.record(due.occurrence, due.context.slot, || Event::Simulated {
             outcome: kind.to_owned(),
@@ -152,11 +154,14 @@ impl Handler for Simulate {
 }
 
 impl Simulate {
-    /// Defers an occurrence to a later slot, because more was due than this operator can do.
-    async fn defer(&self, due: Due) -> Outcome {
-        self.stats.deferred(due.context.slot, [due.occurrence]);
+    /// Defers an occurrence to a later slot.
+    async fn defer(&self, due: Due, deferral: Deferral) -> Outcome {
+        match deferral {
+            Deferral::NoTime => self.stats.deferred(due.context.slot, [due.occurrence]),
+            Deferral::NoRoom => self.stats.no_room(due.context.slot, [due.occurrence]),
+        }
         self.pass_on(Simulated { due, outcome: Err(Trouble::Deferred), reads: B256::ZERO, permit: None }).await;
-        DEFERRED
+        if deferral == Deferral::NoRoom { CHAIN_FULL } else { DEFERRED }
     }
 
     async fn pass_on(&self, simulated: Simulated) {

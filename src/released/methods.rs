@@ -26,8 +26,19 @@ impl LoadControl {
         useful: Deadline,
         until: Deadline,
     ) -> Option<Permit> {
-        self.acquire(name, useful, until).await
+        self.acquire(name, useful, until).await.ok()
     }
+}
+
+// The concurrency limit no longer depends on the times of single occurrences.
+#[doc(hidden)]
+impl Permit {
+    #[must_use]
+    pub fn early(self, _is_early: bool) -> Self {
+        self
+    }
+
+    pub fn measure(&self) {}
 }
 
 #[doc(hidden)]

@@ -45,6 +45,7 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
     let own = network::Shared { network: rules, chains, first_block: None };
     network::examine(&mut findings, own, p2p).await;
     storage::examine(&mut findings, rules, chains, head).await;
+    fees::examine_room(&mut findings, rules, chains, head).await;
     governance::examine(&mut findings, &config, head).await;
     fees::examine(&mut findings, "submission", submission, rules, head);
     if let Some(key) = key {

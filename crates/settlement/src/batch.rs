@@ -10,6 +10,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::{SigningDomain, UserOpRejection, VerdictBatch};
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::Task;
+use ditto_protocol::userop::UserOperation;
 use ditto_protocol::verdict::{Verdict, VerdictVector};
 use tracing::Span;
 
@@ -165,6 +166,12 @@ pub struct Certified {
 }
 
 impl Certified {
+    /// The operations that it approves.
+    pub(crate) fn approved_operations(&self) -> impl Iterator<Item = &UserOperation> {
+        let tasks = self.batch.proposed.tasks.iter().zip(&self.verdicts.0);
+        tasks.filter(|(_, verdict)| **verdict == Verdict::Approve).map(|(task, _)| &task.op)
+    }
+
     #[must_use]
     pub fn id(&self) -> PartId {
         PartId { batch: self.batch.id, part: self.part }

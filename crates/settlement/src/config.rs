@@ -171,6 +171,8 @@ pub struct SubmissionConfig {
     pub poll_ms: u64,
     /// Extra gas beyond what the contract requires, in percent; unused gas is not paid.
     pub gas_margin_percent: u64,
+    /// Most unmined transactions. reth's pool accepts 16 from one sender.
+    pub max_in_flight: u64,
     /// Most submission attempts per certificate.
     pub max_attempts: u32,
     /// Milliseconds until a certificate that could not be sent (it would revert, funds are missing, fees are too
@@ -203,6 +205,7 @@ impl Default for SubmissionConfig {
             confirmations: 0,
             poll_ms: 250,
             gas_margin_percent: 15,
+            max_in_flight: 16,
             max_attempts: 3,
             retry_ms: 1_000,
             max_head_age_seconds: 60,
@@ -260,6 +263,7 @@ impl SubmissionConfig {
             ("submission.max_fee_wei", self.max_fee_wei),
             ("submission.poll_ms", self.poll_ms),
             ("submission.max_attempts", u64::from(self.max_attempts)),
+            ("submission.max_in_flight", self.max_in_flight),
             ("submission.retry_ms", self.retry_ms),
             ("submission.stuck_ms", self.stuck_ms),
             ("submission.rebroadcast_ms", self.rebroadcast_ms),

@@ -1,12 +1,16 @@
 //! Compares the submitter's fee limits with the target chain's current fees. With too low a limit, it can submit
-//! nothing.
+//! nothing. Also checks the room in recent blocks.
 
+use std::collections::BTreeMap;
+
+use alloy::eips::BlockNumHash;
 use alloy::primitives::utils::format_units;
-use ditto_chain::Head;
+use ditto_chain::{ChainConfig, Head, Rpc};
 use ditto_core::config::presets::Preset;
 use ditto_core::doctor::Findings;
 use ditto_protocol::network::NetworkConfig;
 
+use crate::block_space::BlockSpace;
 use crate::config::SubmissionConfig;
 
 const SECTION: &str = "submission";
@@ -51,6 +55,27 @@ pub fn examine(
         let fix = "Ask governance to announce a `network.priority_fee_wei` of at least this value; all nodes need the same \
              one.";
         findings.warn(SECTION, "network.priority_fee_wei", detail, fix);
+    }
+}
+
+/// Reports whether the target chain's recent blocks have room for operations.
+pub async fn examine_room(
+    findings: &mut Findings,
+    network: &NetworkConfig,
+    chains: &BTreeMap<u64, ChainConfig>,
+    head: &Head,
+) {
+    const WHAT: &str = "block space";
+    let chain = network.target_chain;
+    let Some(rpc) = chains.get(&chain).and_then(|config| Rpc::new(chain, config).ok()) else { return };
+    match BlockSpace::read(&rpc, BlockNumHash::new(head.number, head.hash)).await {
+        Ok(space) => match space.congestion() {
+            Some(detail) => {
+                findings.warn("network", WHAT, detail, "Nothing is wrong on this machine: see docs/full-chain.md.")
+            }
+            None => findings.ok("network", WHAT, format!("recent blocks are {}% full", space.used_percent())),
+        },
+        Err(error) => findings.skip("network", WHAT, format!("cannot read recent blocks: {error}")),
     }
 }
 

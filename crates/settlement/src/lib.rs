@@ -16,6 +16,7 @@ pub mod aggregate;
 pub mod ask;
 pub mod bans;
 pub mod batch;
+pub mod block_space;
 pub mod claims;
 pub mod collect;
 pub mod config;

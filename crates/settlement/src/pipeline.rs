@@ -204,6 +204,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             capped: Default::default(),
             offered: Default::default(),
             balance: Default::default(),
+            backlog: Default::default(),
             ledger: ledger.clone(),
             clock: clock.clone(),
             confirm,

@@ -317,8 +317,8 @@ fn describe() {
         Unit::Count,
         "Attempts to submit a certificate that sent no transaction, by reason; most are repeated."
     );
-    for hindrance in SubmitError::LABELS {
-        counter!("ditto_aggregator_hindrances_total", "hindrance" => hindrance).increment(0);
+    for cause in SubmitError::LABELS {
+        counter!("ditto_aggregator_hindrances_total", "hindrance" => cause).increment(0);
     }
     describe_counter!("ditto_aggregator_gas_used_total", Unit::Count, "Gas of mined submissions.");
     counter!("ditto_aggregator_gas_used_total").increment(0);

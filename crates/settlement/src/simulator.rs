@@ -44,8 +44,8 @@ pub enum Behaviour {
 }
 
 /// Honest attesters with these verdicts.
-pub fn honest(said: &[&[u8]]) -> Vec<(Behaviour, Vec<u8>)> {
-    said.iter().map(|bytes| (Behaviour::Honest, bytes.to_vec())).collect()
+pub fn honest(stated: &[&[u8]]) -> Vec<(Behaviour, Vec<u8>)> {
+    stated.iter().map(|bytes| (Behaviour::Honest, bytes.to_vec())).collect()
 }
 
 pub struct Simulation {
@@ -54,7 +54,7 @@ pub struct Simulation {
     pub screening: Screening,
     pub electorate: Arc<Electorate>,
     pub verify: Verify,
-    pub said: Vec<(Behaviour, Vec<u8>)>,
+    pub stated: Vec<(Behaviour, Vec<u8>)>,
     pub certificates: Vec<Verified>,
     pub requests: Vec<SplitRequest>,
     pub refused: Vec<VoteRejection>,
@@ -74,12 +74,12 @@ pub const RULE: TaskRule = TaskRule {
 };
 
 impl Simulation {
-    pub fn new(powers: &[u128], said: Vec<(Behaviour, Vec<u8>)>) -> Self {
-        Self::under(RULE, powers, said)
+    pub fn new(powers: &[u128], stated: Vec<(Behaviour, Vec<u8>)>) -> Self {
+        Self::under(RULE, powers, stated)
     }
 
-    pub fn under(rule: TaskRule, powers: &[u128], said: Vec<(Behaviour, Vec<u8>)>) -> Self {
-        let tasks = said[0].1.len() as u64;
+    pub fn under(rule: TaskRule, powers: &[u128], stated: Vec<(Behaviour, Vec<u8>)>) -> Self {
+        let tasks = stated[0].1.len() as u64;
         let (set, sets) = (operator_set(powers), AcceptedSets::new());
         sets.replace(vec![set.clone()]);
         let governance = Governance::new(sets.clone());
@@ -120,7 +120,7 @@ impl Simulation {
             screening,
             electorate,
             verify,
-            said,
+            stated,
             certificates,
             requests,
             refused,
@@ -174,7 +174,7 @@ impl Simulation {
         // Requests that its own vote triggers are answered together with the others.
         let asked_before = self.requests.clone();
         self.judged.insert(attester);
-        let (behaviour, bytes) = self.said[attester].clone();
+        let (behaviour, bytes) = self.stated[attester].clone();
         if !VerdictVector::from_bytes(&bytes).unwrap().abstains_wholly() {
             let mut first = vote(&self.batch, attester, &bytes);
             first.signature = match behaviour {
@@ -216,7 +216,7 @@ impl Simulation {
     }
 
     fn answer(&mut self, attester: usize, request: &SplitRequest) {
-        let (behaviour, own) = self.said[attester].clone();
+        let (behaviour, own) = self.stated[attester].clone();
         for vector in &request.vectors {
             let asked = vector.bytes();
             let agrees = asked.iter().zip(&own).all(|(asked, own)| *asked == 255 || asked == own);
@@ -254,7 +254,7 @@ impl Simulation {
 
     /// Asserts that every banned attester misbehaved.
     pub fn nobody_honest_is_banned(&self) {
-        for (member, (behaviour, _)) in self.said.iter().enumerate() {
+        for (member, (behaviour, _)) in self.stated.iter().enumerate() {
             let banned = self.verify.bans.holds(controller(member), now_ms());
             assert!(!banned || *behaviour != Behaviour::Honest, "an honest voter was blamed");
         }
@@ -275,8 +275,9 @@ impl Simulation {
     pub fn own_quorums(&self, counts: impl Fn(Behaviour) -> bool) -> Vec<BTreeSet<u8>> {
         let tasks = self.batch.hashes.len();
         let power = |place: usize, byte: u8| -> u128 {
-            let said = self.said.iter().enumerate();
-            said.filter(|(_, (behaviour, bytes))| counts(*behaviour) && bytes[place] == byte)
+            let stated = self.stated.iter().enumerate();
+            stated
+                .filter(|(_, (behaviour, bytes))| counts(*behaviour) && bytes[place] == byte)
                 .map(|(member, _)| self.electorate.weight(member))
                 .sum()
         };

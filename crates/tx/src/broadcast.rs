@@ -109,15 +109,15 @@ impl Relays {
         let body = json!({ "jsonrpc": "2.0", "id": 1, "method": "eth_sendRawTransaction", "params": [signed.raw] });
         let request = self.http.post(url.clone()).header("content-type", "application/json").body(body.to_string());
         let mut answer = request.send().await.map_err(|error| error.without_url().to_string())?;
-        let mut said = Vec::new();
+        let mut responses = Vec::new();
         while let Some(chunk) = answer.chunk().await.map_err(|error| error.without_url().to_string())? {
-            said.extend_from_slice(&chunk);
-            if said.len() > LONGEST {
+            responses.extend_from_slice(&chunk);
+            if responses.len() > LONGEST {
                 return Err("the response is too long".to_owned());
             }
         }
         let status = answer.status();
-        let response: Result<Response, _> = serde_json::from_slice(&said);
+        let response: Result<Response, _> = serde_json::from_slice(&responses);
         response.map(|response| response.payload).map_err(|_| format!("it responds with {status} and no JSON-RPC"))
     }
 }

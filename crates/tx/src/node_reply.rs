@@ -98,7 +98,7 @@ mod tests {
 
     #[test]
     fn node_error_messages_are_classified() {
-        let said = [
+        let responses = [
             ("already known", NodeReply::Yes),
             ("transaction already imported", NodeReply::Yes),
             ("nonce too low: next nonce 7, tx nonce 5", NodeReply::NonceTaken),
@@ -117,7 +117,7 @@ mod tests {
             ("the pool is full", NodeReply::No),
             ("", NodeReply::No),
         ];
-        for (message, expected) in said {
+        for (message, expected) in responses {
             assert_eq!(NodeReply::by(message), expected, "{message}");
         }
     }

@@ -22,8 +22,8 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use crate::{
-    Account, Broadcast, Call, FeeRule, InMemory, NodeReply, NonceUser, Poll, Response, SentAt, Status, Submission,
-    Tracker, Transmitter, lookup,
+    Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, NonceUser, Poll, Response, SentAt, Status,
+    Submission, Tracker, Transmitter, lookup,
 };
 use earlier::Earlier;
 
@@ -37,22 +37,6 @@ const CEILING_FACTOR: u64 = 2;
 pub const REPLACEMENT_NOTE: &str = "a transaction that gets stuck is replaced, at up to twice the gas price";
 /// EIP-7825: most gas of one transaction.
 pub const TRANSACTION_GAS: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GAS;
-
-/// Fees per unit of gas.
-#[derive(Clone, Copy, Debug)]
-pub struct Fees {
-    /// Highest total fee, in wei.
-    pub max: u128,
-    /// Tip for the block's proposer, in wei.
-    pub priority: u128,
-}
-
-impl Fees {
-    fn offer(self) -> crate::Fees {
-        let wei = |fee| u64::try_from(fee).unwrap_or(u64::MAX);
-        crate::Fees { max: wei(self.max), priority: wei(self.priority) }
-    }
-}
 
 #[derive(Clone, Copy, Debug)]
 struct Timing {
@@ -98,9 +82,8 @@ impl Payer {
     pub async fn new(rpc: Arc<Rpc>, address: Address, base_fee: u128) -> Self {
         let asked = rpc.ask_for::<U256>(Request::new("eth_maxPriorityFeePerGas", &json!([]))).await;
         // Some clients lack the method. A tip of one gwei is enough on every chain.
-        let priority = asked.map_or(1_000_000_000, |wei| wei.saturating_to::<u128>());
-        // The base fee rises by at most an eighth per block, so twice the present fee lasts for six full blocks.
-        let fees = Fees { max: base_fee.saturating_mul(2).saturating_add(priority), priority };
+        let priority = asked.map_or(1_000_000_000, |wei| wei.saturating_to());
+        let fees = Fees::now(base_fee, priority, 0, u64::MAX);
         Self { rpc, address, fees }
     }
 
@@ -237,13 +220,20 @@ impl Sender {
         mined
     }
 
+    /// Whether gas for new state is exempt from the cap on a transaction (EIP-8037).
+    async fn has_state_gas(&self) -> bool {
+        let latest = Request::new("eth_getBlockByNumber", &json!(["latest", false]));
+        let Ok(head) = self.rpc.ask_for::<alloy::rpc::types::Header>(latest).await else { return false };
+        self.rpc.storage_price(head.hash).await.is_ok_and(|price| price.is_dear())
+    }
+
     /// Sends the first transaction for an intent, with another nonce if the first is taken.
     async fn send_first(&self, intent: &Intent, gas: u64) -> anyhow::Result<Submission> {
         let (what, address) = (&intent.what, self.address());
-        if gas > TRANSACTION_GAS {
+        if gas > TRANSACTION_GAS && !self.has_state_gas().await {
             bail!("{what}: it takes {gas} gas, and a transaction may use at most {TRANSACTION_GAS} (EIP-7825)");
         }
-        let (mut fees, mut tries) = (self.fees().offer(), 1);
+        let (mut fees, mut tries) = (self.fees(), 1);
         loop {
             // Until an endpoint has the transaction, no other sender in this process gets a nonce.
             let guard = match &self.shared {
@@ -370,8 +360,8 @@ impl Sender {
         *sent_at = Some(now);
         let Some(last) = submission.signed.last().cloned() else { return Ok(()) };
         let (rule, base) = (self.rule(), head.base_fee_per_gas.unwrap_or_default());
-        let tip = Payer::new(self.rpc.clone(), self.address(), base).await.fees.offer().priority;
-        match rule.replacement(crate::Fees::now(base, tip, 0, rule.ceiling), &last, submission.gas) {
+        let tip = Payer::new(self.rpc.clone(), self.address(), base).await.fees.priority;
+        match rule.replacement(Fees::now(base, tip, 0, rule.ceiling), &last, submission.gas) {
             Some(fees) => {
                 let reply = self.transmit(intent, submission, fees).await?.reply;
                 // No endpoint has it, so the previous transaction is still the one to wait for.
@@ -386,12 +376,7 @@ impl Sender {
         Ok(())
     }
 
-    async fn transmit(
-        &self,
-        intent: &Intent,
-        submission: &mut Submission,
-        fees: crate::Fees,
-    ) -> anyhow::Result<Response> {
+    async fn transmit(&self, intent: &Intent, submission: &mut Submission, fees: Fees) -> anyhow::Result<Response> {
         let call = Call { value: intent.value, ..Call::new(intent.to, intent.data.clone(), submission.gas) };
         let (account, broadcast) = (&self.account, &self.broadcast);
         let transmitter = Transmitter { account, broadcast, store: InMemory, rule: self.rule() };
@@ -401,7 +386,7 @@ impl Sender {
 
     /// An underpriced first transaction is never outbid at once: the nonce may belong to another process.
     fn rule(&self) -> FeeRule {
-        let ceiling = self.fees().offer().max.saturating_mul(CEILING_FACTOR);
+        let ceiling = self.fees().max.saturating_mul(CEILING_FACTOR);
         FeeRule { bump_percent: BUMP_PERCENT, ceiling, underpriced_retries: 0 }
     }
 }

@@ -118,6 +118,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
         network::examine(&mut findings, config.shared(), &config.p2p).await;
         let (standby, head) = (&config.standby, &heads[&config.network.target_chain]);
         storage::examine(&mut findings, &config.network, &config.chains, head).await;
+        fee_check::examine_room(&mut findings, &config.network, &config.chains, head).await;
         if standby.enabled {
             fee_check::examine(&mut findings, "standby.submission", &standby.submission, &config.network, head);
         }

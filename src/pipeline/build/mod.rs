@@ -119,10 +119,6 @@ impl Handler for Build {
         }
         let is_late = matches!(result, LocalResult::Trouble(Trouble::Late));
         let has_operation = matches!(result, LocalResult::Operation { .. });
-        // Late results are the best measure of the load.
-        if let Some(permit) = permit.as_ref().filter(|_| has_operation || is_late) {
-            permit.measure();
-        }
         if is_late {
             self.stats.late(due.context.slot);
         }
@@ -247,6 +243,7 @@ impl Build {
             Ok(Some(self.meter(workflow.account, &task.op.call_data, call_gas, block).await?.trial))
         };
         let (limited, whole) = tokio::try_join!(limited, self.dry_runs.dry_run(&self.domain, &task, block))?;
+        let gas_used = if let Trial::Works { gas } = whole { gas } else { 0 };
         for trial in limited.into_iter().chain([whole]) {
             if let Trial::Fails(data) = trial {
                 let cause = ditto_workflow::dry_run::decode_revert(&data);
@@ -268,6 +265,10 @@ impl Build {
             user_op_hash: hash,
         };
         task.run = run.hash();
+        context.room.add(due.occurrence, gas_used);
+        if context.room.is_scarce() {
+            self.in_flight.attempts(context.slot, [workflow.id]);
+        }
         self.attention.note(&task, &run);
         Ok(LocalResult::Operation { task: Box::new(task), hash })
     }

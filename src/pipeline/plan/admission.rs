@@ -13,7 +13,7 @@ use ditto_runtime::stage::Outbox;
 use ditto_workflow::registry::Registry;
 use tracing::Instrument;
 
-use super::due::{Candidate, Occurrences, Position, TriggerCheck};
+use super::due::{Candidate, Occurrences, TriggerCheck, sort};
 use super::prefetch;
 use crate::load::control::{self, LoadControl};
 use crate::load::costs::Costs;
@@ -27,6 +27,8 @@ use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput
 pub struct Admission {
     /// Ditto's contracts on the target chain.
     pub contracts: ContractsConfig,
+    /// The number of slots for which operations are valid.
+    pub validity_slots: u64,
     /// The slots' clock.
     pub clock: SlotClock,
     /// The target chain's endpoints.
@@ -61,28 +63,55 @@ impl Admission {
         if !context.edition.rules().quotas {
             return Arc::default();
         }
+        self.measure_room(context);
         let timing = Timing { now: Instant::now(), until_start: self.clock.until(context.slot, 0), ahead };
         let agreed = self.offers.agreed(context.slot, &context.set, rule);
-        let most = self.load.quota.open(context.slot, timing, checks.len(), agreed);
-        if most >= checks.len() {
+        // Watchers are always checked: that is cheap, and most of them are not due.
+        let is_scheduled = |check: &TriggerCheck| check.workflow.is_scheduled();
+        let scheduled = checks.iter().filter(|check| is_scheduled(check)).count();
+        let most = self.load.quota.open(context.slot, timing, scheduled, agreed);
+        if most >= scheduled {
             return Arc::default();
         }
-        let schedule = self.clock.schedule();
-        // Carried-over occurrences come last, so their order matters only if there is room for some.
-        let is_carried = |check: &TriggerCheck| check.occurrence.slot < context.slot;
-        let has_room = checks.iter().filter(|check| !is_carried(check)).count() < most;
-        let mut deferred: Vec<TriggerCheck> = checks.extract_if(.., |check| !has_room && is_carried(check)).collect();
-        checks.sort_by_cached_key(|check| {
-            (Position::of(&check.workflow, check.occurrence, context, &schedule), check.occurrence)
+        let mut deferred: Vec<TriggerCheck> = checks.extract_if(.., |check| is_scheduled(check)).collect();
+        sort(
+            &mut deferred,
+            |check| (&check.workflow, check.occurrence, true),
+            &self.costs,
+            context,
+            &self.clock.schedule(),
+        );
+        checks.extend(deferred.drain(..most));
+        let deferred: Arc<[Occurrence]> = deferred.iter().map(|check| check.occurrence).collect();
+        // Those of earlier slots have most likely executed.
+        let own: Vec<Occurrence> =
+            deferred.iter().copied().filter(|occurrence| occurrence.slot == context.slot).collect();
+        self.stats.due(context.slot, own.len());
+        self.count_deferred(&own, context);
+        deferred
+    }
+
+    /// Reads the chain's room in the background. The previous slot's counts until then.
+    fn measure_room(&self, context: &SlotContext) {
+        self.load.limit_to(context.slot, context.room.clone(), self.validity_slots);
+        let (room, node, center) = (context.room.clone(), self.target.clone(), self.contracts.attestation_center);
+        let (pin, tip, end) = (context.head, context.terms.priority_fee_wei, context.end);
+        let slot = Duration::from_secs(self.clock.schedule().slot_seconds);
+        tokio::spawn(async move {
+            if let Some(Err(error)) = end.within(room.measure(&node, center, pin, tip, slot)).await {
+                tracing::debug!(%error, "cannot read the chain's room");
+            }
         });
-        deferred.extend(checks.drain(most..));
-        control::count_deferred(deferred.len());
-        // The others were most likely not due, and their authors would see a deferral in every slot.
-        let scheduled = deferred.iter().filter(|check| check.workflow.is_scheduled());
-        let own = scheduled.map(|check| check.occurrence).filter(|occurrence| occurrence.slot == context.slot);
-        self.stats.due(context.slot, own.clone().count());
-        self.stats.deferred(context.slot, own);
-        deferred.iter().map(|check| check.occurrence).collect()
+    }
+
+    /// Counts occurrences beyond the quota. If the quota fills the chain, a faster machine would not help them.
+    fn count_deferred(&self, occurrences: &[Occurrence], context: &SlotContext) {
+        if context.room.is_scarce() {
+            self.stats.no_room(context.slot, occurrences.iter().copied());
+        } else {
+            control::count_deferred(occurrences.len());
+            self.stats.deferred(context.slot, occurrences.iter().copied());
+        }
     }
 
     /// Announces to the other operators how much this one can do in the next slot.
@@ -107,18 +136,20 @@ impl Admission {
             runs(due) && count > admitted
         });
         let beyond: Vec<Occurrence> = beyond.map(|due| due.occurrence).collect();
-        if self.load.quota.has_deferred(context.slot) {
+        // On a full chain, the build stage records those that get room.
+        if self.load.quota.has_deferred(context.slot) && !context.room.is_scarce() {
             occurrences.attempts(context.slot, &due);
         }
-        control::count_deferred(beyond.len());
-        self.stats.deferred(context.slot, beyond.iter().copied());
+        self.count_deferred(&beyond, context);
         self.report(context, beyond, LocalResult::Trouble(Trouble::Deferred)).await;
         due
     }
 
     /// Requests the state that these occurrences' operations will read.
     pub(super) fn prefetch(&self, due: &[Candidate], context: &SlotContext) {
-        prefetch::expect(self.target.rpc(), self.contracts, due, context);
+        // Twice the room, because some are in flight or have nothing to do.
+        let most = if context.room.is_scarce() { context.room.operations_left().saturating_mul(2) } else { due.len() };
+        prefetch::expect(self.target.rpc(), self.contracts, &due[..most.min(due.len())], context);
     }
 
     /// Passes due occurrences to the simulate stage. A local problem is reported as the occurrence's result.
@@ -129,8 +160,10 @@ impl Admission {
         for (hash, error) in codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?))) {
             tracing::error!(slot, code = %hash, %error, "cannot get the code; abstaining from its workflows");
         }
-        // Slow workflows come last.
-        due.sort_by_cached_key(|candidate| self.costs.are_high(candidate.workflow.id));
+        // Slow workflows come last, unless they would never get room there.
+        if !context.room.is_scarce() {
+            due.sort_by_cached_key(|candidate| self.costs.are_high(candidate.workflow.id));
+        }
         for Candidate { occurrence, workflow, due_slot, evidence, events, in_flight } in due {
             if in_flight {
                 // If a performer nevertheless proposes another operation, this operator abstains.

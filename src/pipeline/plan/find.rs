@@ -18,9 +18,10 @@ use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt};
 use tokio::sync::{Mutex, MutexGuard};
 
-use super::due::{Candidate, Checked, Occurrences, Position, Screened, TriggerCheck};
+use super::due::{Candidate, Checked, Occurrences, Screened, TriggerCheck, sort};
 use super::funds;
 use crate::load::control;
+use crate::load::costs::Costs;
 use crate::observe::failures::Work;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::messages::SlotContext;
@@ -43,6 +44,8 @@ pub struct Finder {
     pub registry: Mutex<Registry>,
     /// Evaluates triggers.
     pub occurrences: Occurrences,
+    /// The weights of workflows in the order.
+    pub costs: Arc<Costs>,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
 }
@@ -102,9 +105,12 @@ impl Finder {
     /// ones in every slot.
     fn evaluate<'a>(&'a self, mut checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Results<'a> {
         let schedule = self.network.schedule();
-        checks.sort_by_cached_key(|check| {
-            (Position::of(&check.workflow, check.occurrence, context, &schedule), context.seed(check.workflow.id))
-        });
+        // The first edition's order is by id, which would never reach the newest workflows.
+        if context.edition.rules().quotas {
+            sort(&mut checks, |check| (&check.workflow, check.occurrence, true), &self.costs, context, &schedule);
+        } else {
+            checks.sort_by_cached_key(|check| context.seed(check.workflow.id));
+        }
         let in_time = checks.into_iter().take_while(|_| !context.end.expired());
         // Boxed, because the stream moves each future several times.
         let evaluate = move |check| Box::pin(self.occurrences.evaluate(check, context));
@@ -123,9 +129,9 @@ impl Finder {
     }
 
     /// Puts occurrences in the order in which all operators work on them.
-    fn sort(&self, due: &mut [Candidate], context: &SlotContext) {
+    fn sort(&self, due: &mut Vec<Candidate>, context: &SlotContext) {
         let schedule = self.network.schedule();
-        due.sort_by_cached_key(|due| (Position::of(&due.workflow, due.occurrence, context, &schedule), due.occurrence));
+        sort(due, |due| (&due.workflow, due.occurrence, !due.in_flight), &self.costs, context, &schedule);
     }
 }
 

@@ -134,6 +134,7 @@ impl Opener {
 
     /// Records a slot without a plan. The last known set shows whether this operator was a performer in it.
     pub(super) fn record_missed(&self, slot: Slot) {
+        metrics::counter!("ditto_operator_slots_missed_total").increment(1);
         let accepted = self.admitted.get();
         let set = accepted.current().and_then(|set| Some((set, set.by_key(&self.own_key)?.0)));
         let rank = set.and_then(|(set, own)| {
@@ -195,6 +196,7 @@ impl Opener {
             own_rank: own_index.and_then(|own| ranks.iter().position(|ranked| *ranked == own)),
             own_index,
             funds: OnceLock::new(),
+            room: Arc::default(),
             own_eligibility: own_index
                 .map_or(Eligibility::Powerless, |own| Electorate::new(&set, rule, slot).eligibility(own)),
             ranks,

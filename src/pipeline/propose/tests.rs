@@ -285,6 +285,20 @@ async fn an_operator_without_a_rank_proposes_nothing() {
     assert!(bench.proposed().is_empty());
 }
 
+#[tokio::test]
+async fn a_proposal_and_its_batches_fit_the_chains_room() {
+    let mut bench = Bench::new(0, 40).await;
+    let room = bench.propose.open[&SLOT].context.room.clone();
+    room.set(crate::load::room::Supply { per_block: 4_000_000, per_slot: 3_000_000 });
+    for task in (1..=40).map(task) {
+        room.add(task.occurrence, 100_000);
+        bench.find(task).await;
+    }
+    let batches = bench.batches();
+    assert!(batches.iter().flat_map(|batch| &batch.tasks).map(|task| task.occurrence.workflow).eq(1..=30));
+    assert!(batches.iter().all(|batch| NetworkConfig::transaction_gas(&batch.tasks) < 4_000_000));
+}
+
 /// Number of tasks in each batch when these are proposed with at most `batch_tasks` in one.
 async fn cut(batch_tasks: usize, count: u64, make: impl Fn(u64) -> Task) -> Vec<usize> {
     cut_for(262_144, batch_tasks, count, make).await

@@ -24,6 +24,7 @@ pub mod audit;
 pub mod author;
 pub mod bindings;
 pub mod blocks;
+pub mod congestion;
 pub mod convictions;
 pub mod delegator;
 pub mod directory;

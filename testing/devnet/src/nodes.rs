@@ -106,9 +106,10 @@ enum Release {
 
 /// An aggregator's `[submission]` table.
 #[derive(Clone, Copy, Serialize)]
-struct SubmissionTable {
-    max_fee_wei: u64,
-    min_priority_fee_wei: u64,
+#[serde(untagged)]
+enum SubmissionTable {
+    Mute { max_fee_wei: u64, min_priority_fee_wei: u64 },
+    LargePool { max_in_flight: u64 },
 }
 
 /// An operator's `[sandbox]` table.
@@ -281,9 +282,13 @@ impl Writer<'_> {
             state_dir,
             keys,
             standby,
-            // Less than the base fee of any block, so that certificates wait for ever.
-            submission: (self.mute && name == AGGREGATOR)
-                .then_some(SubmissionTable { max_fee_wei: 1, min_priority_fee_wei: 1 }),
+            submission: match name {
+                // Less than the base fee of any block, so that certificates wait for ever.
+                AGGREGATOR if self.mute => Some(SubmissionTable::Mute { max_fee_wei: 1, min_priority_fee_wei: 1 }),
+                // anvil's pool has no limit, and the benchmarks' blocks hold a whole proposal.
+                AGGREGATOR if self.network.pool.is_none() => Some(SubmissionTable::LargePool { max_in_flight: 128 }),
+                _ => None,
+            },
             // All operators share this machine's cores.
             sandbox: is_operator.then(|| SandboxTable {
                 workers: std::thread::available_parallelism()

@@ -135,6 +135,8 @@ pub struct Options {
     /// submit.
     #[arg(long)]
     pub mute_aggregator: bool,
+    #[command(flatten)]
+    pub congestion: crate::congestion::CongestionOptions,
     /// Make blocks at irregular times: up to two seconds after the previous one, sometimes after four.
     #[arg(long, conflicts_with = "rest_at")]
     pub late_blocks: bool,

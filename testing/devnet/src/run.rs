@@ -9,7 +9,10 @@ use anyhow::Context;
 use ditto_protocol::clock::{Slot, SlotClock, SystemClock};
 use serde::Serialize;
 use tokio::signal::unix::{SignalKind, signal};
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::AbortOnDropHandle;
 
+use crate::congestion::{Builder, Pool};
 use crate::keys::{Role, Seed};
 use crate::options::Options;
 use crate::process::Children;
@@ -142,6 +145,9 @@ async fn drive(
     }
 
     let entry_point = vaults.as_ref().map(|vaults| vaults.entry_point);
+    if options.congestion.full_chain.is_some() {
+        network.pool = Some(Pool::start(&network.chain.url, options.congestion.pool_limit).await?);
+    }
     let nodes = nodes::start(children, options, dir, &network, entry_point)?;
     let _scraped = options.targets.as_deref().map(|path| Targets::write(path, &nodes)).transpose()?;
     nodes::ready(children, &nodes, Duration::from_secs(options.ready_seconds)).await?;
@@ -170,11 +176,23 @@ async fn drive(
     };
     let watch = Watch::new(options, &network, &nodes, window, &published)?;
     let mut watch = watch.with_stake(restaking).with_vaults(watched);
-    watch.run(children).await?;
+    let stop = CancellationToken::new();
+    let building = async {
+        let Some(pool) = &network.pool else { return Ok(None) };
+        let spike_at =
+            options.congestion.fee_spike_at.map(|index| network.config.schedule().start_seconds(window.first + index));
+        let builder = Builder::new(network.chain.clone(), pool, options.congestion, network.contracts.entry_point);
+        AbortOnDropHandle::new(tokio::spawn(builder.run(spike_at, stop.clone()))).await?.map(Some)
+    };
+    let (submissions, ()) = tokio::try_join!(building, async { watch.run(children).await.map(|()| stop.cancel()) })?;
     if let Some(steps) = watch.steps() {
         return Ok(Outcome::Grown(steps));
     }
     let mut report = watch.report().await?;
+    if let Some(submissions) = submissions {
+        say.line(&format!("\n{submissions}"));
+        report.ok = submissions.ok() && report.executed_twice == 0;
+    }
     report.aggregator = watch.audit(children, &nodes::bin_dir(options)?, dir)?;
     report.ok &= report.aggregator.as_ref().is_none_or(|audit| audit.decided_twice == 0);
     write(options, &report)?;

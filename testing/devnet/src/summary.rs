@@ -158,7 +158,9 @@ pub fn table(report: &Report) -> String {
         let by = if by.is_empty() { "nobody had to".to_owned() } else { by.join(", ") };
         table.row("taken over", audit.taken_over, &format!("submissions that others had mined: {by}"));
     }
-    let verdict = if report.ok {
+    let verdict = if report.ok && report.executed < report.due_expected {
+        "The chain was full: the remaining occurrences were deferred, and none was executed twice."
+    } else if report.ok {
         "Every due occurrence was executed on the chain exactly once."
     } else {
         "NOT every due occurrence was executed on the chain exactly once."

@@ -96,6 +96,7 @@ impl Fixture {
             edition: ditto_protocol::network::Edition::Two,
             terms: network.terms(ditto_protocol::network::Edition::Two),
             funds: std::sync::OnceLock::new(),
+            room: Arc::default(),
             start_seconds: 1_201,
             head,
             pins_hash: hash_pins(&pins),

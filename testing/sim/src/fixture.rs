@@ -26,9 +26,9 @@ use crate::liar::Liar;
 use crate::machine::Machine;
 use crate::operator::{self, Operator};
 use crate::os::{self, BEGINNING, Disk, NEVER};
-use crate::plan::{DEEPEST, Setting};
+use crate::plan::{DEEPEST, Scenario, Setting};
 use crate::random::Random;
-use crate::workflows::{self, Triggers};
+use crate::workflows::{self, FRUGAL_SESSION, SESSION, Triggers};
 use crate::world::{Node, Order, World, with};
 
 /// The slot in which the simulation of a new network begins.
@@ -104,6 +104,7 @@ pub struct Fixture {
     domain: SigningDomain,
     standby: bool,
     mute: bool,
+    full_chain: Option<Scenario>,
     triggers: Triggers,
     /// The keys by node. The aggregator's consensus key is not used.
     keys: Vec<(SecretKey, PrivateKeySigner)>,
@@ -150,7 +151,20 @@ impl Fixture {
         };
         let (directory, triggers) = (directory.to_owned(), setting.triggers);
         let (standby, mute) = (setting.standby, setting.mute);
-        Ok(Self { first_slot, age, directory, network, chain, contracts, domain, standby, mute, triggers, keys })
+        Ok(Self {
+            first_slot,
+            age,
+            directory,
+            network,
+            chain,
+            contracts,
+            domain,
+            standby,
+            mute,
+            full_chain: setting.full_chain,
+            triggers,
+            keys,
+        })
     }
 
     /// The node as a member of an operator set.
@@ -185,10 +199,13 @@ impl Fixture {
 
     /// Creates a chain with some blocks.
     fn chain(&self, id: u64, seats: u16, actions: Vec<AdminAction>) -> Chain {
-        let contents = [workflows::code(), workflows::policy()].map(|content| (keccak256(&content), content)).into();
+        let contents = [workflows::code(), workflows::policy(SESSION), workflows::policy(FRUGAL_SESSION)]
+            .map(|content| (keccak256(&content), content))
+            .into();
         let mut network = self.network.clone();
         network.target_chain = id;
-        let (contracts, domain, policy) = (self.contracts, self.domain, keccak256(workflows::policy()));
+        let (contracts, domain, policy) =
+            (self.contracts, self.domain, |session| keccak256(workflows::policy(session)));
         let pin_lag = self.chain.pin_lag_seconds;
         // As the devnet deploys it: half a slot after the slot.
         let slot = u32::try_from(network.slot_seconds).unwrap_or(u32::MAX);
@@ -197,7 +214,10 @@ impl Fixture {
         let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
         chain.actions = actions;
         self.age.mine(&mut chain);
-        for second in (0..=INITIAL_AGE_SECONDS).step_by(EARLY_BLOCK_SECONDS).skip(1) {
+        // Nodes estimate the chain's room from these blocks.
+        let step = self.full_chain.map_or(EARLY_BLOCK_SECONDS, |_| self.network.slot_seconds as usize);
+        chain.market.block_gas = self.full_chain.map_or(chain.market.block_gas, Scenario::block_gas);
+        for second in (0..=INITIAL_AGE_SECONDS).step_by(step).skip(1) {
             chain.mine(BEGINNING - INITIAL_AGE_SECONDS + second);
         }
         chain
@@ -210,7 +230,10 @@ impl Fixture {
     pub fn world(&self, setting: &Setting, verbose: bool) -> anyhow::Result<World> {
         let mut actions = vec![AdminAction::Commit((1..=setting.members).map(|at| self.member(at)).collect())];
         for id in 1..=setting.workflows {
-            let workflow = self.triggers.workflow(id).map_err(anyhow::Error::msg)?;
+            let mut workflow = self.triggers.workflow(id).map_err(anyhow::Error::msg)?;
+            if let Some(scenario) = setting.full_chain {
+                scenario.adapt(id, &mut workflow);
+            }
             actions.push(AdminAction::Publish(id, Box::new(workflow)));
         }
         let chain = self.chain(TARGET, setting.seats, actions);

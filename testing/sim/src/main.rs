@@ -15,6 +15,7 @@ mod aggregator;
 mod chain;
 mod endpoint;
 mod fixture;
+mod full_chain;
 mod invariants;
 mod liar;
 mod load;
@@ -73,6 +74,12 @@ struct Options {
     /// Compare such networks with increasing numbers of workflows.
     #[arg(long, conflicts_with_all = ["seed", "seeds"])]
     overload: bool,
+    /// Run the seed's network without faults, on a chain that includes less than is due.
+    #[arg(long, requires = "seed", conflicts_with = "workflows")]
+    scenario: Option<plan::Scenario>,
+    /// Run and compare all such scenarios.
+    #[arg(long, conflicts_with_all = ["seed", "seeds", "overload"])]
+    full_chain: bool,
     /// Print the events of the seed.
     #[arg(long, requires = "seed")]
     log: bool,
@@ -91,6 +98,9 @@ fn main() -> anyhow::Result<ExitCode> {
     let options = Options::parse();
     if options.overload {
         return load::compare(options.from);
+    }
+    if options.full_chain {
+        return full_chain::compare(options.from);
     }
     let Some(seed) = options.seed else {
         return many::run(options.from..options.from + options.seeds, options.jobs, options.twice);
@@ -113,7 +123,7 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
             pin_lag: options.pin_lag,
             ..load::setting(seed, workflows, options.slower)
         },
-        None => plan::Setting::of(seed),
+        None => options.scenario.map_or_else(|| plan::Setting::of(seed), |scenario| scenario.setting(seed)),
     };
     if log {
         tracing_subscriber::fmt()

@@ -46,6 +46,27 @@ pub enum FaultEvent {
     SourceHalts(u64),
 }
 
+/// What happens on a [full chain](crate::full_chain). Unless stated otherwise, four times as much is due as it includes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum Scenario {
+    /// Twice as much is due.
+    Twice,
+    /// Nothing else.
+    FourTimes,
+    /// Ten times as much is due.
+    TenTimes,
+    /// Lower tips would fill every block.
+    LowerTips,
+    /// Blocks are twice as large, and higher tips begin to take half of them.
+    HigherTips,
+    /// The base fee rises twentyfold, above the fee limit of every third workflow.
+    FeeSpike,
+    /// The aggregator submits nothing.
+    NoAggregator,
+    /// Ten slots' worth is due once, at the same time. One payer has nine tenths of it.
+    Burst,
+}
+
 /// The settings of a run.
 #[derive(Clone, Debug)]
 pub struct Setting {
@@ -81,6 +102,8 @@ pub struct Setting {
     pub slower: Vec<u64>,
     /// Whether all operators ask the first one's chain node, as in the devnet.
     pub one_node: bool,
+    /// Makes the chain the limit.
+    pub full_chain: Option<Scenario>,
     /// The quality of the connections in these slots.
     pub link_quality: LinkQuality,
     /// The faults, with their times in milliseconds.
@@ -123,6 +146,7 @@ impl Setting {
             pin_lag,
             slower: Vec::new(),
             one_node: false,
+            full_chain: None,
             link_quality: LinkQuality {
                 loss: random.within(0, 60),
                 delay_ms: random.within(5, 250),
@@ -180,6 +204,7 @@ impl Setting {
             pin_lag: PIN_LAG,
             slower: vec![1; 4],
             one_node: false,
+            full_chain: None,
             link_quality: LinkQuality { loss: 0, delay_ms: 20, silence: 0 },
             happenings: Vec::new(),
         }

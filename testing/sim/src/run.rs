@@ -134,7 +134,8 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
     if let Ok(path) = std::env::var("SIM_METRICS") {
         std::fs::write(path, metrics.render()).ok();
     }
-    for what in miscounted(&metrics.render()) {
+    let missed = setting.full_chain.map(|scenario| scenario.judge(&world.chain, setting)).unwrap_or_default();
+    for what in miscounted(&metrics.render()).into_iter().chain(missed) {
         world.checker.violation(what);
     }
     for (at, _) in setting.liars.iter().filter(|(at, lie)| *lie == Lie::Wrong && !world.nodes[*at].was_suspended) {
@@ -187,6 +188,9 @@ fn kill(at: usize, process: &mut Option<Process>) {
 fn plan(world: &mut World, setting: &Setting, trouble: u64) {
     world.link_quality = setting.link_quality;
     world.one_node = setting.one_node;
+    if let Some(scenario) = setting.full_chain {
+        scenario.plan(world);
+    }
     for node in &mut world.nodes {
         node.wanted = true;
     }

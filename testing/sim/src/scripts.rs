@@ -66,7 +66,8 @@ impl Runs for Scripts {
                 reads: vec![(request, hash.0)],
                 logs: Vec::new(),
                 wall: takes,
-                cpu: takes.min(Duration::from_millis(40)),
+                // An ordinary script: the rest of the time is waiting.
+                cpu: takes.min(Duration::from_millis(2)),
                 peak_memory_bytes: 1 << 20,
             });
         });

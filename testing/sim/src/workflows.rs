@@ -18,6 +18,9 @@ use crate::random::mix;
 
 /// The contract that all workflows call.
 pub const PAYEE: Address = Address::repeat_byte(0x7a);
+/// The usual session key, and one whose policy allows only five times the initial base fee.
+pub const SESSION: Address = Address::repeat_byte(0x5e);
+pub const FRUGAL_SESSION: Address = Address::repeat_byte(0x5f);
 const SELECTOR: [u8; 4] = [1, 2, 3, 4];
 /// The gauge's least value at which a condition holds: it does in three quarters of the time.
 const LEAST: u64 = 1;
@@ -80,7 +83,7 @@ impl Triggers {
         Ok(Workflow {
             account: account(id),
             codeHash: keccak256(code()),
-            sessionKey: Address::repeat_byte(0x5e),
+            sessionKey: SESSION,
             triggers,
             args: Bytes::from_static(b"{}"),
             validAfter: Default::default(),
@@ -101,11 +104,12 @@ pub fn holds(gauge: u64) -> bool {
     gauge >= LEAST
 }
 
-/// The policy of all workflows. Other tests cover its rules.
+/// The policy of a session. Other tests cover its rules.
 #[must_use]
-pub fn policy() -> Bytes {
+pub fn policy(session: Address) -> Bytes {
+    let max_fee = if session == FRUGAL_SESSION { 5_000_000_000 } else { 1_000_000_000_000 };
     let rule = Rule { target: PAYEE, selector: FixedBytes(SELECTOR), maxValue: U256::ZERO };
-    Policy { rules: vec![rule], maxValuePerOp: U256::ZERO, maxCallGas: 1_000_000, maxFeePerGas: 1_000_000_000_000 }
+    Policy { rules: vec![rule], maxValuePerOp: U256::ZERO, maxCallGas: 1_000_000, maxFeePerGas: max_fee }
         .abi_encode()
         .into()
 }

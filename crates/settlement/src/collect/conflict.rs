@@ -24,12 +24,12 @@ pub fn contradict(one: &SignedStatement, other: &SignedStatement) -> bool {
     if one.batch.id == other.batch.id {
         return one.verdicts.0.iter().zip(&other.verdicts.0).any(|(a, b)| opposite(*a, *b));
     }
-    let mut said: HashMap<Occurrence, (B256, Verdict)> = HashMap::new();
+    let mut stated: HashMap<Occurrence, (B256, Verdict)> = HashMap::new();
     for (occurrence, hash, verdict) in words(one) {
-        said.insert(occurrence, (hash, verdict));
+        stated.insert(occurrence, (hash, verdict));
     }
     words(other).any(|(occurrence, hash, verdict)| {
-        said.get(&occurrence).is_some_and(|(known, before)| match *known == hash {
+        stated.get(&occurrence).is_some_and(|(known, before)| match *known == hash {
             true => opposite(*before, verdict),
             false => *before == Verdict::Approve && verdict == Verdict::Approve,
         })
@@ -40,8 +40,8 @@ fn opposite(a: Verdict, b: Verdict) -> bool {
     matches!((a, b), (Verdict::Approve, Verdict::Reject(_)) | (Verdict::Reject(_), Verdict::Approve))
 }
 
-fn words(said: &SignedStatement) -> impl Iterator<Item = (Occurrence, B256, Verdict)> + '_ {
-    let tasks = said.batch.proposed.tasks.iter().zip(&said.batch.hashes).zip(&said.verdicts.0);
+fn words(stated: &SignedStatement) -> impl Iterator<Item = (Occurrence, B256, Verdict)> + '_ {
+    let tasks = stated.batch.proposed.tasks.iter().zip(&stated.batch.hashes).zip(&stated.verdicts.0);
     tasks
         .filter(|(_, verdict)| **verdict != Verdict::Abstain)
         .map(|((task, hash), verdict)| (task.occurrence, *hash, *verdict))

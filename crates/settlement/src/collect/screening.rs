@@ -267,8 +267,8 @@ impl Screening {
         let gossiped =
             heard().flat_map(|(batch, heard)| heard.gossiped.iter().map(move |g| (batch, &g.verdicts, &g.signature)));
         let against = |(batch, verdicts, signature): (&Arc<Batch>, &VerdictVector, &[u8; 96])| {
-            let said = SignedStatement { batch: batch.clone(), verdicts: verdicts.clone(), signature: *signature };
-            contradict(&said, &new).then_some(said)
+            let stated = SignedStatement { batch: batch.clone(), verdicts: verdicts.clone(), signature: *signature };
+            contradict(&stated, &new).then_some(stated)
         };
         let (own, gossiped) = (own.filter_map(against).next(), gossiped.filter_map(against).next());
         let refused = own.is_some();

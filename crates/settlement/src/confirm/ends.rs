@@ -1,14 +1,13 @@
 //! Ends tasks: by their on-chain outcome, whoever submitted them, or when their validity is over.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::time::Instant;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{B256, Bytes, U64, U256};
-use alloy::sol_types::{SolCall, SolEvent};
-use ditto_chain::bindings::EntryPoint;
+use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{Anchor, Head, Request, RpcError};
+use ditto_chain::{Anchor, Head, LogEntry, LogFilter, OutcomeDecoder, Request, RpcError};
 use ditto_tx::{Log, Receipt, Stage};
 use serde::Deserialize;
 use serde_json::json;
@@ -105,30 +104,37 @@ impl Confirm {
         let ended = self.ledger.end(batch, outcomes.ends.into_iter().collect(), now_ms).await?;
         self.ledger_check.ready();
         self.report.ended(&ended, now_ms);
+        let mut reasons: BTreeMap<(&str, &str), usize> = BTreeMap::new();
         for moved in &ended {
             if let TaskState::FailedOnChain { reason } | TaskState::Expired { reason } = &moved.state {
-                tracing::warn!(task = %moved.task, batch = %id, slot = moved.slot, state = moved.state.label(), reason, "a task did not execute");
+                *reasons.entry((moved.state.label(), reason)).or_default() += 1;
             }
+        }
+        if !reasons.is_empty() {
+            let tasks: usize = reasons.values().sum();
+            let reasons: Vec<String> =
+                reasons.iter().map(|((state, why), count)| format!("{count} {state}: {why}")).collect();
+            tracing::warn!(batch = %id, slot = batch.slot(), tasks, reasons = reasons.join("; "), "tasks did not execute");
         }
         Ok(())
     }
 
     /// The outcomes of a part, from the EntryPoint's events up to this block, whoever submitted it.
-    async fn search(&self, left: &Unfinished, until: Head) -> Result<Outcomes, PollError> {
+    async fn search(&mut self, left: &Unfinished, until: Head) -> Result<Outcomes, PollError> {
         let from = self.searched_from(left, until);
         if from > until.number {
             return Ok(Outcomes::default());
         }
         // A node that lacks this block would wrongly report, without an error, that nothing happened.
-        let anchor = Anchor::Chain(BlockNumHash { number: until.number, hash: until.hash });
-        let logs = self.events(left, from, until.number, anchor).await?;
+        let anchor = BlockNumHash { number: until.number, hash: until.hash };
+        let logs = self.events(left, from, anchor).await?;
         let mut outcomes = read(&left.batch, &self.domain, &self.contracts, &logs);
         if outcomes.ends.values().any(|end| matches!(end, TaskState::Executed { .. })) {
             // Executed, but not in this batch: another batch carried the operation.
             let batch = left.batch.id;
             let call = AttestationCenter::doneCall { proposal: batch.proposal, index: batch.index }.abi_encode();
             let asked = json!([{ "to": self.contracts.attestation_center, "data": Bytes::from(call) }, "latest"]);
-            let done: U256 = self.rpc.ask_for(Request::new("eth_call", &asked).anchored(anchor)).await?;
+            let done: U256 = self.rpc.ask_for(Request::new("eth_call", &asked).anchored(Anchor::Chain(anchor))).await?;
             for (place, end) in &mut outcomes.ends {
                 if let TaskState::Executed { tx } = end
                     && !done.bit(usize::from(*place))
@@ -157,37 +163,29 @@ impl Confirm {
 
     /// The EntryPoint's events about the accounts of a batch. After days offline this covers more blocks than a
     /// node searches at once, but never more than the operations' validity, after which none can execute.
-    async fn events(&self, left: &Unfinished, mut from: u64, until: u64, anchor: Anchor) -> Result<Vec<Log>, RpcError> {
-        let topics =
-            [EntryPoint::UserOperationEvent::SIGNATURE_HASH, EntryPoint::UserOperationRevertReason::SIGNATURE_HASH];
+    async fn events(&mut self, left: &Unfinished, from: u64, anchor: BlockNumHash) -> Result<Vec<Log>, RpcError> {
         let accounts: BTreeSet<B256> = left.batch.nonces().map(|nonce| nonce.account.into_word()).collect();
-        let mut at_once = self.watched.backoff.blocks(left.id(), self.rpc.limits().log_blocks);
+        let topics = vec![OutcomeDecoder::EVENTS.into(), Vec::new(), accounts.into_iter().collect()];
+        let mut filter = LogFilter { address: vec![self.contracts.entry_point], topics, from, to: anchor.number };
         let mut logs = Vec::new();
         loop {
-            let to = from.saturating_add(at_once - 1).min(until);
-            let asked = json!([{
-                "address": [self.contracts.entry_point],
-                "topics": [topics, null, accounts],
-                "fromBlock": U64::from(from),
-                "toBlock": U64::from(to),
-            }]);
-            match self.rpc.ask_for::<Vec<Log>>(Request::new("eth_getLogs", &asked).anchored(anchor)).await {
-                Ok(found) => logs.extend(found),
-                // Nodes limit ranges and responses, each with its own message.
-                Err(RpcError::Node { .. } | RpcError::TooLarge { .. }) if to > from => {
-                    at_once = (to - from).div_ceil(8);
-                    continue;
-                }
-                Err(error) => return Err(error),
-            }
-            if to >= until {
+            let page = self.watched.pager.page(&self.rpc, anchor, &filter).await?;
+            let entries = page.logs.into_iter().filter_map(LogEntry::from_log);
+            logs.extend(entries.map(|LogEntry { address, topics, data, transaction_hash, .. }| Log {
+                address,
+                topics,
+                data,
+                transaction_hash,
+            }));
+            if page.last.number >= filter.to {
                 return Ok(logs);
             }
-            let last: Block = self.rpc.ask_for(Request::block(to).anchored(anchor)).await?;
+            let last: Block =
+                self.rpc.ask_for(Request::block(page.last.number).anchored(Anchor::Chain(anchor))).await?;
             if last.timestamp > left.batch.valid_until() {
                 return Ok(logs);
             }
-            from = to.saturating_add(1);
+            filter.from = page.last.number + 1;
         }
     }
 

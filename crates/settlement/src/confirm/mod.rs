@@ -116,9 +116,9 @@ impl Actor for Confirm {
                 self.watched.flights.push(Flight::new(flight, &self.config, head, self.clock.now_ms()));
                 "watched"
             }
-            Watch::Unsent { certified, attempt, hindrance } => {
+            Watch::Unsent { certified, attempt, cause } => {
                 self.watched.ordered.remove(&certified.id());
-                if let Err(error) = self.unsent(certified, attempt, &hindrance).await {
+                if let Err(error) = self.unsent(certified, attempt, &cause).await {
                     tracing::warn!(%error, "cannot settle an unsent certificate yet");
                 }
                 "unsent"

@@ -70,47 +70,55 @@ impl Confirm {
         &mut self,
         certified: Arc<Certified>,
         attempt: u32,
-        hindrance: &SubmitError,
+        cause: &SubmitError,
     ) -> Result<(), PollError> {
         let id = certified.id();
         let head = self.heads.latest().map_or(0, |head| head.number);
-        if let SubmitError::Funds { balance, needed, .. } = hindrance {
+        if let SubmitError::Funds { balance, needed, .. } = cause {
             self.report.unpaid(*balance, *needed);
         }
-        if matches!(hindrance, SubmitError::NotYet(_) | SubmitError::Small { .. }) {
+        if matches!(cause, SubmitError::NotYet(_) | SubmitError::Small { .. }) {
             // A newer certificate may carry these operations together with others in the meantime.
             self.claims.release(id);
-            self.watched.waiting.hindered(certified, attempt, hindrance, &self.config, head);
+            self.watched.waiting.schedule(certified, attempt, cause, &self.config, head);
             return Ok(());
+        }
+        let is_full = matches!(cause, SubmitError::ChainFull);
+        if is_full || matches!(cause, SubmitError::FeeLimit { .. }) {
+            // A newer certificate for the same nonces has more time, and current fee limits.
+            self.claims.release(id);
         }
         let same = |own: &Arc<Certified>| own.signers == certified.signers && own.verdicts == certified.verdicts;
         let own = |left: &Unfinished| left.certified.as_ref().is_some_and(same);
         // All of its tasks have ended, or another certificate replaced it.
         let Some(left) = self.ledger.part_of(&certified)?.filter(own) else { return Ok(()) };
-        let done = hindrance.is_done();
+        let done = cause.is_done();
         if done {
-            tracing::debug!(batch = %id, %hindrance, "cannot submit a certificate");
+            tracing::debug!(batch = %id, %cause, "cannot submit a certificate");
             // The outcome counts when it is deep enough. Until then a reorganisation may remove it, and this
             // certificate is needed again.
             let deep = head.saturating_add(self.config.confirmations).saturating_add(1);
             self.watched.waiting.until_block(certified.clone(), attempt, deep);
-        } else if hindrance.may_pass() {
-            self.watched.waiting.hindered(certified.clone(), attempt, hindrance, &self.config, head);
+        } else if cause.may_pass() {
+            self.watched.waiting.schedule(certified.clone(), attempt, cause, &self.config, head);
         }
-        let notes = notes(&certified, hindrance);
+        let notes = notes(&certified, cause);
         if notes.iter().any(|(place, note)| left.notes.get(place) != Some(note)) {
             // Accounts without funds and revoked sessions are no fault of this node.
-            if hindrance.reverts() && !matches!(hindrance, SubmitError::SettlesNothing(_)) {
+            if cause.reverts() && !matches!(cause, SubmitError::SettlesNothing(_)) {
                 count("dropped");
             }
-            tracing::warn!(batch = %id, attempt, reason = %hindrance, "cannot submit a certificate");
+            // Most certificates that wait for room are sent a block later. The others are logged when they expire.
+            if !is_full {
+                tracing::warn!(batch = %id, attempt, reason = %cause, "cannot submit a certificate");
+            }
             self.ledger.note(id, notes).await?;
         }
-        if matches!(hindrance, SubmitError::TooLate) {
+        if matches!(cause, SubmitError::TooLate) {
             // Certificates that waited for it may be valid for longer.
             self.step_in(&certified)?;
         }
-        if matches!(hindrance, SubmitError::NoQuorum(_)) {
+        if matches!(cause, SubmitError::NoQuorum(_)) {
             // On disk first: a certificate by other signers will replace it there.
             if !left.powerless {
                 self.ledger.lost_power(&certified).await?;
@@ -118,7 +126,7 @@ impl Confirm {
             self.vote_pool.reopen(&certified.batch, certified.part, &certified.verdicts, &self.governance);
         }
         // Usually another submitter was faster, and the operations are already on the chain.
-        if done || hindrance.reverts() {
+        if done || cause.reverts() {
             let settled = self.settle_found(&left).await;
             // At every attempt, because others may have been certified and held back since. They are freed whether
             // or not the nodes report the outcome.
@@ -148,14 +156,13 @@ impl Confirm {
 
 /// The reason recorded for each task that was not sent, by index. It becomes the task's end if nothing better
 /// happens: *failed* if the chain refuses the operation, otherwise *never submitted*.
-fn notes(certified: &Certified, hindrance: &SubmitError) -> BTreeMap<u16, String> {
-    match hindrance {
+fn notes(certified: &Certified, cause: &SubmitError) -> BTreeMap<u16, String> {
+    match cause {
         // The earlier reason is more informative.
         SubmitError::TooLate | SubmitError::Done | SubmitError::Superseded => BTreeMap::new(),
         SubmitError::SettlesNothing(reasons) if !reasons.is_empty() => reasons.clone(),
-        hindrance => {
-            let reason =
-                if hindrance.reverts() { hindrance.to_string() } else { format!("{NOT_SUBMITTED}: {hindrance}") };
+        cause => {
+            let reason = if cause.reverts() { cause.to_string() } else { format!("{NOT_SUBMITTED}: {cause}") };
             decided(certified).into_iter().map(|place| (place, reason.clone())).collect()
         }
     }

@@ -1,5 +1,6 @@
 //! Certificates that could not be sent, and when each is tried again.
 
+use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -40,20 +41,21 @@ pub(super) struct Waiting(HashMap<PartId, Wait>);
 
 impl Waiting {
     /// Schedules the next attempt for when the cause of the error may be gone.
-    pub fn hindered(
+    pub fn schedule(
         &mut self,
         certified: Arc<Certified>,
         attempt: u32,
-        hindrance: &SubmitError,
+        cause: &SubmitError,
         config: &SubmissionConfig,
         head: u64,
     ) {
         let soon = Duration::from_millis(config.poll_ms.max(100));
         let later = Duration::from_millis(config.retry_ms);
-        let until = match hindrance {
+        let until = match cause {
             SubmitError::NotYet(second) => Until::Chain(*second),
             // Nothing changes before the next block.
             SubmitError::SettlesNothing(_) => Until::Block(head.saturating_add(1), Instant::now() + later),
+            SubmitError::ChainFull => Until::Block(head.saturating_add(1), Instant::now()),
             SubmitError::Small { wait_ms, .. } => Until::Here(Instant::now() + Duration::from_millis(*wait_ms)),
             SubmitError::Node(_) | SubmitError::Behind(_) | SubmitError::Nonce | SubmitError::Ledger(_) => {
                 Until::Here(Instant::now() + soon.min(later))
@@ -90,7 +92,7 @@ impl Waiting {
     }
 
     /// Removes and returns the certificates that are due or expired. Expired ones are included because others may
-    /// wait for them.
+    /// wait for them. The newest slot comes first, because it has the most time, and its batches follow the fair order.
     pub fn due(&mut self, head: Head, now_ms: u64) -> Vec<Wait> {
         let now = Instant::now();
         let due = self.0.extract_if(|_, wait| match wait.until {
@@ -99,7 +101,9 @@ impl Waiting {
             Until::Chain(second) => second <= head.timestamp,
             Until::Block(number, at) => number <= head.number && at <= now,
         });
-        due.map(|(_, wait)| wait).collect()
+        let mut due: Vec<Wait> = due.map(|(_, wait)| wait).collect();
+        due.sort_by_key(|wait| (Reverse(wait.certified.batch.slot()), wait.certified.id()));
+        due
     }
 }
 
@@ -127,8 +131,8 @@ mod tests {
         let config = SubmissionConfig { retry_ms: 3_600_000, ..SubmissionConfig::default() };
         let mut waiting = Waiting::default();
         waiting.at_once(certified(0), 2);
-        waiting.hindered(certified(1), 1, &SubmitError::NotYet(50), &config, 8);
-        waiting.hindered(certified(2), 5, &SubmitError::WouldRevert("why".into()), &config, 8);
+        waiting.schedule(certified(1), 1, &SubmitError::NotYet(50), &config, 8);
+        waiting.schedule(certified(2), 5, &SubmitError::WouldRevert("why".into()), &config, 8);
         waiting.until_block(certified(3), 4, 9);
         let head = |number, timestamp| Head { number, hash: B256::ZERO, parent: B256::ZERO, timestamp, base_fee: 0 };
         let mut due = |head, at_ms| waiting.due(head, at_ms).iter().map(|wait| wait.attempt).collect::<Vec<_>>();
@@ -138,7 +142,7 @@ mod tests {
         assert!(due(head(9, 50), now_ms()).is_empty());
         assert_eq!(due(head(9, 50), network().valid_until(SLOT) * 1000), [5], "the batch's validity is over");
         let config = SubmissionConfig { retry_ms: 0, ..config };
-        waiting.hindered(certified(2), 6, &SubmitError::SettlesNothing(Default::default()), &config, 9);
+        waiting.schedule(certified(2), 6, &SubmitError::SettlesNothing(Default::default()), &config, 9);
         let mut due = |number| waiting.due(head(number, 50), now_ms()).len();
         assert_eq!((due(9), due(10)), (0, 1), "it is due again with the next block");
     }

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_chain::Head;
+use ditto_chain::{Head, LogPager};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_tx::{Poll, SentAt, Stage, Tracker};
 
@@ -16,6 +16,8 @@ use crate::submit::InFlight;
 /// Pause before retrying a batch whose outcome the nodes cannot provide. Doubles with every attempt.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
 const MAX_BACKOFF: Duration = Duration::from_secs(64);
+/// How long after a transaction's expiry a block that includes it is still awaited.
+const LAST_BLOCK_MS: u64 = 500;
 
 pub struct Watched {
     pub(super) flights: Vec<Flight>,
@@ -23,6 +25,7 @@ pub struct Watched {
     /// Waiting certificates that were passed back to the submit stage, which answers for each.
     pub(super) ordered: HashSet<PartId>,
     pub(super) backoff: OutcomeBackoff,
+    pub(super) pager: LogPager,
     /// The nodes' last answer, and the head at that time.
     pub(super) last_response: Option<(B256, Poll)>,
     /// When to ask them again without a new head.
@@ -47,6 +50,7 @@ impl Default for Watched {
             waiting: Waiting::default(),
             ordered: HashSet::new(),
             backoff: OutcomeBackoff::default(),
+            pager: LogPager::default(),
             last_response: None,
             ask_at: now,
             poll_at: now,
@@ -108,12 +112,18 @@ impl Flight {
     }
 
     /// Whether the unmined transaction has waited `stuck_ms`, and a block has left it out. An expired one needs no
-    /// block: the next one would only revert it, so it is cancelled first.
+    /// block: the next one would only revert it, so it is cancelled at once.
     pub fn needs_replacement(&self, head: Head, now_ms: u64) -> bool {
         let InFlight { certified, submission } = &self.flight;
-        let expired = certified.as_ref().is_some_and(|c| c.batch.valid_until().saturating_mul(1000) <= now_ms)
-            && submission.signed.last().is_some_and(|last| !last.cancels);
-        Instant::now() >= self.replace_at && (expired || self.sent.is_left_out(head.number, head.timestamp))
+        let is_cancelled = submission.signed.last().is_none_or(|last| last.cancels);
+        let until = certified.as_ref().filter(|_| !is_cancelled).map_or(u64::MAX, |c| c.batch.valid_until());
+        let expiry_ms = until.saturating_mul(1000);
+        let expired = expiry_ms <= now_ms;
+        // The last valid block may still be on its way. Only the first try does not wait, because it may fail.
+        let is_urgent =
+            self.sent.ms < expiry_ms && (head.timestamp >= until || now_ms >= expiry_ms.saturating_add(LAST_BLOCK_MS));
+        (expired && is_urgent)
+            || (Instant::now() >= self.replace_at && (expired || self.sent.is_left_out(head.number, head.timestamp)))
     }
 
     /// Its block was reorganised away. The same transaction is sent again at this poll, and gets the full time
@@ -167,13 +177,6 @@ impl OutcomeBackoff {
         }
         due.append(&mut once_more);
         due
-    }
-
-    /// Number of blocks to search at once for this part's outcome: halved after every failure, because a node that
-    /// is too slow for the range may just time out.
-    pub fn blocks(&self, id: PartId, most: u64) -> u64 {
-        let pause = self.0.get(&id).map_or(0, |(_, pause)| pause.as_secs());
-        (most / (2 * pause).max(1)).max(1)
     }
 
     /// Records a failed attempt; returns the pause before the next one.
@@ -267,7 +270,6 @@ mod tests {
         for seconds in [1, 2, 4, 8, 16, 32, 64, 64] {
             let pause = Duration::from_secs(seconds);
             assert_eq!(backoff.again(old, now), pause);
-            assert_eq!((backoff.blocks(old, 2_000), backoff.blocks(new, 2_000)), (1_000 / seconds, 2_000));
             assert_eq!(backoff.due(vec![old, new], now), [new], "the old batch is not asked for so soon");
             now += pause;
             assert_eq!(backoff.due(vec![old, new], now), [new, old]);

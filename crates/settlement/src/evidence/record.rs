@@ -239,9 +239,10 @@ impl SignedVote {
     }
 }
 
-fn signed_vote(domain: &SigningDomain, said: &SignedStatement) -> SignedVote {
+fn signed_vote(domain: &SigningDomain, stated: &SignedStatement) -> SignedVote {
     let (mut approved, mut rejected) = (Vec::new(), Vec::new());
-    for ((task, hash), verdict) in said.batch.proposed.tasks.iter().zip(&said.batch.hashes).zip(&said.verdicts.0) {
+    for ((task, hash), verdict) in stated.batch.proposed.tasks.iter().zip(&stated.batch.hashes).zip(&stated.verdicts.0)
+    {
         match verdict {
             Verdict::Approve => {
                 let consent = domain.consent(task);
@@ -260,8 +261,8 @@ fn signed_vote(domain: &SigningDomain, said: &SignedStatement) -> SignedVote {
             Verdict::Abstain => {}
         }
     }
-    let signature = Bytes::copy_from_slice(&said.signature);
-    SignedVote { proposal: Header::from(&said.batch.proposed.proposal), approved, rejected, signature }
+    let signature = Bytes::copy_from_slice(&stated.signature);
+    SignedVote { proposal: Header::from(&stated.batch.proposed.proposal), approved, rejected, signature }
 }
 
 impl From<&ProposedBatch> for SignedProposal {

@@ -33,7 +33,7 @@ pub enum Recorded {
 struct Seated {
     tasks: Vec<(u16, TaskRecord)>,
     decided: Vec<TaskTransition>,
-    anew: bool,
+    renewed: bool,
 }
 
 impl Ledger {
@@ -55,7 +55,7 @@ impl Ledger {
             index.remove(part(*before), task.place);
             index.add(part(task.part), certified.batch.valid_until(), task.place, nonce);
         }
-        Ok(if seated.anew { Recorded::Anew(seated.decided) } else { Recorded::First(seated.decided) })
+        Ok(if seated.renewed { Recorded::Anew(seated.decided) } else { Recorded::First(seated.decided) })
     }
 
     /// Records that the chain refused this certificate because its signers lost power: others may replace it,
@@ -99,8 +99,8 @@ fn seat(tx: &WriteTransaction, id: PartId, new: &CertificateRecord) -> Result<Op
     let gone: BTreeSet<u16> = robbed.chain([id.part]).collect();
     let bare =
         BatchRecord { certificate: None, powerless: false, submission: None, notes: BTreeMap::new(), ..line.clone() };
-    let anew = tasks.iter().any(|task| taken.contains(&task.place) && task.state != TaskState::Proposed);
-    let mut seated = Seated { tasks: Vec::new(), decided: Vec::new(), anew };
+    let renewed = tasks.iter().any(|task| taken.contains(&task.place) && task.state != TaskState::Proposed);
+    let mut seated = Seated { tasks: Vec::new(), decided: Vec::new(), renewed };
     let mut waits = false;
     let mut table = tx.open_table(TASKS)?;
     for before in tasks {

@@ -233,7 +233,7 @@ mod tests {
             };
             let tasks: Vec<Task> = (1u64..).zip(&lengths).map(of_length).collect();
             assert!(network().fits(&tasks), "{lengths:?}");
-            let reckoned = NetworkConfig::transaction_bytes(&tasks);
+            let estimated = NetworkConfig::transaction_bytes(&tasks);
             let mut proposed = propose(0, tasks);
             let id = proposed.id(&domain());
             proposed.batch_hashes = vec![Default::default(); MAX_BATCHES];
@@ -247,7 +247,7 @@ mod tests {
             let fees = Fees { max: u64::MAX, priority: u64::MAX };
             let signed = Account::new(signer(0), u64::MAX, []).sign_call(u64::MAX, &payload, fees, 0).unwrap();
             let bytes = signed.raw.len();
-            assert!(bytes <= reckoned && reckoned < bytes + 2_048, "{bytes} of {reckoned} for {lengths:?}");
+            assert!(bytes <= estimated && estimated < bytes + 2_048, "{bytes} of {estimated} for {lengths:?}");
         }
         let tasks: Vec<Task> = (1..=2).map(task).collect();
         let long = |bytes: usize| {

@@ -68,6 +68,15 @@ pub enum SubmitError {
         /// The wait, in milliseconds.
         wait_ms: u64,
     },
+    /// Blocks or the endpoint's pool have no room for it yet.
+    #[error("the chain is full")]
+    ChainFull,
+    /// The base fee has risen above its operations' fee limits.
+    #[error("the base fee is above the {limit} wei that its operations pay at most")]
+    FeeLimit {
+        /// Their average limit, in wei per gas.
+        limit: u128,
+    },
     /// The account has too little funds.
     #[error("{submitter} has {balance} wei, and needs {needed} to submit: send it funds")]
     Funds {
@@ -104,6 +113,8 @@ impl SubmitError {
             Self::Behind(_) => "behind",
             Self::Fees { .. } | Self::TooDear { .. } => "fees",
             Self::Small { .. } => "small",
+            Self::ChainFull => "chain_full",
+            Self::FeeLimit { .. } => "fee_limit",
             Self::Funds { .. } => "funds",
             Self::Nonce => "nonce",
             Self::Key => "key",
@@ -111,7 +122,7 @@ impl SubmitError {
         }
     }
 
-    pub const LABELS: [&'static str; 16] = [
+    pub const LABELS: [&'static str; 18] = [
         "would_revert",
         "no_quorum",
         "settles_nothing",
@@ -124,6 +135,8 @@ impl SubmitError {
         "behind",
         "fees",
         "small",
+        "chain_full",
+        "fee_limit",
         "funds",
         "nonce",
         "key",

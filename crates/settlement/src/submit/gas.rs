@@ -26,6 +26,15 @@ pub fn limit(calldata: &[u8], tasks: u64, signers: u64, required: u64, margin_pe
     sum.saturating_add(sum.saturating_mul(margin_percent) / 100).max(floor).min(GAS_CAP)
 }
 
+/// The gas limit of a submission that `used` this much in a simulation. `headroom` covers the limits of its calls and
+/// the hook's reserve, so no call can starve the others by behaving differently in the block.
+#[must_use]
+pub fn measured_limit(calldata: &[u8], used: u64, headroom: u64) -> u64 {
+    let sum = used.saturating_add(headroom);
+    // The contract demands that a sixteenth is left, as proof that nothing ran out of gas.
+    sum.saturating_add(sum / 15).max(TRANSACTION + FLOOR_PER_BYTE * calldata.len() as u64).min(GAS_CAP)
+}
+
 /// The gas of a transaction with this calldata before any code runs: four for a zero byte, sixteen for another one.
 #[must_use]
 pub fn intrinsic(calldata: &[u8]) -> u64 {

@@ -3,22 +3,27 @@
 //! It first dry-runs the submission at the latest block ([`trial`]). One that would revert or settle nothing is not
 //! sent, and the reason is recorded. Submissions follow the state machine of [`ditto_tx::Stage`], which
 //! `docs/submission.md` describes, and each is on disk before it is sent. Several are prepared at once, while nonces
-//! are assigned one at a time ([`Account`]). An order is tried once and never waits for an endpoint: a [`SubmitError`]
+//! are assigned one at a time ([`Account`]), and only while the chain has room ([`Backlog`]).
+//! An order is tried once and never waits for an endpoint: a [`SubmitError`]
 //! goes to the stage that watches the chain ([`crate::confirm`]), which sends orders to retry, to raise the fee, to
 //! cancel, and to fill a nonce gap.
 
 mod at_head;
+mod backlog;
 pub mod call;
 mod error;
 #[doc(hidden)]
 pub mod gas;
 mod order;
+mod pricing;
+mod replace;
 mod right_of_way;
 mod trial;
 mod worth;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError};
@@ -26,19 +31,19 @@ use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_tx::{
-    Account, Broadcast, Call, FeeRule, Fees, NodeReply, NonceGuard, NonceUser, Store, Submission, TransmitError,
-    Transmitter,
+    Account, Broadcast, Call, Fees, NodeReply, NonceGuard, NonceUser, Store, Submission, TransmitError, Transmitter,
 };
 use metrics::counter;
 use serde_json::json;
 use tracing::{Instrument, Span};
 
 pub use at_head::AtHead;
+pub use backlog::Backlog;
 pub use error::SubmitError;
 pub use order::{InFlight, Order, Watch};
 pub use right_of_way::{ContractDeadline, NoTurn, RightOfWay};
 
-use trial::Trial;
+use backlog::{Bid, ChainView};
 
 use crate::batch::{Certified, PartId};
 use crate::config::SubmissionConfig;
@@ -46,8 +51,6 @@ use crate::ledger::{Ledger, LedgerError};
 
 /// Most times that one order replaces a nonce that the endpoint reports as used.
 const NONCE_TRIES: usize = 4;
-/// Most times that one order raises its fee because the endpoint has another transaction with this nonce.
-const BUMPS: usize = 7;
 /// Number of pauses between blocks that are considered.
 const PAUSES: u64 = 4;
 
@@ -76,6 +79,8 @@ pub struct Submit {
     pub offered: AtHead<U256>,
     /// The account's balance.
     pub balance: AtHead<U256>,
+    /// Holds certificates back while the chain is full.
+    pub backlog: Backlog,
     /// Records the submissions.
     pub ledger: Ledger,
     /// The slot clock.
@@ -123,9 +128,9 @@ impl Submit {
                     self.watch(Watch::Flight(InFlight { certified: Some(certified), submission })).await;
                     "sent"
                 }
-                Err(hindrance) => {
-                    counter!("ditto_aggregator_hindrances_total", "hindrance" => hindrance.label()).increment(1);
-                    self.watch(Watch::Unsent { certified, attempt, hindrance }).await;
+                Err(cause) => {
+                    counter!("ditto_aggregator_hindrances_total", "hindrance" => cause.label()).increment(1);
+                    self.watch(Watch::Unsent { certified, attempt, cause }).await;
                     "hindered"
                 }
             },
@@ -140,36 +145,78 @@ impl Submit {
         }
         self.is_behind()?;
         let turn = self.ensure_may_submit(certified).await?;
+        let view = self.view().await?;
+        if let Some(bid) = self.backlog.held(certified.id()) {
+            self.ensure_room(certified, &view, self.account.next_nonce().unwrap_or_default(), bid)?;
+        }
         let data = call::submit(certified);
         if let Some(turn) = turn {
+            self.ensure_sole_submitter(certified, &view).await?;
             self.ensure_not_pending_elsewhere(turn, &data).await?;
         }
         for _ in 0..NONCE_TRIES {
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
             let trial = self.attempt(certified, &data).await?;
             let gas = trial.gas;
-            let fees = self.fees(gas).await?.within(self.earned_price(&trial), self.config.min_priority_fee_wei);
+            let fees = self.first_fees(&trial, &view.space).await?;
+            self.covers_base_fee(certified, &trial)?;
             self.is_worth_it(certified, &trial, fees)?;
             self.can_pay(gas, fees).await?;
             let guard = self.account.turn(&self.rpc).await?;
+            // An endpoint without state overrides does not report the gas used.
+            let bid = Bid {
+                gas_limit: gas,
+                gas_used: if trial.used == 0 { gas / 2 } else { trial.used },
+                tip: fees.priority,
+            };
+            self.ensure_room(certified, &view, guard.nonce(), bid)?;
+            self.backlog.sent(guard.nonce(), bid);
             let mut submission = Submission::prepared(guard.nonce(), gas, attempt);
             let call = Call::new(self.contracts.attestation_center, data.clone(), gas);
-            let handed = self.push(Some(certified.id()), Some(guard), &mut submission, &call, fees).await?;
-            if handed == NodeReply::NonceTaken && !self.is_ours(&submission).await? {
+            let reply = self.push(Some(certified.id()), Some(guard), &mut submission, &call, fees).await?;
+            if reply == NodeReply::NonceTaken && !self.is_ours(&submission).await? {
                 continue;
             }
-            if handed == NodeReply::TooDear {
+            if reply == NodeReply::TooDear {
                 // No endpoint has this nonce now, and later ones would wait for it.
                 self.capped.store(true, Ordering::Relaxed);
                 self.give_up(certified.id(), &mut submission).await;
             }
             tracing::debug!(
-                attempt, nonce = submission.nonce, gas, max_fee_wei = fees.max, ?handed,
+                attempt, nonce = submission.nonce, gas, max_fee_wei = fees.max, ?reply,
                 tx = %submission.last_hash(), "submitted"
             );
             return Ok(submission);
         }
         Err(SubmitError::Nonce)
+    }
+
+    /// The chain's room at the latest block.
+    async fn view(&self) -> Result<Arc<ChainView>, SubmitError> {
+        let head = self.heads.latest().ok_or_else(|| SubmitError::Node("no endpoint has answered yet".into()))?;
+        Ok(self.backlog.view(&self.rpc, &self.account, head).await?)
+    }
+
+    /// Checks that pools accept a transaction with this nonce, and that blocks have room for it in time.
+    fn ensure_room(&self, certified: &Certified, view: &ChainView, nonce: u64, bid: Bid) -> Result<(), SubmitError> {
+        let left = certified.batch.valid_until().saturating_mul(1000).saturating_sub(self.clock.now_ms());
+        let fits = nonce.saturating_sub(view.mined) < self.config.max_in_flight
+            && self.backlog.has_room(view, bid, Duration::from_millis(left));
+        if fits { Ok(()) } else { Err(self.backlog.hold(certified, bid)) }
+    }
+
+    /// On a crowded chain a missing batch is most likely waiting for room, and a second submitter would only lengthen
+    /// the queue. So only the first standby submits there, and only while the aggregator sends nothing.
+    async fn ensure_sole_submitter(&self, certified: &Certified, view: &ChainView) -> Result<(), SubmitError> {
+        if !view.space.is_contested() {
+            return Ok(());
+        }
+        let batch = &certified.batch;
+        let is_first = self.right_of_way.after_deadline(batch, self.account.address())? == Some(0);
+        if is_first && !view.is_sending(&self.rpc, batch.proposed.proposal.aggregator).await? {
+            return Ok(());
+        }
+        Err(SubmitError::ChainFull)
     }
 
     /// Whether its validity is over, or will be over in the next block.
@@ -224,14 +271,6 @@ impl Submit {
         }
     }
 
-    /// The amount in wei that operations pay above the base fee for each unit of gas of their submission. `None` if
-    /// no endpoint answers.
-    fn earned_price(&self, trial: &Trial) -> Option<u64> {
-        let base = self.heads.latest().map_or(0, |head| head.base_fee);
-        let price = trial.earned.checked_div(U256::from(trial.used))?;
-        Some(u64::try_from(price.saturating_to::<u128>().saturating_sub(base)).unwrap_or(u64::MAX))
-    }
-
     /// Uses up the nonce of a transaction that no endpoint accepts.
     async fn give_up(&self, id: PartId, submission: &mut Submission) {
         if let Err(error) = self.cancel(Some(id), submission).await {
@@ -239,62 +278,8 @@ impl Submit {
         }
     }
 
-    /// A submission that earns too little may wait for lower fees.
-    fn is_worth_it(&self, certified: &Certified, trial: &Trial, fees: Fees) -> Result<(), SubmitError> {
-        let base = self.heads.latest().map_or(0, |head| head.base_fee);
-        let cost = u128::from(trial.used).saturating_mul(base.saturating_add(u128::from(fees.priority)));
-        // An endpoint that cannot try the submission cannot report its cost either.
-        if cost == 0 {
-            return Ok(());
-        }
-        let percent =
-            u64::try_from(trial.earned.saturating_to::<u128>().saturating_mul(100) / cost).unwrap_or(u64::MAX);
-        let slot_seconds = self.clock.schedule().slot_seconds;
-        match worth::waits(&self.config, slot_seconds, &certified.batch, percent, self.clock.now_ms()) {
-            Some(wait_ms) => Err(SubmitError::Small { percent, wait_ms }),
-            None => Ok(()),
-        }
-    }
-
-    /// The present fees for a transaction with this much gas.
-    async fn fees(&self, gas: u64) -> Result<Fees, SubmitError> {
-        let offered = self.rpc.ask_for::<U256>(Request::new("eth_maxPriorityFeePerGas", &json!([])));
-        let offered = self.offered.get(self.head(), offered).await;
-        // Without the method, the lowest configured fee applies. An endpoint that is down is noticed when sending.
-        let offered = offered.map_or(0, |fee| u64::try_from(fee).unwrap_or(u64::MAX));
-        let (base, ceiling) = (self.heads.latest().map_or(0, |head| head.base_fee), self.config.max_fee_wei);
-        // A fee below the base fee is not mined, and would only block a nonce.
-        if base > u128::from(ceiling) {
-            return Err(SubmitError::Fees { table: self.right_of_way.table(), base, ceiling });
-        }
-        let fees = Fees::now(base, offered, self.config.min_priority_fee_wei, ceiling).for_gas(gas, base);
-        if self.capped.load(Ordering::Relaxed) && fees.are_too_dear_for(gas) {
-            return Err(SubmitError::TooDear { gas, fee: fees.max });
-        }
-        Ok(fees)
-    }
-
     fn head(&self) -> Option<B256> {
         self.heads.latest().map(|head| head.hash)
-    }
-
-    /// Checked before a nonce is taken: without funds, all further transactions would wait.
-    async fn can_pay(&self, gas: u64, fees: Fees) -> Result<(), SubmitError> {
-        let submitter = self.account.address();
-        let asked = json!([submitter, "latest"]);
-        let asked = || self.rpc.ask_for::<U256>(Request::new("eth_getBalance", &asked));
-        let mut balance = self.balance.get(self.head(), asked()).await?;
-        let needed = U256::from(gas).saturating_mul(U256::from(fees.max));
-        if balance < needed {
-            // It may have got funds since then.
-            balance = asked().await?;
-        }
-        if balance < needed { Err(SubmitError::Funds { submitter, balance, needed }) } else { Ok(()) }
-    }
-
-    fn fee_rule(&self) -> FeeRule {
-        let SubmissionConfig { fee_bump_percent, max_fee_wei, .. } = self.config;
-        FeeRule { bump_percent: fee_bump_percent, ceiling: max_fee_wei, underpriced_retries: BUMPS }
     }
 
     /// Signs, records and sends a transaction; see [`Transmitter::send`].
@@ -334,82 +319,6 @@ impl Submit {
         }
         self.account.taken(self.account.mined(&self.rpc).await?);
         Ok(false)
-    }
-
-    async fn replace(&self, mut flight: InFlight) -> Outcome {
-        let outcome = self.replaced(&mut flight).await;
-        self.watch(Watch::Flight(flight)).await;
-        outcome
-    }
-
-    async fn replaced(&self, flight: &mut InFlight) -> Outcome {
-        let nonce = flight.submission.nonce;
-        let Some(last) = flight.submission.signed.last().cloned() else { return "not_replaced" };
-        let wanted = match &flight.certified {
-            Some(certified) if !last.cancels => self.is_wanted(certified, flight.submission.gas).await,
-            _ => None,
-        };
-        let call = wanted.unwrap_or_else(|| Call::cancel(self.account.address()));
-        let (batch, ceiling) = (flight.batch(), self.config.max_fee_wei);
-        // If the base fee exceeds the ceiling, a higher fee does not help.
-        let fees = self.fees(call.gas).await.ok();
-        let fees = fees.and_then(|fees| self.fee_rule().replacement(fees, &last, call.gas));
-        let Some(fees) = fees else {
-            tracing::warn!(
-                nonce,
-                max_fee_wei = last.max_fee,
-                ceiling,
-                "stuck transaction already pays the maximum (`{}.max_fee_wei`, or one coin in total)",
-                self.right_of_way.table()
-            );
-            return "not_replaced";
-        };
-        if let Err(error) = self.push(batch, None, &mut flight.submission, &call, fees).await {
-            tracing::error!(nonce, %error, "cannot send a replacement");
-            return "not_replaced";
-        }
-        let outcome = if call.cancels { "cancelled" } else { "replaced" };
-        count(outcome);
-        let tx = flight.submission.last_hash();
-        tracing::warn!(nonce, %tx, max_fee_wei = fees.max, outcome, "replaced a stuck transaction");
-        outcome
-    }
-
-    /// The transaction with which a stuck submission is replaced; `None` when it is too late, or when it would
-    /// settle nothing any more.
-    async fn is_wanted(&self, certified: &Certified, gas: u64) -> Option<Call> {
-        if self.too_late(certified) {
-            return None;
-        }
-        let data = call::submit(certified);
-        match self.attempt(certified, &data).await {
-            Err(hindrance) if hindrance.is_of_the_chain() => {
-                tracing::info!(%hindrance, "a stuck submission is not needed any more");
-                None
-            }
-            // If no endpoint responds, the transaction stays unchanged.
-            _ => Some(Call::new(self.contracts.attestation_center, data, gas)),
-        }
-    }
-
-    /// Uses up a nonce that nothing else will use.
-    async fn fill(&self, nonce: u64) -> Outcome {
-        let mut submission = Submission::prepared(nonce, Call::CANCEL_GAS, 1);
-        match self.cancel(None, &mut submission).await {
-            // The gap is closed, whichever transaction used the nonce.
-            Ok(NodeReply::NonceTaken) => "not_replaced",
-            Ok(_) => {
-                count("filled");
-                tracing::warn!(nonce, "filled a gap among the nonces");
-                self.account.used(nonce);
-                self.watch(Watch::Flight(InFlight { certified: None, submission })).await;
-                "filled"
-            }
-            Err(error) => {
-                tracing::warn!(nonce, %error, "cannot fill a gap among the nonces yet");
-                "not_replaced"
-            }
-        }
     }
 
     async fn watch(&self, watch: Watch) {

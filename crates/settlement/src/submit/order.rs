@@ -56,6 +56,6 @@ pub enum Watch {
         /// The attempt's number.
         attempt: u32,
         /// The reason.
-        hindrance: SubmitError,
+        cause: SubmitError,
     },
 }

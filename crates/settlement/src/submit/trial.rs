@@ -11,13 +11,14 @@ use std::sync::Once;
 
 use alloy::primitives::{Address, Bytes, U64, U256, address};
 use alloy::sol_types::{SolCall, SolStruct};
+use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{Request, RpcError};
 use ditto_protocol::verdict::Verdict;
 use serde_json::json;
 
 use self::probe::SubmitProbe;
-use super::{Submit, SubmitError, call};
+use super::{Submit, SubmitError, call, gas};
 use crate::batch::Certified;
 
 #[allow(missing_docs, clippy::pub_underscore_fields)]
@@ -59,7 +60,11 @@ impl Submit {
     /// # Errors
     /// When the call would revert or settle no operation, or no endpoint answers.
     pub(super) async fn attempt(&self, certified: &Certified, data: &Bytes) -> Result<Trial, SubmitError> {
-        let mut gas = self.gas_limit(certified, data).await?;
+        let required = self.required_gas(certified).await?;
+        let mut gas = call::gas_limit(certified, data, required, self.config.gas_margin_percent);
+        if let Some(trial) = self.attempt_measured(certified, data, required).await? {
+            return Ok(Trial { gas: trial.gas.min(gas), ..trial });
+        }
         let approved = approved_bits(certified);
         let (mut best, mut longer): (Option<(U256, Trial)>, bool) = (None, false);
         for _ in 0..=MORE_GAS {
@@ -99,7 +104,37 @@ impl Submit {
         }
     }
 
-    async fn gas_limit(&self, certified: &Certified, data: &Bytes) -> Result<u64, SubmitError> {
+    /// Tries the call with less than the `required` gas, and derives the limit from the gas that it uses. `None` if an
+    /// operation fails, or if the contract is from an earlier release and insists on the sum of all limits.
+    async fn attempt_measured(
+        &self,
+        certified: &Certified,
+        data: &Bytes,
+        required: u64,
+    ) -> Result<Option<Trial>, SubmitError> {
+        let intrinsic = call::intrinsic_gas(data);
+        // Verification uses some of it before the contract checks.
+        let given = required.saturating_add(intrinsic).min(call::GAS_CAP);
+        let Some(outcome) = self.probe(certified, data, given).await? else { return Ok(None) };
+        let open = approved_bits(certified) & !outcome.before;
+        if !outcome.ok || open.is_zero() || open & outcome.afterwards != open {
+            return Ok(None);
+        }
+        let used = outcome.gasUsed.saturating_to::<u64>().saturating_add(intrinsic);
+        let calls = certified
+            .approved_operations()
+            .map(|op| op.call_gas.saturating_add(op.paymaster.as_ref().map_or(0, |paymaster| paymaster.post_op_gas)));
+        let head = self.head().ok_or_else(|| SubmitError::Node("no endpoint has answered yet".into()))?;
+        let terms = self.rpc.call(self.contracts.attestation_center, &AttestationCenter::gasTermsCall {}, head).await?;
+        let reserve = u64::from(terms.reserveBase) + u64::from(terms.reservePerOperation) * open.count_ones() as u64;
+        let handover = u64::from(terms.base) + u64::from(terms.perOperation) * open.count_ones() as u64;
+        let gas =
+            gas::measured_limit(data, used, calls.fold(0, u64::saturating_add).saturating_add(reserve).max(handover));
+        Ok(Some(Trial { gas, used, earned: outcome.earned }))
+    }
+
+    /// The gas with which the contract can always hand the operations over.
+    async fn required_gas(&self, certified: &Certified) -> Result<u64, SubmitError> {
         // The latest block, as this process knows it: then the process can run the call itself.
         let head = self.head().ok_or_else(|| SubmitError::Node("no endpoint has answered yet".into()))?;
         let asked = Request::call(self.contracts.attestation_center, &call::required_gas(certified), head);
@@ -107,7 +142,7 @@ impl Submit {
             Err(RpcError::Reverted(data)) => return Err(SubmitError::WouldRevert(call::reason(&data))),
             required => required?,
         };
-        Ok(call::gas_limit(certified, data, required.saturating_to(), self.config.gas_margin_percent))
+        Ok(required.saturating_to())
     }
 
     /// Lets the probe make the call. `None`: the endpoint supports no state overrides.
@@ -186,7 +221,7 @@ impl Submit {
         }
         match self.settles_nothing(certified, approved_bits(certified) & !outcome.before).await {
             Ok(SubmitError::SettlesNothing(reasons)) if reasons.is_empty() => plain,
-            Ok(hindrance) => hindrance,
+            Ok(cause) => cause,
             Err(_) => plain,
         }
     }
@@ -258,7 +293,5 @@ fn approved_bits(certified: &Certified) -> U256 {
 /// Gas that the EntryPoint may use for all operations before one of them prevents the whole batch: it validates
 /// each, and executes none until all are valid.
 fn first_pass(certified: &Certified) -> u64 {
-    let tasks = certified.batch.proposed.tasks.iter().zip(&certified.verdicts.0);
-    let approved = tasks.filter(|(_, verdict)| **verdict == Verdict::Approve);
-    approved.map(|(task, _)| task.op.verification_gas.saturating_add(40_000)).fold(0, u64::saturating_add)
+    certified.approved_operations().map(|op| op.verification_gas.saturating_add(40_000)).fold(0, u64::saturating_add)
 }

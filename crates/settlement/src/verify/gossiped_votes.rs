@@ -57,15 +57,15 @@ impl GossipedVotes {
 
     /// Keeps only the votes that `adds` selects.
     pub fn retain(&mut self, adds: impl Fn(&VerdictVector, usize) -> bool) {
-        self.votes.retain(|verdicts, said| {
-            said.votes.retain(|(attester, _)| adds(verdicts, *attester));
-            !said.votes.is_empty()
+        self.votes.retain(|verdicts, stated| {
+            stated.votes.retain(|(attester, _)| adds(verdicts, *attester));
+            !stated.votes.is_empty()
         });
     }
 
     /// The vectors, each with its number of attempts and of votes.
     pub fn vectors(&self) -> impl Iterator<Item = (&VerdictVector, u32, usize)> {
-        self.votes.iter().map(|(verdicts, said)| (verdicts, said.tries, said.votes.len()))
+        self.votes.iter().map(|(verdicts, stated)| (verdicts, stated.tries, stated.votes.len()))
     }
 
     /// Takes out the votes for a vector.
@@ -85,9 +85,9 @@ impl GossipedVotes {
     /// Puts undecided votes back, before newer ones.
     pub fn put_back(&mut self, verdicts: VerdictVector, votes: Vec<(usize, Signature)>, tries: u32) {
         if !votes.is_empty() {
-            let said = self.votes.entry(verdicts).or_default();
-            said.tries = tries;
-            said.votes.splice(..0, votes);
+            let stated = self.votes.entry(verdicts).or_default();
+            stated.tries = tries;
+            stated.votes.splice(..0, votes);
         }
     }
 }

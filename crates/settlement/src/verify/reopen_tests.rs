@@ -95,8 +95,8 @@ fn other_votes_make_up_for_signers_that_lost_their_power() {
         }
         sim.refuse(&made, |member| member < 2);
         sim.run(&[]);
-        let anew: Vec<_> = sim.certificates.iter().map(|made| (made.part, made.signers.clone())).collect();
-        assert_eq!(anew, [(0, vec![2, 3, 4, 5, 6])], "restarts: {restarts}, gossiping: {gossiping}");
+        let renewed: Vec<_> = sim.certificates.iter().map(|made| (made.part, made.signers.clone())).collect();
+        assert_eq!(renewed, [(0, vec![2, 3, 4, 5, 6])], "restarts: {restarts}, gossiping: {gossiping}");
         assert!(sim.is_sound(&sim.certificates[0]));
     }
 }

@@ -97,7 +97,7 @@ impl BatchVotes {
         let absent = self.absent();
         let mut present = all.clone();
         present.values_mut().for_each(|members| members.retain(|member| !absent.contains(member)));
-        let said = self.all_voted(electorate).then(|| self.support(&open, false));
+        let stated = self.all_voted(electorate).then(|| self.support(&open, false));
         let mut asked: Vec<TaskClass> = Vec::new();
         for support in [&present, &all] {
             asked.iter().for_each(|class| open.remove(&TaskSet::decided_by(&class.verdicts)));
@@ -106,8 +106,8 @@ impl BatchVotes {
             again.remove(&first);
             asked.extend(classes(electorate, self.tasks(), &first, support, true));
             let alone = classes(electorate, self.tasks(), &again, support, false);
-            asked.extend(match &said {
-                Some(said) => merge_alike(alone, said),
+            asked.extend(match &stated {
+                Some(stated) => merge_alike(alone, stated),
                 None => alone,
             });
         }
@@ -174,9 +174,9 @@ impl BatchVotes {
                 true => group.sound.iter().copied().collect(),
                 false => group.candidates.keys().copied().collect(),
             };
-            let said = decided(verdicts).filter(|said| tasks.holds(said.0) && !self.split.last.contains(said));
-            for said in said {
-                support.entry(said).or_default().extend(members.iter().copied());
+            let stated = decided(verdicts).filter(|stated| tasks.holds(stated.0) && !self.split.last.contains(stated));
+            for stated in stated {
+                support.entry(stated).or_default().extend(members.iter().copied());
             }
         }
         support

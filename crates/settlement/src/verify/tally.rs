@@ -128,11 +128,11 @@ mod tests {
     proptest! {
         #[test]
         fn a_tally_includes_every_member(
-            said in proptest::collection::vec((any::<bool>(), proptest::collection::vec(prop_oneof![Just(0u8), Just(3u8), Just(255u8)], 4)), 1..8),
+            stated in proptest::collection::vec((any::<bool>(), proptest::collection::vec(prop_oneof![Just(0u8), Just(3u8), Just(255u8)], 4)), 1..8),
         ) {
-            let set = operator_set(&(1..=said.len() as u128).collect::<Vec<_>>());
-            let vectors: Vec<_> = said.iter().map(|(_, bytes)| VerdictVector::from_bytes(bytes).unwrap()).collect();
-            let heard: BTreeSet<usize> = (0..said.len()).filter(|who| said[*who].0).collect();
+            let set = operator_set(&(1..=stated.len() as u128).collect::<Vec<_>>());
+            let vectors: Vec<_> = stated.iter().map(|(_, bytes)| VerdictVector::from_bytes(bytes).unwrap()).collect();
+            let heard: BTreeSet<usize> = (0..stated.len()).filter(|who| stated[*who].0).collect();
             let votes = heard.iter().map(|who| (&vectors[*who], vec![*who]));
             let electorate = electorate(&set);
             for tally in count(&electorate, 4, &heard, votes) {

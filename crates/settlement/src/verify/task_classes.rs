@@ -86,15 +86,15 @@ pub fn classes(
     classes
 }
 
-/// Merges single tasks where that loses none of them an honest signer: the very same members support them. `said`
+/// Merges single tasks where that loses none of them an honest signer: the very same members support them. `stated`
 /// holds the verdicts of everybody who may vote. Approvals and rejections stay separate, because they need
 /// different quorums.
-pub fn merge_alike(alone: Vec<TaskClass>, said: &Support) -> Vec<TaskClass> {
+pub fn merge_alike(alone: Vec<TaskClass>, stated: &Support) -> Vec<TaskClass> {
     let mut together: Vec<(BTreeSet<usize>, TaskClass)> = Vec::new();
     for class in alone {
         let mut decided = class.verdicts.0.iter().copied().enumerate();
         let Some((place, verdict)) = decided.find(|(_, verdict)| *verdict != Verdict::Abstain) else { continue };
-        let behind = said.get(&(place, verdict)).cloned().unwrap_or_default();
+        let behind = stated.get(&(place, verdict)).cloned().unwrap_or_default();
         let approves = verdict == Verdict::Approve;
         let same =
             together.iter_mut().find(|(others, known)| *others == behind && known.verdicts.approves_any() == approves);
@@ -117,9 +117,9 @@ mod tests {
     use ditto_protocol::quorum::QuorumRule;
     use proptest::prelude::*;
 
-    fn support(said: &[Vec<u8>]) -> Support {
+    fn support(stated: &[Vec<u8>]) -> Support {
         let mut support = Support::new();
-        for (attester, bytes) in said.iter().enumerate() {
+        for (attester, bytes) in stated.iter().enumerate() {
             for (place, byte) in bytes.iter().enumerate().filter(|(_, byte)| **byte != 255) {
                 let verdict = Verdict::from_byte(*byte).unwrap();
                 support.entry((place, verdict)).or_default().insert(attester);
@@ -128,10 +128,10 @@ mod tests {
         support
     }
 
-    fn split(said: &[Vec<u8>], together: bool) -> Vec<(Vec<u8>, usize)> {
-        let set = operator_set(&vec![1; said.len()]);
-        let tasks = said[0].len();
-        classes(&electorate(&set), tasks, &TaskSet::all(tasks), &support(said), together)
+    fn split(stated: &[Vec<u8>], together: bool) -> Vec<(Vec<u8>, usize)> {
+        let set = operator_set(&vec![1; stated.len()]);
+        let tasks = stated[0].len();
+        classes(&electorate(&set), tasks, &TaskSet::all(tasks), &support(stated), together)
             .into_iter()
             .map(|class| (class.verdicts.bytes(), class.supporters.len()))
             .collect()
@@ -139,35 +139,35 @@ mod tests {
 
     #[test]
     fn neighbours_of_a_poisonous_task_stay_together() {
-        let said = [vec![0, 0, 0], vec![0, 3, 0], vec![0, 255, 0], vec![0, 0, 0]];
+        let stated = [vec![0, 0, 0], vec![0, 3, 0], vec![0, 255, 0], vec![0, 0, 0]];
         assert_eq!(
-            split(&said, true),
+            split(&stated, true),
             [(vec![0, 255, 0], 4)],
             "two of four approve the second task, and one rejects it"
         );
-        assert_eq!(split(&said, false), [(vec![0, 255, 255], 4), (vec![255, 255, 0], 4)]);
+        assert_eq!(split(&stated, false), [(vec![0, 255, 255], 4), (vec![255, 255, 0], 4)]);
     }
 
     #[test]
     fn tasks_with_different_supporters_are_separated() {
         // Three of four approve each task, and no two tasks have the same three.
-        let said = [vec![0, 0, 3], vec![0, 3, 0], vec![3, 0, 0], vec![0, 0, 0]];
-        let parts = split(&said, true);
+        let stated = [vec![0, 0, 3], vec![0, 3, 0], vec![3, 0, 0], vec![0, 0, 0]];
+        let parts = split(&stated, true);
         assert_eq!(parts.len(), 3);
         assert!(parts.iter().all(|(_, supporters)| *supporters == 3));
     }
 
     #[test]
     fn a_third_rejects_for_one_reason_and_the_heavier_reason_wins() {
-        let said = [vec![4], vec![4], vec![4], vec![3], vec![3], vec![255], vec![255], vec![255]];
-        assert_eq!(split(&said, true), [(vec![4], 3)], "three of eight reject for the same reason");
+        let stated = [vec![4], vec![4], vec![4], vec![3], vec![3], vec![255], vec![255], vec![255]];
+        assert_eq!(split(&stated, true), [(vec![4], 3)], "three of eight reject for the same reason");
         assert!(split(&[vec![4], vec![3], vec![255], vec![0]], true).is_empty(), "no reason has a third of the votes");
     }
 
     #[test]
     fn tasks_with_the_same_supporters_merge_but_rejections_and_approvals_do_not() {
-        let said = [vec![0, 0, 0, 3, 3], vec![0, 0, 0, 3, 3], vec![0, 0, 0, 3, 3], vec![0, 0, 3, 255, 255]];
-        let (electorate, support) = (electorate(&operator_set(&[1; 4])), support(&said));
+        let stated = [vec![0, 0, 0, 3, 3], vec![0, 0, 0, 3, 3], vec![0, 0, 0, 3, 3], vec![0, 0, 3, 255, 255]];
+        let (electorate, support) = (electorate(&operator_set(&[1; 4])), support(&stated));
         let alone = classes(&electorate, 5, &TaskSet::all(5), &support, false);
         assert_eq!(alone.len(), 5);
         let parts: Vec<_> = merge_alike(alone, &support).iter().map(|class| class.verdicts.bytes()).collect();
@@ -177,13 +177,13 @@ mod tests {
     proptest! {
         #[test]
         fn merging_tasks_loses_no_signer(
-            said in (1usize..8, 1usize..10).prop_flat_map(|(attesters, tasks)| {
+            stated in (1usize..8, 1usize..10).prop_flat_map(|(attesters, tasks)| {
                 let byte = prop_oneof![6 => Just(0u8), 1 => Just(3u8), 1 => Just(4u8), 1 => Just(255u8)];
                 proptest::collection::vec(proptest::collection::vec(byte, tasks), attesters)
             }),
         ) {
-            let (electorate, support) = (electorate(&operator_set(&vec![1; said.len()])), support(&said));
-            let tasks = said[0].len();
+            let (electorate, support) = (electorate(&operator_set(&vec![1; stated.len()])), support(&stated));
+            let tasks = stated[0].len();
             let alone = classes(&electorate, tasks, &TaskSet::all(tasks), &support, false);
             let parts = merge_alike(alone.clone(), &support);
             let signs = |class: &TaskClass, voice: &[u8]| {
@@ -195,23 +195,23 @@ mod tests {
                 let Some(part) = holders.next() else { panic!("a task is lost") };
                 prop_assert!(holders.next().is_none(), "a task in two parts");
                 prop_assert_eq!(part.verdicts.approves_any(), class.verdicts.approves_any());
-                prop_assert!(said.iter().all(|voice| signs(class, voice) == signs(part, voice)));
+                prop_assert!(stated.iter().all(|voice| signs(class, voice) == signs(part, voice)));
             }
         }
 
         #[test]
         fn every_task_with_a_quorum_is_in_one_class_and_every_class_has_its_quorum(
-            said in (1usize..8, 1usize..10).prop_flat_map(|(attesters, tasks)| {
+            stated in (1usize..8, 1usize..10).prop_flat_map(|(attesters, tasks)| {
                 let byte = prop_oneof![6 => Just(0u8), 1 => Just(3u8), 1 => Just(4u8), 1 => Just(255u8)];
                 proptest::collection::vec(proptest::collection::vec(byte, tasks), attesters)
             }),
             together: bool,
         ) {
-            let (attesters, tasks) = (said.len() as u128, said[0].len());
+            let (attesters, tasks) = (stated.len() as u128, stated[0].len());
             let rule = QuorumRule::default();
             let mut found = vec![255u8; tasks];
-            for (verdicts, supporters) in split(&said, together) {
-                let behind = said.iter().filter(|voice| voice.iter().zip(&verdicts).all(|(v, c)| *c == 255 || v == c));
+            for (verdicts, supporters) in split(&stated, together) {
+                let behind = stated.iter().filter(|voice| voice.iter().zip(&verdicts).all(|(v, c)| *c == 255 || v == c));
                 prop_assert_eq!(behind.count(), supporters);
                 let decided = verdicts.iter().filter(|byte| **byte != 255).count();
                 prop_assert!(decided > 0 && (together || decided == 1));
@@ -224,7 +224,7 @@ mod tests {
                 }
             }
             for place in 0..tasks {
-                let count = |byte: u8| said.iter().filter(|voice| voice[place] == byte).count() as u128;
+                let count = |byte: u8| stated.iter().filter(|voice| voice[place] == byte).count() as u128;
                 let own = rule.approves(count(0), attesters) || [3, 4].iter().any(|r| rule.rejects(count(*r), attesters));
                 prop_assert_eq!(own, found[place] != 255, "task {} with a quorum of its own is left out, or the other way", place);
             }

@@ -37,10 +37,10 @@ fn a_committee_decides_alone() {
 fn seat_thresholds_are_exact_at_the_thirds() {
     // Six seats, one per member: four approve the first task, two reject the second, five agree on the third.
     let rule = TaskRule { max_attesters: 6, ..RULE };
-    let said = [&[0u8, 3, 0] as &[u8], &[0, 3, 0], &[0, 255, 0], &[0, 255, 0], &[255, 0, 0], &[255, 255, 4]];
+    let stated = [&[0u8, 3, 0] as &[u8], &[0, 3, 0], &[0, 255, 0], &[0, 255, 0], &[255, 0, 0], &[255, 255, 4]];
     let everybody = |seats: &[usize]| {
         let mut all = vec![&[3u8, 0, 3] as &[u8]; 12];
-        seats.iter().zip(said).for_each(|(owner, words)| all[*owner] = words);
+        seats.iter().zip(stated).for_each(|(owner, words)| all[*owner] = words);
         Simulation::under(rule, &[1; 12], honest(&all))
     };
     let mut sim = everybody(everybody(&[]).electorate.seats().unwrap());
@@ -85,9 +85,9 @@ fn one_liar_and_one_honest_abstainer_among_four() {
         for lie in [[3, 3, 3], [0, 3, 0], [3, 0, 0], [0, 0, 0]] {
             // The third operator could not simulate the second task; the dishonest one has arbitrary verdicts and
             // behaviour.
-            let mut said = honest(&[&[0, 0, 0], &[0, 0, 0], &[0, 255, 0]]);
-            said.push((behaviour, lie.to_vec()));
-            let mut sim = Simulation::new(&[1; 4], said);
+            let mut stated = honest(&[&[0, 0, 0], &[0, 0, 0], &[0, 255, 0]]);
+            stated.push((behaviour, lie.to_vec()));
+            let mut sim = Simulation::new(&[1; 4], stated);
             sim.run(&[3, 2, 1, 0]);
             let outcome = sim.outcome();
             assert_eq!(
@@ -106,9 +106,9 @@ fn one_liar_and_one_honest_abstainer_among_four() {
 /// Three tasks form a class by the votes, and one of them needs the last operator; the fourth one splits the
 /// groups.
 fn one_is_needed(behaviour: Behaviour, split_again_after_ms: u64) -> Simulation {
-    let mut said = honest(&[&[0, 0, 0, 0], &[0, 0, 0, 0], &[0, 0, 255, 0]]);
-    said.push((behaviour, vec![0, 0, 0, 3]));
-    let mut sim = Simulation::new(&[1; 4], said);
+    let mut stated = honest(&[&[0, 0, 0, 0], &[0, 0, 0, 0], &[0, 0, 255, 0]]);
+    stated.push((behaviour, vec![0, 0, 0, 3]));
+    let mut sim = Simulation::new(&[1; 4], stated);
     sim.verify.config.split_again_after_ms = split_again_after_ms;
     sim.run(&[0, 1, 2, 3]);
     sim
@@ -154,7 +154,7 @@ fn votes_checked_while_the_quorum_rule_is_unknown_are_not_lost() {
         sim.gossiping = gossiping;
         for attester in 0..3 {
             sim.judged.insert(attester);
-            let first = vote(&sim.batch, attester, &sim.said[attester].1);
+            let first = vote(&sim.batch, attester, &sim.stated[attester].1);
             sim.send(attester, first);
         }
         assert!(sim.fire_after(|governance| governance.set_rule(None)));
@@ -205,11 +205,11 @@ fn a_banned_operators_votes_on_other_batches_cost_no_check() {
         // The second batch waits for the seventh vote when all have voted on the first.
         for (batch, voters) in [(&second, 6), (&first, 7)] {
             for attester in 0..voters {
-                let mut said = vote(batch, attester, &[0]);
+                let mut stated = vote(batch, attester, &[0]);
                 if attester == LIAR {
-                    said.signature = secret(attester).sign(&[9; 32], Purpose::Vote).to_bytes();
+                    stated.signature = secret(attester).sign(&[9; 32], Purpose::Vote).to_bytes();
                 }
-                sim.send(attester, said);
+                sim.send(attester, stated);
             }
         }
         let spent = checks();
@@ -231,56 +231,56 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(40))]
     #[test]
     fn every_quorum_of_honest_attesters_is_certified_after_one_request(
-        (said, powers) in (3usize..8, 1usize..7).prop_flat_map(|(attesters, tasks)| {
+        (stated, powers) in (3usize..8, 1usize..7).prop_flat_map(|(attesters, tasks)| {
             (words(attesters, tasks), proptest::collection::vec(1u128..4, attesters))
         }),
         seed: u64,
     ) {
-        let mut sim = Simulation::new(&powers, said.into_iter().map(|bytes| (Behaviour::Honest, bytes)).collect());
-        sim.run(&shuffled(sim.said.len(), &mut dice(seed)));
+        let mut sim = Simulation::new(&powers, stated.into_iter().map(|bytes| (Behaviour::Honest, bytes)).collect());
+        sim.run(&shuffled(sim.stated.len(), &mut dice(seed)));
         certified_or_written_off(&sim, seed)?;
         prop_assert!(sim.requests.len() <= 1, "{} requests (seed {})", sim.requests.len(), seed);
     }
 
     #[test]
     fn every_quorum_is_certified_with_timers_firing_between_votes(
-        (said, powers) in (3usize..8, 1usize..7).prop_flat_map(|(attesters, tasks)| {
+        (stated, powers) in (3usize..8, 1usize..7).prop_flat_map(|(attesters, tasks)| {
             (words(attesters, tasks), proptest::collection::vec(1u128..4, attesters))
         }),
         gossiping: bool,
         seed: u64,
     ) {
         let mut dice = dice(seed);
-        let mut sim = Simulation::new(&powers, said.into_iter().map(|bytes| (Behaviour::Honest, bytes)).collect());
+        let mut sim = Simulation::new(&powers, stated.into_iter().map(|bytes| (Behaviour::Honest, bytes)).collect());
         sim.gossiping = gossiping;
-        let order = shuffled(sim.said.len(), &mut dice);
+        let order = shuffled(sim.stated.len(), &mut dice);
         sim.run_restless(&order, || dice.random_bool(0.5));
         certified_or_written_off(&sim, seed)?;
     }
 
     #[test]
     fn a_committee_of_honest_attesters_certifies_every_quorum_of_seats(
-        (said, powers) in (3usize..9, 1usize..5).prop_flat_map(|(attesters, tasks)| {
+        (stated, powers) in (3usize..9, 1usize..5).prop_flat_map(|(attesters, tasks)| {
             (words(attesters, tasks), proptest::collection::vec(1u128..6, attesters))
         }),
         max_attesters in 1u16..8,
         seed: u64,
     ) {
-        let said = said.into_iter().map(|bytes| (Behaviour::Honest, bytes)).collect();
-        let mut sim = Simulation::under(TaskRule { max_attesters, ..RULE }, &powers, said);
-        sim.run(&shuffled(sim.said.len(), &mut dice(seed)));
+        let stated = stated.into_iter().map(|bytes| (Behaviour::Honest, bytes)).collect();
+        let mut sim = Simulation::under(TaskRule { max_attesters, ..RULE }, &powers, stated);
+        sim.run(&shuffled(sim.stated.len(), &mut dice(seed)));
         certified_or_written_off(&sim, seed)?;
         prop_assert!(sim.requests.len() <= 1, "{} requests (seed {})", sim.requests.len(), seed);
     }
 
     #[test]
     fn liars_below_a_third_withhold_nothing_from_an_honest_quorum(
-        (said, liars) in (4usize..8, 1usize..6).prop_flat_map(|(attesters, tasks)| {
+        (stated, liars) in (4usize..8, 1usize..6).prop_flat_map(|(attesters, tasks)| {
             (words(attesters, tasks), proptest::collection::vec(liar(), (attesters - 1) / 3))
         }),
         seed: u64,
     ) {
-        withhold_nothing(said, liars, seed)?;
+        withhold_nothing(stated, liars, seed)?;
     }
 }
 
@@ -294,12 +294,12 @@ proptest! {
     ) {
         const ATTESTERS: usize = 48;
         let mut dice = dice(seed);
-        let mut said = vec![(Behaviour::Honest, vec![0u8, 0]); ATTESTERS];
+        let mut stated = vec![(Behaviour::Honest, vec![0u8, 0]); ATTESTERS];
         let places = shuffled(ATTESTERS, &mut dice);
         for (at, behaviour) in places.iter().zip(&liars) {
-            said[*at].0 = *behaviour;
+            stated[*at].0 = *behaviour;
         }
-        let mut sim = Simulation::new(&[1; ATTESTERS], said);
+        let mut sim = Simulation::new(&[1; ATTESTERS], stated);
         let (order, counters) = (shuffled(ATTESTERS, &mut dice), Counters::default());
         metrics::with_local_recorder(&counters, || sim.run_restless(&order, || dice.random_bool(0.2)));
         prop_assert_eq!((sim.outcome(), sim.certificates.len()), (vec![0, 0], 1), "seed {}", seed);
@@ -343,19 +343,25 @@ fn certified_or_written_off(sim: &Simulation, seed: u64) -> Result<(), TestCaseE
         prop_assert_eq!(outcome[place], 255, "task {} has no quorum (seed {})", place, seed);
         let tally = sim.verify.vote_pool.tally(&sim.batch, place as u16, &sim.verify.governance);
         let end = written_off(&TaskState::Proposed, None, None, tally);
-        let said = |wanted: fn(u8) -> bool| -> u128 {
-            let members = (0..sim.said.len()).filter(|member| wanted(sim.said[*member].1[place]));
+        let stated = |wanted: fn(u8) -> bool| -> u128 {
+            let members = (0..sim.stated.len()).filter(|member| wanted(sim.stated[*member].1[place]));
             members.map(|member| sim.electorate.weight(member)).sum()
         };
         let reason = match tally {
             Some(tally) => {
-                prop_assert_eq!(tally.approve, said(|byte| byte == 0), "task {} (seed {})", place, seed);
-                prop_assert_eq!(tally.reject, said(|byte| byte != 0 && byte != 255), "task {} (seed {})", place, seed);
+                prop_assert_eq!(tally.approve, stated(|byte| byte == 0), "task {} (seed {})", place, seed);
+                prop_assert_eq!(
+                    tally.reject,
+                    stated(|byte| byte != 0 && byte != 255),
+                    "task {} (seed {})",
+                    place,
+                    seed
+                );
                 prop_assert_eq!(tally.approve + tally.reject + tally.abstain + tally.silent, sim.electorate.total());
                 format!("no_quorum: {tally}")
             }
             None => {
-                prop_assert_eq!(said(|byte| byte != 255), 0, "somebody was heard (seed {})", seed);
+                prop_assert_eq!(stated(|byte| byte != 255), 0, "somebody was heard (seed {})", seed);
                 "no_quorum".to_owned()
             }
         };

@@ -200,12 +200,12 @@ impl VotePool {
         votes.certified.remove(&TaskSet::decided_by(verdicts));
         votes.whole &= part != 0;
         votes.split.changed = true;
-        for (said, group) in votes.groups.iter_mut().filter(|(_, group)| group.state != GroupState::Checking) {
+        for (stated, group) in votes.groups.iter_mut().filter(|(_, group)| group.state != GroupState::Checking) {
             if let Some(electorate) = electorate {
                 group.weight = electorate.weight_of(group.candidates.keys());
             }
-            let decides = electorate.map_or(said == verdicts, |electorate| electorate.decides(said, group.weight));
-            if decides && !votes.certified.meets(&TaskSet::decided_by(said)) {
+            let decides = electorate.map_or(stated == verdicts, |electorate| electorate.decides(stated, group.weight));
+            if decides && !votes.certified.meets(&TaskSet::decided_by(stated)) {
                 group.wait_again();
             }
         }

@@ -23,6 +23,19 @@ pub async fn several_submissions_are_in_flight(fixture: &mut Fixture) {
     assert_eq!(fixture.chain.executions().await, fixture.executed);
 }
 
+pub async fn certificates_beyond_the_pools_limit_wait_without_a_nonce(fixture: &mut Fixture) {
+    let config = SubmissionConfig { max_in_flight: 1, ..quick() };
+    let rig = Rig::start(&fixture.chain, &Setting { config, ..Setting::of(&fixture.chain) });
+    let (first, second) = (fixture.certificate(), fixture.certificate());
+    rig.submit(&first).await;
+    until_sent(&rig, &first).await;
+    rig.submit(&second).await;
+    rig.until("the reason is noted", || notes(&rig, &second).contains("the chain is full")).await;
+    assert!(rig.submission(&second).is_none());
+    fixture.executed += 1;
+    fixture.executes(&rig, &second).await;
+}
+
 /// The endpoint accepts transactions and does not answer for longer than this test lasts.
 pub async fn the_next_submission_does_not_wait_for_a_nodes_answer(fixture: &mut Fixture, node: &Proxy) {
     node.set(Fault::LosesTheAnswerToTransactions);

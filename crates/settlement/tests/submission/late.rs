@@ -28,18 +28,18 @@ pub async fn a_transaction_above_the_nodes_fee_cap_blocks_no_other(fixture: &mut
     rig.submit(&first).await;
     fixture.executes(&rig, &first).await;
     node.set(Fault::FindsLargeTransactionsTooDear);
-    let dear = fixture.certificate();
-    rig.submit(&dear).await;
-    let given_up = || rig.submission(&dear).is_some_and(|sent| sent.signed.last().unwrap().cancels);
+    let expensive = fixture.certificate();
+    rig.submit(&expensive).await;
+    let given_up = || rig.submission(&expensive).is_some_and(|sent| sent.signed.last().unwrap().cancels);
     rig.until("it is given up", given_up).await;
-    let nonce = rig.submission(&dear).unwrap().nonce;
+    let nonce = rig.submission(&expensive).unwrap().nonce;
     node.set(Fault::None);
     let next = fixture.certificate();
     rig.submit(&next).await;
     until_sent(&rig, &next).await;
     assert_eq!(rig.submission(&next).unwrap().nonce, nonce + 1);
     fixture.mines_until_executed(&rig, &next).await;
-    fixture.mines_until_executed(&rig, &dear).await;
+    fixture.mines_until_executed(&rig, &expensive).await;
     fixture.executed += 2;
     assert_eq!(fixture.chain.executions().await, fixture.executed);
 }

@@ -128,6 +128,7 @@ fn notes(rig: &Rig, certified: &Certified) -> String {
 async fn nonces_fees_and_funds_heal_without_a_restart() {
     let mut fixture = Fixture::new(Rules { validity_slots: 60, ..Rules::default() }).await;
     at_once::several_submissions_are_in_flight(&mut fixture).await;
+    at_once::certificates_beyond_the_pools_limit_wait_without_a_nonce(&mut fixture).await;
     a_stuck_transaction_pays_more_up_to_the_ceiling(&mut fixture).await;
     a_forgotten_transaction_is_sent_again(&mut fixture).await;
     missing_data::a_transaction_without_a_receipt_is_resent(&mut fixture).await;

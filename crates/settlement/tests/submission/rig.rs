@@ -137,6 +137,7 @@ impl Rig {
                 capped: Default::default(),
                 offered: Default::default(),
                 balance: Default::default(),
+                backlog: Default::default(),
                 ledger: ledger.clone(),
                 clock: clock.clone(),
                 confirm,

@@ -5,8 +5,8 @@ use ditto_settlement::ledger::TaskState;
 
 use super::*;
 
-fn tries(hindrance: &'static str) -> f64 {
-    measured("ditto_aggregator_hindrances_total", &[("hindrance", hindrance)])
+fn tries(cause: &'static str) -> f64 {
+    measured("ditto_aggregator_hindrances_total", &[("hindrance", cause)])
 }
 
 impl Fixture {
@@ -58,10 +58,10 @@ pub async fn a_used_nonce_costs_nobody_anything(fixture: &mut Fixture) {
 /// The chain's state may be different one block later.
 pub async fn an_empty_deposit_is_waited_for(fixture: &mut Fixture) {
     let rig = Rig::start(&fixture.chain, &Setting::of(&fixture.chain));
-    let mut dear = fixture.chain.record(2, fixture.chain.slot());
+    let mut expensive = fixture.chain.record(2, fixture.chain.slot());
     // At this fee, its gas limits cost more than the deposit of one coin.
-    dear.op.max_fee = 20_000_000_000_000;
-    let certificate = fixture.certify(vec![dear]);
+    expensive.op.max_fee = 20_000_000_000_000;
+    let certificate = fixture.certify(vec![expensive]);
     let (sent, before) = (fixture.nonce().await, tries("settles_nothing"));
     rig.submit(&certificate).await;
     rig.until("the reason is noted", || notes(&rig, &certificate).contains("AA21")).await;

@@ -167,7 +167,7 @@ async fn the_fee_rises_only_after_a_block_and_only_to_the_ceiling() {
         .await;
     };
     send(&sender, meanwhile).await.unwrap();
-    let (offers, first) = (offers(&node), sender.fees().max);
+    let (offers, first) = (offers(&node), u128::from(sender.fees().max));
     assert!(offers.len() == 4 && offers.iter().all(|(nonce, fee)| *nonce == 0 && *fee <= 2 * first), "{offers:?}");
     assert_eq!(node.paid().await, 100);
 }

@@ -100,6 +100,7 @@ fn describe(event: &Event) -> Option<(&'static str, Option<String>)> {
                 "not_run",
                 Some("more was due in this slot than this operator could do; others may have run it".into()),
             ),
+            "chain_full" => ("not_run", Some(format!("the chain is full: {detail}"))),
             "out_of_memory" => ("not_run", Some("it exceeded the memory limit".into())),
             _ if detail.is_empty() => ("refused", Some(outcome.replace('_', " "))),
             _ => ("refused", Some(format!("{}: {detail}", outcome.replace('_', " ")))),

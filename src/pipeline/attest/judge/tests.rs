@@ -106,6 +106,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         own_index: Some(2),
         own_eligibility: ditto_protocol::committee::Eligibility::Attests,
         funds: std::sync::OnceLock::new(),
+        room: Arc::default(),
         end: later(),
         proposed_until: later(),
         results_until: later(),

@@ -52,6 +52,7 @@ use events::EventIndex;
 use executions::Executions;
 pub(crate) use executions::{IndexOptions, open_index};
 pub use order::Position;
+pub(super) use order::sort;
 use past::{Ended, Outcomes};
 pub(super) use screen::Screened;
 

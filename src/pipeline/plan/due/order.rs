@@ -5,11 +5,17 @@
 //!
 //! Occurrences that are carried over come after all others. Otherwise they would displace new ones, which are then carried over in turn,
 //! and a network near its limit would never recover from a burst.
+//!
+//! From the third edition on, payers take turns: every payer's first occurrence comes before any payer's second one.
+
+use std::collections::HashMap;
 
 use alloy::primitives::{B256, U256, keccak256};
 use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::paymaster::Payer;
 use ditto_protocol::task::Occurrence;
 
+use crate::load::costs::Costs;
 use crate::pipeline::messages::SlotContext;
 use ditto_workflow::registry::Workflow;
 
@@ -43,6 +49,59 @@ impl Position {
         };
         Self { is_carried: occurrence.slot < slot, part, seed }
     }
+
+    /// The position within one round of turns, from 0 to 1.
+    fn fraction(self) -> f64 {
+        (self.part as f64 + fraction(self.seed)) / PARTS as f64
+    }
+}
+
+/// Puts items in the slot's order. `describe` returns an item's workflow, its occurrence, and whether it takes any work.
+pub fn sort<T>(
+    items: &mut Vec<T>,
+    describe: impl Fn(&T) -> (&Workflow, Occurrence, bool),
+    costs: &Costs,
+    context: &SlotContext,
+    schedule: &SlotSchedule,
+) {
+    let position = |item: T| {
+        let (workflow, occurrence, _) = describe(&item);
+        (0.0, (Position::of(workflow, occurrence, context, schedule), occurrence), item)
+    };
+    let mut sorted: Vec<(f64, _, T)> = items.drain(..).map(position).collect();
+    sorted.sort_unstable_by_key(|(_, key, _)| *key);
+    if context.edition.rules().fair_order {
+        // For each payer: its only workflow, unless it has several, and the turns that it has used.
+        let mut payers: HashMap<Payer, (Option<u64>, f64)> = HashMap::new();
+        for (workflow, ..) in sorted.iter().map(|(.., item)| describe(item)) {
+            let (only, _) = payers.entry(workflow.payer(context.edition)).or_insert((Some(workflow.id), 0.0));
+            *only = only.filter(|only| *only == workflow.id);
+        }
+        // On a full chain, processor time is not what payers compete for.
+        let is_weighted = !context.room.is_scarce();
+        for (turn, (position, _), item) in &mut sorted {
+            let (workflow, _, takes_work) = describe(item);
+            let payer = workflow.payer(context.edition);
+            let (only, used) = payers.entry(payer).or_default();
+            // One draw for each payer: the best of many workflows' positions would always come first.
+            let draw = if only.is_some() { position.fraction() } else { draw(payer, context) };
+            let weight = if is_weighted { costs.weight(payer, workflow.id) as f64 } else { 1.0 };
+            *turn = used.max(f64::from(position.is_carried)) + weight * draw;
+            *used += if takes_work { weight } else { 0.0 };
+        }
+        sorted.sort_by(|one, other| one.0.total_cmp(&other.0));
+    }
+    items.extend(sorted.into_iter().map(|(.., item)| item));
+}
+
+fn draw(payer: Payer, context: &SlotContext) -> f64 {
+    let (Payer::Account(address) | Payer::Paymaster(address)) = payer;
+    fraction(keccak256([&context.slot.to_be_bytes()[..], address.as_slice(), context.pins_hash.as_slice()].concat()))
+}
+
+/// Maps a hash to a number from 0 to 1.
+fn fraction(hash: B256) -> f64 {
+    f64::from(u32::from_be_bytes([hash[0], hash[1], hash[2], hash[3]])) / f64::from(u32::MAX)
 }
 
 fn part_of(hash: B256) -> u64 {
@@ -56,6 +115,9 @@ fn is_frequent(workflow: &Workflow, slot: Slot, schedule: &SlotSchedule) -> bool
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
+    use alloy::primitives::Address;
     use proptest::prelude::*;
 
     use ditto_protocol::network::Edition;
@@ -74,6 +136,47 @@ mod tests {
 
     fn part(id: u64, every: u64, slot: Slot) -> u64 {
         position(id, every, slot, slot).part
+    }
+
+    fn of_payer(id: u64, payer: u64) -> Workflow {
+        Workflow { account: Address::left_padding_from(&payer.to_be_bytes()), ..Workflow::bare(id) }
+    }
+
+    /// The workflows' ids in a slot's order.
+    fn order(workflows: &[Workflow], costs: &Costs, slot: Slot) -> Vec<u64> {
+        let context = SlotContext { edition: Edition::Three, ..SlotContext::bare(slot) };
+        let mut items: Vec<&Workflow> = workflows.iter().collect();
+        sort(
+            &mut items,
+            |workflow| (workflow, Occurrence { workflow: workflow.id, slot }, true),
+            costs,
+            &context,
+            &SCHEDULE,
+        );
+        items.iter().map(|workflow| workflow.id).collect()
+    }
+
+    #[test]
+    fn a_payer_with_many_workflows_gets_one_share_and_each_of_them_a_turn() {
+        let workflows: Vec<Workflow> = (0..30).map(|id| of_payer(id, id.min(9))).collect();
+        let orders: Vec<Vec<u64>> = (0..600).map(|slot| order(&workflows, &Costs::new(1), slot)).collect();
+        assert!(orders.iter().all(|order| (0..9).all(|id| order[..10].contains(&id))));
+        let large = orders.iter().filter(|order| order[..5].iter().any(|id| *id >= 9)).count();
+        assert!((240..360).contains(&large), "it is in the first half in {large} of 600 slots");
+        assert!((0..30).all(|id| orders.iter().any(|order| order[..5].contains(&id))));
+    }
+
+    #[test]
+    fn heavy_scripts_of_a_thousand_payers_hardly_delay_cheap_ones() {
+        let heavy = (0..10_000).map(|id| of_payer(id, id % 1_000));
+        let workflows: Vec<Workflow> = heavy.chain((10_000..10_050).map(|id| of_payer(id, id))).collect();
+        let costs = Costs::new(1);
+        for workflow in &workflows[..1_000] {
+            costs.charge(workflow.payer(Edition::Three), workflow.id, Duration::from_millis(70));
+        }
+        for slot in 0..5 {
+            assert_eq!(order(&workflows, &costs, slot)[..60].iter().filter(|id| **id >= 10_000).count(), 50);
+        }
     }
 
     proptest! {

@@ -135,7 +135,9 @@ impl Occurrences {
         let every = self.network.attempt_every();
         let sent = self.in_flight.last_approved(workflow.id, past.last);
         let is_overloaded = self.in_flight.was_overloaded(context.slot.saturating_sub(every));
-        if sent.is_some_and(|sent| waits(sent, context.slot, every, is_overloaded)) {
+        // On a full chain, a second operation for the same nonce would take another workflow's room.
+        let takes_room = |sent: Slot| context.room.is_scarce() && (sent + 1..sent + every).contains(&context.slot);
+        if sent.is_some_and(|sent| takes_room(sent) || waits(sent, context.slot, every, is_overloaded)) {
             return Ok(DueState::InFlight);
         }
         // This applies in every period. Operators that alternate get back in step once a quota leaves the workflow out.

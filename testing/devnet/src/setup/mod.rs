@@ -53,6 +53,8 @@ pub struct Network {
     pub wrong_node: Option<WrongNode>,
     /// The operators' `[stake]` table, if power follows stake.
     pub stake: Option<StakeConfig>,
+    /// The nodes' RPC node on a congested chain.
+    pub pool: Option<crate::congestion::Pool>,
     /// The key that submits certificates.
     pub submitter: PrivateKeySigner,
     /// Sends the owners' operations.
@@ -112,6 +114,7 @@ pub async fn prepare(chain: Chain, options: &Options) -> anyhow::Result<Network>
         uncounted,
         wrong_node,
         stake: None,
+        pool: None,
         submitter,
         bundler,
         governance,
@@ -132,7 +135,8 @@ impl Network {
     pub fn chain_config(&self) -> anyhow::Result<ChainConfig> {
         // Polling the head costs nothing here, and slots are short.
         let told = json!({
-            "rpc": [self.chain.url], "poll_ms": 100, "pin_lag_seconds": self.pin_lag_seconds,
+            "rpc": [self.pool.as_ref().map_or(&self.chain.url, |pool| &pool.url)],
+            "poll_ms": 100, "pin_lag_seconds": self.pin_lag_seconds,
             "contracts": self.contracts,
         });
         serde_json::from_value(told).context("the chain's configuration")

@@ -216,3 +216,15 @@ fn other_operators_replace_a_killed_one_and_vaults_lose_nothing() {
     assert!(killed.is_null() || killed["rank"].as_u64() >= Some(1), "a fallback performed: {killed}");
     devnet.end();
 }
+
+/// The devnet's verdict covers wasted transactions, the submitter's income and double executions.
+#[test]
+#[ignore = "a whole network: run it by `make e2e`, which builds the binaries first"]
+fn a_full_chain_slows_the_network_down() {
+    let arguments = "--operators 1 --workflows 160 --slots 6 --full-chain 8000000 --higher-tips 40 --lower-tips";
+    let mut devnet = Devnet::start("full-chain", &arguments.split(' ').collect::<Vec<_>>());
+    devnet.read_until("The chain was full");
+    assert!(devnet.printed.contains(" 0 refused by the pool"));
+    assert!(number(&devnet.report(), "executed") > 160);
+    devnet.end();
+}

@@ -11,9 +11,10 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::rests::PerformerRests::{Resting, restingCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule as Module;
+use ditto_settlement::submit::call::intrinsic_gas;
 
 use super::submit::{failed_op, refused};
-use super::{Block, Chain, GAUGE, State, gauge};
+use super::{Block, Chain, GAUGE, State, gauge, market};
 
 #[allow(missing_docs, clippy::pub_underscore_fields)]
 mod probe {
@@ -72,6 +73,13 @@ impl Chain {
                 let call = decoded::<Center::requiredGasCall>(data)?;
                 Center::requiredGasCall::abi_encode_returns(&U256::from(500_000 * call.operations.len()))
             }
+            Center::gasTermsCall::SELECTOR => Center::gasTermsCall::abi_encode_returns(&Center::GasTerms {
+                reserveBase: 60_000,
+                reservePerOperation: 8_000,
+                alone: 120_000,
+                perOperation: 40_000,
+                base: 150_000,
+            }),
             Center::submitCall::SELECTOR => {
                 let mut after = State::clone(state);
                 self.submit(&mut after, (block.number + 1, block.time + 1), from, data)?;
@@ -83,12 +91,13 @@ impl Chain {
                 let done = |state: &State| state.done.get(&name).copied().unwrap_or_default();
                 let (before, mut after) = (done(state), State::clone(state));
                 let went = self.submit(&mut after, (block.number + 1, block.time + 1), to, &call.submission);
+                let (gas_used, earned) = market::bill(&call.submission, went.as_deref().unwrap_or_default());
                 SubmitProbe::probeCall::abi_encode_returns(&SubmitProbe::Outcome {
                     ok: went.is_ok(),
-                    gasUsed: U256::from(600_000),
+                    gasUsed: U256::from(gas_used.saturating_sub(intrinsic_gas(&call.submission))),
                     before,
                     afterwards: if went.is_ok() { done(&after) } else { before },
-                    earned: U256::from(1_000_000_000_000_000u64),
+                    earned: U256::from(earned),
                     reason: went.err().unwrap_or_default(),
                 })
             }
@@ -106,7 +115,7 @@ impl Chain {
                         sessionKey: question.sessionKey,
                         validAfter: U48::ZERO,
                         validUntil: U48::ZERO,
-                        policyHash: self.terms.policy,
+                        policyHash: (self.terms.policy)(question.sessionKey),
                     };
                     DryRun::Standing { known: true, session, nonce: (key << 64) | U256::from(next) }
                 };
@@ -127,7 +136,11 @@ impl Chain {
                         signature: certified.op.signature.clone(),
                     };
                     let reason = refused(state, &op, block.time).map(failed_op);
-                    DryRun::Tried { ok: reason.is_none(), gasUsed: U256::from(GAS), reason: reason.unwrap_or_default() }
+                    DryRun::Tried {
+                        ok: reason.is_none(),
+                        gasUsed: U256::from(market::OPERATION_GAS),
+                        reason: reason.unwrap_or_default(),
+                    }
                 };
                 DryRun::dryRunCall::abi_encode_returns(&call.operations.iter().map(tried).collect())
             }

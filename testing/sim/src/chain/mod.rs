@@ -6,6 +6,7 @@
 
 mod calls;
 mod electorate;
+mod market;
 mod node;
 mod state;
 mod submit;
@@ -22,6 +23,7 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 
+pub use market::{Demand, Market};
 pub use node::{LogFaults, View};
 pub use state::{Executed, State};
 pub use submit::{Certificate, REVERTS};
@@ -50,8 +52,8 @@ pub struct Terms {
     pub grace: u64,
     /// The published contents, by hash.
     pub contents: BTreeMap<B256, Bytes>,
-    /// The hash of all workflows' policy.
-    pub policy: B256,
+    /// The hash of a session key's policy.
+    pub policy: fn(Address) -> B256,
     /// The seats of a slot's committee; 0 if all members vote.
     pub seats: u16,
     /// Seconds between a slot's start and the latest time of the block at which operators read the chain.
@@ -107,6 +109,10 @@ pub struct Transaction {
     pub data: Bytes,
     /// The highest fee, in wei per gas.
     pub max_fee: u128,
+    /// The highest tip, in wei per gas.
+    pub priority_fee: u128,
+    /// Its gas limit.
+    pub gas: u64,
 }
 
 /// A log.
@@ -129,6 +135,12 @@ pub struct Receipt {
     pub ok: bool,
     /// The index of its first log in the block, and the number of its logs.
     pub logs: (usize, usize),
+    /// The gas that it used.
+    pub gas_used: u64,
+    /// The price that it paid, in wei per gas.
+    pub gas_price: u128,
+    /// The payments of its operations, in wei.
+    pub earned: u128,
 }
 
 /// A block, with the state after it.
@@ -144,6 +156,10 @@ pub struct Block {
     pub time: u64,
     /// The base fee, in wei per gas.
     pub base_fee: u128,
+    /// Its gas limit.
+    pub gas_limit: u64,
+    /// The gas that it used, by tip.
+    pub demand: Vec<Demand>,
     /// The actions in this block that are not transactions.
     pub actions: Vec<AdminAction>,
     /// Its transactions.
@@ -168,6 +184,8 @@ pub struct Chain {
     pub actions: Vec<AdminAction>,
     /// The base fee of the next blocks, in wei per gas.
     pub base_fee: u128,
+    /// The competition for blocks.
+    pub market: Market,
     /// The number of reorganisations, so that blocks of two forks differ.
     pub fork: u64,
     /// The certificates that the contract has checked, with the results.
@@ -186,6 +204,8 @@ fn genesis(chain: u64, time: u64, state: State) -> Block {
         parent: B256::ZERO,
         time,
         base_fee: 1,
+        gas_limit: Market::default().block_gas,
+        demand: Vec::new(),
         actions: Vec::new(),
         receipts: Vec::new(),
         logs: Vec::new(),
@@ -201,7 +221,18 @@ impl Chain {
     pub fn new(terms: Terms, time: u64, state: State) -> Self {
         let blocks = vec![genesis(terms.network.target_chain, time, state)];
         let (pool, actions, certificates, performers, answers) = Default::default();
-        Self { terms, blocks, pool, actions, base_fee: 1_000_000_000, fork: 0, certificates, performers, answers }
+        Self {
+            terms,
+            blocks,
+            pool,
+            actions,
+            base_fee: 1_000_000_000,
+            market: Market::default(),
+            fork: 0,
+            certificates,
+            performers,
+            answers,
+        }
     }
 
     /// The latest block.
@@ -226,7 +257,7 @@ impl Chain {
         let randomness = keccak256(
             [parent.as_slice(), &number.to_be_bytes(), &time.to_be_bytes(), &self.fork.to_be_bytes()].concat(),
         );
-        let (mut logs, mut receipts) = (Vec::new(), Vec::new());
+        let (mut logs, mut receipts, mut demand) = (Vec::new(), Vec::new(), Vec::new());
         let actions = std::mem::take(&mut self.actions);
         for action in &actions {
             logs.extend(state.carry_out(&self.terms, action, number, time, randomness));
@@ -238,7 +269,9 @@ impl Chain {
             if transaction.nonce < next {
                 continue;
             }
-            if transaction.nonce > next || transaction.max_fee < self.base_fee {
+            let tip = transaction.tip(self.base_fee);
+            let has_room = self.market.includes(&demand, Demand { tip, gas: transaction.gas });
+            if transaction.nonce > next || transaction.max_fee < self.base_fee || !has_room {
                 self.pool.push(transaction);
                 continue;
             }
@@ -251,16 +284,27 @@ impl Chain {
             };
             let from = logs.len();
             let ok = written.is_ok();
+            let (gas_used, earned) = market::bill(&transaction.data, written.as_deref().unwrap_or_default());
+            demand.push(Demand { tip, gas: gas_used });
             if let Ok(written) = written {
                 state = after;
                 let log = |(address, data)| Log { address, data, transaction: transaction.hash };
                 logs.extend(written.into_iter().map(log));
             }
-            receipts.push(Receipt { transaction, ok, logs: (from, logs.len() - from) });
+            receipts.push(Receipt {
+                transaction,
+                ok,
+                logs: (from, logs.len() - from),
+                gas_used,
+                gas_price: self.base_fee + tip,
+                earned,
+            });
         }
         let state = Arc::new(state);
         let (base_fee, hash, header) = (self.base_fee, B256::ZERO, Rc::default());
-        let block = Block { number, hash, parent, time, base_fee, actions, receipts, logs, state, header };
+        let (gas_limit, demand) = (self.market.block_gas, self.market.fill(demand));
+        let block =
+            Block { number, hash, parent, time, base_fee, gas_limit, demand, actions, receipts, logs, state, header };
         self.blocks.push(node::sealed(block, randomness));
     }
 

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
-use super::{Block, Chain, Log, Receipt, Transaction};
+use super::{Block, Chain, Log, Receipt, Transaction, market};
 
 /// An endpoint's view of the chain.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -129,6 +129,11 @@ impl Chain {
         Ok(match method {
             "eth_chainId" => json!(U64::from(self.terms.network.target_chain)),
             "eth_maxPriorityFeePerGas" => json!(U64::from(1_000_000)),
+            "eth_feeHistory" => {
+                let end = self.block(view, &params[1]).ok_or_else(missing)?.number as usize + 1;
+                let blocks = &self.blocks[end.saturating_sub(read::<U64>(&params[0])?.to())..end];
+                market::fee_history(blocks, &read::<Vec<u64>>(&params[2])?)
+            }
             "eth_getBalance" => {
                 let (account, block) = (read(&params[0])?, self.block(view, &params[1]).ok_or_else(missing)?);
                 let balance = Self::balance(block, account);
@@ -179,6 +184,8 @@ impl Chain {
             to: inner.to.to().copied().unwrap_or_default(),
             data: inner.input.clone(),
             max_fee: inner.max_fee_per_gas,
+            priority_fee: inner.max_priority_fee_per_gas,
+            gas: inner.gas_limit,
         };
         if self.pool.iter().any(|known| known.hash == transaction.hash) {
             return Err(refused("already known"));
@@ -189,6 +196,10 @@ impl Chain {
         let rival = |other: &Transaction| other.from == from && other.nonce == transaction.nonce;
         if self.pool.iter().any(|other| rival(other) && other.max_fee * 11 > transaction.max_fee * 10) {
             return Err(refused("replacement transaction underpriced"));
+        }
+        if self.pool.iter().filter(|other| other.from == from && !rival(other)).count() >= self.market.pool_limit {
+            self.market.refused += 1;
+            return Err(refused("txpool is full"));
         }
         self.pool.retain(|other| !rival(other));
         let hash = transaction.hash;
@@ -236,8 +247,9 @@ pub(super) fn sealed(block: Block, randomness: B256) -> Block {
         parent_hash: block.parent,
         number: block.number,
         timestamp: block.time,
-        gas_limit: 60_000_000,
-        gas_used: 50_000 * block.logs.len() as u64,
+        gas_limit: block.gas_limit,
+        // Actions use next to no gas.
+        gas_used: block.gas_used().max(block.logs.len() as u64),
         base_fee_per_gas: Some(block.base_fee.try_into().unwrap_or(u64::MAX)),
         mix_hash: randomness,
         ..Header::default()
@@ -264,7 +276,8 @@ fn receipt(block: &Block, receipt: &Receipt) -> Value {
     let logs = block.logs.iter().enumerate().skip(from).take(count);
     json!({
         "transactionHash": receipt.transaction.hash, "blockNumber": U64::from(block.number), "blockHash": block.hash,
-        "status": U64::from(u64::from(receipt.ok)), "gasUsed": "0x927c0", "effectiveGasPrice": U256::from(block.base_fee),
+        "status": U64::from(u64::from(receipt.ok)), "gasUsed": U64::from(receipt.gas_used),
+        "effectiveGasPrice": U256::from(receipt.gas_price),
         "logs": logs.map(|(at, one)| log(block, at, one)).collect::<Vec<_>>(),
     })
 }

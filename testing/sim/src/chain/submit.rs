@@ -11,7 +11,7 @@ use ditto_protocol::consent::{Proposal, UserOpConsent, UserOpRejection, VerdictB
 use ditto_protocol::proposal::{hash_batches, recover};
 
 use super::state::Executed;
-use super::{Chain, State};
+use super::{Chain, State, market};
 
 /// Calls with this last byte revert.
 pub const REVERTS: u8 = 0xbd;
@@ -215,7 +215,7 @@ impl Chain {
                     paymaster: Address::ZERO,
                     nonce: op.nonce,
                     success,
-                    actualGasCost: U256::from(1_000_000_000_000u64),
+                    actualGasCost: market::payment(op, self.base_fee),
                     actualGasUsed: U256::from(100_000),
                 };
                 written.push((domain.entry_point, event.encode_log_data()));

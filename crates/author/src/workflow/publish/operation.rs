@@ -19,7 +19,8 @@ use ditto_sandbox::Call;
 use serde_json::json;
 
 use crate::workflow::decoder::Decoder;
-use ditto_tx::sender::{Fees, Intent};
+use ditto_tx::Fees;
+use ditto_tx::sender::Intent;
 use ditto_workflow::policy::account;
 
 /// Gas for checking the owner's signature; an ECDSA signer takes about 40,000.
@@ -110,8 +111,8 @@ pub async fn sign(
         verification_gas: VERIFICATION_GAS,
         call_gas,
         pre_verification_gas,
-        max_fee: fees.max,
-        max_priority_fee: fees.priority,
+        max_fee: fees.max.into(),
+        max_priority_fee: fees.priority.into(),
         paymaster: None,
     };
     let hash = operation.hash(entry_point, rpc.chain());

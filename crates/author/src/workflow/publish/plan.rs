@@ -22,7 +22,8 @@ use crate::workflow::manifest::Manifest;
 use crate::workflow::project::Project;
 use crate::workflow::publication::{self, Beside};
 use crate::workflow::units::{bytes, grouped};
-use ditto_tx::sender::{Fees, Intent, Payer, TRANSACTION_GAS};
+use ditto_tx::Fees;
+use ditto_tx::sender::{Intent, Payer, TRANSACTION_GAS};
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::options::{Options, Successes, for_script};
 

@@ -6,6 +6,7 @@ use anstream::println;
 use clap::Args;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_protocol::task::WorkflowId;
+use ditto_settlement::block_space::BlockSpace;
 use serde::Serialize;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
@@ -103,6 +104,9 @@ pub struct Status {
     /// The run that it missed since its last execution, and why; only checked with a dry run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub missed: Option<String>,
+    /// Why due runs may have to wait, if the chain is congested.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub congestion: Option<String>,
     /// The problems that prevent it from running.
     pub hindrances: Vec<String>,
     /// The result of a dry run now; `None` without a dry run.
@@ -213,7 +217,9 @@ async fn inspect_with_names(
         Some(nodes) => missed(network, &standing, nodes).await,
         None => None,
     };
-    Ok((Status { follows, missed, ..told(network, standing, &known, nearby, attempt) }, known))
+    let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
+    let congestion = space.ok().and_then(|space| space.congestion());
+    Ok((Status { follows, missed, congestion, ..told(network, standing, &known, nearby, attempt) }, known))
 }
 
 /// The last run that was due and would have acted, if nothing has executed since.
@@ -279,6 +285,7 @@ fn told(
         executed_earlier,
         earlier_executions: earlier,
         missed: None,
+        congestion: None,
         hindrances,
         attempt,
         not_tried,
@@ -330,6 +337,9 @@ fn show(network: &Network, status: &Status) {
     }
     if let Some(missed) = &status.missed {
         entry("missed", &format!("{BAD}{missed}{BAD:#}"));
+    }
+    if let Some(congestion) = &status.congestion {
+        entry("chain", &format!("{WARNING}{congestion}{WARNING:#}"));
     }
     let left = status.runs_left.map_or_else(String::new, |left| match left {
         left if left > U256::from(1_000_000) => ": enough for more than a million runs".to_owned(),

@@ -26,7 +26,8 @@ use crate::workflow::decoder::Decoder;
 use crate::workflow::publish::{confirmed, operation, owner, plan};
 use crate::workflow::units::{counted, grouped};
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_tx::sender::{Fees, REPLACEMENT_NOTE, Sender};
+use ditto_tx::Fees;
+use ditto_tx::sender::{REPLACEMENT_NOTE, Sender};
 
 #[derive(Args)]
 pub struct OwnerFlags {

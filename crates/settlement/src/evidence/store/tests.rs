@@ -10,7 +10,7 @@ use crate::testing::*;
 use crate::votes::{Contradiction, SignedStatement};
 use ditto_protocol::verdict::VerdictVector;
 
-fn said(batch: &Arc<Batch>, attester: usize, verdicts: &[u8]) -> SignedStatement {
+fn statement(batch: &Arc<Batch>, attester: usize, verdicts: &[u8]) -> SignedStatement {
     let signature = vote(batch, attester, verdicts).signature;
     SignedStatement { batch: batch.clone(), verdicts: VerdictVector::from_bytes(verdicts).unwrap(), signature }
 }
@@ -23,7 +23,7 @@ fn of_votes(attester: usize, first: SignedStatement, second: SignedStatement) ->
 
 fn turned(attester: usize) -> Evidence {
     let batch = batch(0, 2);
-    of_votes(attester, said(&batch, attester, &[0, 0]), said(&batch, attester, &[0, 4]))
+    of_votes(attester, statement(&batch, attester, &[0, 0]), statement(&batch, attester, &[0, 4]))
 }
 
 #[test]
@@ -41,9 +41,9 @@ fn a_record_proves_itself_and_nothing_else() {
     other_slot.slot += 1;
     assert_eq!(other_slot.verify(), Err(Unproven::NoConflict));
     let batch = batch(0, 2);
-    let same = of_votes(1, said(&batch, 1, &[0, 4]), said(&batch, 1, &[0, 255]));
+    let same = of_votes(1, statement(&batch, 1, &[0, 4]), statement(&batch, 1, &[0, 255]));
     assert_eq!(same.verify(), Err(Unproven::NoConflict), "the parts contain the same verdicts");
-    let framed = of_votes(1, said(&batch, 1, &[0, 0]), said(&batch, 2, &[4, 4]));
+    let framed = of_votes(1, statement(&batch, 1, &[0, 0]), statement(&batch, 2, &[4, 4]));
     assert_eq!(framed.verify(), Err(Unproven::Signature), "a vote of another operator proves nothing");
     let mut broken = evidence;
     let Fault::Votes { key, .. } = &mut broken.fault else { panic!("votes") };
@@ -102,7 +102,7 @@ fn evidence_survives_is_listed_once_and_has_bounds() {
 
     let batch = batch(0, 3);
     for (n, verdicts) in [[4, 0, 0], [0, 4, 0]].iter().enumerate() {
-        let more = of_votes(1, said(&batch, 1, &[0, 0, 0]), said(&batch, 1, verdicts));
+        let more = of_votes(1, statement(&batch, 1, &[0, 0, 0]), statement(&batch, 1, verdicts));
         assert_eq!(
             store.keep(&more),
             if n == 0 { StoreOutcome::New } else { StoreOutcome::Full },
@@ -120,7 +120,8 @@ fn operations_for_some_and_for_all_events_share_one_occurrence() {
     use ditto_protocol::task::Share;
 
     let batch = batch(0, 1);
-    let Fault::Votes { mut first, .. } = of_votes(1, said(&batch, 1, &[0]), said(&batch, 1, &[0])).fault else {
+    let Fault::Votes { mut first, .. } = of_votes(1, statement(&batch, 1, &[0]), statement(&batch, 1, &[0])).fault
+    else {
         panic!("votes")
     };
     let mut consent = first.approved.remove(0);

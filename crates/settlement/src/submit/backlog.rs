@@ -1,0 +1,164 @@
+//! Back-pressure: a certificate gets a nonce only if the chain can include it well before it expires.
+//!
+//! A transaction waits behind all earlier nonces, and an expired one costs a cancellation. A certificate without a
+//! nonce expires for free.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
+use std::time::Duration;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, U64};
+use ditto_chain::{Head, Request, Rpc, RpcError};
+use ditto_tx::Account;
+use parking_lot::Mutex;
+use serde_json::json;
+
+use super::SubmitError;
+use crate::batch::{Certified, PartId};
+use crate::block_space::BlockSpace;
+
+/// The share of its remaining validity within which a transaction should be mined. The rest covers a drop in room.
+const HORIZON: f64 = 0.5;
+
+/// A transaction's demand for block space.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Bid {
+    pub gas_limit: u64,
+    pub gas_used: u64,
+    /// In wei per gas.
+    pub tip: u64,
+}
+
+/// The chain at one head.
+#[derive(Debug)]
+pub(super) struct ChainView {
+    pub head: Head,
+    pub space: BlockSpace,
+    /// The number of the submitter's mined transactions.
+    pub mined: u64,
+}
+
+/// The submitter's recent transactions, and the certificates that wait for room.
+#[derive(Debug, Default)]
+pub struct Backlog {
+    /// Locked while it is read, so that a slot's batches share the requests.
+    view: tokio::sync::Mutex<Option<Arc<ChainView>>>,
+    /// By nonce, with the head at which each was first seen mined.
+    sent: Mutex<BTreeMap<u64, (Bid, Option<u64>)>>,
+    /// With the end of their validity.
+    held: Mutex<HashMap<PartId, (Bid, u64)>>,
+}
+
+impl Backlog {
+    /// The chain at this head.
+    pub(super) async fn view(&self, rpc: &Rpc, account: &Account, head: Head) -> Result<Arc<ChainView>, RpcError> {
+        let mut cached = self.view.lock().await;
+        if let Some(view) = cached.as_ref().filter(|view| view.head.hash == head.hash) {
+            return Ok(view.clone());
+        }
+        let space = BlockSpace::read(rpc, BlockNumHash::new(head.number, head.hash));
+        let (space, mined) = tokio::try_join!(space, account.mined(rpc))?;
+        let view = ChainView { head, space, mined };
+        self.advance(&view);
+        Ok(cached.insert(Arc::new(view)).clone())
+    }
+
+    fn advance(&self, view: &ChainView) {
+        let oldest = view.space.blocks().first().map_or(0, |block| block.number);
+        self.sent.lock().retain(|nonce, (_, mined_at)| {
+            *mined_at = (*nonce < view.mined).then(|| mined_at.unwrap_or(view.head.number));
+            mined_at.is_none_or(|block| block >= oldest)
+        });
+        self.held.lock().retain(|_, (_, valid_until)| *valid_until >= view.head.timestamp);
+    }
+
+    /// Whether the chain has room for a transaction behind the unmined ones. It stays valid for `left`.
+    pub(super) fn has_room(&self, view: &ChainView, bid: Bid, left: Duration) -> bool {
+        let (space, sent) = (&view.space, self.sent.lock());
+        let ahead: u64 = sent.range(view.mined..).map(|(_, (bid, _))| bid.gas_used).sum();
+        // Gas that this submitter has used is available to it again.
+        let own = sent.range(..view.mined).map(|(_, (own, _))| own);
+        let knows_tips = space.blocks().iter().any(|block| !block.tips.is_empty());
+        let own: u64 = own.filter(|own| !knows_tips || own.tip >= bid.tip).map(|own| own.gas_used).sum();
+        let room = space.room(bid.tip).saturating_add(own / space.blocks().len().max(1) as u64).min(space.gas_limit());
+        let blocks = space.blocks_in(left) * HORIZON;
+        if !space.is_crowded() && ahead == 0 {
+            return bid.gas_limit <= space.gas_limit();
+        }
+        let blocks = if space.is_crowded() { blocks } else { blocks.max(1.0) };
+        // A builder needs room for the whole gas limit.
+        bid.gas_limit <= room && ahead.saturating_add(bid.gas_limit) as f64 <= room as f64 * blocks
+    }
+
+    /// Records a transaction that gets this nonce.
+    pub(super) fn sent(&self, nonce: u64, bid: Bid) {
+        self.sent.lock().insert(nonce, (bid, None));
+    }
+
+    /// Records that a certificate waits for room.
+    pub(super) fn hold(&self, certified: &Certified, bid: Bid) -> SubmitError {
+        self.held.lock().insert(certified.id(), (bid, certified.batch.valid_until()));
+        SubmitError::ChainFull
+    }
+
+    /// The last bid of a certificate that waits. It need not be simulated again while that has no room.
+    pub(super) fn held(&self, id: PartId) -> Option<Bid> {
+        self.held.lock().get(&id).map(|(bid, _)| *bid)
+    }
+}
+
+impl ChainView {
+    /// Whether an account has a transaction in the endpoint's pool or in the recent blocks.
+    pub(super) async fn is_sending(&self, rpc: &Rpc, account: Address) -> Result<bool, RpcError> {
+        let before = self.space.blocks().first().map_or(0, |block| block.number.saturating_sub(1));
+        let count = |block| rpc.ask_for::<U64>(Request::new("eth_getTransactionCount", &json!([account, block])));
+        let (before, pending) = tokio::try_join!(count(json!(U64::from(before))), count(json!("pending")))?;
+        Ok(pending > before)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy::primitives::B256;
+
+    use super::*;
+    use crate::block_space::tests::space;
+
+    const BID: Bid = Bid { gas_limit: 5_000_000, gas_used: 3_000_000, tip: 10 };
+
+    fn view(space: BlockSpace, mined: u64) -> ChainView {
+        let head = Head { number: 100, hash: B256::ZERO, parent: B256::ZERO, timestamp: 100, base_fee: 1 };
+        ChainView { head, space, mined }
+    }
+
+    /// The number of transactions that get a nonce with this many seconds of validity.
+    fn admitted(backlog: &Backlog, view: &ChainView, seconds: u64) -> usize {
+        backlog.advance(view);
+        let nonces = (view.mined..).take_while(|_| backlog.has_room(view, BID, Duration::from_secs(seconds)));
+        nonces.fold(0, |count, nonce| {
+            backlog.sent(nonce, BID);
+            count + 1
+        })
+    }
+
+    #[test]
+    fn the_queue_is_as_long_as_half_of_the_validity_clears() {
+        let with = |used, tips: &[u64], seconds| admitted(&Backlog::default(), &view(space(used, tips), 0), seconds);
+        assert_eq!(with(0, &[], 4), 19);
+        assert_eq!(with(0, &[], 0), 9, "an empty chain includes the next block's worth");
+        assert_eq!(with(30_000_000, &[1, 1, 1], 4), 19, "lower tips are displaced");
+        assert_eq!(with(30_000_000, &[1, 99, 99], 4), 6);
+        assert_eq!(with(30_000_000, &[1, 99, 99], 0), 0);
+        assert_eq!(with(26_000_000, &[99], 600), 0, "no block has room for its gas limit");
+    }
+
+    #[test]
+    fn the_submitters_own_transactions_are_not_competition() {
+        for tips in [&[][..], &[BID.tip]] {
+            let backlog = Backlog::default();
+            (0..36).for_each(|nonce| backlog.sent(nonce, BID));
+            assert_eq!(admitted(&backlog, &view(space(27_000_000, tips), 36), 4), 19);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! Replaces and cancels stuck transactions, and fills gaps among the nonces.
+
+use ditto_runtime::stage::Outcome;
+use ditto_tx::{Call, NodeReply, Submission};
+
+use super::backlog::Bid;
+use super::{InFlight, Submit, Watch, call, count};
+use crate::batch::Certified;
+
+impl Submit {
+    pub(super) async fn replace(&self, mut flight: InFlight) -> Outcome {
+        let outcome = self.replaced(&mut flight).await;
+        self.watch(Watch::Flight(flight)).await;
+        outcome
+    }
+
+    async fn replaced(&self, flight: &mut InFlight) -> Outcome {
+        let nonce = flight.submission.nonce;
+        let Some(last) = flight.submission.signed.last().cloned() else { return "not_replaced" };
+        let wanted = match &flight.certified {
+            Some(certified) if !last.cancels => self.is_wanted(certified, flight.submission.gas).await,
+            _ => None,
+        };
+        let (call, most_tip) = wanted.unwrap_or_else(|| (Call::cancel(self.account.address()), None));
+        let (batch, ceiling) = (flight.batch(), self.config.max_fee_wei);
+        // All later nonces wait for this one, so it outbids the competition in one step.
+        let least_tip = self.view().await.map_or(0, |view| match most_tip {
+            Some(most) => view.space.sufficient_tip(most),
+            None if call.cancels => view.space.entry_tip(call.gas),
+            None => 0,
+        });
+        // If the base fee exceeds the ceiling, a higher fee does not help.
+        let fees = self
+            .fees_from(call.gas, least_tip)
+            .await
+            .ok()
+            .map(|fees| fees.within(most_tip, self.config.min_priority_fee_wei));
+        let fees = fees.and_then(|fees| self.fee_rule().replacement(fees, &last, call.gas));
+        let Some(fees) = fees else {
+            tracing::warn!(
+                nonce,
+                max_fee_wei = last.max_fee,
+                ceiling,
+                "stuck transaction already pays the maximum (`{}.max_fee_wei`, or one coin in total)",
+                self.right_of_way.table()
+            );
+            return "not_replaced";
+        };
+        if most_tip.is_some_and(|most| fees.priority > most) {
+            tracing::debug!(nonce, "a higher tip would exceed what the operations pay");
+            return "not_replaced";
+        }
+        if let Err(error) = self.push(batch, None, &mut flight.submission, &call, fees).await {
+            tracing::error!(nonce, %error, "cannot send a replacement");
+            return "not_replaced";
+        }
+        if call.cancels {
+            self.backlog.sent(nonce, Bid { gas_limit: call.gas, gas_used: call.gas, tip: fees.priority });
+        }
+        let outcome = if call.cancels { "cancelled" } else { "replaced" };
+        count(outcome);
+        let tx = flight.submission.last_hash();
+        tracing::warn!(nonce, %tx, max_fee_wei = fees.max, outcome, "replaced a stuck transaction");
+        outcome
+    }
+
+    /// The transaction with which a stuck submission is replaced; `None` when it is too late, or when it would
+    /// settle nothing any more. On a crowded chain it comes with the highest tip that its operations pay for, because
+    /// every transaction may get stuck there.
+    async fn is_wanted(&self, certified: &Certified, gas: u64) -> Option<(Call, Option<u64>)> {
+        if self.too_late(certified) {
+            return None;
+        }
+        let data = call::submit(certified);
+        match self.attempt(certified, &data).await {
+            Err(cause) if cause.is_of_the_chain() => {
+                tracing::info!(%cause, "a stuck submission is not needed any more");
+                None
+            }
+            Ok(trial) => {
+                self.covers_base_fee(certified, &trial).ok()?;
+                let is_crowded = self.view().await.is_ok_and(|view| view.space.is_crowded());
+                let most_tip = self.earned_price(&trial).filter(|_| is_crowded);
+                Some((Call::new(self.contracts.attestation_center, data, gas), most_tip))
+            }
+            // If no endpoint responds, the transaction stays unchanged.
+            Err(_) => Some((Call::new(self.contracts.attestation_center, data, gas), None)),
+        }
+    }
+
+    /// Uses up a nonce that nothing else will use.
+    pub(super) async fn fill(&self, nonce: u64) -> Outcome {
+        let mut submission = Submission::prepared(nonce, Call::CANCEL_GAS, 1);
+        match self.cancel(None, &mut submission).await {
+            // The gap is closed, whichever transaction used the nonce.
+            Ok(NodeReply::NonceTaken) => "not_replaced",
+            Ok(_) => {
+                count("filled");
+                tracing::warn!(nonce, "filled a gap among the nonces");
+                self.account.used(nonce);
+                self.watch(Watch::Flight(InFlight { certified: None, submission })).await;
+                "filled"
+            }
+            Err(error) => {
+                tracing::warn!(nonce, %error, "cannot fill a gap among the nonces yet");
+                "not_replaced"
+            }
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! The market for block space: the gas of submissions, other people's traffic, and a builder that prefers higher tips.
+
+use alloy::primitives::{Address, LogData, U64, U256};
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
+use serde_json::{Value, json};
+
+use super::{Block, Transaction};
+
+/// The gas of a certificate and of an operation, and the gas that an operation pays for: about those of the demo.
+const CERTIFICATE_GAS: u64 = 250_000;
+pub(super) const OPERATION_GAS: u64 = 120_000;
+const PAID_GAS: u128 = 175_000;
+const TRANSFER_GAS: u64 = 21_000;
+
+/// Gas that pays one tip.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Demand {
+    /// In wei per gas.
+    pub tip: u128,
+    pub gas: u64,
+}
+
+/// The limits of blocks and pool, and the competition for them.
+#[derive(Clone, Debug)]
+pub struct Market {
+    pub block_gas: u64,
+    /// Most transactions of one sender in the pool.
+    pub pool_limit: usize,
+    /// The number of transactions that the pool has refused for that reason.
+    pub refused: usize,
+    /// Other people's demand in every block, the highest tip first.
+    pub traffic: Vec<Demand>,
+}
+
+impl Default for Market {
+    fn default() -> Self {
+        // Ethereum's blocks, and reth's pool.
+        Self { block_gas: 60_000_000, pool_limit: 16, refused: 0, traffic: Vec::new() }
+    }
+}
+
+impl Market {
+    /// Whether a block with these transactions has room for the gas limit of another one.
+    pub(super) fn includes(&self, included: &[Demand], limit: Demand) -> bool {
+        let before = included.iter().chain(self.traffic.iter().filter(|other| other.tip >= limit.tip));
+        before.map(|demand| demand.gas).sum::<u64>() + limit.gas <= self.block_gas
+    }
+
+    /// Fills the rest of a block with other people's traffic, and sorts it by tip.
+    pub(super) fn fill(&self, mut included: Vec<Demand>) -> Vec<Demand> {
+        for other in &self.traffic {
+            let left = self.block_gas.saturating_sub(included.iter().map(|demand| demand.gas).sum());
+            included.push(Demand { gas: other.gas.min(left), ..*other });
+        }
+        included.sort_unstable();
+        included
+    }
+}
+
+impl Transaction {
+    /// The tip that it pays at this base fee.
+    pub(super) fn tip(&self, base_fee: u128) -> u128 {
+        self.priority_fee.min(self.max_fee.saturating_sub(base_fee))
+    }
+}
+
+/// The amount that an operation pays its submitter, in wei.
+pub(super) fn payment(op: &PackedUserOperation, base_fee: u128) -> U256 {
+    let (tip, max_fee) = (U256::from_be_slice(&op.gasFees[..16]), U256::from_be_slice(&op.gasFees[16..]));
+    U256::from(PAID_GAS) * max_fee.min(tip + U256::from(base_fee))
+}
+
+/// The gas that a transaction with this data and these logs uses, and what it earns in wei.
+pub(super) fn bill(data: &[u8], logs: &[(Address, LogData)]) -> (u64, u128) {
+    let operations = logs.iter().filter_map(|(_, log)| UserOperationEvent::decode_log_data(log).ok());
+    let base = if data.is_empty() { TRANSFER_GAS } else { CERTIFICATE_GAS };
+    operations.fold((base, 0), |(gas, earned), op| (gas + OPERATION_GAS, earned + op.actualGasCost.to::<u128>()))
+}
+
+/// The answer to `eth_feeHistory`.
+pub(super) fn fee_history(blocks: &[Block], percentiles: &[u64]) -> Value {
+    let tip = |block: &Block, percentile: u64| {
+        let mut left = block.gas_used() * percentile / 100;
+        let reached = block.demand.iter().find(|demand| {
+            left = left.saturating_sub(demand.gas);
+            left == 0
+        });
+        U256::from(reached.map_or(0, |demand| demand.tip))
+    };
+    let reward: Vec<Vec<U256>> =
+        blocks.iter().map(|block| percentiles.iter().map(|at| tip(block, *at)).collect()).collect();
+    json!({ "oldestBlock": U64::from(blocks.first().map_or(0, |block| block.number)), "reward": reward })
+}
+
+impl Block {
+    pub(super) fn gas_used(&self) -> u64 {
+        self.demand.iter().map(|demand| demand.gas).sum()
+    }
+}
