@@ -38,7 +38,7 @@ groups:
 
       # Failures of the excluded stores lose nothing and recover automatically.
       - alert: DittoJournalFailure
-        expr: increase(ditto_store_changes_total{outcome="failed",store!~"moments|executor_checks"}[15m]) > 0
+        expr: increase(ditto_store_changes_total{outcome="failed",store!~"moments|index|executor_checks"}[15m]) > 0
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }} at {{ $labels.instance }} cannot write its {{ $labels.store }}"

@@ -309,3 +309,10 @@ fn an_executable_without_the_edition_is_rejected() {
     assert!(Sandbox::start_with(Edition::Two, config.clone()).is_err());
     assert!(Sandbox::start(config).is_ok());
 }
+
+#[test]
+fn only_the_word_discard_gives_a_result_without_calls() {
+    assert_eq!(run("return 'discard';").outcome, Outcome::Calls(Vec::new()));
+    assert_eq!(run("return [];").outcome, Outcome::NothingToDo);
+    assert!(matches!(run("return 'drop';").outcome, Outcome::BadOutput { .. }));
+}
