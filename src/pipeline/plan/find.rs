@@ -84,14 +84,16 @@ impl Finder {
     pub(super) fn search<'a>(&'a self, mut checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Search<'a> {
         let pending = checks.iter().map(|check| check.occurrence).collect();
         let queues = [Work::Conditions, Work::Events, Work::Schedules].map(|work| {
-            let checks = checks.extract_if(.., |check| check.work() == work).collect();
-            stream::once(self.results(work, checks, context)).flatten().boxed()
+            let of_kind = checks.extract_if(.., |check| check.work() == work);
+            let (watchers, others) = of_kind.partition(|check| check.is_watcher(context));
+            let watchers = stream::once(self.screen(work, watchers, context)).flatten();
+            stream::select(self.evaluate(others, context), watchers).boxed()
         });
         Search { finder: self, context, pending, results: stream::select_all(queues).boxed() }
     }
 
-    /// The results of checks of one kind.
-    async fn results<'a>(&'a self, work: Work, checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Results<'a> {
+    /// Screens watchers of one kind, and evaluates those that remain.
+    async fn screen<'a>(&'a self, work: Work, checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Results<'a> {
         let Screened { idle, likely, mut costly } = self.occurrences.screen(work, checks, context).await;
         let costly = async move {
             let unfunded = funds::take_unfunded(&self.target, self.contracts, &mut costly, context).await;

@@ -95,6 +95,16 @@ impl Workflow {
         Publication { id: self.id, account: self.account, published_at: self.published_at, overlap, has_events }
     }
 
+    pub(super) fn set_predecessors(&mut self, predecessors: Vec<Publication>) {
+        // Without their executions, everything would seem to be owed.
+        if predecessors.is_empty()
+            && let Ok(Options { takes_over: Some(takeover), .. }) = &mut self.options
+        {
+            *takeover = Default::default();
+        }
+        self.predecessors = predecessors;
+    }
+
     /// The ids of the publications whose executions count as its own.
     #[must_use]
     pub fn replaces(&self) -> &[WorkflowId] {
@@ -339,11 +349,15 @@ impl Published {
     pub fn apply(&mut self, block: u64, change: Change) {
         match change {
             Change::Published(mut workflow) => {
-                if !workflow.replaces().is_empty() {
+                if workflow
+                    .options
+                    .as_ref()
+                    .is_ok_and(|options| !options.replaces.is_empty() || options.takes_over.is_some())
+                {
                     let earlier = workflow.replaces().iter().filter(|id| **id < workflow.id);
                     let known = earlier.filter_map(|id| self.publications.get(id).copied());
                     let own = known.filter(|publication| publication.account == workflow.account).collect();
-                    Arc::make_mut(&mut workflow).predecessors = own;
+                    Arc::make_mut(&mut workflow).set_predecessors(own);
                 }
                 self.publications.insert(workflow.id, workflow.publication());
                 if workflow.id > self.count {

@@ -12,7 +12,7 @@ impl Workflow {
     /// payment from nine to ten o'clock would pay twice on that day.
     #[must_use]
     pub fn takeover_from(&self, old: &Self, pace: &Pace, now: u64) -> Option<Takeover> {
-        if self.publication().overlap || old.publication().overlap {
+        if self.account != old.account || self.publication().overlap || old.publication().overlap {
             return None;
         }
         let (schedule, first) = (&pace.schedule, old.first_due_time(pace));
@@ -97,7 +97,9 @@ mod tests {
     #[test]
     fn nothing_is_taken_over_from_a_version_that_is_no_longer_listed() {
         let second = edit(&scheduled("0 9 * * *", HOUR), "0 9 * * *", 10 * HOUR);
-        let third = Workflow { predecessors: vec![second.publication()], ..edit(&second, "0 9 * * *", 11 * HOUR) };
+        let mut third = Workflow { predecessors: vec![second.publication()], ..edit(&second, "0 9 * * *", 11 * HOUR) };
         assert_eq!(open(&third), None, "the first version may have paid");
+        third.set_predecessors(Vec::new());
+        assert_eq!(open(&third), None);
     }
 }

@@ -1,7 +1,7 @@
 //! Finds out which executions of a workflow succeeded and which reverted.
 //!
 //! An execution from the module's bitmap has no result yet. An operation executes after its slot's pin and within its
-//! validity, so its event is searched in these few blocks, once.
+//! last attempt's validity, so its event is searched in these few blocks, once.
 
 use std::collections::{HashMap, HashSet};
 use std::pin::pin;
@@ -80,7 +80,13 @@ impl Occurrences {
         let predecessor = |id: &WorkflowId| {
             // Without facts about it, the whole bitmap is read.
             let unknown = Publication { id: *id, published_at: 0, overlap: true, ..workflow.publication() };
-            workflow.predecessors.iter().find(|known| known.id == *id).copied().unwrap_or(unknown)
+            match workflow.predecessors.iter().find(|known| known.id == *id) {
+                // In the second edition, runs that left events count only for a version with event triggers.
+                Some(known) if known.has_events && !unknown.has_events && !context.edition.rules().takeovers => {
+                    Publication { published_at: known.published_at, ..unknown }
+                }
+                known => known.copied().unwrap_or(unknown),
+            }
         };
         let counting = workflow
             .replaces()
@@ -171,9 +177,12 @@ impl Occurrences {
         let chain_id = self.network.target_chain;
         let pin = pin_of(context, chain_id).ok_or(Unknown)?;
         let schedule = self.network.schedule();
+        // An overlapping workflow's occurrence may have been carried over.
+        let retries = self.network.event_attempts().saturating_sub(1);
+        let last_attempt = occurrence.slot.saturating_add(retries.saturating_mul(self.network.attempt_every()));
         let (after, last) = tokio::try_join!(
             self.blocks.at(pin, self.pinned_at(&schedule, chain_id, occurrence.slot)),
-            self.blocks.at(pin, self.network.valid_until(occurrence.slot)),
+            self.blocks.at(pin, self.network.valid_until(last_attempt)),
         )?;
         let filter = LogFilter {
             address: vec![self.entry_point],

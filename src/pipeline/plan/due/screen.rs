@@ -37,13 +37,18 @@ pub(crate) struct Screened {
     pub costly: Vec<TriggerCheck>,
 }
 
+impl TriggerCheck {
+    /// Whether it can be screened.
+    pub(crate) fn is_watcher(&self, context: &SlotContext) -> bool {
+        self.workflow.is_serial(context.edition) && !self.workflow.is_scheduled()
+    }
+}
+
 impl Occurrences {
-    /// Screens checks of one kind of work, in at most half of the slot's remaining time.
+    /// Screens watchers of one kind of work, in at most half of the slot's remaining time.
     pub(crate) async fn screen(&self, work: Work, mut checks: Vec<TriggerCheck>, context: &SlotContext) -> Screened {
         let until = context.end.remaining().map_or(Deadline::NONE, |left| Deadline::after(left / 2));
-        let is_watcher = |workflow: &Workflow| workflow.is_serial(context.edition) && !workflow.is_scheduled();
-        let likely = checks.extract_if(.., |check| !is_watcher(&check.workflow)).collect();
-        let mut screened = Screened { likely, ..Screened::default() };
+        let mut screened = Screened::default();
         if let Some(epoch) = until.within(self.advance_all(&checks, context)).await.flatten() {
             let idle = checks.extract_if(.., |check| self.has_no_events(&check.workflow, context, epoch));
             screened.idle.extend(idle.map(|check| check.occurrence));

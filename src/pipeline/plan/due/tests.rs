@@ -153,8 +153,9 @@ impl Operator {
         };
         let mut found = Vec::new();
         let checks = self.occurrences.checks(workflows.iter(), &context);
+        let (checks, others): (_, Vec<_>) = checks.into_iter().partition(|check| check.is_watcher(&context));
         let Screened { likely, costly, .. } = self.occurrences.screen(Work::Events, checks, &context).await;
-        for check in likely.into_iter().chain(costly) {
+        for check in likely.into_iter().chain(costly).chain(others) {
             found.extend(self.occurrences.evaluate(check, &context).await.1);
         }
         found

@@ -3,6 +3,8 @@
 //! A trigger first reads its own past, back to its workflow's last success, in pages that are kept even if the slot ends
 //! before the last one. From then on, the logs of new blocks are requested once for all triggers of an event. So requests
 //! do not grow with the number of triggers, and an idle trigger needs no evaluation.
+//!
+//! Not every answer can be verified, so late logs get further chances: the next slot reads each block again.
 
 mod watches;
 
@@ -19,14 +21,17 @@ use parking_lot::{Mutex, MutexGuard};
 use super::blocks::{REORG_DEPTH, is_ancestor};
 use watches::{Known, Watches};
 
+/// Blocks between two rereads of all recent blocks. Groups that are too large for a filter are left out, because their
+/// answers would be too.
+const REREAD_BLOCKS: u64 = 16;
 /// Blocks between two searches for the triggers of cancelled workflows.
 const SWEEP_BLOCKS: u64 = 256;
 
 pub(super) struct EventIndex {
     node: Batcher,
     watches: Mutex<Watches>,
-    /// The pin and error of the last failed advance. Locked while one is in progress.
-    advancing: tokio::sync::Mutex<Option<(BlockNumHash, RpcError)>>,
+    /// Locked during an advance. It holds the block after which the last one began.
+    advancing: tokio::sync::Mutex<Option<u64>>,
 }
 
 impl EventIndex {
@@ -39,31 +44,29 @@ impl EventIndex {
         if let Some(watches) = self.at(pin) {
             return Ok(watches.reorganisations);
         }
-        let (pin, mut failed) = (anchor(pin), self.advancing.lock().await);
-        if let Some((_, error)) = failed.as_ref().filter(|(at, _)| *at == pin) {
-            return Err(error.clone());
+        let mut previous = self.advancing.lock().await;
+        if let Some(watches) = self.at(pin) {
+            return Ok(watches.reorganisations);
         }
-        self.match_blocks(pin).await.inspect_err(|error| *failed = Some((pin, error.clone())))
-    }
-
-    /// Changes nothing before its last request is answered, so it may be cancelled.
-    async fn match_blocks(&self, pin: BlockNumHash) -> Result<u64, RpcError> {
+        // Nothing changes before the last request is answered, so this may be cancelled.
+        let pin = anchor(pin);
         let tip = self.watches.lock().tip.unwrap_or(pin);
         let is_reorganised = !is_ancestor(self.node.rpc(), tip, pin).await?;
         let after = if is_reorganised { tip.number.min(pin.number).saturating_sub(REORG_DEPTH) } else { tip.number };
-        let filters = if after < pin.number { self.watches.lock().filters(after + 1, pin.number) } else { Vec::new() };
-        let searches = filters.into_iter().map(|(group, filter)| async move {
-            // Without logs, the group's triggers search with their own, narrower filters.
-            if pin.number - after > 2 * REORG_DEPTH {
-                return Ok((group, None));
+        let oldest = after.saturating_sub(REORG_DEPTH);
+        let again = previous.unwrap_or(after).clamp(oldest, after);
+        let rereads = tip.number / REREAD_BLOCKS != pin.number / REREAD_BLOCKS;
+        let filters = self.watches.lock().filters(again + 1, pin.number);
+        let searches = filters.into_iter().map(|(group, mut filter)| async move {
+            if rereads && filter.topics.len() > group.2 {
+                filter.from = oldest + 1;
             }
-            match self.node.logs(pin, &filter).await {
-                Ok(logs) => Ok((group, Some(logs))),
-                Err(RpcError::TooLarge { .. } | RpcError::Node { .. }) => Ok((group, None)),
-                Err(error) => Err(error),
-            }
+            // Without logs, the group's triggers search with their own, narrower filters, and report any error.
+            let is_short = pin.number - after <= 2 * REORG_DEPTH;
+            (group, if is_short { self.node.logs(pin, &filter).await.ok() } else { None })
         });
-        let found = futures::future::try_join_all(searches).await?;
+        let found = futures::future::join_all(searches).await;
+        *previous = Some(after);
         let mut watches = self.watches.lock();
         if is_reorganised {
             watches.rewind(after);

@@ -109,7 +109,7 @@ impl Watches {
         filters.collect()
     }
 
-    /// Hands a group's log of a new block to the triggers that it matches.
+    /// Hands a group's log to the triggers that it matches, unless they have it.
     pub(super) fn add(&mut self, group: Group, log: &Event) {
         let ids = log.topics.get(group.2).and_then(|value| self.groups.get(&group)?.get(value));
         for id in ids.cloned().unwrap_or_default() {
@@ -117,11 +117,13 @@ impl Watches {
             if !watch.filter.matches(log.address, &log.topics) || log.block_number <= watch.known.after {
                 continue;
             }
+            let position = |log: &Event| (log.block_number, log.log_index);
+            let Err(index) = watch.known.logs.binary_search_by_key(&position(log), position) else { continue };
             if watch.known.logs.len() >= BACKLOG || self.bytes >= KEPT_BYTES {
                 self.detach(id, log.block_number - 1);
             } else {
                 self.bytes += log.bytes();
-                watch.known.logs.push(log.clone());
+                watch.known.logs.insert(index, log.clone());
             }
         }
     }
@@ -134,6 +136,8 @@ impl Watches {
     /// Forgets the events after a block, which a reorganisation may have replaced.
     pub(super) fn rewind(&mut self, to: u64) {
         self.reorganisations += 1;
+        // The time at which these begin may now belong to another block.
+        self.remove_if(|watch| watch.known.after > to);
         for watch in self.watches.values_mut() {
             let known = &mut watch.known;
             self.bytes -= truncate(&mut known.logs, to);
@@ -143,7 +147,11 @@ impl Watches {
 
     /// Forgets the triggers of cancelled workflows.
     pub(super) fn sweep(&mut self) {
-        let gone = self.watches.iter().filter(|(_, watch)| watch.workflow.strong_count() == 0).map(|(id, _)| *id);
+        self.remove_if(|watch| watch.workflow.strong_count() == 0);
+    }
+
+    fn remove_if(&mut self, is_gone: impl Fn(&Watch) -> bool) {
+        let gone = self.watches.iter().filter(|(_, watch)| is_gone(watch)).map(|(id, _)| *id);
         gone.collect::<Vec<_>>().into_iter().for_each(|id| self.remove(id));
     }
 

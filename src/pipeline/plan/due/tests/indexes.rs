@@ -156,3 +156,18 @@ async fn a_running_operator_finds_what_a_new_one_finds() {
         assert!(found > 10, "{found}");
     }
 }
+
+#[tokio::test]
+async fn a_late_log_that_no_header_reveals_is_found() {
+    for slots_late in [1, 6] {
+        let (bench, workflows) = (Bench::new(), watchers(1));
+        let (operator, mut due) = (bench.operator_of(newest(), 1), Vec::new());
+        for slot in 300..320 {
+            if slot == 302 + slots_late {
+                bench.chain().logs = vec![(603, 0)];
+            }
+            due.extend(operator.all_candidates(slot, &workflows).await);
+        }
+        assert!(!due.is_empty() && due.iter().all(|due| due.events.logs.len() == 1), "{slots_late}: {due:?}");
+    }
+}
