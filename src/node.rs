@@ -159,12 +159,13 @@ impl Node {
         status.chains(heads.clone());
         let target = chains[&config.network.target_chain].rpc().clone();
         status.follow_balance(target.clone(), stop.clone());
+        crate::observe::governance::follow(target.clone(), contracts, stop.clone());
         if let Some(listen) = config.authors.listen {
             let (network, first_block) = (config.network.clone(), config.registry_first_block);
             let lag = config.chains[&network.target_chain].pin_lag_seconds;
             let page = || Pages::new(network, target.clone(), contracts, first_block, lag);
             let shown = Shown { recent, pages: config.authors.page.then(|| Arc::new(page())) };
-            let served = server::serve(listen, shown, stop.clone()).await;
+            let served = server::serve_with_readiness(listen, shown, readiness.clone(), stop.clone()).await;
             served.map_err(|error| anyhow::anyhow!("`authors.listen`: cannot listen on {listen}: {error}"))?;
         }
         // The zygotes start while the operator waits for its chains.

@@ -448,6 +448,14 @@ groups:
           summary: "The delegated signer of {{ $labels.instance }} has {{ printf \"%.4f\" $value }} coins left"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittosignerbalancelow"
 
+      - alert: DittoGovernanceChange
+        expr: max by (job, change) (ditto_operator_governance_pending) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Governance is changing the {{ $labels.change }}"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittogovernancechange"
+
   # Operators that run vaults' workflows at a DittoEntryPoint.
   - name: ditto-executor
     rules:

@@ -760,6 +760,26 @@ tests:
             exp_annotations:
               summary: "Final convictions awaiting slashing on L1: 1"
               runbook: docs/runbook.md#dittoslashingwaits
+  - name: 'DittoGovernanceChange: a hook is proposed'
+    interval: 1m
+    input_series:
+      - series: ditto_operator_governance_pending{job="ditto-operator",instance="a",change="hook"}
+        values: 0x3 1x20
+      - series: ditto_operator_governance_pending{job="ditto-operator",instance="a",change="set"}
+        values: 0x23
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: DittoGovernanceChange
+      - eval_time: 16m
+        alertname: DittoGovernanceChange
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: ditto-operator
+              change: hook
+            exp_annotations:
+              summary: Governance is changing the hook
+              runbook: docs/runbook.md#dittogovernancechange
   - name: 'DittoSignerBalanceLow: little left to stand by with; who does not stand by needs none'
     interval: 1m
     input_series:

@@ -119,6 +119,7 @@ pub fn describe() {
     crate::observe::agreement::describe();
     crate::duties::attention::describe();
     crate::observe::income::describe();
+    crate::observe::governance::describe();
     crate::duties::stake::describe();
     ditto_sandbox::describe_metrics();
     ditto_chain::describe();

@@ -7,6 +7,7 @@
 pub mod agreement;
 pub mod checks;
 pub mod failures;
+pub(crate) mod governance;
 pub mod history;
 pub mod income;
 pub mod metrics;

@@ -10,6 +10,7 @@
 
 pub mod curated;
 pub mod dry_run;
+pub mod governance;
 pub mod history;
 pub mod operation;
 pub mod policy;

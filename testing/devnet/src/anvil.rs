@@ -7,6 +7,7 @@ use alloy::eips::BlockId;
 use alloy::primitives::U64;
 use alloy::providers::{DynProvider, Provider, ProviderBuilder};
 use anyhow::{Context, bail};
+use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::ports::free_port;
 
 use crate::process::Children;
@@ -46,6 +47,29 @@ pub async fn start_as(
     name: &str,
     chain_id: u64,
 ) -> anyhow::Result<Chain> {
+    launch(children, given, dir, (name, chain_id), None).await
+}
+
+/// Starts the target chain, optionally this many days in the past.
+///
+/// # Errors
+/// As [`start`].
+pub async fn start_aged(
+    children: &mut Children,
+    given: Option<&Path>,
+    dir: &Path,
+    days: Option<u64>,
+) -> anyhow::Result<Chain> {
+    launch(children, given, dir, (NAME, CHAIN_ID), days.map(|days| SystemClock.now_ms() / 1_000 - days * 86_400)).await
+}
+
+async fn launch(
+    children: &mut Children,
+    given: Option<&Path>,
+    dir: &Path,
+    (name, chain_id): (&str, u64),
+    timestamp: Option<u64>,
+) -> anyhow::Result<Chain> {
     let program = find(given)?;
     let port = free_port()?;
     let [port_text, chain_text, gas_text] = [port.into(), chain_id, BLOCK_GAS].map(|number| number.to_string());
@@ -71,6 +95,8 @@ pub async fn start_as(
         "fifo",
         "--quiet",
     ];
+    let timestamp = timestamp.map(|timestamp| format!("--timestamp={timestamp}"));
+    let args: Vec<&str> = args.into_iter().chain(timestamp.as_deref()).collect();
     children.start(name, &program, &args, &dir.join(format!("{name}.log")))?;
     let url = format!("http://127.0.0.1:{port}");
     let parsed = url.parse().context("the chain's own URL does not parse")?;
@@ -92,9 +118,19 @@ impl Chain {
     /// Aligns blocks with full seconds, as on chains whose block times and slots follow the same clock. A block's
     /// timestamp is the previous full second: blocks that appear late in their second would delay every pin.
     pub(crate) async fn mine_on_the_second(&self) -> anyhow::Result<()> {
-        let into = ditto_protocol::clock::Clock::now_ms(&ditto_protocol::clock::SystemClock) % 1_000;
-        tokio::time::sleep(Duration::from_millis(1_010 - into)).await;
-        self.mine_every(1).await
+        self.mine_aligned(1).await
+    }
+
+    /// Mines at every multiple of this many seconds.
+    pub(crate) async fn mine_aligned(&self, seconds: u64) -> anyhow::Result<()> {
+        next_multiple_of(seconds).await;
+        self.mine_every(seconds).await
+    }
+
+    /// The timestamp of the latest block.
+    pub(crate) async fn time(&self) -> anyhow::Result<u64> {
+        let block = self.provider.get_block(BlockId::latest()).await.context("cannot fetch the block")?;
+        Ok(block.context("the chain has no block")?.header.timestamp)
     }
 
     /// Mines each transaction at once while `work` runs, because `ditto-network` waits for one before it sends the next.
@@ -141,6 +177,12 @@ impl Chain {
             .context("anvil does not set its interval of mining")?;
         Ok(())
     }
+}
+
+/// Sleeps until just after the Unix time is a multiple of `seconds`.
+pub(crate) async fn next_multiple_of(seconds: u64) {
+    let period = seconds * 1_000;
+    tokio::time::sleep(Duration::from_millis(period + 10 - SystemClock.now_ms() % period)).await;
 }
 
 fn find(given: Option<&Path>) -> anyhow::Result<PathBuf> {

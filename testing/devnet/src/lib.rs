@@ -19,6 +19,7 @@
 //! The devnet does not trust a process's own reports: an occurrence counts as executed when the chain shows it
 //! twice, in the EntryPoint's event and in the target's own counter.
 
+pub mod age;
 pub mod anvil;
 pub mod audit;
 pub mod author;
@@ -28,6 +29,7 @@ pub mod congestion;
 pub mod convictions;
 pub mod delegator;
 pub mod directory;
+pub mod endpoint;
 pub mod faults;
 pub mod gas;
 pub mod governance;

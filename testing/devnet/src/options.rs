@@ -149,6 +149,16 @@ pub struct Options {
     /// Make the first operator's RPC node return wrong values: every balance is one wei too high.
     #[arg(long)]
     pub wrong_node: bool,
+    #[command(flatten)]
+    pub endpoint: crate::endpoint::Faults,
+    /// Found the network and publish its workflows this many days before the nodes start.
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u64).range(1..=3_650))]
+    #[arg(conflicts_with_all = ["vaults", "byzantine", "move_stake_at", "setup_only"])]
+    pub age_days: Option<u64>,
+    /// Seconds between two blocks, once the workflows are published. Slots should be at least as long.
+    #[arg(long, default_value_t = 1, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=60))]
+    #[arg(conflicts_with_all = ["late_blocks", "rest_at"])]
+    pub block_seconds: u64,
     /// Publish another workflow, whose account has a deposit for about this many operations. Its occurrences are
     /// not counted.
     #[arg(long, value_name = "OPERATIONS")]

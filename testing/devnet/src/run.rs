@@ -27,11 +27,13 @@ use crate::targets::Targets;
 use crate::transactions::Sender;
 use crate::vaults::watch::VaultsWatch;
 use crate::watch::Watch;
-use crate::{anvil, author, delegator, directory, faults, new_operator, nodes, setup, summary, vaults};
+use crate::{age, anvil, author, delegator, directory, endpoint, faults, new_operator, nodes, setup, summary, vaults};
 
 /// Seconds from choosing the first counted slot to its pin: time to publish the workflows, and for the operators to
 /// see them.
 const LEAD_SECONDS: u64 = 4;
+/// Further seconds on an aged network, whose chain catches up and whose nodes start after the publication.
+const AGED_LEAD_SECONDS: u64 = 20;
 /// Block gas to allow for each publication. Includes a margin, because some are awaited before others are sent.
 const GAS_PER_PUBLISHED: u64 = 2_400_000;
 /// Anvil and the operators handle no more publications in a second, however large blocks are.
@@ -100,7 +102,7 @@ async fn drive(
     reported: &RefCell<Option<Outcome>>,
 ) -> anyhow::Result<Outcome> {
     let say = Progress { quiet: options.quiet, began: Instant::now() };
-    let chain = anvil::start(children, options.anvil.as_deref(), dir).await?;
+    let chain = anvil::start_aged(children, options.anvil.as_deref(), dir, options.age_days).await?;
     chain.set_block_gas(options.block_gas).await?;
     say.step(&format!("chain {} answers at {}", anvil::CHAIN_ID, chain.url));
 
@@ -144,6 +146,15 @@ async fn drive(
         return Ok(Outcome::SetUp);
     }
 
+    let mut aged = None;
+    if let Some(days) = options.age_days {
+        age::publish_idle_workflows(&network).await?;
+        let window = window(options, &network);
+        aged = Some((window, workflows::publish(&mut network, window).await?));
+        age::catch_up(&network.chain).await?;
+        say.step(&format!("{days} days have passed since the workflows were published"));
+    }
+    let _endpoint = imperfect_endpoint(options, &mut network).await?;
     let entry_point = vaults.as_ref().map(|vaults| vaults.entry_point);
     if options.congestion.full_chain.is_some() {
         network.pool = Some(Pool::start(&network.chain.url, options.congestion.pool_limit).await?);
@@ -154,8 +165,14 @@ async fn drive(
     say.step(&format!("1 aggregator and {operators} operators are ready, each a process of its own"));
 
     // Only now: from their publication on workflows are due, and every slot counts.
-    let window = starting_with_a_liar(&network, window(options, &network)).await?;
-    let published = workflows::publish(&mut network, window).await?;
+    let (window, published) = match aged {
+        Some(aged) => aged,
+        None => {
+            let window = starting_with_a_liar(&network, window(options, &network)).await?;
+            let published = workflows::publish(&mut network, window).await?;
+            (window, published)
+        }
+    };
     say.step(&format!("{} workflows published, in operations that the accounts' owners signed", published.len()));
 
     let watched = match &mut vaults {
@@ -174,6 +191,9 @@ async fn drive(
         }
         None => None,
     };
+    if options.block_seconds > 1 {
+        network.chain.mine_aligned(options.block_seconds).await?;
+    }
     let watch = Watch::new(options, &network, &nodes, window, &published)?;
     let mut watch = watch.with_stake(restaking).with_vaults(watched);
     let stop = CancellationToken::new();
@@ -203,6 +223,16 @@ async fn drive(
         stay(options, &network, &nodes, dir, children, delegating.as_deref()).await?;
     }
     Ok(outcome)
+}
+
+/// Gives nodes and users an endpoint with the requested faults. The devnet's own connection stays direct.
+async fn imperfect_endpoint(options: &Options, network: &mut Network) -> anyhow::Result<Option<endpoint::Endpoint>> {
+    if options.endpoint == endpoint::Faults::default() {
+        return Ok(None);
+    }
+    let endpoint = endpoint::start(&network.chain.url, options.endpoint).await?;
+    network.chain.url.clone_from(&endpoint.url);
+    Ok(Some(endpoint))
 }
 
 /// Writes the report, if one is wanted.
@@ -250,6 +280,7 @@ fn window(options: &Options, network: &Network) -> Window {
     let published = options.workflows + options.vaults;
     let per_second = (options.block_gas / GAS_PER_PUBLISHED).clamp(1, MOST_PUBLISHED_PER_SECOND);
     let lead = LEAD_SECONDS + network.pin_lag_seconds + published / per_second;
+    let lead = lead + options.age_days.map_or(0, |_| AGED_LEAD_SECONDS);
     let earliest = clock.now_ms() + lead * 1_000;
     let first: Slot = clock.schedule().slot_at_ms(earliest).unwrap_or_default() + 1;
     let burst = options.overload.then(|| Growth::burst(options.workflows, options.slots));

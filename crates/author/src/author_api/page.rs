@@ -9,12 +9,12 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::transports::http::reqwest;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Redirect, Response};
-use ditto_chain::{ContractsConfig, Rpc};
+use ditto_chain::{ContractsConfig, Rpc, StoragePrice};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
@@ -31,6 +31,7 @@ use crate::workflow::watch::executions::{Ended, Execution};
 use crate::workflow::watch::list::{self, Line};
 use crate::workflow::watch::nearby::Nearby;
 use crate::workflow::watch::network::Network;
+use crate::workflow::watch::operator::Report;
 use crate::workflow::watch::state::State as WorkflowState;
 use crate::workflow::watch::status::{self, Status};
 use ditto_core::terminal::with_causes;
@@ -40,6 +41,8 @@ use ditto_workflow::history::recent::Run;
 const MAX_CONCURRENT: usize = 2;
 /// The time for which an answer is cached.
 const CACHE_TTL: Duration = Duration::from_secs(10);
+/// The time for which the price of storage is cached. Only a fork changes it.
+const STORAGE_TTL: Duration = Duration::from_secs(600);
 /// Maximum number of cached answers.
 const MAX_CACHED: usize = 256;
 /// How long a visitor waits at most.
@@ -61,6 +64,8 @@ pub struct Pages {
     pin_lag: u64,
     at_once: Semaphore,
     made: Mutex<HashMap<String, CachedPage>>,
+    /// The price of storage, and when it was read.
+    storage: Mutex<Option<(StoragePrice, Instant)>>,
 }
 
 /// A cached page.
@@ -81,7 +86,7 @@ impl Pages {
         pin_lag: u64,
     ) -> Self {
         let (at_once, made) = (Semaphore::new(MAX_CONCURRENT), Mutex::default());
-        Self { network, rpc, contracts, first_block, pin_lag, at_once, made }
+        Self { network, rpc, contracts, first_block, pin_lag, at_once, made, storage: Mutex::default() }
     }
 
     async fn now(&self) -> anyhow::Result<Network> {
@@ -90,6 +95,7 @@ impl Pages {
         let schedule = self.network.schedule();
         let slot = schedule.slot_at_ms(block.timestamp.saturating_mul(1_000)).unwrap_or_default();
         block.rules = Rules::at(&self.network, Some(slot), self.pin_lag).with_data_fee(&rpc, block.hash).await;
+        block.rules.storage = self.storage_price(block.hash).await;
         Ok(Network {
             rpc,
             contracts: self.contracts,
@@ -109,7 +115,7 @@ impl Pages {
         key: String,
         make: impl FnOnce() -> F,
     ) -> Response {
-        if let Some(made) = self.lock().get(&key).filter(|made| Instant::now() < made.until) {
+        if let Some(made) = self.made.lock().get(&key).filter(|made| Instant::now() < made.until) {
             return answer(StatusCode::OK, made.page.clone());
         }
         let made = tokio::time::timeout(MAX_WAIT, async {
@@ -130,7 +136,7 @@ impl Pages {
                 return answer(StatusCode::SERVICE_UNAVAILABLE, whole("Too busy", body));
             }
         };
-        let mut kept = self.lock();
+        let mut kept = self.made.lock();
         if kept.len() >= MAX_CACHED {
             kept.retain(|_, made| Instant::now() < made.until);
         }
@@ -141,8 +147,14 @@ impl Pages {
         answer(StatusCode::OK, page)
     }
 
-    fn lock(&self) -> parking_lot::MutexGuard<'_, HashMap<String, CachedPage>> {
-        self.made.lock()
+    async fn storage_price(&self, block: B256) -> StoragePrice {
+        let cached = *self.storage.lock();
+        if let Some((price, _)) = cached.filter(|(_, read)| read.elapsed() < STORAGE_TTL) {
+            return price;
+        }
+        let Ok(price) = self.rpc.storage_price(block).await else { return StoragePrice::CHEAP };
+        *self.storage.lock() = Some((price, Instant::now()));
+        price
     }
 }
 
@@ -189,8 +201,9 @@ const FORM: &str = "<form action=\"/\"><input name=q placeholder=\"A workflow's 
 pub async fn workflow(State(shown): State<Shown>, Path(id): Path<WorkflowId>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
     let make = || async {
-        let status = status::look(&pages.now().await?, id, EXECUTIONS, &Nearby::nothing(), None).await?;
-        let page = whole(&format!("Workflow {id}"), &of_workflow(&status, &shown.recent.of(id)));
+        let mut status = status::look(&pages.now().await?, id, EXECUTIONS, &Nearby::nothing(), None).await?;
+        status.add_report(report(&shown, id));
+        let page = whole(&format!("Workflow {id}"), &of_workflow(&status, &status.runs));
         Ok((page, status.next.first().map(|next| next.at)))
     };
     pages.make(format!("workflow {id}"), make).await
@@ -200,11 +213,21 @@ pub async fn workflow(State(shown): State<Shown>, Path(id): Path<WorkflowId>) ->
 pub async fn account(State(shown): State<Shown>, Path(account): Path<Address>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
     let make = || async {
-        let lines = list::lines(&pages.now().await?, account, &Nearby::nothing()).await?;
+        let mut lines = list::lines(&pages.now().await?, account, &Nearby::nothing()).await?;
+        for line in lines.iter_mut().filter(|line| line.state == WorkflowState::Active) {
+            let problems = report(&shown, line.workflow).problems();
+            line.failing |= !problems.is_empty();
+            line.hindrances.extend(problems);
+        }
         let next = lines.iter().filter_map(|line| line.next).min();
         Ok((whole("Workflows of an account", &of_account(account, &lines)), next))
     };
     pages.make(format!("account {account}"), make).await
+}
+
+/// This operator's runs replace a dry run, which visitors must not be able to start.
+fn report(shown: &Shown, id: WorkflowId) -> Report {
+    Report { runs: shown.recent.of(id), failing_checks: Vec::new() }
 }
 
 /// The style sheet.
@@ -233,8 +256,9 @@ fn whole(title: &str, body: &str) -> String {
     )
 }
 
-fn style_of(state: WorkflowState) -> &'static str {
+fn style_of(state: WorkflowState, failing: bool) -> &'static str {
     match state {
+        _ if failing => "bad",
         WorkflowState::Active | WorkflowState::Waiting => "good",
         WorkflowState::Done => "quiet",
         _ => "warn",
@@ -242,7 +266,7 @@ fn style_of(state: WorkflowState) -> &'static str {
 }
 
 fn of_account(account: Address, lines: &[Line]) -> String {
-    let going = lines.iter().filter(|line| !line.state.is_over()).count();
+    let going = lines.iter().filter(|line| line.state.goes_on() && !line.failing).count();
     let mut body =
         format!("{FORM}<h1>{going} of {} workflows are running</h1><p class=quiet>{account}</p><ul>", lines.len());
     for line in lines.iter().rev() {
@@ -250,7 +274,7 @@ fn of_account(account: Address, lines: &[Line]) -> String {
         let name = line.name.as_deref().map_or_else(String::new, |name| format!(" {}", Text(name)));
         let due = Text(line.triggers.join(", and "));
         let next = line.next.map_or_else(String::new, |next| format!("<br>next {}", date(next.unsigned_abs())));
-        let class = style_of(*state);
+        let class = style_of(*state, line.failing);
         let hindrances: String =
             line.hindrances.iter().map(|why| format!("<br><span class=bad>{}</span>", Text(why))).collect();
         let hindrances = if state.is_over() { String::new() } else { hindrances };
@@ -259,7 +283,7 @@ fn of_account(account: Address, lines: &[Line]) -> String {
             body,
             "<li><a href=\"/workflow/{workflow}\"><b>{workflow}{name}</b></a> <span class={class}>{}</span><br>{due}{next}<br>\
              <small>executed {}</small>{hindrances}</li>",
-            state.word(),
+            state.label(line.failing),
             list::executed(*executed, *executed_earlier)
         );
     }
@@ -268,7 +292,8 @@ fn of_account(account: Address, lines: &[Line]) -> String {
 
 fn of_workflow(status: &Status, runs: &[Run]) -> String {
     let name = status.name.as_deref().map_or_else(String::new, |name| format!(" {}", Text(name)));
-    let (id, class, word) = (status.workflow, style_of(status.state), status.state.word());
+    let (id, class, word) =
+        (status.workflow, style_of(status.state, status.is_failing()), status.state.label(status.is_failing()));
     let mut body = format!("{FORM}<h1>{id}{name} <span class={class}>{word}</span></h1>");
     for hindrance in &status.hindrances {
         let class = if status.state == WorkflowState::Done { "quiet" } else { "bad" };
@@ -381,10 +406,12 @@ mod tests {
             ended: None,
             hindrances: vec![evil.clone()],
             session_left_open: false,
+            failing: true,
         };
         let shown = of_account(Address::ZERO, &[line]);
-        let told = run(&Run { slot: 1, attempt: 1, at: 1, state: evil.clone(), reason: Some(evil) });
-        for page in [shown, told] {
+        assert!(shown.contains("0 of 1 workflows") && !shown.contains("class=good"), "{shown}");
+        let text = run(&Run { slot: 1, attempt: 1, at: 1, state: evil.clone(), reason: Some(evil) });
+        for page in [shown, text] {
             assert!(page.contains("&lt;img") && !page.contains("<img"), "{page}");
         }
     }

@@ -4,11 +4,12 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::{Path, State};
+use axum::extract::{Extension, Path, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Json};
 use axum::routing::get;
 use ditto_protocol::task::WorkflowId;
+use ditto_runtime::health::Readiness;
 use serde_json::json;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -30,6 +31,19 @@ pub struct Shown {
 /// # Errors
 /// When it cannot listen on the address.
 pub async fn serve(listen: SocketAddr, shown: Shown, stop: CancellationToken) -> std::io::Result<SocketAddr> {
+    serve_with_readiness(listen, shown, Readiness::new(), stop).await
+}
+
+/// As [`serve`], and reports the names of the operator's failing readiness checks.
+///
+/// # Errors
+/// When it cannot listen on the address.
+pub async fn serve_with_readiness(
+    listen: SocketAddr,
+    shown: Shown,
+    readiness: Readiness,
+    stop: CancellationToken,
+) -> std::io::Result<SocketAddr> {
     let listener = TcpListener::bind(listen).await?;
     let address = listener.local_addr()?;
     let mut router = Router::new().route("/workflows/{id}/runs", get(runs));
@@ -40,7 +54,7 @@ pub async fn serve(listen: SocketAddr, shown: Shown, stop: CancellationToken) ->
             .route("/account/{address}", get(page::account))
             .route("/style.css", get(page::style));
     }
-    let router = router.with_state(shown);
+    let router = router.layer(Extension(readiness)).with_state(shown);
     tracing::info!(%address, "serving reports for authors");
     tokio::spawn(async move {
         if let Err(error) = axum::serve(listener, router).with_graceful_shutdown(stop.cancelled_owned()).await {
@@ -50,8 +64,14 @@ pub async fn serve(listen: SocketAddr, shown: Shown, stop: CancellationToken) ->
     Ok(address)
 }
 
-async fn runs(State(shown): State<Shown>, Path(id): Path<WorkflowId>) -> impl IntoResponse {
-    let told = json!({ "workflow": id, "runs": shown.recent.of(id) });
+async fn runs(
+    State(shown): State<Shown>,
+    Extension(readiness): Extension<Readiness>,
+    Path(id): Path<WorkflowId>,
+) -> impl IntoResponse {
+    let checks = readiness.report().checks.into_iter();
+    let failing: Vec<String> = checks.filter(|(_, check)| !check.ready).map(|(name, _)| name).collect();
+    let output = json!({ "workflow": id, "runs": shown.recent.of(id), "failing_checks": failing });
     // Any web page may request this data, because all of it is public.
-    ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*"), (header::CACHE_CONTROL, "no-store")], Json(told))
+    ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*"), (header::CACHE_CONTROL, "no-store")], Json(output))
 }

@@ -68,12 +68,12 @@ mod tests {
 
     #[test]
     fn mistakes_are_reported_with_a_fix() {
-        let told = |schedule| mistake(schedule).unwrap_or_default();
-        assert_eq!(told("0 22-4 * * *"), "22-4 goes over the end of the field: write 22-23,0-4");
-        assert_eq!(told("0 9 * * FRI-MON"), "FRI-MON goes over the end of the field: write 5-6,0-1");
-        assert_eq!(told("60 * * * *"), "60 is not a valid minute: the range is 0 to 59");
-        assert_eq!(told("0 0 1 nov-2 *"), "nov-2 goes over the end of the field: write 11-12,1-2");
-        assert_eq!(told("*/5 8-18/2 1,15 * MON-FRI"), "");
-        assert_eq!(told("0 30 9 * * *"), "", "a field for seconds is a different mistake");
+        let result_of = |schedule| mistake(schedule).unwrap_or_default();
+        assert_eq!(result_of("0 22-4 * * *"), "22-4 goes over the end of the field: write 22-23,0-4");
+        assert_eq!(result_of("0 9 * * FRI-MON"), "FRI-MON goes over the end of the field: write 5-6,0-1");
+        assert_eq!(result_of("60 * * * *"), "60 is not a valid minute: the range is 0 to 59");
+        assert_eq!(result_of("0 0 1 nov-2 *"), "nov-2 goes over the end of the field: write 11-12,1-2");
+        assert_eq!(result_of("*/5 8-18/2 1,15 * MON-FRI"), "");
+        assert_eq!(result_of("0 30 9 * * *"), "", "a field for seconds is a different mistake");
     }
 }

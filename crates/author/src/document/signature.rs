@@ -353,8 +353,8 @@ mod tests {
             ("transfer(address) view)", "\")\" follows its end"),
             ("", "a name is missing"),
         ] {
-            let said = function(text, &Structs::default()).unwrap_err();
-            assert!(said.contains(cause), "{text}: {said}");
+            let message = function(text, &Structs::default()).unwrap_err();
+            assert!(message.contains(cause), "{text}: {message}");
         }
         assert!(event("Transfer(address indexed from) anonymous", &Structs::default()).unwrap().anonymous);
     }

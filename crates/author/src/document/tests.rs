@@ -308,10 +308,10 @@ fn errors_name_the_path_and_the_fix() {
     ] {
         let mut changed = document();
         let (parent, key) = pointer.rsplit_once('/').unwrap();
-        let place = changed.pointer_mut(parent).unwrap();
+        let position = changed.pointer_mut(parent).unwrap();
         match key.parse::<usize>() {
-            Ok(index) if place.is_array() => place[index] = value.clone(),
-            _ => place[key] = value.clone(),
+            Ok(index) if position.is_array() => position[index] = value.clone(),
+            _ => position[key] = value.clone(),
         }
         let error = read(&changed).expect_err(pointer);
         assert_eq!(error.path, path, "{pointer} = {value}: {error}");
@@ -403,13 +403,13 @@ proptest! {
     /// A valid document with one value replaced: the import accepts it, or refuses it with a path to that value or
     /// below it.
     #[test]
-    fn any_field_may_hold_any_value(place in 0usize..60, junk in prop_oneof![
+    fn any_field_may_hold_any_value(position in 0usize..60, junk in prop_oneof![
         Just(Value::Null), Just(json!([])), Just(json!({})), Just(json!(-1)), Just(json!(1e300)), Just(json!(u64::MAX)),
         ".{0,12}".prop_map(Value::from),
         "[a-z]{1,8}\\((address|uint256|int8|bytes|,|\\(|\\)|\\[\\]| |indexed|[0-9]){0,9}\\)".prop_map(Value::from),
     ]) {
         let mut document = document();
-        let mut left = place;
+        let mut left = position;
         replace(&mut document, &mut left, &junk);
         match read(&document) {
             Ok(import) => {

@@ -73,10 +73,10 @@ pub fn build(project: &Project) -> anyhow::Result<Built> {
                 reads: &[],
                 notes: &[],
             };
-            let Some(told) = explain(&outcome, &facts) else { bail!("the code does not compile") };
-            let shown = |line| project.excerpt(line, told.columns.clone());
-            let place = told.line.map(shown).unwrap_or_default();
-            bail!("{}\n{place}{}", told.headline, told.advice);
+            let Some(explanation) = explain(&outcome, &facts) else { bail!("the code does not compile") };
+            let shown = |line| project.excerpt(line, explanation.columns.clone());
+            let location = explanation.line.map(shown).unwrap_or_default();
+            bail!("{}\n{location}{}", explanation.headline, explanation.advice);
         }
     };
     let compiled_bytes = compiled.len();
@@ -119,8 +119,8 @@ pub fn run(options: &BuildOptions) -> anyhow::Result<()> {
     }
     fs::write(&out, &built.code).with_context(|| format!("cannot write {}", out.display()))?;
     if options.json {
-        let told = json!({ "file": out, "bytes": built.code.len(), "code_hash": built.hash, "form": form });
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        let output = json!({ "file": out, "bytes": built.code.len(), "code_hash": built.hash, "form": form });
+        println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(());
     }
     println!("{GOOD}built{GOOD:#} {}", out.display());

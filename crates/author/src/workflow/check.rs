@@ -76,8 +76,8 @@ pub fn run(options: &CheckOptions) -> anyhow::Result<bool> {
     let findings = check(&project);
     let good = findings.iter().all(|finding| finding.status != Status::Failed);
     if options.json {
-        let told = serde_json::json!({ "workflow": project.manifest.name, "ok": good, "checks": findings });
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        let text = serde_json::json!({ "workflow": project.manifest.name, "ok": good, "checks": findings });
+        println!("{}", serde_json::to_string_pretty(&text)?);
         return Ok(good);
     }
     for finding in &findings {
@@ -110,8 +110,12 @@ fn print_place(project: &Project, line: u32, columns: Option<Range<usize>>) {
 
 fn check(project: &Project) -> Vec<Finding> {
     let mut findings = vec![manifest(project), triggers(project), policy(project)];
+    let interval = hazards::interval::warning(&project.manifest, None, due::now());
     findings.extend(
-        schedule::doubts(&project.manifest).into_iter().map(|doubt| Finding::new("triggers", Status::Warning, doubt)),
+        schedule::doubts(&project.manifest)
+            .into_iter()
+            .chain(interval)
+            .map(|doubt| Finding::new("triggers", Status::Warning, doubt)),
     );
     findings.extend(hazards::of(project).into_iter().map(|hazard| Finding {
         what: "mistakes",
@@ -167,7 +171,7 @@ fn triggers(project: &Project) -> Finding {
     let is_over = hazards::written::over(manifest, now).is_some();
     match due::next(manifest, &triggers, now, 3).filter(|_| !is_over) {
         None => {
-            let told = describe::triggers(manifest).join("\nand ");
+            let text = describe::triggers(manifest).join("\nand ");
             let by_chain = manifest.triggers.iter().any(|table| table.event.is_some() || table.onchain.is_some());
             let why = match (by_chain, manifest.network) {
                 (false, None) if !is_over => {
@@ -175,7 +179,7 @@ fn triggers(project: &Project) -> Finding {
                 }
                 _ => "",
             };
-            Finding::new("triggers", Status::Ok, format!("due {told}{why}{limits}"))
+            Finding::new("triggers", Status::Ok, format!("due {text}{why}{limits}"))
         }
         Some(due) if due.is_empty() => {
             let detail = due::not_within_a_year(manifest, &triggers, now).unwrap_or_default();
@@ -339,12 +343,12 @@ fn ending(
 ) -> Finding {
     let facts = Facts { code: &project.code, args: &project.manifest.args, limits, wall, reads: &[], notes: &[] };
     match explain(outcome, &facts) {
-        Some(told) => Finding {
+        Some(explanation) => Finding {
             what,
             status: Status::Failed,
-            detail: format!("{}\n{}", told.headline, told.advice),
-            line: told.line,
-            columns: told.columns,
+            detail: format!("{}\n{}", explanation.headline, explanation.advice),
+            line: explanation.line,
+            columns: explanation.columns,
         },
         None => Finding::new(what, Status::Ok, "fine"),
     }

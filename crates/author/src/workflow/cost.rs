@@ -24,19 +24,24 @@ const AROUND: u64 = 52_000;
 const USUAL_DATA: usize = 1_024;
 
 /// Gas of the smallest useful call: a plain transfer.
-pub const LEAST_CALL_GAS: u64 = 30_000;
+pub(crate) const LEAST_CALL_GAS: u64 = 30_000;
 
 /// EntryPoint v0.7 has the same address on every chain (ERC-4337's deployments).
-pub const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
+pub(crate) const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
 
 /// The account's deposit at the EntryPoint, and its own balance, in wei.
 ///
 /// # Errors
 /// When the endpoint does not respond, or there is no EntryPoint.
-pub async fn funds(rpc: &Rpc, entry_point: Address, block: B256, account: Address) -> Result<(U256, U256), RpcError> {
-    let asked = EntryPoint::balanceOfCall { account };
+pub(crate) async fn funds(
+    rpc: &Rpc,
+    entry_point: Address,
+    block: B256,
+    account: Address,
+) -> Result<(U256, U256), RpcError> {
+    let request = EntryPoint::balanceOfCall { account };
     let balance = Request::new("eth_getBalance", &json!([account, at(block)]));
-    tokio::try_join!(rpc.call(entry_point, &asked, block), rpc.ask_for(balance))
+    tokio::try_join!(rpc.call(entry_point, &request, block), rpc.ask_for(balance))
 }
 
 /// The rules of a network that determine what an operation costs, and how long it takes.
@@ -52,6 +57,8 @@ pub struct Rules {
     pub pin_lag: u64,
     /// The gas of a new storage slot at the block.
     pub storage: StoragePrice,
+    /// The announced editions, each with its start in Unix seconds: zero if that is unknown, or the first slot.
+    starts: [Option<(Edition, u64)>; 2],
 }
 
 impl Default for Rules {
@@ -64,10 +71,11 @@ impl Rules {
     /// The rules for a chain whose network is not known: the newest edition's, whose operations cost more.
     #[must_use]
     pub fn usual(chain: u64) -> Self {
-        let network = config::rules(chain, "#: network.edition_2_from = 0");
+        let network = config::rules(chain, "#: network.edition_2_from = 0\n#: network.edition_3_from = 0");
         network.map_or(
             Self {
-                edition: Edition::Two,
+                edition: Edition::NEWEST,
+                starts: [Some((Edition::NEWEST, 0)), None],
                 terms: Terms::default(),
                 attempt_every: 5,
                 pin_lag: 1,
@@ -80,10 +88,12 @@ impl Rules {
     /// The rules of a network in a slot. If slot times are unknown, an announced edition is assumed to be in force.
     #[must_use]
     pub fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
-        let second = network.later().edition_2_from.is_some_and(|from| slot.is_none_or(|slot| slot >= from));
-        let edition = if second { Edition::Two } else { Edition::One };
+        let (edition, later) = (network.edition(slot.unwrap_or(Slot::MAX)), network.later());
+        let start = |from| if slot.is_none() || from == 0 { 0 } else { network.schedule().start_seconds(from) };
+        let announced = [(Edition::Two, later.edition_2_from), (Edition::Three, later.edition_3_from)];
         Self {
             edition,
+            starts: announced.map(|(edition, from)| Some((edition, start(from?)))),
             terms: network.terms(edition),
             attempt_every: network.attempt_every(),
             pin_lag,
@@ -94,15 +104,23 @@ impl Rules {
     /// The network's rules at this block. A file's `[network]` table takes precedence over the announced rules.
     pub async fn of(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> Self {
         let Some(contracts) = chain.contracts else {
-            return Self::usual(rpc.chain()).with_data_fee(rpc, block.hash).await;
+            return Self::usual(rpc.chain()).with_prices(rpc, block.hash).await;
         };
-        let asked = AttestationCenter::announcementCall {};
-        let text: Result<String, RpcError> = rpc.call(contracts.attestation_center, &asked, block.hash).await;
-        let rules = Self::told(rpc.chain(), &text.unwrap_or_default(), table, chain.pin_lag_seconds, block.timestamp);
-        rules.with_data_fee(rpc, block.hash).await
+        let request = AttestationCenter::announcementCall {};
+        let text: Result<String, RpcError> = rpc.call(contracts.attestation_center, &request, block.hash).await;
+        let slots = if table.is_null() { slots(rpc, contracts.attestation_center, block.hash).await } else { None };
+        let table = slots.as_ref().unwrap_or(table);
+        let rules = Self::from_announcement(
+            rpc.chain(),
+            &text.unwrap_or_default(),
+            table,
+            chain.pin_lag_seconds,
+            block.timestamp,
+        );
+        rules.with_prices(rpc, block.hash).await
     }
 
-    fn told(chain: u64, text: &str, table: &Value, pin_lag: u64, now: u64) -> Self {
+    fn from_announcement(chain: u64, text: &str, table: &Value, pin_lag: u64, now: u64) -> Self {
         let Some(announced) = config::rules(chain, text).or_else(|| config::rules(chain, "")) else {
             return Self::usual(chain);
         };
@@ -125,10 +143,21 @@ impl Rules {
         Self::at(&network, slot, announced_lag().unwrap_or(pin_lag))
     }
 
-    /// Adds this block's prices: a rollup's data fee, and the gas of storage. If the endpoint does not report one, costs
-    /// are shown without it.
-    pub async fn with_data_fee(mut self, rpc: &Rpc, block: B256) -> Self {
+    /// Adds the gas of storage and the data fee at this block. Costs are shown without a price that cannot be read.
+    async fn with_prices(mut self, rpc: &Rpc, block: B256) -> Self {
         self.storage = rpc.storage_price(block).await.unwrap_or(StoragePrice::CHEAP);
+        self.with_data_fee(rpc, block).await
+    }
+
+    /// The edition that was in force at an earlier time, in Unix seconds.
+    #[must_use]
+    pub fn edition_at(&self, time: u64) -> Edition {
+        let begun = self.starts.into_iter().flatten().filter(|(_, start)| *start <= time);
+        begun.map(|(edition, _)| edition).max().unwrap_or(Edition::One).min(self.edition)
+    }
+
+    /// Adds a rollup's data fee at this block, if it can be read.
+    pub async fn with_data_fee(mut self, rpc: &Rpc, block: B256) -> Self {
         if let Some(price) = DataPrice::of(rpc.chain()).filter(|_| self.edition.rules().chain_terms) {
             let (to, data) = price.question();
             let answer: Result<Bytes, RpcError> = rpc.ask_for(Request::call(to, &data, block)).await;
@@ -138,15 +167,23 @@ impl Rules {
     }
 }
 
+/// The network's slots from its contract, as a `[network]` table.
+async fn slots(rpc: &Rpc, center: Address, block: B256) -> Option<Value> {
+    let start =
+        async |slot| rpc.call(center, &AttestationCenter::slotStartCall { slot }, block).await.ok().map(U256::from);
+    let (first, second): (u64, u64) = (start(0).await?.saturating_to(), start(1).await?.saturating_to());
+    (second > first).then(|| json!({ "genesis_seconds": first, "slot_seconds": second - first }))
+}
+
 /// The minimum fee per unit of gas that an operation must offer.
 #[must_use]
-pub fn least_fee(block: &Block) -> u128 {
+pub(crate) fn least_fee(block: &Block) -> u128 {
     block.rules.terms.least_fee(block.base_fee_per_gas.unwrap_or_default())
 }
 
 /// The typical cost of one run at the current fee, in wei: the measured gas of its calls plus the operation's overhead.
 #[must_use]
-pub fn of_run(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
+pub(crate) fn of_run(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
     let built = operation(block, call_gas, call_data, paymaster);
     let unused = built.verification_gas.saturating_sub(AROUND);
     U256::from(built.gas().saturating_sub(unused)).saturating_mul(U256::from(least_fee(block)))
@@ -154,7 +191,7 @@ pub fn of_run(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<
 
 /// The maximum that one run can cost under a policy, in wei: all gas limits, at the highest fee that the policy allows.
 #[must_use]
-pub fn most_of_run(
+pub(crate) fn most_of_run(
     block: &Block,
     (call_gas, fee): (u64, u128),
     call_data: Option<&[u8]>,
@@ -168,7 +205,7 @@ pub fn most_of_run(
 
 /// The number of runs that these funds pay for. Each run needs `prefund` at its start, and costs less.
 #[must_use]
-pub fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
+pub(crate) fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
     match funds.checked_sub(prefund) {
         None => U256::ZERO,
         Some(rest) => rest.checked_div(run).map_or(U256::MAX, |runs| runs.saturating_add(U256::ONE)),
@@ -177,14 +214,19 @@ pub fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
 
 /// The funds that an operation needs: its gas limits, at the highest fee that it offers.
 #[must_use]
-pub fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
+pub(crate) fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
     let operation = operation(block, with_margin(call_gas), call_data, paymaster);
     U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee))
 }
 
 /// An operation as operators build it, without its account. It is the first one of its lane, which needs the most gas.
 #[must_use]
-pub fn operation(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> UserOperation {
+pub(crate) fn operation(
+    block: &Block,
+    call_gas: u64,
+    call_data: &[u8],
+    paymaster: Option<&Paymaster>,
+) -> UserOperation {
     let Rules { terms, storage, .. } = block.rules;
     let prices = Prices { terms, base_fee: block.base_fee_per_gas.unwrap_or_default(), storage };
     let call_data = Bytes::copy_from_slice(call_data);
@@ -253,17 +295,22 @@ mod tests {
     fn the_terms_are_those_of_the_edition_that_applies() {
         let network = json!({ "genesis_seconds": 1_000, "slot_seconds": 10 });
         let announced = "[network]\nname = \"n\"\npriority_fee_wei = 1000000000\n[chains.1]\npin_lag_seconds = 16\n";
-        let first = Rules::told(1, announced, &network, 1, 2_000);
+        let first = Rules::from_announcement(1, announced, &network, 1, 2_000);
         assert_eq!((first.edition, first.terms.priority_fee_wei, first.pin_lag), (Edition::One, 1_000_000_000, 16));
         let later = format!("#: network.edition_2_from = 100\n{announced}");
-        let at = |now| Rules::told(1, &later, &network, 1, now);
+        let at = |now| Rules::from_announcement(1, &later, &network, 1, now);
         assert_eq!(at(1_999).terms, first.terms, "announced, and not in force yet");
         assert_eq!(at(2_000).edition, Edition::Two);
+        assert_eq!([1_999, 2_000].map(|time| at(9_000).edition_at(time)), [Edition::One, Edition::Two]);
         assert!(at(2_000).terms.verification_gas > first.terms.verification_gas);
-        assert_eq!(Rules::told(1, &later, &Value::Null, 1, 0).terms, at(2_000).terms, "it is unknown when slots begin");
+        assert_eq!(
+            Rules::from_announcement(1, &later, &Value::Null, 1, 0).terms,
+            at(2_000).terms,
+            "it is unknown when slots begin"
+        );
         // A node's configuration file takes precedence.
         let own = json!({ "genesis_seconds": 1_000, "slot_seconds": 10, "edition_2_from": 50, "validity_slots": 7 });
-        let told = Rules::told(1, announced, &own, 1, 1_500);
-        assert_eq!((told.edition, told.attempt_every), (Edition::Two, 9));
+        let rules = Rules::from_announcement(1, announced, &own, 1, 1_500);
+        assert_eq!((rules.edition, rules.attempt_every), (Edition::Two, 9));
     }
 }

@@ -329,7 +329,7 @@ fn show(value: &DynSolValue, fields: &[Param], unit: Option<&Unit>) -> String {
 
 /// Data in hexadecimal, shortened if it is long.
 #[must_use]
-pub fn bytes(data: &[u8]) -> String {
+pub(crate) fn bytes(data: &[u8]) -> String {
     match data.get(..SHOWN_BYTES + 4) {
         Some(start) if data.len() > SHOWN_BYTES + 4 => {
             format!("{}… ({} bytes)", hex::encode_prefixed(start), data.len())
@@ -409,8 +409,8 @@ mod tests {
             known.with_names(&hex::encode_prefixed(data("Paused(uint256)", &7_u64.abi_encode()))),
             "Paused(since: 7)"
         );
-        let told = known.with_names("call 0: no rule allows 0xa9059cbb on 0x01");
-        assert_eq!(told, "call 0: no rule allows transfer(address,uint256) on 0x01");
+        let text = known.with_names("call 0: no rule allows 0xa9059cbb on 0x01");
+        assert_eq!(text, "call 0: no rule allows transfer(address,uint256) on 0x01");
     }
 
     #[test]
@@ -418,8 +418,8 @@ mod tests {
         let (known, unit) = (known(), Unit::new(6, "USDC"));
         let call = data("transfer(address,uint256)", &(OWNER, U256::from(1_500_000)).abi_encode_params());
         assert_eq!(known.call_in(&call, Some(&unit)).unwrap(), format!("transfer(to: {OWNER}, amount: 1.5 USDC)"));
-        let asked = data("balanceOf(address)", &OWNER.abi_encode());
-        assert_eq!(known.answer_in(&asked, &U256::from(5).abi_encode(), Some(&unit)).unwrap(), "0.000005 USDC");
+        let request = data("balanceOf(address)", &OWNER.abi_encode());
+        assert_eq!(known.answer_in(&request, &U256::from(5).abi_encode(), Some(&unit)).unwrap(), "0.000005 USDC");
         let topics = [alloy::primitives::keccak256("Transfer(address,address,uint256)"), OWNER.into_word(), B256::ZERO];
         assert!(known.log_in(&topics, &U256::MAX.abi_encode(), Some(&unit)).unwrap().ends_with("value: unlimited)"));
         let decimals = data("decimals()", &[]);
@@ -446,8 +446,8 @@ mod tests {
         let known = Decoder::gather(&load(GOOD).unwrap(), "import { erc20Abi } from \"viem\";");
         let transfer = alloy::primitives::keccak256("Transfer(address,address,uint256)");
         let topics = [transfer, OWNER.into_word(), Address::ZERO.into_word()];
-        let said = known.log(&topics, &U256::from(5).abi_encode()).unwrap();
-        assert_eq!(said, format!("Transfer(from: {OWNER}, to: {}, value: 5)", Address::ZERO));
+        let text = known.log(&topics, &U256::from(5).abi_encode()).unwrap();
+        assert_eq!(text, format!("Transfer(from: {OWNER}, to: {}, value: 5)", Address::ZERO));
         let unique = [topics.as_slice(), &[B256::with_last_byte(9)]].concat();
         assert!(known.log(&unique, &[]).unwrap().ends_with("value: 9)"), "a transfer of an ERC-721 token");
         assert_eq!(known.log(&[B256::ZERO], &[]), None);

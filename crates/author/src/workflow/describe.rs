@@ -18,14 +18,14 @@ const LISTED: usize = 6;
 
 /// When the workflow is due, one line for each trigger. Leaves out triggers that cannot be published.
 #[must_use]
-pub fn triggers(manifest: &Manifest) -> Vec<String> {
+pub(crate) fn triggers(manifest: &Manifest) -> Vec<String> {
     let Ok(published) = publication::triggers(manifest) else { return Vec::new() };
     manifest.triggers.iter().zip(&published).map(|(table, published)| trigger(table, published)).collect()
 }
 
 /// How often and in which period it may run, in one line; `None` without such limits.
 #[must_use]
-pub fn limits(manifest: &Manifest) -> Option<String> {
+pub(crate) fn limits(manifest: &Manifest) -> Option<String> {
     let parts = [
         manifest
             .count
@@ -39,7 +39,7 @@ pub fn limits(manifest: &Manifest) -> Option<String> {
 
 /// The period of validity, from its first and last second; `None` without any.
 #[must_use]
-pub fn window((after, until): (u64, u64)) -> Option<String> {
+pub(crate) fn window((after, until): (u64, u64)) -> Option<String> {
     let parts = [(after, "from"), (until, "until")].map(|(at, word)| (at != 0).then(|| format!("{word} {}", date(at))));
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     (!parts.is_empty()).then(|| parts.join(", "))
@@ -64,7 +64,7 @@ fn trigger(table: &TriggerTable, published: &PublishedTrigger) -> String {
 
 /// Describes a published trigger, in hexadecimal if its signature is unknown.
 #[must_use]
-pub fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
+pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
     match Trigger::parse(kind, data) {
         Ok(Trigger::Cron(_)) => format!("by the clock: {} (UTC)", String::from_utf8_lossy(data)),
         Ok(Trigger::Interval { every: 1, .. }) => "in every slot".to_owned(),
@@ -98,14 +98,14 @@ pub fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
 
 /// The unit of the amounts that a condition compares, if it is a token's.
 #[must_use]
-pub fn unit<'a>(condition: &Condition, known: &'a Decoder) -> Option<&'a Unit> {
+pub(crate) fn unit<'a>(condition: &Condition, known: &'a Decoder) -> Option<&'a Unit> {
     let of_token = known.name(*condition.data.first_chunk::<4>()?).is_some_and(counts_token);
     known.units.of(condition.chain_id, condition.target).filter(|_| of_token)
 }
 
 /// The value in a call's result that a condition compares.
 #[must_use]
-pub fn compared(condition: &Condition, returned: &[u8], unit: Option<&Unit>) -> Option<String> {
+pub(crate) fn compared(condition: &Condition, returned: &[u8], unit: Option<&Unit>) -> Option<String> {
     let at = usize::from(condition.position) * 32;
     let word = returned.get(at..at + 32)?;
     Some(if condition.reading == Reading::Dynamic { bytes(returned) } else { value(condition.reading, word, unit) })
@@ -209,41 +209,44 @@ mod tests {
     use super::super::manifest::tests::{GOOD, load};
     use super::*;
 
-    fn told(triggers: &str) -> Vec<String> {
+    fn descriptions_of(triggers: &str) -> Vec<String> {
         let manifest = load(&GOOD.replace("cron = \"0 * * * *\"", triggers)).unwrap();
-        let told = super::triggers(&manifest);
-        assert!(!told.is_empty(), "{:?}", publication::triggers(&manifest));
-        told
+        let text = super::triggers(&manifest);
+        assert!(!text.is_empty(), "{:?}", publication::triggers(&manifest));
+        text
     }
 
     #[test]
     fn every_trigger_kind_is_described() {
-        assert_eq!(told("cron = \"0 * * * *\""), ["by the clock: 0 * * * * (UTC)"]);
-        assert_eq!(told("every = 1"), ["in every slot"]);
-        assert_eq!(told("every = 30\nphase = 4"), ["every 30 slots, phase 4"]);
+        assert_eq!(descriptions_of("cron = \"0 * * * *\""), ["by the clock: 0 * * * * (UTC)"]);
+        assert_eq!(descriptions_of("every = 1"), ["in every slot"]);
+        assert_eq!(descriptions_of("every = 30\nphase = 4"), ["every 30 slots, phase 4"]);
         let token = "0x0000000000000000000000000000000000000002";
         let event = format!(
             "event = {{ signature = \"event Transfer(address indexed from, address indexed to, uint256 value)\", \
              contractAddress = \"{token}\", chainId = 31337, filter = {{ to = [\"{token}\"] }} }}"
         );
-        assert_eq!(told(&event), [format!("on Transfer of {token} on chain 31337 where to is one of {token}")]);
+        assert_eq!(
+            descriptions_of(&event),
+            [format!("on Transfer of {token} on chain 31337 where to is one of {token}")]
+        );
         let condition = |more: &str| {
             format!(
                 "onchain = {{ target = \"{token}\", abi = \"f(uint8) returns (bool)\", args = [7], chainId = 31337 {more} }}"
             )
         };
         let of = format!("while f(7) of {token} on chain 31337");
-        assert_eq!(told(&condition("")), [format!("{of} is true")]);
+        assert_eq!(descriptions_of(&condition("")), [format!("{of} is true")]);
         // Older documents write numbers for conditions.
         let not = condition(", onchainCondition = { condition = 5, value = \"true\" }");
-        assert_eq!(told(&not), [format!("{of} is not true")]);
+        assert_eq!(descriptions_of(&not), [format!("{of} is not true")]);
     }
 
     #[test]
     fn limits_are_described_in_one_line() {
         assert_eq!(limits(&load(GOOD).unwrap()).unwrap(), "until 2030-01-31 12:00:00 UTC");
         let limited = GOOD.replace("target_chain = 31337", "target_chain = 31337\ncount = 1\ninterval = 60");
-        let told = limits(&load(&limited).unwrap()).unwrap();
-        assert_eq!(told, "executes 1 time at most, 60 s apart at least, until 2030-01-31 12:00:00 UTC");
+        let text = limits(&load(&limited).unwrap()).unwrap();
+        assert_eq!(text, "executes 1 time at most, 60 s apart at least, until 2030-01-31 12:00:00 UTC");
     }
 }

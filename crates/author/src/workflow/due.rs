@@ -24,18 +24,18 @@ const SLOTS: u64 = 1_000_000;
 const DAY: u64 = 86_400;
 
 /// A slot, and the time at which it begins.
-pub type DueSlot = (Slot, DateTime<Utc>);
+pub(crate) type DueSlot = (Slot, DateTime<Utc>);
 
 /// The current time in Unix seconds, rounded up: a time that is shown as the next one must not have passed.
 #[must_use]
-pub fn now() -> u64 {
+pub(crate) fn now() -> u64 {
     SystemClock.now_ms().div_ceil(1_000)
 }
 
 /// The next due slots of a manifest's schedule, at most `count`. `None` if they depend on chain state, or if a trigger
 /// counts slots whose times are unknown.
 #[must_use]
-pub fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64, count: usize) -> Option<Vec<DueSlot>> {
+pub(crate) fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64, count: usize) -> Option<Vec<DueSlot>> {
     let (after, until) = (manifest.valid_after, manifest.valid_until);
     let window = (after.map_or(0, |instant| instant.0), until.map_or(0, |instant| instant.0));
     named(triggers, window, manifest.network, now, count)
@@ -43,11 +43,11 @@ pub fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64, count:
 
 /// Why a manifest's schedule is not due within a year, if it is not: all triggers must hold at once.
 #[must_use]
-pub fn not_within_a_year(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64) -> Option<String> {
+pub(crate) fn not_within_a_year(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64) -> Option<String> {
     if !next(manifest, triggers, now, 1)?.is_empty() {
         return None;
     }
-    let told =
+    let text =
         "it is not due once within a year: all triggers must hold at once, within `valid_after` and `valid_until`";
     let (intervals, others): (Vec<_>, Vec<_>) = triggers.iter().cloned().partition(|one| one.kind == KIND_INTERVAL);
     let instead = match intervals.as_slice() {
@@ -63,12 +63,12 @@ pub fn not_within_a_year(manifest: &Manifest, triggers: &[PublishedTrigger], now
         }
         _ => None,
     };
-    Some(format!("{told}. {}", instead.as_deref().unwrap_or("Is that as it is meant?")))
+    Some(format!("{text}. {}", instead.as_deref().unwrap_or("Is that as it is meant?")))
 }
 
 /// Like [`next`], for triggers with this validity window (first and last second; zero if unbounded).
 #[must_use]
-pub fn named(
+pub(crate) fn named(
     triggers: &[PublishedTrigger],
     (after, until): (u64, u64),
     schedule: Option<SlotSchedule>,
@@ -86,14 +86,14 @@ pub fn named(
         validUntil: Uint::saturating_from(until),
     };
     // Nothing is published yet that could delay it.
-    let pace = schedule.map(|schedule| (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::Two));
+    let pace = schedule.map(|schedule| (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::NEWEST));
     next_of(&Workflow::new(0, workflow, 0), pace, Done::default(), now, count)
 }
 
 /// The next slots in which a published workflow is due, after its successes so far. `network`: its operators' pace and
 /// edition, if its slots are known.
 #[must_use]
-pub fn next_of(
+pub(crate) fn next_of(
     workflow: &Workflow,
     network: Option<(Pace, Edition)>,
     done: Done,
@@ -108,7 +108,7 @@ pub fn next_of(
         // slots.
         None => {
             let schedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 60 };
-            (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::Two)
+            (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::NEWEST)
         }
     };
     let slots = workflow.due_slots(&pace, edition, done, pace.slot_from(now), count)?;
@@ -122,7 +122,7 @@ pub fn next_of(
 /// The maximum runs per day, assuming that on-chain triggers always hold and no run waits for the previous one. `None`
 /// if the network's slot times are needed but unknown.
 #[must_use]
-pub fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
+pub(crate) fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     let mut clocks = publication::triggers(manifest).ok()?;
     let (after, until) = (manifest.valid_after, manifest.valid_until);
     let last = now.saturating_add(DAY - 1);
@@ -139,7 +139,7 @@ pub fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
 /// The last slot after `since`, and not after `before`, in which the clock alone made the workflow due. `None` if the
 /// slots are unknown, or if only a chain decides.
 #[must_use]
-pub fn last_of(triggers: &[Trigger], schedule: SlotSchedule, (since, before): (u64, u64)) -> Option<DueSlot> {
+pub(crate) fn last_of(triggers: &[Trigger], schedule: SlotSchedule, (since, before): (u64, u64)) -> Option<DueSlot> {
     let by_clock = |trigger: &&Trigger| matches!(trigger, Trigger::Cron(_) | Trigger::Interval { .. });
     let clocks: Vec<&Trigger> = triggers.iter().filter(by_clock).collect();
     let by_minutes = clocks.iter().any(|trigger| matches!(trigger, Trigger::Cron(_)));
@@ -158,7 +158,7 @@ pub fn last_of(triggers: &[Trigger], schedule: SlotSchedule, (since, before): (u
 
 /// Dates in one line, with slot numbers if they are the network's.
 #[must_use]
-pub fn in_words(due: &[DueSlot], with_slots: bool) -> String {
+pub(crate) fn in_words(due: &[DueSlot], with_slots: bool) -> String {
     let times = due.iter().map(|(slot, time)| {
         let time = time.format("%a %Y-%m-%d %H:%M:%S");
         if with_slots { format!("{time} (slot {slot})") } else { time.to_string() }
@@ -192,12 +192,12 @@ mod tests {
 
     #[test]
     fn an_interval_beside_a_schedule_that_it_never_meets_gets_the_right_phase() {
-        let told = |interval: &str| {
+        let result_of = |interval: &str| {
             let manifest = load(&GOOD.replace("[args]", &format!("[[triggers]]\n{interval}\n[args]"))).unwrap();
             not_within_a_year(&manifest, &publication::triggers(&manifest).unwrap(), 1_700_000_000)
         };
-        assert!(told("every = 30").unwrap().ends_with("add `phase = 20`"));
-        assert_eq!(told("every = 30\nphase = 20"), None);
+        assert!(result_of("every = 30").unwrap().ends_with("add `phase = 20`"));
+        assert_eq!(result_of("every = 30\nphase = 20"), None);
     }
 
     #[test]

@@ -12,7 +12,7 @@ const TAB: &str = "    ";
 /// The lines around `line` (from 1), with `columns` underlined (in characters, from 0), or the whole line from its
 /// first word to its end. Empty when the file has no such line.
 #[must_use]
-pub fn excerpt(file: &str, source: &str, line: u32, columns: Option<Range<usize>>) -> String {
+pub(crate) fn excerpt(file: &str, source: &str, line: u32, columns: Option<Range<usize>>) -> String {
     let lines: Vec<&str> = source.lines().collect();
     let Some(at) = (line as usize).checked_sub(1).filter(|at| *at < lines.len()) else { return String::new() };
     let (first, last) = (at.saturating_sub(1), (at + 1).min(lines.len() - 1));
@@ -76,8 +76,8 @@ mod tests {
         let shown = excerpt("a.ts", &long, 1, Some(300..302));
         assert!(shown.lines().all(|line| line.chars().count() < 120), "{shown}");
         let [_, text, mark] = shown.lines().collect::<Vec<_>>()[..] else { panic!("{shown}") };
-        let place = text.chars().position(|c| c == 'y');
-        assert_eq!((place, mark.chars().position(|c| c == '^')), (Some(34), Some(34)), "{shown}");
+        let position = text.chars().position(|c| c == 'y');
+        assert_eq!((position, mark.chars().position(|c| c == '^')), (Some(34), Some(34)), "{shown}");
         assert!(text.contains("…x") && text.ends_with("x…") && mark.ends_with("^^"), "{shown}");
     }
 

@@ -12,7 +12,7 @@ use super::unread::{self, Unread};
 use super::{foreign_packages, hazards, location, no_address, returned};
 
 /// Facts about a run besides its outcome.
-pub struct Facts<'a> {
+pub(crate) struct Facts<'a> {
     /// The TypeScript code.
     pub code: &'a str,
     /// The value of `ctx.args`.
@@ -28,7 +28,7 @@ pub struct Facts<'a> {
 
 /// An explanation of how a run ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Explanation {
+pub(crate) struct Explanation {
     /// A one-sentence summary.
     pub headline: String,
     /// The line in the author's file.
@@ -40,7 +40,7 @@ pub struct Explanation {
 
 /// Explains an outcome; `None` when the run succeeded.
 #[must_use]
-pub fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanation> {
+pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanation> {
     let limits = facts.limits;
     if let Outcome::Threw { message, .. } | Outcome::BadOutput { message } = outcome
         && let Some(advice) = no_address::advice(message, facts.args)
@@ -119,7 +119,7 @@ pub fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanation> {
         ),
     };
     if let Outcome::BadOutput { message } = outcome
-        && let Some(span) = returned::place(facts.code, message)
+        && let Some(span) = returned::locate(facts.code, message)
     {
         let (line, columns) = location::of_span(facts.code, span);
         return Some(Explanation { headline, line, columns: Some(columns), advice });
@@ -149,8 +149,8 @@ fn text_of(code: &str, line: u32) -> Option<&str> {
 
 /// `text` is the line that threw.
 fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
-    let said = message.to_lowercase();
-    if said.contains("bigint") && text.contains("JSON.stringify") {
+    let wording = message.to_lowercase();
+    if wording.contains("bigint") && text.contains("JSON.stringify") {
         return "JSON has no bigint: write `JSON.stringify(value, (_, v) => (typeof v === \"bigint\" ? v.toString() : v))`.".into();
     }
     // The engine's message for `undefined` and `null`.
@@ -158,10 +158,10 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
         return "BigInt(…) was given `undefined` or `null`: is the name right, and is it set under [args] in workflow.toml?"
             .into();
     }
-    if said.contains("bigint") && message.starts_with("TypeError") {
+    if wording.contains("bigint") && message.starts_with("TypeError") {
         return "A bigint and a number do not mix: write `2n` for 2, or make one of the other with BigInt(…) or Number(…).".into();
     }
-    if said.contains("call stack size") {
+    if wording.contains("call stack size") {
         return "A function calls itself endlessly or too deeply: use a loop instead.".into();
     }
     if message.starts_with("ReadRefused") && text.contains("getLogs") {
@@ -186,7 +186,7 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
         return "Is the name right, and is it in scope here? The types in sdk/ list what `ctx`, a chain and viem have."
             .into();
     }
-    if message.starts_with("SyntaxError") && said.contains("'return' statement") {
+    if message.starts_with("SyntaxError") && wording.contains("'return' statement") {
         return "The code of a run belongs in a function: `export default defineWorkflow({ async run(ctx) { … } })`."
             .into();
     }
@@ -200,7 +200,8 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
             .into();
     }
     if message.contains("is there a contract at the address") {
-        return "The address has no code, on this chain and at this block. Is it the right one, under [args] or in the code?"
+        return "The call returned nothing. Is the address right, on this chain and at this block? If it is, the function has \
+                no result, like USDT's `transfer` and `approve`: use an ABI without `returns`."
             .into();
     }
     if message.contains("never finished") {
@@ -267,20 +268,20 @@ fn of_read(facts: &Facts<'_>) -> (String, Option<u32>, String) {
         format!(" {} {params}", read.request.method)
     });
     let headline = format!("A read of chain {} failed:{what}", failed.map_or(0, |read| read.request.chain_id));
-    let said = facts.notes.join("; ");
+    let text = facts.notes.join("; ");
     // Messages of Ethereum clients for a block whose state was pruned.
     let pruned = ["missing trie node", "header not found", "state not available", "pruned", "historical state"];
-    let advice = if pruned.iter().any(|words| said.contains(words)) {
+    let advice = if pruned.iter().any(|words| text.contains(words)) {
         format!(
-            "The endpoint does not keep the state of that block ({said}). Choose a newer one, or an archive endpoint with `--rpc`."
+            "The endpoint does not keep the state of that block ({text}). Choose a newer one, or an archive endpoint with `--rpc`."
         )
-    } else if said.is_empty() {
+    } else if text.is_empty() {
         format!(
             "The endpoint gave no usable answer, or one of more than {}.",
             bytes(facts.limits.read_answer_bytes.into())
         )
     } else {
-        format!("The endpoint said: {said}")
+        format!("The endpoint said: {text}")
     };
     (headline, None, advice)
 }
@@ -298,7 +299,7 @@ mod tests {
 
     const CODE: &str = "import { a } from \"./a.ts\";\nexport default {};\n";
 
-    fn told(outcome: &Outcome, reads: &[RecordedRead], notes: &[String]) -> Explanation {
+    fn explanation_of(outcome: &Outcome, reads: &[RecordedRead], notes: &[String]) -> Explanation {
         let (limits, wall) = (Limits::default(), Duration::from_millis(100));
         let args = serde_json::Map::new();
         explain(outcome, &Facts { code: CODE, args: &args, limits: &limits, wall, reads, notes }).unwrap()
@@ -324,15 +325,15 @@ mod tests {
             Outcome::Crashed,
         ];
         for outcome in all {
-            let told = told(&outcome, &[], &[]);
-            assert!(told.headline.len() > 10 && told.advice.len() > 30, "{outcome:?}: {told:?}");
+            let explanation = explanation_of(&outcome, &[], &[]);
+            assert!(explanation.headline.len() > 10 && explanation.advice.len() > 30, "{outcome:?}: {explanation:?}");
         }
     }
 
     #[test]
     fn the_location_is_found_if_the_engine_reports_none() {
-        let told = told(&Outcome::ForbiddenImport { specifier: "./a.ts".into() }, &[], &[]);
-        assert_eq!((told.line, told.columns), (Some(1), Some(18..26)));
+        let explanation = explanation_of(&Outcome::ForbiddenImport { specifier: "./a.ts".into() }, &[], &[]);
+        assert_eq!((explanation.line, explanation.columns), (Some(1), Some(18..26)));
     }
 
     #[test]
@@ -369,20 +370,23 @@ mod tests {
 
     #[test]
     fn a_timeout_is_attributed_to_its_cause() {
-        assert!(told(&Outcome::TimedOut, &[], &[]).advice.contains("code itself"));
+        assert!(explanation_of(&Outcome::TimedOut, &[], &[]).advice.contains("code itself"));
         assert!(
-            told(&Outcome::TimedOut, &[read(Some(ReadAnswer::Ok("1".into())), 90)], &[]).advice.contains("Reads took")
+            explanation_of(&Outcome::TimedOut, &[read(Some(ReadAnswer::Ok("1".into())), 90)], &[])
+                .advice
+                .contains("Reads took")
         );
-        assert!(told(&Outcome::TimedOut, &[read(None, 0)], &[]).advice.contains("1 read had no answer"));
+        assert!(explanation_of(&Outcome::TimedOut, &[read(None, 0)], &[]).advice.contains("1 read had no answer"));
     }
 
     #[test]
     fn a_failed_read_reports_the_request_and_the_node_error() {
         let reads = [read(Some(ReadAnswer::Failed), 1)];
-        let told_down = told(&Outcome::ReadFailed, &reads, &["no endpoint of chain 7 answered".into()]);
+        let told_down = explanation_of(&Outcome::ReadFailed, &reads, &["no endpoint of chain 7 answered".into()]);
         assert!(told_down.headline.contains("chain 7") && told_down.headline.contains("eth_getCode"), "{told_down:?}");
         assert!(told_down.advice.contains("no endpoint of chain 7"), "{told_down:?}");
-        let told_pruned = told(&Outcome::ReadFailed, &reads, &["node answered -32000: missing trie node".into()]);
+        let told_pruned =
+            explanation_of(&Outcome::ReadFailed, &reads, &["node answered -32000: missing trie node".into()]);
         assert!(told_pruned.advice.contains("archive"), "{told_pruned:?}");
     }
 }

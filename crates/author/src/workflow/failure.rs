@@ -22,7 +22,7 @@ pub struct Failed {
 }
 
 /// The call path to the failure, outermost first. Empty if the traced call succeeds.
-pub fn way(steps: &[Step], known: &Decoder) -> Vec<Failed> {
+pub(crate) fn way(steps: &[Step], known: &Decoder) -> Vec<Failed> {
     let mut way: Vec<Failed> = Vec::new();
     let mut rest = steps;
     while let Some((step, inner)) = rest.split_first() {
@@ -52,7 +52,7 @@ pub fn way(steps: &[Step], known: &Decoder) -> Vec<Failed> {
 }
 
 /// The outermost reason on a call path. A caller gets none when its callee halts, for example out of gas.
-pub fn cause(way: &[Failed]) -> Option<&str> {
+pub(crate) fn cause(way: &[Failed]) -> Option<&str> {
     way.iter().find(|failed| failed.is_own).map(|failed| failed.reason.as_str())
 }
 

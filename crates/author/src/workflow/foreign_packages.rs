@@ -32,7 +32,7 @@ const INSTEAD: [(&[&str], &str); 6] = [
 
 /// Advice on replacing a package, if it is a commonly used one.
 #[must_use]
-pub fn instead_of(package: &str) -> Option<&'static str> {
+pub(crate) fn instead_of(package: &str) -> Option<&'static str> {
     let is = |known: &&str| {
         let rest = package.strip_prefix(*known);
         rest.is_some_and(|rest| rest.is_empty() || known.ends_with('/') || rest.starts_with('/'))
@@ -46,9 +46,14 @@ mod tests {
 
     #[test]
     fn packages_are_known_by_name_and_scope() {
-        let told = |package: &str| instead_of(package).unwrap_or_default();
-        assert!(told("ethers").contains("readContract") && told("@ethersproject/contracts").contains("readContract"));
-        assert!(told("ethers/lib/utils").contains("readContract") && told("node-cron").contains("[[triggers]]"));
-        assert_eq!([told("ethers-multicall"), told("./cron"), told("lodash")], [""; 3]);
+        let result_of = |package: &str| instead_of(package).unwrap_or_default();
+        assert!(
+            result_of("ethers").contains("readContract")
+                && result_of("@ethersproject/contracts").contains("readContract")
+        );
+        assert!(
+            result_of("ethers/lib/utils").contains("readContract") && result_of("node-cron").contains("[[triggers]]")
+        );
+        assert_eq!([result_of("ethers-multicall"), result_of("./cron"), result_of("lodash")], [""; 3]);
     }
 }

@@ -19,6 +19,9 @@ use super::watch::logs::logs;
 use super::{describe, due, publication};
 use ditto_workflow::registry::triggers::{Condition, EventFilter, Trigger};
 
+const NO_RESULT: &str = "it returns nothing that compares";
+const REVERTS: &str = "the call reverts";
+
 /// A trigger and its current state.
 #[derive(Clone, Debug, Serialize)]
 pub struct Holding {
@@ -29,8 +32,15 @@ pub struct Holding {
     pub detail: String,
 }
 
+impl Holding {
+    /// Whether it is a condition whose call gives no value.
+    pub(super) fn is_broken(&self) -> bool {
+        [NO_RESULT, REVERTS].contains(&self.detail.as_str())
+    }
+}
+
 /// Checks every trigger.
-pub async fn triggers(
+pub(crate) async fn triggers(
     manifest: &Manifest,
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
@@ -43,8 +53,8 @@ pub async fn triggers(
     let mut written = Decoder::default();
     written.learn_triggers(manifest);
     // A published trigger has no signature text that could be wrong.
-    let said = |signature| written.event(signature).map(|_| written.indexed(signature).len());
-    let mut told = Vec::new();
+    let declared = |signature| written.event(signature).map(|_| written.indexed(signature).len());
+    let mut messages = Vec::new();
     for (mut words, one) in describe::triggers(manifest).into_iter().zip(&published) {
         let Ok(trigger) = Trigger::parse(one.kind, &one.data) else { continue };
         let unit = match &trigger {
@@ -57,7 +67,7 @@ pub async fn triggers(
         let at = |chain: u64| chains.get(&chain).zip(blocks.get(&chain));
         let (holds, detail) = match &trigger {
             Trigger::Event(event) => match at(event.chain_id) {
-                Some((rpc, block)) => emitted(rpc, block, event, said(event.signature)).await,
+                Some((rpc, block)) => emitted(rpc, block, event, declared(event.signature)).await,
                 None => (None, format!("chain {} is not connected", event.chain_id)),
             },
             Trigger::Condition(condition) => match at(condition.chain_id) {
@@ -76,13 +86,13 @@ pub async fn triggers(
                 (holds, next.unwrap_or_else(|| "the times are unknown without `[network]`".into()))
             }
         };
-        told.push(Holding { trigger: words, holds, detail });
+        messages.push(Holding { trigger: words, holds, detail });
     }
-    told
+    messages
 }
 
 /// `ctx.events` in a dry run: the last events that would have triggered the workflow, as if they had just happened.
-pub async fn events(
+pub(crate) async fn events(
     manifest: &Manifest,
     chains: &BTreeMap<u64, Arc<Rpc>>,
     blocks: &BTreeMap<u64, Block>,
@@ -119,7 +129,7 @@ pub(super) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Resul
 
 /// An event triggers a workflow only in the slot that contains it, so this reports when the last one occurred. `said`
 /// is the number of indexed parameters in the manifest's signature.
-async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, said: Option<usize>) -> (Option<bool>, String) {
+async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option<usize>) -> (Option<bool>, String) {
     match last(rpc, block, event).await {
         Ok(logs) => match logs.last() {
             Some(last) => {
@@ -131,8 +141,11 @@ async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, said: Option<usi
                 )
             }
             None => {
-                let none = format!("none in the last {} blocks", grouped(rpc.limits().log_blocks));
-                (Some(false), misread(rpc, block, event, said).await.unwrap_or(none))
+                let none = format!(
+                    "none in the last {} blocks. If the contract is behind a proxy, name the proxy, which emits its events",
+                    grouped(rpc.limits().log_blocks)
+                );
+                (Some(false), misread(rpc, block, event, declared).await.unwrap_or(none))
             }
         },
         Err(error) => (None, format!("the endpoint does not return its logs: {error}")),
@@ -141,15 +154,14 @@ async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, said: Option<usi
 
 /// Explains why existing events do not match the filter: the contract indexes different parameters than the manifest's
 /// signature. `None` if the latest event does not show this.
-async fn misread(rpc: &Rpc, block: &Block, event: &EventFilter, said: Option<usize>) -> Option<String> {
-    let said = said.filter(|_| !event.topics.is_empty())?;
-    let of_any = EventFilter { topics: Vec::new(), ..event.clone() };
-    let indexed = last(rpc, block, &of_any).await.ok()?.last()?.topics().len().checked_sub(1)?;
-    (indexed != said).then(|| {
+async fn misread(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option<usize>) -> Option<String> {
+    let declared = declared.filter(|_| !event.topics.is_empty())?;
+    let indexed = indexed(rpc, block, event).await?;
+    (indexed != declared).then(|| {
         format!(
             "none fits, and none will: the signature marks {} as `indexed`, and this contract's events have {indexed}. Copy it from the \
              contract's source. `filter` finds indexed parameters only; compare others in the code",
-            counted(said, "parameter")
+            counted(declared, "parameter")
         )
     })
 }
@@ -166,13 +178,18 @@ pub(super) async fn compared(
     match returned {
         Ok(returned) => {
             let value = describe::compared(condition, &returned, unit);
-            let found =
-                value.map_or_else(|| "it returns nothing that compares".into(), |value| format!("it is {value}"));
+            let found = value.map_or_else(|| NO_RESULT.into(), |value| format!("it is {value}"));
             (Some(condition.holds(&returned)), found)
         }
-        Err(RpcError::Reverted(_)) => (Some(false), "the call reverts".into()),
+        Err(RpcError::Reverted(_)) => (Some(false), REVERTS.into()),
         Err(error) => (None, error.to_string()),
     }
+}
+
+/// The number of indexed parameters in the contract's latest event with this signature.
+pub(super) async fn indexed(rpc: &Rpc, block: &Block, event: &EventFilter) -> Option<usize> {
+    let unfiltered = EventFilter { topics: Vec::new(), ..event.clone() };
+    last(rpc, block, &unfiltered).await.ok()?.last()?.topics().len().checked_sub(1)
 }
 
 #[cfg(test)]
@@ -184,9 +201,9 @@ mod tests {
     #[tokio::test]
     async fn the_dates_of_a_schedule_keep_to_the_limits() {
         let dates = async |text: &str| {
-            let told =
+            let message =
                 triggers(&load(text).unwrap(), &BTreeMap::new(), &BTreeMap::new(), 0, &Decoder::standard()).await;
-            told[0].detail.matches("00:00").count()
+            message[0].detail.matches("00:00").count()
         };
         let daily = GOOD.replace("0 * * * *", "0 0 * * *");
         assert_eq!(dates(&daily).await, 3);

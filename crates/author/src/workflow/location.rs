@@ -8,7 +8,7 @@ use oxc::span::Span;
 
 /// The line of a piece of code, from 1, and its columns in that line.
 #[must_use]
-pub fn of_span(code: &str, span: Span) -> (Option<u32>, Range<usize>) {
+pub(crate) fn of_span(code: &str, span: Span) -> (Option<u32>, Range<usize>) {
     let (start, end) = (span.start as usize, span.end as usize);
     let before = code.get(..start).unwrap_or_default();
     let line = before.matches('\n').count() + 1;
@@ -19,7 +19,7 @@ pub fn of_span(code: &str, span: Span) -> (Option<u32>, Range<usize>) {
 
 /// Columns of the author's line that the outcome is about, in characters from 0; `None` for the whole line.
 #[must_use]
-pub fn columns(outcome: &Outcome, line: &str) -> Option<Range<usize>> {
+pub(crate) fn columns(outcome: &Outcome, line: &str) -> Option<Range<usize>> {
     let found = match outcome {
         // A SyntaxError quotes a token, not a name, and a text that could not be parsed is not part of the code. Of
         // several calls that parse, any may be the one.
@@ -42,14 +42,14 @@ pub fn columns(outcome: &Outcome, line: &str) -> Option<Range<usize>> {
 
 /// Columns in characters for columns in bytes.
 #[must_use]
-pub fn in_characters(line: &str, bytes: &Range<usize>) -> Option<Range<usize>> {
+pub(crate) fn in_characters(line: &str, bytes: &Range<usize>) -> Option<Range<usize>> {
     let before = |end: usize| line.get(..end).map(|text| text.chars().count());
     Some(before(bytes.start)?..before(bytes.end)?)
 }
 
 /// Whether a name can contain the character.
 #[must_use]
-pub fn is_of_word(c: char) -> bool {
+pub(crate) fn is_of_word(c: char) -> bool {
     c.is_alphanumeric() || c == '_' || c == '$'
 }
 
@@ -64,9 +64,9 @@ fn property(message: &str) -> Option<&str> {
 fn named(message: &str) -> impl Iterator<Item = &str> {
     let first = message.lines().next().unwrap_or_default();
     // A suggested replacement follows the name and a colon, and is not in the code.
-    let first = first.split_once("\": ").map_or(first, |(said, _)| said);
-    let said = first.strip_suffix(" is not defined").or(first.strip_suffix(" is not a function"));
-    let undefined = said.and_then(|said| said.rsplit(' ').next());
+    let first = first.split_once("\": ").map_or(first, |(text, _)| text);
+    let text = first.strip_suffix(" is not defined").or(first.strip_suffix(" is not a function"));
+    let undefined = text.and_then(|text| text.rsplit(' ').next());
     let quoted = |quote: char| {
         let mut parts: Vec<&str> = first.split(quote).skip(1).step_by(2).collect();
         parts.reverse();

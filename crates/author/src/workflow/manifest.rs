@@ -166,6 +166,9 @@ pub struct PolicyTable {
     /// Maximum ether that operations may offer for gas in a day (UTC). The chain itself enforces it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_fees_per_day: Option<Amount>,
+    /// Whether the chain enforces the policy, besides the operators. Default: wherever it can.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub enforce_on_chain: Option<bool>,
     /// The calls that are allowed.
     #[serde(default)]
     pub allow: Vec<AllowTable>,
@@ -215,7 +218,7 @@ fn argument<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<
     match serde_json::Value::deserialize(deserializer)? {
         serde_json::Value::Null => Ok(None),
         serde_json::Value::String(name) => Ok(Some(name)),
-        serde_json::Value::Number(place) if place.is_u64() => Ok(Some(place.to_string())),
+        serde_json::Value::Number(index) if index.is_u64() => Ok(Some(index.to_string())),
         other => Err(D::Error::custom(format!("{other} names no argument: write its name, or its index from 0"))),
     }
 }
@@ -269,7 +272,14 @@ impl Default for PolicyTable {
     fn default() -> Self {
         let (max_value, max_fee_per_gas) = (Amount::default(), Amount::default());
         let max_call_gas = Self::default_call_gas();
-        Self { max_value, max_call_gas, max_fee_per_gas, max_fees_per_day: None, allow: Vec::new() }
+        Self {
+            max_value,
+            max_call_gas,
+            max_fee_per_gas,
+            max_fees_per_day: None,
+            enforce_on_chain: None,
+            allow: Vec::new(),
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 //! [`publish`] adds the workflow to the registry, and [`watch`] monitors and stops it. Their errors give the problem,
 //! its location and the fix.
 
+pub mod account;
 pub mod amount;
 pub mod build;
 mod bundle;
@@ -15,8 +16,10 @@ pub mod curators;
 mod decoder;
 mod describe;
 mod due;
+mod erc20;
 mod excerpt;
 mod explain;
+pub mod export;
 mod failure;
 mod foreign_packages;
 mod hazards;
@@ -33,12 +36,14 @@ pub mod publication;
 pub mod publish;
 mod recorder;
 mod rehearsal;
+mod repeated;
 pub mod report;
 mod returned;
 pub mod run;
 mod sample;
 pub mod scaffold;
 mod schedule;
+mod sdk;
 mod show;
 mod sponsor;
 mod tokens;
@@ -53,6 +58,9 @@ use clap::Subcommand;
 
 #[derive(Subcommand)]
 pub enum WorkflowCommand {
+    /// Create a smart account, or take ether or tokens out of one
+    #[command(subcommand)]
+    Account(account::AccountCommand),
     /// Create a directory with a workflow to start from
     New(scaffold::NewOptions),
     /// Create workflows from Ditto workflow documents, or from an Automation-compatible contract (`import upkeep
@@ -95,6 +103,7 @@ pub enum WorkflowCommand {
 /// When the command failed.
 pub fn act(command: WorkflowCommand) -> anyhow::Result<bool> {
     match command {
+        WorkflowCommand::Account(command) => runtime()?.block_on(account::run(&command)).map(|()| true),
         WorkflowCommand::New(options) => scaffold::new(&options).map(|()| true),
         WorkflowCommand::Import(options) => runtime()?.block_on(import::run(&options)),
         WorkflowCommand::Check(options) => check::run(&options),

@@ -10,7 +10,7 @@ const REFUSED: &str = " is not an address";
 
 /// Advice on the fix, if the message is about such a value.
 #[must_use]
-pub fn advice(message: &str, args: &Map<String, Value>) -> Option<String> {
+pub(crate) fn advice(message: &str, args: &Map<String, Value>) -> Option<String> {
     let mut found = None;
     // Some messages put the value into quotation marks.
     let is_refused = |text: &str| {
@@ -49,18 +49,21 @@ mod tests {
     fn the_value_is_named_and_not_the_code() {
         let short = "0xd8da6bf26964af9d7eed9e03e53415d37aa9604";
         let args = json!({ "amount": "5", "to": { "first": short, "second": "me" }, "none": "" });
-        let told = |message: &str| advice(message, args.as_object().unwrap()).unwrap_or_default();
+        let result_of = |message: &str| advice(message, args.as_object().unwrap()).unwrap_or_default();
         for message in [
             format!("TypeError: getBalance: address: \"{short}\" is not an address"),
             format!("calls[0].to: \"{short}\" is not an address"),
             format!("transfer: {short} is not an address"),
         ] {
-            assert!(told(&message).contains("`args.to.first`") && told(&message).contains("this has 39"), "{message}");
+            assert!(
+                result_of(&message).contains("`args.to.first`") && result_of(&message).contains("this has 39"),
+                "{message}"
+            );
         }
-        assert!(told("calls[0].to: \"me\" is not an address").contains("`args.to.second`"));
-        assert!(told("calls[0].to: \"\" is not an address").contains("`args.none`"));
+        assert!(result_of("calls[0].to: \"me\" is not an address").contains("`args.to.second`"));
+        assert!(result_of("calls[0].to: \"\" is not an address").contains("`args.none`"));
         for other in ["calls[0].to: undefined is not an address", "calls[0].to: 15 is not an address", "no address"] {
-            assert_eq!(told(other), "", "{other}");
+            assert_eq!(result_of(other), "", "{other}");
         }
     }
 }

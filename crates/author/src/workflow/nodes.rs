@@ -200,7 +200,7 @@ pub async fn blocks(
     Ok(found)
 }
 
-async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
+pub(crate) async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
     let chain = rpc.chain();
     let (method, which, named) = match at {
         At::Latest => ("eth_getBlockByNumber", json!("latest"), "a newest block".to_owned()),
@@ -212,27 +212,31 @@ async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
     found.with_context(|| format!("the endpoint of chain {chain} does not have {named}"))
 }
 
-/// The last block at or before `seconds`, by binary search: about 25 requests on a long chain.
+/// The last block at or before `seconds`.
 async fn at_time(rpc: &Rpc, seconds: u64) -> anyhow::Result<Block> {
     let by_number = async |number: u64| Box::pin(block(rpc, At::Number(number))).await;
     let newest = Box::pin(block(rpc, At::Latest)).await?;
     if newest.timestamp <= seconds {
         return Ok(newest);
     }
-    let mut found = by_number(0).await?;
-    if found.timestamp > seconds {
-        bail!("chain {} began later than that", rpc.chain());
-    }
-    let mut above = newest.number;
-    while found.number + 1 < above {
-        let middle = by_number(found.number + (above - found.number) / 2).await?;
-        if middle.timestamp <= seconds {
-            found = middle;
+    let last = first_after(rpc, seconds, newest.number).await?.checked_sub(1);
+    by_number(last.with_context(|| format!("chain {} began later than that", rpc.chain()))?).await
+}
+
+/// The number of the first block after `seconds`, given a block that is. It searches backwards in growing steps, because
+/// nodes with history expiry do not have the oldest blocks.
+pub(crate) async fn first_after(rpc: &Rpc, seconds: u64, mut after: u64) -> anyhow::Result<u64> {
+    let (mut lowest, mut step) = (0, 16_u64);
+    while lowest < after {
+        let probe = after.saturating_sub(step).max(lowest.midpoint(after));
+        if Box::pin(block(rpc, At::Number(probe))).await?.timestamp > seconds {
+            after = probe;
         } else {
-            above = middle.number;
+            lowest = probe + 1;
         }
+        step = step.saturating_mul(4);
     }
-    Ok(found)
+    Ok(after)
 }
 
 #[cfg(test)]
@@ -243,10 +247,10 @@ mod tests {
 
     #[test]
     fn the_error_for_missing_contracts_names_their_source() {
-        let told = |text: &str| contracts(&load(text).unwrap()).unwrap_err().to_string();
-        let devnet = told(GOOD);
+        let result_of = |text: &str| contracts(&load(text).unwrap()).unwrap_err().to_string();
+        let devnet = result_of(GOOD);
         assert!(devnet.contains("[chains.31337.contracts]") && devnet.contains("`network.toml`"), "{devnet}");
-        let other = told(&GOOD.replace("31337", "8453"));
+        let other = result_of(&GOOD.replace("31337", "8453"));
         assert!(other.ends_with("announcement names them"), "{other}");
     }
 

@@ -252,14 +252,14 @@ mod tests {
     #[test]
     fn misplaced_keys_get_advice() {
         let directory = tempfile::tempdir().unwrap();
-        let told = |from: &str, to: &str| {
+        let result_of = |from: &str, to: &str| {
             assert!(GOOD.contains(from));
             std::fs::write(directory.path().join(MANIFEST), GOOD.replace(from, to)).unwrap();
             Project::open(directory.path(), &[]).unwrap_err().to_string()
         };
-        let interval = told("cron = \"0 * * * *\"", "cron = \"0 * * * *\"\ninterval = 60");
+        let interval = result_of("cron = \"0 * * * *\"", "cron = \"0 * * * *\"\ninterval = 60");
         assert!(interval.contains("`interval` belongs at the top"), "{interval}");
-        let brackets = told("[[triggers]]", "[triggers]");
+        let brackets = result_of("[[triggers]]", "[triggers]");
         assert!(brackets.contains("[[triggers]], with two brackets"), "{brackets}");
     }
 }

@@ -104,7 +104,11 @@ fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<Publ
     match table {
         TriggerTable { published: Some(published), .. } => Ok(published.clone()),
         TriggerTable { cron: Some(schedule), every: None, phase: None, event: None, onchain: None, .. } => {
-            documented(TriggerKind::Cron, "cron", &serde_json::json!({ "schedule": schedule }))
+            if schedule.split_whitespace().nth(2).is_some_and(|days| days.split(',').any(|day| day.eq_ignore_ascii_case("L"))) {
+let problem = "`L` is not supported. To run as a month ends, write `0 0 1 * *`: midnight after its last day";
+return Err(wrong(problem.into()));
+}
+documented(TriggerKind::Cron, "cron", &serde_json::json!({ "schedule": schedule }))
         }
         TriggerTable { cron: None, every: Some(0), event: None, onchain: None, .. } => Err(wrong(
             "`every` is 0, and no slot comes after 0 slots: write `every = 1` for each slot, and `count = 1` at the top of the file \
@@ -307,22 +311,23 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
     }
     let (overlap, any_event) = (manifest.overlap, manifest.any_event);
     let paymaster = manifest.paymaster.clone();
-    let asked = options::Options { replaces, earlier, overlap, any_event, paymaster, ..options::Options::default() };
-    let asked = match manifest.late_hours {
+    let options_wanted =
+        options::Options { replaces, earlier, overlap, any_event, paymaster, ..options::Options::default() };
+    let options_wanted = match manifest.late_hours {
         Some(hours) if hours > options::MAX_LATE_HOURS => {
             let problem =
                 format!("{hours} hours; operators remember what is due for {} at most", options::MAX_LATE_HOURS);
             return Err(ManifestError::new("late_hours", problem));
         }
-        Some(late_hours) => options::Options { late_hours, ..asked },
-        None => asked,
+        Some(late_hours) => options::Options { late_hours, ..options_wanted },
+        None => options_wanted,
     };
-    let with_name = options::Options { name: manifest.name.clone(), ..asked.clone() };
+    let with_name = options::Options { name: manifest.name.clone(), ..options_wanted.clone() };
     // Leaves the name out if there is no room for it.
     if let Some(written) = with_name.write(&args).filter(|written| named && written.len() <= MAX_ARGS) {
         return Ok(written);
     }
-    let written = asked.write(&args);
+    let written = options_wanted.write(&args);
     within(written.ok_or_else(|| ManifestError::new("args", "they are not a JSON object, so no options can be added"))?)
 }
 
@@ -399,10 +404,10 @@ mod tests {
     fn options_are_added_to_the_arguments_only_if_set() {
         let manifest = load(GOOD).unwrap();
         assert_eq!(published_args(&manifest, Beside::default()).unwrap(), args(&manifest).unwrap());
-        let asked =
+        let request =
             load(&GOOD.replace("target_chain = 31337", "target_chain = 31337\noverlap = true\nlate_hours = 48"));
         let replaces = (1..40).rev().collect();
-        let published = published_args(&asked.unwrap(), Beside { replaces, ..Beside::default() }).unwrap();
+        let published = published_args(&request.unwrap(), Beside { replaces, ..Beside::default() }).unwrap();
         let read = options::Options::read(&published).unwrap();
         assert_eq!((read.overlap, read.late_hours), (true, 48));
         assert_eq!((read.replaces.len(), read.replaces[0]), (options::MAX_REPLACES, 39), "the newest ones are kept");
@@ -429,9 +434,9 @@ mod tests {
         };
         assert_eq!(published(GOOD), handed_on);
         let written = "target_chain = 31337\nearlier = { count = 3, last = 2026-12-01T09:00:00Z }";
-        let told = published(&GOOD.replace("target_chain = 31337", written));
+        let message = published(&GOOD.replace("target_chain = 31337", written));
         assert_eq!(
-            told,
+            message,
             options::Successes { count: 3, last: 1_796_115_600 },
             "the value in the manifest takes precedence"
         );

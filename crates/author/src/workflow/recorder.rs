@@ -16,7 +16,7 @@ pub struct RecordedRead {
 }
 
 /// Passes reads on to `inner`, and records them.
-pub struct Recorder {
+pub(crate) struct Recorder {
     inner: Arc<dyn Reads>,
     noted: Arc<Mutex<Vec<RecordedRead>>>,
 }
@@ -24,13 +24,13 @@ pub struct Recorder {
 impl Recorder {
     /// Records the answers of `inner`.
     #[must_use]
-    pub fn new(inner: Arc<dyn Reads>) -> Self {
+    pub(crate) fn new(inner: Arc<dyn Reads>) -> Self {
         Self { inner, noted: Arc::default() }
     }
 
     /// The reads in the order of the requests; the sandbox limits their number.
     #[must_use]
-    pub fn noted(&self) -> Vec<RecordedRead> {
+    pub(crate) fn noted(&self) -> Vec<RecordedRead> {
         self.noted.lock().clone()
     }
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, B256, Bytes, I256, U64, U256, b256};
-use alloy::sol;
+
 use alloy::sol_types::SolCall;
 use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_sandbox::Call;
@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::amount::Amount;
+use super::erc20::{balanceOfCall, decimalsCall, symbolCall};
 use super::units::digits;
 
 /// Maximum number of tokens that are inspected, and of characters of a token's symbol.
@@ -25,15 +26,9 @@ const TRANSFER: B256 = b256!("ddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628
 /// The address that emits transfers of ether, by the method's specification.
 const ETHER: Address = Address::repeat_byte(0xee);
 
-sol! {
-    function balanceOf(address account) external view returns (uint256);
-    function decimals() external view returns (uint8);
-    function symbol() external view returns (string);
-}
-
 /// A call and its sender.
 #[derive(Clone, Debug)]
-pub struct SentCall {
+pub(crate) struct SentCall {
     pub from: Address,
     pub call: Call,
 }
@@ -41,7 +36,7 @@ pub struct SentCall {
 /// Result of a simulated call.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Simulated {
+pub(crate) struct Simulated {
     status: U64,
     /// Return data or revert data.
     #[serde(default)]
@@ -80,7 +75,7 @@ pub struct Change {
 /// A token's display unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unit {
-    decimals: u8,
+    pub decimals: u8,
     /// The token's own symbol.
     symbol: Option<String>,
 }
@@ -103,14 +98,14 @@ impl Unit {
 }
 
 /// The units of those contracts that have decimals.
-pub async fn units(rpc: &Rpc, block: B256, tokens: &[Address]) -> BTreeMap<Address, Unit> {
+pub(crate) async fn units(rpc: &Rpc, block: B256, tokens: &[Address]) -> BTreeMap<Address, Unit> {
     let unit = |token: Address| async move {
         let (decimals, symbol) = (decimalsCall {}, symbolCall {});
         let (decimals, symbol) = futures::join!(rpc.call(token, &decimals, block), rpc.call(token, &symbol, block));
         Some((token, Unit { decimals: decimals.ok()?, symbol: symbol.ok().and_then(|text| plain(&text)) }))
     };
-    let asked = tokens.iter().copied().take(TOKENS).map(unit);
-    futures::future::join_all(asked).await.into_iter().flatten().collect()
+    let requests = tokens.iter().copied().take(TOKENS).map(unit);
+    futures::future::join_all(requests).await.into_iter().flatten().collect()
 }
 
 /// An amount of smallest units with its decimal point.
@@ -128,20 +123,20 @@ fn plain(symbol: &str) -> Option<String> {
 impl Simulated {
     /// Whether the call succeeded.
     #[must_use]
-    pub fn works(&self) -> bool {
+    pub(crate) fn works(&self) -> bool {
         self.status == U64::from(1)
     }
 
     /// The revert data. Some endpoints return it only inside the error.
     #[must_use]
-    pub fn reason(&self) -> Bytes {
-        let said = self.error.as_ref().and_then(|error| error.get("data")?.as_str()?.parse::<Bytes>().ok());
-        if self.return_data.is_empty() { said.unwrap_or_default() } else { self.return_data.clone() }
+    pub(crate) fn reason(&self) -> Bytes {
+        let text = self.error.as_ref().and_then(|error| error.get("data")?.as_str()?.parse::<Bytes>().ok());
+        if self.return_data.is_empty() { text.unwrap_or_default() } else { self.return_data.clone() }
     }
 
     /// The call's gas, without the intrinsic gas of a transaction.
     #[must_use]
-    pub fn gas(&self) -> u64 {
+    pub(crate) fn gas(&self) -> u64 {
         self.gas_used.to::<u64>().saturating_sub(21_000)
     }
 }
@@ -165,7 +160,12 @@ impl Change {
 ///
 /// # Errors
 /// When the endpoint does not support this.
-pub async fn simulate(rpc: &Rpc, block: B256, seconds: u64, calls: &[SentCall]) -> Result<Vec<Simulated>, RpcError> {
+pub(crate) async fn simulate(
+    rpc: &Rpc,
+    block: B256,
+    seconds: u64,
+    calls: &[SentCall],
+) -> Result<Vec<Simulated>, RpcError> {
     #[derive(Deserialize)]
     struct Block {
         calls: Vec<Simulated>,
@@ -191,7 +191,7 @@ pub async fn simulate(rpc: &Rpc, block: B256, seconds: u64, calls: &[SentCall]) 
 ///
 /// # Errors
 /// When the endpoint does not respond.
-pub async fn changes(
+pub(crate) async fn changes(
     rpc: &Rpc,
     (block, seconds): (B256, u64),
     account: Address,
@@ -230,9 +230,10 @@ pub async fn changes(
         if change.is_zero() {
             continue;
         }
-        let told = |place: usize| results.get(tokens.len() + 2 * index + place).filter(|result| result.works());
-        let decimals = told(0).and_then(|result| decimalsCall::abi_decode_returns(&result.return_data).ok());
-        let symbol = told(1).and_then(|result| symbolCall::abi_decode_returns(&result.return_data).ok());
+        let result_of =
+            |position: usize| results.get(tokens.len() + 2 * index + position).filter(|result| result.works());
+        let decimals = result_of(0).and_then(|result| decimalsCall::abi_decode_returns(&result.return_data).ok());
+        let symbol = result_of(1).and_then(|result| symbolCall::abi_decode_returns(&result.return_data).ok());
         changes.push(Change {
             token: Some(*token),
             symbol: symbol.and_then(|text| plain(&text)),

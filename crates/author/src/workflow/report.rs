@@ -34,6 +34,8 @@ pub struct RunReport {
     pub timestamp_ms: u64,
     /// Name of the outcome, such as `calls`, `nothing_to_do`, `timed_out`.
     pub outcome: &'static str,
+    /// Whether a run with nothing to do discards its events.
+    pub discards: bool,
     /// The problem and its fix, if the run failed.
     pub problem: Option<Problem>,
     /// The calls that the run returned.
@@ -298,11 +300,11 @@ fn logs_in_words(chain: u64, answer: &Value, known: &Decoder) -> Option<String> 
         let log: Log = serde_json::from_value(log.clone()).ok()?;
         known.log_in(&log.topics, &log.data, known.units.of(chain, log.address))
     };
-    let mut told: Vec<String> = logs.iter().rev().take(SHOWN).map(words).collect::<Option<_>>()?;
-    told.reverse();
+    let mut messages: Vec<String> = logs.iter().rev().take(SHOWN).map(words).collect::<Option<_>>()?;
+    messages.reverse();
     let more = logs.len().saturating_sub(SHOWN);
     if more > 0 {
-        told.insert(0, format!("… {more} earlier ones"));
+        messages.insert(0, format!("… {more} earlier ones"));
     }
-    Some(told.join("\n"))
+    Some(messages.join("\n"))
 }

@@ -18,7 +18,7 @@ enum Likelihood {
 
 /// The location in the code; `None` if it is ambiguous.
 #[must_use]
-pub fn place(code: &str, message: &str) -> Option<Span> {
+pub(crate) fn locate(code: &str, message: &str) -> Option<Span> {
     let allocator = Allocator::default();
     let parsed = Parser::new(&allocator, code, SourceType::ts()).parse();
     if !parsed.diagnostics.is_empty() {
@@ -128,10 +128,10 @@ fn call(message: &str) -> Option<(usize, &str)> {
 
 #[cfg(test)]
 mod tests {
-    use super::place;
+    use super::locate;
 
     fn marked<'c>(code: &'c str, message: &str) -> Option<&'c str> {
-        let span = place(code, message)?;
+        let span = locate(code, message)?;
         code.get(span.start as usize..span.end as usize)
     }
 

@@ -13,7 +13,7 @@ use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox::{
-    Call, Event, Input, Job, Outcome, Report, Sandbox, SandboxConfig, compile_module_of, engine_id_of,
+    Call, Edition as Sdk, Event, Input, Job, Outcome, Report, Sandbox, SandboxConfig, compile_module_of, engine_id_of,
 };
 use tokio::runtime::Handle;
 use tracing::Span;
@@ -31,6 +31,7 @@ use super::notes::Notes;
 use super::project::Project;
 use super::recorder::Recorder;
 use super::report::{self, ChainBlock, Cost, Problem, RunReport, Trial, Used};
+use super::sdk;
 use super::sponsor::{self, Sponsor};
 use super::tokens::Units;
 use super::{cost, hazards, holding, limits, publication, show, trial, verdict};
@@ -105,6 +106,16 @@ pub async fn run(options: RunOptions) -> anyhow::Result<bool> {
 /// # Errors
 /// When there was no run.
 pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &Notes) -> anyhow::Result<RunReport> {
+    simulate_with(project, options, notes, None).await
+}
+
+/// As [`simulate`], with a published workflow's SDK instead of the one for new publications.
+pub(super) async fn simulate_with(
+    project: &Project,
+    options: &RunOptions,
+    notes: &Notes,
+    published_sdk: Option<Sdk>,
+) -> anyhow::Result<RunReport> {
     let manifest = &project.manifest;
     let mut known = Decoder::gather(manifest, &project.code);
     let policy = publication::policy_so_far(manifest)?;
@@ -127,18 +138,25 @@ pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &No
     }
     let pins: Vec<Pin> =
         blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
-    let pinned = Pinned::new(manifest, &blocks, options.slot);
+    let edition = blocks[&manifest.target_chain].rules.edition;
+    let sdk = published_sdk.unwrap_or_else(|| sdk::of(edition));
+    let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
 
     let batchers =
         chains.iter().map(|(id, rpc)| (*id, Batcher::start(rpc.clone(), manifest.chains[id].batch))).collect();
     let reads = Arc::new(SlotReads::new(Arc::new(batchers), &pins));
-    let made = match &project.declared {
+    let mut made = match &project.declared {
         Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
         None => {
             let events = holding::events(manifest, &chains, &blocks).await;
             sandboxed(project, options, (&pinned, &pins), events, reads.clone(), config.clone()).await?
         }
     };
+    // The sandbox reports `return "discard"` as a run without calls.
+    let discards = matches!(&made.report.outcome, Outcome::Calls(calls) if calls.is_empty());
+    if discards {
+        made.report.outcome = Outcome::NothingToDo;
+    }
     if !options.json {
         known.units = Units::on(manifest.target_chain);
         learn_units(manifest, &mut known.units, &made, &chains, &blocks).await;
@@ -146,6 +164,17 @@ pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &No
     let mut described = described(project, &made, &pinned, &known, notes, &limits);
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
     let (rpc, block) = (&chains[&manifest.target_chain], &blocks[&manifest.target_chain]);
+    described.discards = discards;
+    if !edition.rules().discards && (discards || sdk::may_discard(&project.code)) {
+        let problem =
+            "`return \"discard\"` needs the third edition: this network refuses such a run, and keeps its events";
+        described.warnings.push(problem.into());
+        if discards {
+            let advice = "Return [] instead, and skip old events by their `blockNumber`.".into();
+            described.problem = Some(Problem { message: problem.into(), line: None, columns: None, advice });
+            (described.outcome, described.discards) = ("bad_output", false);
+        }
+    }
     // Without a trigger that can be read, the report has no line about any.
     described.warnings.extend(publication::triggers(manifest).err().map(|error| error.to_string()));
     for hazard in hazards::of(project) {
@@ -156,6 +185,8 @@ pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &No
         described.warnings.push(words);
     }
     described.warnings.extend(hazards::chain::of_network(project, rpc, block).await);
+    described.warnings.extend(sdk::warning(&project.code, sdk, edition));
+    described.warnings.extend(hazards::events::of(manifest, &chains, &blocks).await);
     if let Some(account) = manifest.account {
         described.warnings.extend(hazards::chain::of_account(rpc, block, account).await);
     }
@@ -171,7 +202,7 @@ pub(super) async fn simulate(project: &Project, options: &RunOptions, notes: &No
                     own.iter().zip(0..).map(|(event, index)| event.as_event(manifest.target_chain, block, index));
                 let events = ditto_sandbox::first_events(events);
                 let next = sandboxed(project, options, (&pinned, &pins), events, reads, config).await?;
-                matches!(next.report.outcome, Outcome::Calls(_))
+                matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty())
             }
         };
         described.warnings.extend(hazards::echo::in_words(manifest, &own, &known).filter(|_| goes_on));
@@ -231,17 +262,17 @@ async fn judge(
     calls: &[Call],
     policy: &Policy,
     known: &mut Decoder,
-    place: &RunContext<'_>,
+    context: &RunContext<'_>,
 ) {
-    let (manifest, block) = (&project.manifest, place.block);
+    let (manifest, block) = (&project.manifest, context.block);
     let mut verdict = verdict::policy(manifest, policy, calls, known);
     let mut needed = None;
     if let Some(account) = manifest.account {
         let at = trial::TrialContext {
-            rpc: place.rpc,
+            rpc: context.rpc,
             block: block.hash,
             time: block.timestamp,
-            latest: place.pinned.latest(manifest),
+            latest: context.pinned.latest(manifest),
             contracts: manifest.contracts(),
             account,
         };
@@ -249,15 +280,15 @@ async fn judge(
         needed = tried.trial.gas.map(with_margin);
         let paid = tried.trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
         if tried.trial.works != Some(false)
-            && let Some(explanation) = unpaid(manifest, place, account, paid, calls, known).await
+            && let Some(explanation) = unpaid(manifest, context, account, paid, calls, known).await
         {
             (tried.trial.works, tried.trial.explanation) = (Some(false), explanation);
         }
         report.trial = Some(tried.trial);
-        known.units.learn(place.rpc, block.hash, tried.logs.iter().map(|log| log.address)).await;
+        known.units.learn(context.rpc, block.hash, tried.logs.iter().map(|log| log.address)).await;
         report.events = report::events(&tried.logs, known);
         report.changes = tried.changes;
-        report.cost = costs(manifest, place, account, paid, calls).await;
+        report.cost = costs(manifest, context, account, paid, calls).await;
     } else {
         let explanation = "`account` is not set in workflow.toml".to_owned();
         report.trial = Some(Trial { works: None, gas: None, explanation, failure: Vec::new() });
@@ -269,34 +300,34 @@ async fn judge(
 /// The cost of a run, and how many runs the account or its paymaster can pay for.
 async fn costs(
     manifest: &Manifest,
-    place: &RunContext<'_>,
+    context: &RunContext<'_>,
     account: Address,
     gas: u64,
     calls: &[Call],
 ) -> Option<Cost> {
     let named = manifest.paymaster.as_ref();
     let data = ditto_workflow::policy::account::execute(calls);
-    let for_limits = limits::of(manifest).ok().flatten().map_or(0, |limits| limits.gas());
-    let run_wei = cost::of_run(place.block, gas.saturating_add(for_limits), &data, named);
+    let for_limits = limits::enforced::gas(manifest, context.block.rules.terms.verification_gas);
+    let run_wei = cost::of_run(context.block, gas.saturating_add(for_limits), &data, named);
     let policy = &manifest.policy;
     let fee = policy.max_fee_per_gas.0.saturating_to();
-    let most_wei = cost::most_of_run(place.block, (policy.max_call_gas, fee), Some(&data), named);
-    let (entry_point, block) = (entry_point(manifest), place.block.hash);
+    let most_wei = cost::most_of_run(context.block, (policy.max_call_gas, fee), Some(&data), named);
+    let (entry_point, block) = (entry_point(manifest), context.block.hash);
     // Without an EntryPoint at its usual address, the cost is unknown.
-    let (deposit_wei, balance_wei) = cost::funds(place.rpc, entry_point, block, account).await.ok()?;
+    let (deposit_wei, balance_wei) = cost::funds(context.rpc, entry_point, block, account).await.ok()?;
     let paymaster = match named {
-        Some(named) => Some(Sponsor::read(place.rpc, entry_point, block, named.address).await.ok()?),
+        Some(named) => Some(Sponsor::read(context.rpc, entry_point, block, named.address).await.ok()?),
         None => None,
     };
     let funds = paymaster.map_or(deposit_wei.saturating_add(balance_wei), |paymaster| paymaster.deposit_wei);
-    let runs = cost::runs(funds, run_wei, cost::prefund(place.block, gas, &data, named));
+    let runs = cost::runs(funds, run_wei, cost::prefund(context.block, gas, &data, named));
     Some(Cost { run_wei, most_wei, deposit_wei, balance_wei, paymaster, runs })
 }
 
 /// Why the paymaster would not pay for the run's operation; `None` if it would, or if the account pays.
 async fn unpaid(
     manifest: &Manifest,
-    place: &RunContext<'_>,
+    context: &RunContext<'_>,
     account: Address,
     gas: u64,
     calls: &[Call],
@@ -304,10 +335,10 @@ async fn unpaid(
 ) -> Option<String> {
     let paymaster = manifest.paymaster.as_ref()?;
     let data = ditto_workflow::policy::account::execute(calls);
-    let built = cost::operation(place.block, with_margin(gas), &data, Some(paymaster));
+    let built = cost::operation(context.block, with_margin(gas), &data, Some(paymaster));
     let operation = UserOperation { sender: account, ..built };
-    let (entry_point, block) = (entry_point(manifest), place.block.hash);
-    let refusal = sponsor::refusal(place.rpc, entry_point, block, &operation, known).await?;
+    let (entry_point, block) = (entry_point(manifest), context.block.hash);
+    let refusal = sponsor::refusal(context.rpc, entry_point, block, &operation, known).await?;
     Some(format!("paymaster {} would not pay: {refusal}", paymaster.address))
 }
 
@@ -326,6 +357,12 @@ async fn sandboxed(
 ) -> anyhow::Result<RecordedRun> {
     let manifest = &project.manifest;
     let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
+    let (sdk, rules) = (pinned.sdk.unwrap_or(EDITION), target.map_or_else(cost::Rules::default, |of| of.block.rules));
+    // The first edition passes the published arguments unchanged, and no events.
+    let (args_json, events) = match rules.edition.rules().second_sdk {
+        true => (publication::args(manifest)?, events),
+        false => (publication::published_args(manifest, publication::Beside::default())?, (Vec::new(), false)),
+    };
     let job = Job {
         code: project.code.as_bytes().into(),
         input: Input {
@@ -335,12 +372,12 @@ async fn sandboxed(
             slot: pinned.slot,
             timestamp_ms: pinned.seconds.saturating_mul(1_000),
             seed: slot::seed(pinned.slot, options.id, hash_pins(pins)).0,
-            args_json: publication::args(manifest)?,
+            args_json,
             chains: reads.chain_ids(),
-            edition: EDITION,
+            edition: sdk,
             events: events.0,
             more_events: events.1,
-            priority_fee_wei: target.map_or_else(cost::Rules::default, |of| of.block.rules).terms.priority_fee_wei,
+            priority_fee_wei: rules.terms.priority_fee_wei,
         },
         limits: config.limits.clone(),
         until: None,
@@ -349,7 +386,7 @@ async fn sandboxed(
     let answers = recorder.clone();
     let report = tokio::task::spawn_blocking(move || -> anyhow::Result<Report> {
         let sandbox =
-            Sandbox::start_with(EDITION, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
+            Sandbox::start_with(sdk, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
         let report = sandbox.run_blocking(job, answers);
         sandbox.shutdown();
         Ok(report)
@@ -376,6 +413,8 @@ struct Pinned {
     slot: u64,
     seconds: u64,
     blocks: Vec<ChainBlock>,
+    /// `None` before the network's edition is known.
+    sdk: Option<Sdk>,
 }
 
 impl Pinned {
@@ -391,11 +430,9 @@ impl Pinned {
             }
             None => (0, at.saturating_add(lag)),
         };
-        Self { slot, seconds, blocks: shown }
+        Self { slot, seconds, blocks: shown, sdk: None }
     }
-}
 
-impl Pinned {
     /// The last second at which an operation of this run may execute.
     fn latest(&self, manifest: &Manifest) -> u64 {
         /// Slots for which operations are valid, unless the network announces another number.
@@ -438,21 +475,22 @@ fn described(
     let facts =
         Facts { code: &project.code, args: &project.manifest.args, limits, wall: report.wall, reads, notes: &notes };
     let calls = report::calls(&report.outcome, known);
-    let problem = explain(&report.outcome, &facts).map(|told| Problem {
-        message: told.headline,
-        line: told.line,
-        columns: told.columns,
-        advice: told.advice,
+    let problem = explain(&report.outcome, &facts).map(|explanation| Problem {
+        message: explanation.headline,
+        line: explanation.line,
+        columns: explanation.columns,
+        advice: explanation.advice,
     });
     RunReport {
         workflow: project.manifest.name.clone(),
         code_hash: project.code_hash(),
         declared: project.declared.is_some(),
-        engine_id: B256::from(engine_id_of(EDITION, limits)),
+        engine_id: B256::from(engine_id_of(pinned.sdk.unwrap_or(EDITION), limits)),
         blocks: pinned.blocks.iter().map(|of| ChainBlock { chain: of.chain, block: of.block }).collect(),
         slot: pinned.slot,
         timestamp_ms: pinned.seconds.saturating_mul(1_000),
         outcome: report.outcome.kind(),
+        discards: false,
         problem,
         used: Used {
             wall_ms: report.wall.as_secs_f64() * 1_000.0,

@@ -16,7 +16,7 @@ const AMOUNT: u64 = 1_000_000_000_000_000_000;
 
 /// One event for each event trigger; none if the workflow's runs get none.
 #[must_use]
-pub fn events(manifest: &Manifest) -> Vec<Event> {
+pub(crate) fn events(manifest: &Manifest) -> Vec<Event> {
     if manifest.overlap {
         return Vec::new();
     }
@@ -95,8 +95,8 @@ mod tests {
         let published = publication::triggers(&manifest).unwrap();
         let Ok(Trigger::Event(filter)) = Trigger::parse(published[0].kind, &published[0].data) else { panic!() };
         assert!(filter.matches(events[0].address, &events[0].topics));
-        let told = Decoder::gather(&manifest, "").log(&events[0].topics, &events[0].data).unwrap();
-        assert!(told.contains("why: \"text\"") && told.ends_with("price: 1000000000000000000)"), "{told}");
+        let text = Decoder::gather(&manifest, "").log(&events[0].topics, &events[0].data).unwrap();
+        assert!(text.contains("why: \"text\"") && text.ends_with("price: 1000000000000000000)"), "{text}");
         assert!(super::events(&Manifest { overlap: true, ..manifest }).is_empty());
         assert!(super::events(&load(GOOD).unwrap()).is_empty());
     }

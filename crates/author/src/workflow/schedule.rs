@@ -12,7 +12,7 @@ const FIELDS: [(&str, u64); 5] =
 /// cron. But in cron, a field that begins with `*` does not count as restricted, so that both must match. This takes
 /// two triggers, which must both be due.
 #[must_use]
-pub fn as_crontab(tables: Vec<TriggerTable>) -> Vec<TriggerTable> {
+pub(crate) fn as_crontab(tables: Vec<TriggerTable>) -> Vec<TriggerTable> {
     tables.into_iter().flat_map(|table| split(&table).unwrap_or_else(|| vec![table])).collect()
 }
 
@@ -35,7 +35,7 @@ fn split(table: &TriggerTable) -> Option<Vec<TriggerTable>> {
 
 /// Why published triggers never hold at once, and what to write instead; `None` if they may.
 #[must_use]
-pub fn never_together<'a>(published: impl IntoIterator<Item = (u8, &'a [u8])>) -> Option<String> {
+pub(crate) fn never_together<'a>(published: impl IntoIterator<Item = (u8, &'a [u8])>) -> Option<String> {
     let (mut schedules, mut intervals) = (Vec::new(), Vec::new());
     for (kind, data) in published {
         match Trigger::parse(kind, data) {
@@ -75,7 +75,7 @@ fn meet((every, phase): (u64, u64), (other, other_phase): (u64, u64)) -> bool {
 
 /// Schedules that may not mean what the author expects.
 #[must_use]
-pub fn doubts(manifest: &Manifest) -> Vec<String> {
+pub(crate) fn doubts(manifest: &Manifest) -> Vec<String> {
     let schedules = manifest.triggers.iter().filter_map(|table| table.cron.as_deref());
     // Invalid schedules are rejected elsewhere.
     schedules.filter(|schedule| Trigger::parse(KIND_CRON, schedule.as_bytes()).is_ok()).flat_map(of).collect()
@@ -181,8 +181,8 @@ mod tests {
             (&["*/2 * * * *", "1-59/2 * * * *", "* * * * *"], "no common time"),
         ];
         for (schedules, instead) in cases {
-            let told = apart(schedules).unwrap();
-            assert!(told.contains(instead), "{told}");
+            let text = apart(schedules).unwrap();
+            assert!(text.contains(instead), "{text}");
         }
         // A first of February that is a Monday comes every few years, the 29th every 28 years.
         for fine in [&["0 9 * * *"][..], &["0 * * * *", "0 9 * * MON"], &["0 0 29 2 *", "0 0 * * MON"], &[]] {
@@ -203,9 +203,9 @@ mod tests {
 
     #[test]
     fn invalid_schedules_get_no_warning() {
-        let told = |cron: &str| doubts(&load(&GOOD.replace("0 * * * *", cron)).unwrap());
-        assert_eq!(told("every 5 minutes"), Vec::<String>::new());
-        assert_eq!(told("*/25 * * * *").len(), 1);
+        let result_of = |cron: &str| doubts(&load(&GOOD.replace("0 * * * *", cron)).unwrap());
+        assert_eq!(result_of("every 5 minutes"), Vec::<String>::new());
+        assert_eq!(result_of("*/25 * * * *").len(), 1);
     }
 
     #[test]
@@ -223,8 +223,8 @@ mod tests {
             ("* 9 * * MON", "60 times an hour: for once an hour, write `0 9 * * MON`"),
             ("* * * * MON", "1,440 times a day: for once a day, write `0 0 * * MON`"),
         ] {
-            let told = of(schedule);
-            assert!(told.len() == 1 && told[0].contains(words), "{schedule}: {told:?}");
+            let text = of(schedule);
+            assert!(text.len() == 1 && text[0].contains(words), "{schedule}: {text:?}");
         }
         for fine in [
             "*/5 * * * *",

@@ -25,7 +25,7 @@ const DEEPEST: usize = 8;
 const ETHER: Address = Address::repeat_byte(0xee);
 
 /// Displays a run.
-pub fn run(project: &Project, report: &RunReport) {
+pub(crate) fn run(project: &Project, report: &RunReport) {
     headline(report);
     if !report.logs.is_empty() {
         println!();
@@ -121,13 +121,13 @@ fn runs(runs: U256) -> String {
 }
 
 fn trigger(held: &Holding) {
-    let said = match held.holds {
+    let text = match held.holds {
         Some(true) => format!("{GOOD}holds{GOOD:#}"),
         Some(false) => format!("{WARNING}not now{WARNING:#}"),
         None => "may hold".into(),
     };
     let detail = if held.detail.is_empty() { String::new() } else { format!(" ({})", held.detail) };
-    entry("due", &hanging(&format!("{said}: {}{detail}", held.trigger), INDENT));
+    entry("due", &hanging(&format!("{text}: {}{detail}", held.trigger), INDENT));
 }
 
 fn headline(report: &RunReport) {
@@ -154,6 +154,7 @@ fn ended(report: &RunReport) -> (bool, String) {
     let (good, ended) = match (report.outcome, report.good()) {
         ("calls", true) => (true, format!("{name} makes {}", calls())),
         ("calls", false) => (false, format!("{name} returned {}, which operators would refuse", calls())),
+        ("nothing_to_do", _) if report.discards => (true, format!("{name} discards its events")),
         ("nothing_to_do", _) => (true, format!("{name} has nothing to do")),
         ("threw", _) => (false, format!("{name} threw an error")),
         (outcome, _) => (false, format!("{name} failed: {}", outcome.replace('_', " "))),
@@ -173,7 +174,7 @@ fn entry(name: &str, text: &str) {
 
 fn read(read: &ReadReport) {
     let target = read.params.get(0);
-    let asked = match (&read.decoded, read.method.as_str()) {
+    let request = match (&read.decoded, read.method.as_str()) {
         (Some(call), _) => format!("{} {call}", text(target.and_then(|call| call.get("to")))),
         (None, "eth_call") => {
             let data = target.and_then(|call| call.get("data")).and_then(Value::as_str).unwrap_or_default();
@@ -186,8 +187,8 @@ fn read(read: &ReadReport) {
             format!("{method} {}", params.join(" ")).trim_end().to_owned()
         }
     };
-    let asked = format!("{asked} {DIM}(chain {}, {:.1} ms){DIM:#}", read.chain, read.milliseconds);
-    entry("read", &hanging(&asked, INDENT));
+    let request = format!("{request} {DIM}(chain {}, {:.1} ms){DIM:#}", read.chain, read.milliseconds);
+    entry("read", &hanging(&request, INDENT));
     let answer = match (read.status, &read.answer_decoded) {
         ("ok", Some(words)) => format!("= {words}"),
         ("ok", None) => format!("= {}", quantity(read)),
@@ -225,7 +226,7 @@ fn call(call: &CallReport) {
 
 /// Describes a call in one line.
 #[must_use]
-pub fn in_words(call: &CallReport) -> String {
+pub(crate) fn in_words(call: &CallReport) -> String {
     let value = Amount(call.value);
     match (&call.decoded, call.data.is_empty()) {
         (Some(words), _) if call.value.is_zero() => format!("{} {words}", call.to),

@@ -37,7 +37,7 @@ impl Sponsor {
 }
 
 /// Asks an operation's paymaster, as the EntryPoint will, whether it pays. Returns the reason if it does not.
-pub async fn refusal(
+pub(crate) async fn refusal(
     rpc: &Rpc,
     entry_point: Address,
     block: B256,
@@ -55,7 +55,7 @@ pub async fn refusal(
         ));
     }
     let packed = operation.signed(vec![0; 64].into());
-    let asked = validatePaymasterUserOpCall {
+    let request = validatePaymasterUserOpCall {
         operation: (
             packed.sender,
             packed.nonce,
@@ -70,7 +70,7 @@ pub async fn refusal(
         userOpHash: operation.hash(entry_point, rpc.chain()),
         maxCost: cost,
     };
-    let data = Bytes::from(asked.abi_encode());
+    let data = Bytes::from(request.abi_encode());
     let validate = async |gas: u64| {
         let call = json!({ "from": entry_point, "to": paymaster.address, "data": data, "gas": U64::from(gas) });
         rpc.ask_for::<Bytes>(Request::new("eth_call", &json!([call, at(block)]))).await

@@ -25,7 +25,7 @@ const AMOUNTS: [&str; 10] = [
 
 /// Whether the integers of a token's function or event are amounts of the token.
 #[must_use]
-pub fn counts_token(name: &str) -> bool {
+pub(crate) fn counts_token(name: &str) -> bool {
     AMOUNTS.contains(&name)
 }
 

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
-use alloy::sol;
+
 use alloy::sol_types::SolCall;
 use ditto_chain::{Anchor, Batcher, ContractsConfig, Request, Rpc, RpcError, at};
 use ditto_sandbox::Call;
@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use super::amount::Amount;
 use super::decoder::Decoder;
+use super::erc20::{allowanceCall, approveCall, transferCall, transferFromCall};
 use super::failure::{Failed, cause, way};
 use super::rehearsal::{self, Change, Log, SentCall};
 use super::report::Trial;
@@ -22,14 +23,8 @@ use ditto_workflow::policy::account;
 /// Maximum gas that calls are tried with: a transaction has little more (EIP-7825).
 const GAS: u64 = 16_000_000;
 
-sol! {
-    function transfer(address to, uint256 amount) external returns (bool);
-    function transferFrom(address from, address to, uint256 amount) external returns (bool);
-    function approve(address spender, uint256 amount) external returns (bool);
-}
-
 /// The context of a dry run.
-pub struct TrialContext<'a> {
+pub(crate) struct TrialContext<'a> {
     pub rpc: &'a Arc<Rpc>,
     /// The block whose state is used.
     pub block: B256,
@@ -44,7 +39,7 @@ pub struct TrialContext<'a> {
 }
 
 /// Result of the dry run.
-pub struct Tried {
+pub(crate) struct Tried {
     /// Whether the calls succeed.
     pub trial: Trial,
     /// Logs that the calls emitted.
@@ -54,41 +49,42 @@ pub struct Tried {
 }
 
 impl Tried {
-    fn told(works: Option<bool>, gas: Option<u64>, explanation: impl Into<String>) -> Self {
+    fn without_effects(works: Option<bool>, gas: Option<u64>, explanation: impl Into<String>) -> Self {
         let trial = Trial { works, gas, explanation: explanation.into(), failure: Vec::new() };
         Self { trial, logs: Vec::new(), changes: Vec::new() }
     }
 }
 
-pub async fn trial(place: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
-    let TrialContext { rpc, block, account, .. } = place;
+pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
+    let TrialContext { rpc, block, account, .. } = context;
     let sum = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
     let has: Result<U256, RpcError> = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(*block)]))).await;
     if let Ok(has) = has
         && has < sum
     {
         let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
-        return Tried::told(Some(false), None, explanation);
+        return Tried::without_effects(Some(false), None, explanation);
     }
     let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
     let is_account = code.as_ref().is_ok_and(|code| !code.is_empty());
-    let metered = match place.contracts.filter(|_| is_account) {
-        Some(contracts) => Some(meter(place, contracts, calls, known).await),
+    let metered = match context.contracts.filter(|_| is_account) {
+        Some(contracts) => Some(meter(context, contracts, calls, known).await),
         None => None,
     };
-    if let (Some(refused), Some(contracts)) = (&metered, place.contracts)
+    if let (Some(refused), Some(contracts)) = (&metered, context.contracts)
         && refused.works == Some(false)
     {
-        let mut tried = Tried::told(refused.works, refused.gas, refused.explanation.clone());
+        let mut tried = Tried::without_effects(refused.works, refused.gas, refused.explanation.clone());
         let data = account::execute(calls);
         let call = json!({ "from": contracts.entry_point, "to": account, "data": data, "gas": U64::from(GAS) });
-        tried.trial.failure = failure(place, &call, known).await;
+        tried.trial.failure = failure(context, &call, known).await;
         if let Some(cause) = cause(&tried.trial.failure) {
             tried.trial.explanation = reverts(cause);
         }
+        tried.trial.explanation += &approval_hint(context, calls).await.unwrap_or_default();
         return tried;
     }
-    together(place, calls, known, metered).await
+    together(context, calls, known, metered).await
 }
 
 fn reverts(reason: &str) -> String {
@@ -96,9 +92,9 @@ fn reverts(reason: &str) -> String {
 }
 
 /// The call path to the contract that makes this call fail.
-async fn failure(place: &TrialContext<'_>, call: &Value, known: &Decoder) -> Vec<Failed> {
-    let traced = Request::new("eth_call", &json!([call, at(place.block)])).anchored(Anchor::Hash(place.block));
-    let steps = place.rpc.trace(&traced).await.unwrap_or_default();
+async fn failure(context: &TrialContext<'_>, call: &Value, known: &Decoder) -> Vec<Failed> {
+    let traced = Request::new("eth_call", &json!([call, at(context.block)])).anchored(Anchor::Hash(context.block));
+    let steps = context.rpc.trace(&traced).await.unwrap_or_default();
     let mut way = way(&steps, known);
     if way.len() > 1 {
         // The account's own function, which makes the calls.
@@ -108,10 +104,10 @@ async fn failure(place: &TrialContext<'_>, call: &Value, known: &Decoder) -> Vec
 }
 
 /// Tries the calls as operators do: the account executes them, and their gas is measured.
-async fn meter(place: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], known: &Decoder) -> Trial {
-    let node = Batcher::start(place.rpc.clone(), 1);
+async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], known: &Decoder) -> Trial {
+    let node = Batcher::start(context.rpc.clone(), 1);
     let dry_runs = DryRuns::start(&node, contracts, Address::ZERO);
-    match dry_runs.meter(place.account, &account::execute(calls), GAS, place.block).await {
+    match dry_runs.meter(context.account, &account::execute(calls), GAS, context.block).await {
         Ok(Metered::Works { gas }) => {
             let explanation = format!("the account makes the calls, with {} gas", grouped(gas));
             Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
@@ -128,34 +124,35 @@ async fn meter(place: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Ca
 }
 
 /// Tries the calls in order, each on the state that the previous one left.
-async fn together(place: &TrialContext<'_>, calls: &[Call], known: &Decoder, metered: Option<Trial>) -> Tried {
-    let made: Vec<SentCall> = calls.iter().map(|call| SentCall { from: place.account, call: call.clone() }).collect();
-    let latest = place.latest.max(place.time + 1);
-    let late = match rehearsal::simulate(place.rpc, place.block, latest, &made).await {
+async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, metered: Option<Trial>) -> Tried {
+    let made: Vec<SentCall> = calls.iter().map(|call| SentCall { from: context.account, call: call.clone() }).collect();
+    let latest = context.latest.max(context.time + 1);
+    let late = match rehearsal::simulate(context.rpc, context.block, latest, &made).await {
         Ok(results) => results,
-        Err(error) => return without_simulation(place, calls, known, metered, &error).await,
+        Err(error) => return without_simulation(context, calls, known, metered, &error).await,
     };
     if let Some((index, failed)) = late.iter().enumerate().find(|(_, result)| !result.works()) {
         let reason = known.revert(&failed.reason());
-        let early = rehearsal::simulate(place.rpc, place.block, place.time + 1, &made).await;
+        let early = rehearsal::simulate(context.rpc, context.block, context.time + 1, &made).await;
         let works_early = early.is_ok_and(|results| results.iter().all(rehearsal::Simulated::works));
         let explanation = if works_early {
             format!(
                 "call {index} reverts when its block comes {} s after the one that the run saw, as it may: {reason}. Does it have \
                  a deadline? Leave it some minutes",
-                latest - place.time
+                latest - context.time
             )
         } else {
-            format!("call {index} reverts from {}: {reason}", place.account)
+            let hint = approval_hint(context, calls).await.unwrap_or_default();
+            format!("call {index} reverts from {}: {reason}{hint}", context.account)
         };
-        return Tried::told(Some(false), None, explanation);
+        return Tried::without_effects(Some(false), None, explanation);
     }
     if let Some(index) = calls.iter().zip(&late).position(|(call, result)| returns_false(call, &result.return_data)) {
         return returned_false(index, &calls[index]);
     }
     let logs: Vec<Log> = late.iter().flat_map(|result| result.logs.clone()).collect();
-    let at = (place.block, latest);
-    let changes = rehearsal::changes(place.rpc, at, place.account, &made, &logs).await.unwrap_or_default();
+    let at = (context.block, latest);
+    let changes = rehearsal::changes(context.rpc, at, context.account, &made, &logs).await.unwrap_or_default();
     let trial = metered.filter(|trial| trial.works.is_some()).unwrap_or_else(|| {
         let gas = late.iter().map(rehearsal::Simulated::gas).sum();
         let explanation =
@@ -177,30 +174,31 @@ fn returned_false(index: usize, call: &Call) -> Tried {
              a success. Check the account's balance and allowance",
         Address::from(call.to)
     );
-    Tried::told(Some(false), None, explanation)
+    Tried::without_effects(Some(false), None, explanation)
 }
 
 /// For endpoints that cannot simulate several calls: a later call is tried without the effects of the earlier ones.
 async fn without_simulation(
-    place: &TrialContext<'_>,
+    context: &TrialContext<'_>,
     calls: &[Call],
     known: &Decoder,
     metered: Option<Trial>,
     why: &RpcError,
 ) -> Tried {
+    if let Some(first) = calls.first()
+        && call_alone(context, first).await.is_ok_and(|returned| returns_false(first, &returned))
+    {
+        return returned_false(0, first);
+    }
     if let Some(trial) = metered.filter(|trial| trial.works.is_some()) {
         return Tried { trial, logs: Vec::new(), changes: Vec::new() };
     }
     for (index, call) in calls.iter().enumerate() {
-        let (to, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
-        let asked =
-            json!({ "from": place.account, "to": to, "value": value, "data": alloy::hex::encode_prefixed(&call.data) });
-        match place.rpc.ask_for::<Bytes>(Request::new("eth_call", &json!([asked, at(place.block)]))).await {
-            Ok(returned) if index == 0 && returns_false(call, &returned) => return returned_false(index, call),
+        match call_alone(context, call).await {
             Ok(_) => {}
             Err(RpcError::Reverted(data)) if index == 0 => {
-                let explanation = format!("call 0 reverts from {}: {}", place.account, known.revert(&data));
-                return Tried::told(Some(false), None, explanation);
+                let explanation = format!("call 0 reverts from {}: {}", context.account, known.revert(&data));
+                return Tried::without_effects(Some(false), None, explanation);
             }
             Err(RpcError::Reverted(data)) => {
                 let explanation = format!(
@@ -208,12 +206,46 @@ async fn without_simulation(
                      together ({why}). Try another endpoint, or set [chains.….contracts]",
                     known.revert(&data)
                 );
-                return Tried::told(None, None, explanation);
+                return Tried::without_effects(None, None, explanation);
             }
-            Err(error) => return Tried::told(None, None, format!("call {index} from {}: {error}", place.account)),
+            Err(error) => {
+                return Tried::without_effects(None, None, format!("call {index} from {}: {error}", context.account));
+            }
         }
     }
-    Tried::told(Some(true), None, "each call works by itself, sent from the account")
+    Tried::without_effects(Some(true), None, "each call works by itself, sent from the account")
+}
+
+/// Makes one call from the account, without the effects of the others.
+async fn call_alone(context: &TrialContext<'_>, call: &Call) -> Result<Bytes, RpcError> {
+    let (to, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
+    let request =
+        json!({ "from": context.account, "to": to, "value": value, "data": alloy::hex::encode_prefixed(&call.data) });
+    context.rpc.ask_for(Request::new("eth_call", &json!([request, at(context.block)]))).await
+}
+
+/// Explains an `approve` that reverts because an allowance exists. Such tokens give no reason.
+async fn approval_hint(context: &TrialContext<'_>, calls: &[Call]) -> Option<String> {
+    let mut reset = Vec::new();
+    for (index, call) in calls.iter().enumerate() {
+        let Ok(approveCall { spender, amount }) = approveCall::abi_decode(&call.data) else { continue };
+        if amount.is_zero() {
+            reset.push((call.to, spender));
+        }
+        if reset.contains(&(call.to, spender)) {
+            continue;
+        }
+        let allowance =
+            context.rpc.call(call.to.into(), &allowanceCall { owner: context.account, spender }, context.block).await;
+        if allowance.is_ok_and(|allowance| !allowance.is_zero())
+            && matches!(call_alone(context, call).await, Err(RpcError::Reverted(_)))
+        {
+            return Some(format!(
+                ". Call {index} changes an existing allowance, which tokens like USDT refuse: approve 0 first"
+            ));
+        }
+    }
+    None
 }
 
 #[cfg(test)]

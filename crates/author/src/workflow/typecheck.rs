@@ -9,7 +9,7 @@ const SHOWN: usize = 20;
 
 /// Result of the type check.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Types {
+pub(crate) enum Types {
     /// No errors.
     Fit,
     /// The compiler's errors.
@@ -21,7 +21,7 @@ pub enum Types {
 /// Checks the types in the directory with `tsc`: the project's own, the one of a parent directory, or one in
 /// `PATH`.
 #[must_use]
-pub fn check(dir: &Path) -> Types {
+pub(crate) fn check(dir: &Path) -> Types {
     if !dir.join("tsconfig.json").is_file() {
         return Types::Skipped("there is no tsconfig.json here".into());
     }
@@ -37,9 +37,9 @@ pub fn check(dir: &Path) -> Types {
         Err(error) => Types::Skipped(format!("{} cannot be run: {error}", tsc.display())),
         Ok(output) if output.status.success() => Types::Fit,
         Ok(output) => {
-            let said = if output.stdout.is_empty() { output.stderr } else { output.stdout };
-            let said = String::from_utf8_lossy(&said);
-            let mut lines: Vec<String> = said.lines().filter(|line| !line.is_empty()).map(str::to_owned).collect();
+            let text = if output.stdout.is_empty() { output.stderr } else { output.stdout };
+            let text = String::from_utf8_lossy(&text);
+            let mut lines: Vec<String> = text.lines().filter(|line| !line.is_empty()).map(str::to_owned).collect();
             if lines.is_empty() {
                 return Types::Skipped(format!("{} ended with {}", tsc.display(), output.status));
             }

@@ -6,7 +6,7 @@ use chrono::DateTime;
 
 /// Bytes in the largest binary unit that they fill.
 #[must_use]
-pub fn bytes(count: u64) -> String {
+pub(crate) fn bytes(count: u64) -> String {
     let (unit, name) = match count {
         0..1_024 => return format!("{count} B"),
         1_024..1_048_576 => (1_024.0, "KiB"),
@@ -20,14 +20,14 @@ pub fn bytes(count: u64) -> String {
 
 /// A time, in milliseconds.
 #[must_use]
-pub fn millis(time: Duration) -> String {
+pub(crate) fn millis(time: Duration) -> String {
     let ms = time.as_secs_f64() * 1_000.0;
     if ms < 10.0 { format!("{ms:.1} ms") } else { format!("{} ms", grouped(ms.round() as u64)) }
 }
 
 /// A number with its digits in groups of three.
 #[must_use]
-pub fn grouped(number: u64) -> String {
+pub(crate) fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::with_capacity(digits.len() + digits.len() / 3);
     for (index, digit) in digits.chars().enumerate() {
@@ -41,7 +41,7 @@ pub fn grouped(number: u64) -> String {
 
 /// `1 read`, `2 reads`.
 #[must_use]
-pub fn counted(number: usize, thing: &str) -> String {
+pub(crate) fn counted(number: usize, thing: &str) -> String {
     format!("{number} {thing}{}", if number == 1 { "" } else { "s" })
 }
 
@@ -49,7 +49,7 @@ pub fn counted(number: usize, thing: &str) -> String {
 ///
 /// # Errors
 /// As the serializer.
-pub fn digits<S: serde::Serializer>(number: &impl std::fmt::Display, serializer: S) -> Result<S::Ok, S::Error> {
+pub(crate) fn digits<S: serde::Serializer>(number: &impl std::fmt::Display, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.collect_str(number)
 }
 
@@ -57,7 +57,7 @@ pub fn digits<S: serde::Serializer>(number: &impl std::fmt::Display, serializer:
 ///
 /// # Errors
 /// As the serializer.
-pub fn maybe_digits<S: serde::Serializer>(
+pub(crate) fn maybe_digits<S: serde::Serializer>(
     number: &Option<impl std::fmt::Display>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
@@ -69,7 +69,7 @@ pub fn maybe_digits<S: serde::Serializer>(
 
 /// A second of Unix time as a date.
 #[must_use]
-pub fn date(seconds: u64) -> String {
+pub(crate) fn date(seconds: u64) -> String {
     let time = i64::try_from(seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
     time.map_or_else(|| seconds.to_string(), |time| time.format("%Y-%m-%d %H:%M:%S UTC").to_string())
 }

@@ -13,7 +13,7 @@ const SHOWN: usize = 60;
 
 /// A value that `BigInt` rejected.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Unread {
+pub(crate) struct Unread {
     /// Columns of the call, in characters from 0; `None` when it may be any of several.
     pub call: Option<Range<usize>>,
     /// The value as written under `[args]`: `amount = "0.1"`.
@@ -23,7 +23,7 @@ pub struct Unread {
 impl Unread {
     /// Advice on the fix, if the value is known.
     #[must_use]
-    pub fn advice(&self) -> Option<String> {
+    pub(crate) fn advice(&self) -> Option<String> {
         let argument = self.argument.as_ref()?;
         Some(format!(
             "`{argument}` is not a whole number, and BigInt(…) takes nothing else. Write it in the smallest unit, such as \
@@ -34,7 +34,7 @@ impl Unread {
 
 /// Finds the value in the line that threw; `None` if the message is about something else.
 #[must_use]
-pub fn find(message: &str, line: &str, code: &str, args: &Map<String, Value>) -> Option<Unread> {
+pub(crate) fn find(message: &str, line: &str, code: &str, args: &Map<String, Value>) -> Option<Unread> {
     // A text that is refused is a SyntaxError, a number with a fraction a RangeError.
     let of_text = message.starts_with("SyntaxError");
     if !message.contains("BigInt") || !(of_text || message.contains("not an integer")) {

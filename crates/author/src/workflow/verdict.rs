@@ -16,7 +16,7 @@ const GWEI: u128 = 1_000_000_000;
 
 /// Checks every call, and all of them together.
 #[must_use]
-pub fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known: &Decoder) -> Verdict {
+pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known: &Decoder) -> Verdict {
     let privileged = publication::privileged(manifest);
     let alone = Policy { maxValuePerOp: U256::MAX, ..policy.clone() };
     let (mut breaches, mut missing, mut raised) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
@@ -73,7 +73,7 @@ pub fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known: &Deco
 }
 
 /// Checks the caps, once gas and fee are known.
-pub fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, least_fee: u128) {
+pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, least_fee: u128) {
     let mut refuse = |breach: String, fix: String| {
         let joined = |old: Option<String>, new: String| Some(old.map_or(new.clone(), |old| format!("{old}\n{new}")));
         verdict.allowed = false;
@@ -87,12 +87,14 @@ pub fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, least_fee:
         refuse(breach.to_string(), format!("# in [policy]\nmax_call_gas = {roomy}"));
     }
     if policy.maxFeePerGas < least_fee {
-        let (cap, asked) = (Amount(U256::from(policy.maxFeePerGas)), Amount(U256::from(least_fee)));
+        let (cap, current_fee) = (Amount(U256::from(policy.maxFeePerGas)), Amount(U256::from(least_fee)));
         // Fees rise tenfold within hours, and unused fees are not paid.
         let roomy = least_fee.saturating_mul(10).div_ceil(GWEI).saturating_mul(GWEI);
         let roomy = Amount(U256::from(roomy));
         refuse(
-            format!("it pays at most {cap} for a unit of gas, and the chain asks for {asked} now: nothing is sent"),
+            format!(
+                "it pays at most {cap} for a unit of gas, and the chain asks for {current_fee} now: nothing is sent"
+            ),
             format!("# in [policy]\nmax_fee_per_gas = \"{roomy}\""),
         );
     }

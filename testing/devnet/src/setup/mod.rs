@@ -13,7 +13,7 @@ use anyhow::Context;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_network::Kind;
 use ditto_operator::config::StakeConfig;
-use ditto_protocol::clock::{Clock, SystemClock};
+
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::ports::free_port;
 use serde_json::json;
@@ -70,7 +70,7 @@ pub async fn prepare(chain: Chain, options: &Options) -> anyhow::Result<Network>
     let seed = Seed::new(&options.seed);
     let submitter = seed.ecdsa(Role::Submitter, 0)?;
     fund(&chain, submitter.address()).await?;
-    let config = rules(options, submitter.address())?;
+    let config = rules(options, submitter.address(), chain.time().await?)?;
     let bootstrap = free_port()?;
 
     let founder = seed.ecdsa(Role::Governance, 0)?;
@@ -159,8 +159,7 @@ fn network_file(options: &Options, rules: &NetworkConfig, first_block: u64, boot
 }
 
 /// The network's rules that differ from the defaults.
-fn rules(options: &Options, aggregator: Address) -> anyhow::Result<NetworkConfig> {
-    let now = SystemClock.now_ms() / 1_000;
+fn rules(options: &Options, aggregator: Address, now: u64) -> anyhow::Result<NetworkConfig> {
     let rules = json!({
         "name": "devnet",
         "target_chain": CHAIN_ID,

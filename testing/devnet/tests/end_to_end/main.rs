@@ -228,3 +228,16 @@ fn a_full_chain_slows_the_network_down() {
     assert!(number(&devnet.report(), "executed") > 160);
     devnet.end();
 }
+
+#[test]
+#[ignore = "a whole network: run it by `make e2e`, which builds the binaries first"]
+fn a_year_old_network_works_with_slow_blocks_and_an_imperfect_endpoint() {
+    let arguments = "--operators 2 --workflows 22 --slots 2 --slot-seconds 12 --block-seconds 12 --age-days 365 \
+                     --late-logs 1 --late-receipts 1 --lagging-backend 2";
+    let mut devnet = Devnet::start("aged", &arguments.split_whitespace().collect::<Vec<_>>());
+    devnet.read_until("\n");
+    let report = devnet.report();
+    assert_served(&report);
+    assert!(number(&report, "first_slot") > 365 * 86_400 / 12);
+    devnet.end();
+}

@@ -5,10 +5,12 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::print_stdout)]
 
+mod accounts;
 mod after_publishing;
 mod chain;
 mod container;
 mod curated;
+mod edits;
 mod first_hour;
 mod harness;
 mod imported;
@@ -43,7 +45,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 14] = [
+static STORIES: [Story; 17] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -57,6 +59,9 @@ static STORIES: [Story; 14] = [
     ("resting", money::a_suspended_workflow_runs_again_when_republished),
     ("curated", curated::an_update_reaches_followers_after_their_notice_period),
     ("sponsored", sponsored::a_paymaster_pays_for_an_account_without_ether),
+    ("new account", accounts::an_account_is_created_and_emptied_without_paying_twice),
+    ("own wallet", accounts::a_wallet_publishes_and_cancels_from_files),
+    ("corrected", edits::an_edit_keeps_the_open_run_and_the_spent_budget),
     // The network prints its commands for the last account, which the last story gets.
     ("first hour", first_hour::the_printed_commands_lead_to_an_executed_workflow),
 ];

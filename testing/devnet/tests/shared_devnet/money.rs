@@ -31,7 +31,7 @@ fn wei(value: &Value) -> u128 {
     value.as_str().unwrap().parse().unwrap()
 }
 
-fn warned(report: &Value, part: &str) -> bool {
+pub fn warned(report: &Value, part: &str) -> bool {
     report["warnings"].as_array().unwrap().iter().any(|warning| warning.as_str().unwrap().contains(part))
 }
 
@@ -43,11 +43,11 @@ pub fn an_owner_knows_what_is_signed_and_can_end_all_of_it(shared: &SharedDevnet
     workflow(shared, "once", top, &[(&token, "approve(address,uint256)", &unlimited)]);
 
     let planned = shared.json("once", "ditto-operator workflow publish --dry-run --json");
-    assert_eq!(planned["permits"]["limited_by_chain"], false, "{planned:#}");
+    assert_eq!(planned["permits"]["limited_by_chain"], true, "{planned:#}");
     assert_eq!(planned["run"]["paid_by"].as_str().unwrap().to_lowercase(), shared.account.to_lowercase());
     assert!(wei(&planned["deposit_wei"]) > 0 && wei(&planned["account_pays_wei"]) > 0, "{planned:#}");
     assert!(wei(&planned["run"]["most_wei"]) > 10 * wei(&planned["run"]["usual_wei"]), "{planned:#}");
-    assert!(warned(&planned, "no limits on the chain") && warned(&planned, spender), "{planned:#}");
+    assert!(!warned(&planned, "no limits on the chain") && warned(&planned, spender), "{planned:#}");
     let high = "ditto-operator workflow publish --dry-run --json --set 'policy.max_fee_per_gas=\"100000 gwei\"'";
     assert!(warned(&shared.json("once", high), "one run may cost the account"));
 

@@ -21,7 +21,7 @@ const MAX_FILES: usize = 128;
 
 /// The joined file, and the origin of its lines.
 #[derive(Debug, Default)]
-pub struct Bundle {
+pub(crate) struct Bundle {
     pub code: String,
     /// The files in it, in order; empty when there is only one.
     pub pieces: Vec<Piece>,
@@ -39,12 +39,16 @@ pub struct Piece {
 ///
 /// # Errors
 /// When a file is missing, or contains something that a single file cannot express.
-pub fn bundle(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<String>) -> anyhow::Result<Bundle> {
+pub(crate) fn bundle(
+    path: &Path,
+    text: String,
+    read: &dyn Fn(&Path) -> anyhow::Result<String>,
+) -> anyhow::Result<Bundle> {
     // The later compilation reports syntax errors, with their location.
     let Some(entry) = Module::read(path, text.clone()).filter(|entry| entry.local_sources().next().is_some()) else {
         return Ok(Bundle { code: text, pieces: Vec::new() });
     };
-    let mut files = Files { modules: Vec::new(), places: BTreeMap::new(), read };
+    let mut files = Files { modules: Vec::new(), positions: BTreeMap::new(), read };
     files.add(entry)?;
     let modules = files.modules;
     let names = Names::find(&modules)?;
@@ -82,15 +86,15 @@ fn written(index: usize, module: &Module, is_entry: bool, names: &Names) -> Stri
         let default = names.of(&Key::Own(index, "default".into()));
         edits.extend(module.exports_undone(default));
     }
-    for (name, places) in &module.places {
+    for (name, positions) in &module.positions {
         let found = names.local(index, name);
         if found == name {
             continue;
         }
-        edits.extend(places.iter().map(|place| {
+        edits.extend(positions.iter().map(|position| {
             // `{ rate }` must keep a property of that name.
-            let text = if place.shorthand { format!("{name}: {found}") } else { found.to_owned() };
-            Edit { start: place.start, end: place.end, text }
+            let text = if position.shorthand { format!("{name}: {found}") } else { found.to_owned() };
+            Edit { start: position.start, end: position.end, text }
         }));
     }
     edits.sort_by_key(|edit| edit.start);
@@ -111,21 +115,21 @@ fn written(index: usize, module: &Module, is_entry: bool, names: &Names) -> Stri
 struct Files<'r> {
     modules: Vec<Module>,
     /// Position of each file; `None` while its imports are still being read.
-    places: BTreeMap<PathBuf, Option<usize>>,
+    positions: BTreeMap<PathBuf, Option<usize>>,
     read: &'r dyn Fn(&Path) -> anyhow::Result<String>,
 }
 
 impl Files<'_> {
     fn add(&mut self, mut module: Module) -> anyhow::Result<usize> {
-        self.places.insert(module.path.clone(), None);
-        if self.places.len() > MAX_FILES {
+        self.positions.insert(module.path.clone(), None);
+        if self.positions.len() > MAX_FILES {
             bail!("the workflow has more than {MAX_FILES} files");
         }
         let sources: Vec<String> = module.local_sources().map(str::to_owned).collect();
         for source in sources {
             let path = find(&module.path, &source)?;
-            let place = match self.places.get(&path) {
-                Some(Some(place)) => *place,
+            let position = match self.positions.get(&path) {
+                Some(Some(position)) => *position,
                 Some(None) => bail!(
                     "{} imports {source:?}, which imports it in turn: move what both need into a third file",
                     module.path.display()
@@ -141,12 +145,12 @@ impl Files<'_> {
                     self.add(read)?
                 }
             };
-            module.found.insert(source, place);
+            module.found.insert(source, position);
         }
-        let place = self.modules.len();
-        self.places.insert(module.path.clone(), Some(place));
+        let position = self.modules.len();
+        self.positions.insert(module.path.clone(), Some(position));
         self.modules.push(module);
-        Ok(place)
+        Ok(position)
     }
 }
 

@@ -69,7 +69,7 @@ pub(super) struct Module {
     /// Files named in `export * from`.
     pub(super) stars: Vec<String>,
     /// Occurrences of the file's top-level names.
-    pub(super) places: BTreeMap<String, Vec<NameUse>>,
+    pub(super) positions: BTreeMap<String, Vec<NameUse>>,
     /// Those of these names that exist at run time.
     pub(super) values: BTreeSet<String>,
     /// Names declared inside functions and blocks.
@@ -279,8 +279,8 @@ impl Module {
             if scoping.symbol_flags(symbol).is_value() {
                 self.values.insert(name.clone());
             }
-            let place = NameUse { start: span.start as usize, end: span.end as usize, shorthand };
-            self.places.entry(name).or_default().push(place);
+            let location = NameUse { start: span.start as usize, end: span.end as usize, shorthand };
+            self.positions.entry(name).or_default().push(location);
             true
         };
         for node in nodes.iter() {

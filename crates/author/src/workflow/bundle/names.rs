@@ -35,7 +35,7 @@ impl Names {
         let mut names = Self::default();
         for (index, module) in modules.iter().enumerate() {
             let mut locals: BTreeMap<String, Key> =
-                module.places.keys().map(|name| (name.clone(), Key::Own(index, name.clone()))).collect();
+                module.positions.keys().map(|name| (name.clone(), Key::Own(index, name.clone()))).collect();
             if module.exports.contains_key("default") && module.values.contains("default") {
                 locals.insert("default".into(), Key::Own(index, "default".into()));
             }

@@ -18,6 +18,7 @@ use serde_json::json;
 
 use super::{name, versions};
 use crate::workflow::build::build;
+use crate::workflow::export::SigningFlags;
 use crate::workflow::hazards::{self, Severity};
 use crate::workflow::nodes::{self, At, Block, RpcFlag};
 use crate::workflow::project::Project;
@@ -38,9 +39,14 @@ pub struct CurateOptions {
     /// The name that accounts follow. Default: the workflow's
     #[arg(long)]
     pub name: Option<String>,
-    /// File with the curator's key: 64 hexadecimal digits, mode 600. Default: the variable OWNER_PRIVATE_KEY
+    /// File with the curator's key: a keystore or 64 hexadecimal digits, mode 600. Default: the variable OWNER_PRIVATE_KEY
     #[arg(long, value_name = "FILE")]
     pub key: Option<PathBuf>,
+    #[command(flatten)]
+    pub signing: SigningFlags,
+    /// The curator's address, if no key is given
+    #[arg(long, value_name = "ADDRESS", conflicts_with = "key")]
+    pub curator: Option<Address>,
     /// Withdraw a version instead, by default the last one. Accounts that run it already keep it
     #[arg(long, value_name = "VERSION", num_args = 0..=1, require_equals = true)]
     pub withdraw: Option<Option<usize>>,
@@ -75,15 +81,16 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
     let name = name(&text).context("--name: a name has 1 to 32 bytes")?;
     let everywhere = project.clone();
     project.manifest.chains.retain(|id, _| *id == target);
-    let key = owner::load_unless(options.dry_run, options.key.as_ref())?;
+    let key = owner::load_unless(options.dry_run, options.key.as_ref(), &options.signing)?;
     let rpc = nodes::connect(&project.manifest).await?.remove(&target).context("the target chain is not connected")?;
     let block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
     let sender = match key {
         Some(key) => Some(Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?),
         None => None,
     };
-    let versions = match &sender {
-        Some(sender) => versions(&rpc, registry, (sender.address(), name), &block).await?,
+    let curator = sender.as_ref().map(Sender::address).or(options.curator);
+    let versions = match curator {
+        Some(curator) => versions(&rpc, registry, (curator, name), &block).await?,
         None => Vec::new(),
     };
     let mut warnings = Vec::new();
@@ -106,16 +113,20 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
         steps
     };
     if !options.json {
-        match &sender {
-            Some(sender) => {
-                println!("{BOLD}{}/{text}{BOLD:#} has {}", sender.address(), counted(versions.len(), "version"));
+        match curator {
+            Some(curator) => {
+                println!("{BOLD}{curator}/{text}{BOLD:#} has {}", counted(versions.len(), "version"));
             }
             None => {
                 println!("{BOLD}{text}{BOLD:#}, as if it were new: the curator's address is unknown without its key")
             }
         }
         steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}  {}", step.what));
-        warnings.iter().for_each(|told| println!("  {WARNING}mind{WARNING:#}  {}", hanging(told, 8)));
+        warnings.iter().for_each(|output| println!("  {WARNING}mind{WARNING:#}  {}", hanging(output, 8)));
+    }
+    if options.signing.file().is_some() {
+        let from = curator.context("name the address that will send the transactions: `--curator ADDRESS`")?;
+        options.signing.write(target, from, &steps, options.json)?;
     }
     let mut transactions = Vec::new();
     if let Some(sender) = sender.as_ref().filter(|_| !options.dry_run && !steps.is_empty()) {
@@ -133,13 +144,13 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
         }
     }
     let steps: Vec<&String> = steps.iter().map(|step| &step.what).collect();
-    let curator = sender.map(|sender| sender.address());
+
     if options.json {
-        let told = json!({
+        let output = json!({
             "curator": curator, "name": text, "versions": versions.len(), "steps": steps, "transactions": transactions,
             "warnings": warnings,
         });
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        println!("{}", serde_json::to_string_pretty(&output)?);
     } else if options.dry_run {
         println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
     } else if steps.is_empty() {

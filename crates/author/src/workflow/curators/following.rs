@@ -205,6 +205,10 @@ pub async fn fill(
     if project.manifest.policy.allow.is_empty() {
         let policy = policy_in_force(rpc, registry, &follow, version, block).await?;
         project.manifest.policy.allow = attempt::policy(&policy).allow;
+        // Limits on the chain would block every update that needs another call.
+        if project.manifest.policy.max_fees_per_day.is_none() {
+            project.manifest.policy.enforce_on_chain.get_or_insert(false);
+        }
     }
     Ok(Some((follow, following)))
 }
@@ -285,8 +289,8 @@ mod tests {
         assert_eq!((following.announced[0].version, following.announced[0].from), (4, DAY + 300));
         assert!(following.in_words().contains("version 2 of"), "{}", following.in_words());
         assert!(following.in_words().contains("/vault; an update applies 1 day after"), "{}", following.in_words());
-        let told = following.changes("`cancel`");
-        assert!(told[0].contains("version 4 applies from 1970-01-02 00:05:00 UTC"), "{told:?}");
+        let text = following.changes("`cancel`");
+        assert!(text[0].contains("version 4 applies from 1970-01-02 00:05:00 UTC"), "{text:?}");
         assert_eq!(period(3_601), "3601 seconds");
         assert!(following.withdrawal().unwrap().contains("withdrew version 2 at 1970-01-01 00:06:40"));
         let following = Following { withdrawn_at: None, ..following };

@@ -64,7 +64,7 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
         bail!("{curator} has announced nothing under this name on this network");
     }
     let Some(number) = options.version else {
-        let told: Vec<_> = (1_u64..)
+        let messages: Vec<_> = (1_u64..)
             .zip(&versions)
             .map(|(number, version)| {
                 json!({
@@ -75,7 +75,7 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
             })
             .collect();
         if options.json {
-            println!("{}", serde_json::to_string_pretty(&json!({ "curator": curator, "versions": told }))?);
+            println!("{}", serde_json::to_string_pretty(&json!({ "curator": curator, "versions": messages }))?);
             return Ok(());
         }
         println!("{BOLD}{text}{BOLD:#}");
@@ -103,8 +103,8 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
         attempt::policy(&allowed).allow.iter().map(|allow| permits::allowed(allow, &known)).collect();
     let calls = declared.map(|declared| report::of_calls(&declared.calls, &known));
     if options.json {
-        let told = json!({ "version": number, "code": script, "calls": calls, "permits": permitted });
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        let messages = json!({ "version": number, "code": script, "calls": calls, "permits": permitted });
+        println!("{}", serde_json::to_string_pretty(&messages)?);
         return Ok(());
     }
     println!("{BOLD}{text}, version {number}, permits{BOLD:#}");

@@ -63,6 +63,9 @@ pub fn begin(
     // Use the time of the last change instead of the current time, so that all new followers share one content.
     let changes = versions.iter().map(|version| version.announcedAt.max(version.withdrawnAt));
     let since = changes.max().map_or(0, |last| last.saturating_add(1));
+    // An owner who chooses an older version gets the whole notice period for those that are already announced.
+    let has_later = wanted.is_some() && offered.last() != Some(&version);
+    let since = if has_later { since.max(now.saturating_add(terms.notice)) } else { since };
     Ok(Follow { version, since, ..terms })
 }
 
@@ -77,8 +80,8 @@ pub async fn before(
     block: &Block,
 ) -> anyhow::Result<Option<Follow>> {
     let Some(account) = manifest.account else { return Ok(None) };
-    let asked = DittoValidatorModule::sessionOfCall { account, sessionKey: manifest.session_key(account) };
-    let session = match rpc.call(contracts.validator_module, &asked, block.hash).await {
+    let request = DittoValidatorModule::sessionOfCall { account, sessionKey: manifest.session_key(account) };
+    let session = match rpc.call(contracts.validator_module, &request, block.hash).await {
         Ok(session) => session,
         Err(RpcError::Reverted(_)) => return Ok(None),
         Err(error) => {
@@ -88,8 +91,8 @@ pub async fn before(
     if !Opening::of(&session, block.timestamp).outlasts(block.timestamp.saturating_add(ENDS_SOON)) {
         return Ok(None);
     }
-    let asked = WorkflowRegistry::codeOfCall { codeHash: session.policyHash };
-    match rpc.call(contracts.registry, &asked, block.hash).await {
+    let request = WorkflowRegistry::codeOfCall { codeHash: session.policyHash };
+    match rpc.call(contracts.registry, &request, block.hash).await {
         Ok(content) => Ok(Follow::read(&content)),
         Err(RpcError::Reverted(_)) => Ok(None),
         Err(error) => Err(error).context("cannot read the account's signed terms from the registry"),
@@ -132,7 +135,8 @@ mod tests {
         let first = begin(follow(600), None, None, &versions, 9_000).unwrap();
         assert_eq!((first.version, first.since), (2, 4_001), "the third one is withdrawn");
         assert_eq!(first.in_force(&versions, 9_000).unwrap().number, 2, "also if that was after its notice period");
-        assert_eq!(begin(follow(600), Some(1), None, &versions, 9_000).unwrap().version, 1);
+        let older = begin(follow(600), Some(1), None, &versions, 9_000).unwrap();
+        assert_eq!([9_599, 9_600].map(|time| older.in_force(&versions, time).unwrap().number), [1, 2]);
         for wrong in [0, 3, 4] {
             let error = begin(follow(600), Some(wrong), None, &versions, 9_000).unwrap_err().to_string();
             assert!(error.contains("/vault"), "{error}");

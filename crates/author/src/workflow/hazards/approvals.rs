@@ -9,16 +9,16 @@ use alloy::sol_types::SolCall;
 use ditto_chain::Rpc;
 use ditto_sandbox::Call;
 
+use crate::workflow::erc20;
 use crate::workflow::rehearsal::{self, SentCall, Simulated};
 
 sol! {
+    /// Ways to approve besides ERC-20's.
     interface Token {
-        function approve(address spender, uint256 amount) external returns (bool);
         function increaseAllowance(address spender, uint256 added) external returns (bool);
         function increaseApproval(address spender, uint256 added) external returns (bool);
         /// Aave: the spender may borrow in the account's name.
         function approveDelegation(address spender, uint256 amount) external;
-        function allowance(address owner, address spender) external view returns (uint256 amount);
         /// ERC-721 and ERC-1155.
         function setApprovalForAll(address operator, bool approved) external;
         /// ERC-6909.
@@ -66,7 +66,7 @@ fn read(index: usize, call: &Call) -> Option<Approval> {
         (!takes_back).then_some(Approval { index, token, spender, amount, kept_by })
     };
     let some = |spender, amount: U256| of(to, spender, Some(amount), Some(AllowanceSource::Token));
-    if let Ok(call) = Token::approveCall::abi_decode(data) {
+    if let Ok(call) = erc20::approveCall::abi_decode(data) {
         return some(call.spender, call.amount);
     }
     if let Ok(call) = Token::increaseAllowanceCall::abi_decode(data) {
@@ -95,7 +95,7 @@ impl Approval {
     fn question(&self, account: Address) -> Option<SentCall> {
         let (to, data) = match self.kept_by? {
             AllowanceSource::Token => {
-                (self.token, Token::allowanceCall { owner: account, spender: self.spender }.abi_encode())
+                (self.token, erc20::allowanceCall { owner: account, spender: self.spender }.abi_encode())
             }
             AllowanceSource::Permit2(permit2) => {
                 let (token, spender) = (self.token, self.spender);
@@ -111,7 +111,7 @@ impl Approval {
             return None;
         }
         match self.kept_by? {
-            AllowanceSource::Token => Token::allowanceCall::abi_decode_returns(&answer.return_data).ok(),
+            AllowanceSource::Token => erc20::allowanceCall::abi_decode_returns(&answer.return_data).ok(),
             AllowanceSource::Permit2(_) => {
                 let left = Permit2::allowanceCall::abi_decode_returns(&answer.return_data).ok()?;
                 Some(U256::from(left.amount))
@@ -140,13 +140,18 @@ impl Approval {
 
 /// Finds unlimited approvals without a chain.
 #[must_use]
-pub fn unlimited(calls: &[Call]) -> Vec<String> {
+pub(crate) fn unlimited(calls: &[Call]) -> Vec<String> {
     let approvals = calls.iter().enumerate().filter_map(|(index, call)| read(index, call));
     approvals.filter(Approval::is_unlimited).map(|approval| approval.in_words(approval.amount)).collect()
 }
 
 /// Finds the approvals that remain after these calls of the account at a block.
-pub async fn remaining(rpc: &Rpc, (block, seconds): (B256, u64), account: Address, calls: &[Call]) -> Vec<String> {
+pub(crate) async fn remaining(
+    rpc: &Rpc,
+    (block, seconds): (B256, u64),
+    account: Address,
+    calls: &[Call],
+) -> Vec<String> {
     let approvals: Vec<Approval> = calls.iter().enumerate().filter_map(|(index, call)| read(index, call)).collect();
     if approvals.is_empty() {
         return Vec::new();
@@ -158,17 +163,17 @@ pub async fn remaining(rpc: &Rpc, (block, seconds): (B256, u64), account: Addres
     // A reverting call approves nothing in the dry run, but may succeed later.
     let works = results.len() == all.len() && results.iter().take(calls.len()).all(Simulated::works);
     let mut answers = results.iter().skip(calls.len()).filter(|_| works);
-    let mut told = Vec::new();
+    let mut messages = Vec::new();
     for approval in &approvals {
         let left = approval.kept_by.and_then(|_| approval.left(answers.next()?));
         match left {
             Some(left) if left.is_zero() => {}
-            Some(left) => told.push(approval.in_words(Some(left))),
-            None if approval.is_unlimited() => told.push(approval.in_words(approval.amount)),
+            Some(left) => messages.push(approval.in_words(Some(left))),
+            None if approval.is_unlimited() => messages.push(approval.in_words(approval.amount)),
             None => {}
         }
     }
-    told
+    messages
 }
 
 #[cfg(test)]
@@ -188,24 +193,27 @@ mod tests {
     fn unlimited_approvals_are_reported_with_their_spender() {
         let token = Address::repeat_byte(3);
         let all = [
-            Token::approveCall { spender: SPENDER, amount: U256::MAX }.abi_encode(),
-            Token::approveCall { spender: SPENDER, amount: (U256::ONE << 96) - U256::ONE }.abi_encode(),
+            erc20::approveCall { spender: SPENDER, amount: U256::MAX }.abi_encode(),
+            erc20::approveCall { spender: SPENDER, amount: (U256::ONE << 96) - U256::ONE }.abi_encode(),
             Token::increaseAllowanceCall { spender: SPENDER, added: U256::MAX }.abi_encode(),
             Token::setApprovalForAllCall { operator: SPENDER, approved: true }.abi_encode(),
             Token::authorizeOperatorCall { operator: SPENDER }.abi_encode(),
             Permit2::approveCall { token, spender: SPENDER, amount: U160::MAX, expiration: U48::MAX }.abi_encode(),
         ];
-        let told = unlimited(&all.map(call));
-        assert_eq!(told.len(), 6, "{told:#?}");
-        assert!(told.iter().all(|told| told.contains(&SPENDER.to_string()) && told.contains("`revoke`")), "{told:#?}");
-        assert!(told[5].contains(&token.to_string()), "permit2 is no token: {told:#?}");
+        let messages = unlimited(&all.map(call));
+        assert_eq!(messages.len(), 6, "{messages:#?}");
+        assert!(
+            messages.iter().all(|messages| messages.contains(&SPENDER.to_string()) && messages.contains("`revoke`")),
+            "{messages:#?}"
+        );
+        assert!(messages[5].contains(&token.to_string()), "permit2 is no token: {messages:#?}");
     }
 
     #[test]
     fn revocations_and_other_calls_are_not_reported() {
         let none = [
-            Token::approveCall { spender: SPENDER, amount: U256::ZERO }.abi_encode(),
-            Token::approveCall { spender: SPENDER, amount: U256::from(5) }.abi_encode(),
+            erc20::approveCall { spender: SPENDER, amount: U256::ZERO }.abi_encode(),
+            erc20::approveCall { spender: SPENDER, amount: U256::from(5) }.abi_encode(),
             Token::setApprovalForAllCall { operator: SPENDER, approved: false }.abi_encode(),
             vec![1, 2, 3, 4],
             Vec::new(),

@@ -4,13 +4,16 @@
 use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{Request, Rpc, at};
-use ditto_sandbox::{Edition, Limits, compile_module_of};
+
 use serde_json::json;
 
+use super::written;
 use crate::workflow::amount::Amount;
 use crate::workflow::manifest::PolicyTable;
 use crate::workflow::nodes::Block;
 use crate::workflow::project::Project;
+use crate::workflow::publish::wallet;
+use crate::workflow::rehearsal;
 use crate::workflow::watch::network::announced_for;
 use crate::workflow::{cost, limits, publication};
 use ditto_workflow::registry::triggers::Trigger;
@@ -22,35 +25,28 @@ const LEAST_FEE: u128 = 1_000_000_000;
 
 /// Precompiled contracts have no code. Their addresses are below this one, on all chains that we know.
 const PRECOMPILED: u32 = 0x1_0000;
+/// The beginning of a delegated wallet's code (EIP-7702).
+const DELEGATION: [u8; 3] = [0xef, 0x01, 0x00];
 
-/// Finds features that the workflow uses but its network does not announce: chains, and the SDK's second edition.
-pub async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> Vec<String> {
+/// Finds features that the workflow uses but its network does not announce: chains, and options of later editions.
+pub(crate) async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> Vec<String> {
     let manifest = &project.manifest;
-    let mut told: Vec<String> = fee_cap(&manifest.policy, block).into_iter().collect();
-    let Some(contracts) = manifest.contracts() else { return told };
+    let mut messages: Vec<String> = fee_cap(&manifest.policy, block).into_iter().collect();
+    messages.extend(super::interval::warning(manifest, Some(block.rules.edition), block.timestamp));
+    messages.extend(budget_units(project, rpc, block).await);
+    let Some(contracts) = manifest.contracts() else { return messages };
     let limits = limits::of(manifest).ok().flatten();
-    told.extend(limits.and_then(|limits| limits.doubt(block.rules.terms.verification_gas)));
-    let Some(announced) = announced_for(rpc, &contracts, block).await else { return told };
-    let slot = manifest.network.and_then(|schedule| schedule.slot_at_ms(block.timestamp.saturating_mul(1_000)));
-    let since = announced.second_edition_from;
-    let follows = since.is_some_and(|from| slot.is_none_or(|slot| slot >= from));
-    let nesting = Limits::default().code_nesting;
-    if project.declared.is_none() && !follows && compile_module_of(Edition::One, &project.code, nesting).is_err() {
-        let when =
-            since.map_or_else(|| "has not announced it yet".into(), |from| format!("follows it from slot {from}"));
-        told.push(format!(
-            "the code imports what the SDK has from its second edition on, and the network {when}: until then every run throws"
-        ));
-    }
-    if manifest.any_event && !follows {
-        told.push(
+    messages.extend(limits.and_then(|limits| limits.doubt(block.rules.terms.verification_gas)));
+    let Some(announced) = announced_for(rpc, &contracts, block).await else { return messages };
+    if manifest.any_event && !block.rules.edition.rules().one_in_flight {
+        messages.push(
             "`any_event` needs the protocol's second edition, which the network does not follow yet. Until then, all \
              events must occur in one slot"
                 .into(),
         );
     }
     if announced.chains.is_empty() {
-        return told;
+        return messages;
     }
     let mut wanted: Vec<u64> = manifest.chain_ids().into_iter().collect();
     let triggers = publication::triggers(manifest).unwrap_or_default();
@@ -63,19 +59,19 @@ pub async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Stri
     wanted.sort_unstable();
     wanted.dedup();
     let known = announced.chains.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
-    told.extend(wanted.into_iter().map(|chain| {
+    messages.extend(wanted.into_iter().map(|chain| {
         format!(
             "chain {chain} is not one that the network follows: its announcement names {known}. A run that reads it ends with \
              `unsupported_chain`, and a trigger there never fires"
         )
     }));
-    told
+    messages
 }
 
 /// Reports a fee cap that is too high to be effective.
 fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
     let cap = policy.max_fee_per_gas.0.saturating_to::<u128>();
-    let asked = cost::least_fee(block);
+    let current_fee = cost::least_fee(block);
     let most = cost::most_of_run(block, (policy.max_call_gas, cap), None, None);
     let gwei = |fee: u128| {
         // The fee changes with each block, and the warning should not.
@@ -83,39 +79,45 @@ fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
         let text = format_units(rounded, "gwei").unwrap_or_else(|_| fee.to_string());
         format!("{} gwei", text.trim_end_matches('0').trim_end_matches('.'))
     };
-    (cap > asked.max(LEAST_FEE).saturating_mul(TOO_HIGH)).then(|| {
+    (cap > current_fee.max(LEAST_FEE).saturating_mul(TOO_HIGH)).then(|| {
         format!(
             "`policy.max_fee_per_gas` is {}, and the chain asks {} for a unit of gas now. At the cap, one run may cost the account {}: \
              write the most that you are ready to pay, such as \"{}\"",
             gwei(cap),
-            gwei(asked),
+            gwei(current_fee),
             Amount(most).rounded(),
-            gwei(asked.max(LEAST_FEE).saturating_mul(10).div_ceil(LEAST_FEE).saturating_mul(LEAST_FEE))
+            gwei(current_fee.max(LEAST_FEE).saturating_mul(10).div_ceil(LEAST_FEE).saturating_mul(LEAST_FEE))
         )
     })
 }
 
 /// Finds targets without code: a call to them succeeds and does nothing.
-pub async fn of_targets(rpc: &Rpc, block: &Block, targets: impl IntoIterator<Item = Address>) -> Vec<String> {
+pub(crate) async fn of_targets(rpc: &Rpc, block: &Block, targets: impl IntoIterator<Item = Address>) -> Vec<String> {
     let mut targets: Vec<Address> = targets.into_iter().filter(|target| !is_precompiled(*target)).collect();
     targets.sort_unstable();
     targets.dedup();
-    let asked = targets.iter().map(|target| Request::new("eth_getCode", &json!([target, at(block.hash)]))).collect();
-    let answers = rpc.ask_all(asked).await;
+    let requests = targets.iter().map(|target| Request::new("eth_getCode", &json!([target, at(block.hash)]))).collect();
+    let answers = rpc.ask_all(requests).await;
     let empty = targets.iter().zip(answers).filter(|(_, answer)| {
         let code = answer.as_ref().ok().and_then(|answer| serde_json::from_str::<Bytes>(answer.get()).ok());
         code.is_some_and(|code| code.is_empty())
     });
     let chain = rpc.chain();
-    let told = empty.map(|(target, _)| {
+    let messages = empty.map(|(target, _)| {
         format!("there is no contract at {target} on chain {chain}: calling it costs gas and does nothing. Is a digit wrong?")
     });
-    told.collect()
+    messages.collect()
 }
 
 /// Finds out whether the account is a smart account: only a contract can act for its owner.
-pub async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<String> {
+pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<String> {
     let code = rpc.ask_for::<Bytes>(Request::new("eth_getCode", &json!([account, at(block.hash)]))).await.ok()?;
+    if code.starts_with(&DELEGATION) && !wallet::is_modular(rpc, account, block.hash).await {
+        return Some(format!(
+            "`account`: {account} is a wallet that delegates (EIP-7702) to code that is no ERC-7579 account, so \
+             operators could do nothing for it. `ditto-operator workflow account new` creates a smart account"
+        ));
+    }
     code.is_empty().then(|| {
         format!(
             "`account`: there is no smart account at {account} on chain {}, so operators could do nothing for it, and `publish` \
@@ -127,6 +129,20 @@ pub async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<St
 
 fn is_precompiled(address: Address) -> bool {
     address < Address::from_word(alloy::primitives::B256::from(alloy::primitives::U256::from(PRECOMPILED)))
+}
+
+/// Finds budgets that are written in `ether` for a token that does not have 18 decimals.
+async fn budget_units(project: &Project, rpc: &Rpc, block: &Block) -> Vec<String> {
+    let tokens = limits::of(&project.manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+    let mut warnings = Vec::new();
+    for (key, token, amount) in
+        written::budgets_in_ether(&project.manifest_path).into_iter().filter(|(_, token, _)| tokens.contains(token))
+    {
+        let unit = rehearsal::units(rpc, block.hash, &[token]).await.remove(&token);
+        warnings.extend(unit.filter(|unit| unit.decimals != 18).map(|unit| format!(
+"`{key}`: \"{amount}\" allows {}, because the token has {} decimals. Write it in the token's smallest unit", unit.in_words(amount.0), unit.decimals)));
+    }
+    warnings
 }
 
 #[cfg(test)]
@@ -142,15 +158,15 @@ mod tests {
             let rules = cost::Rules::default();
             Block { number: 1, hash: B256::ZERO, timestamp: 1, base_fee_per_gas: Some(base_fee), rules }
         };
-        let told = |cap: &str, base_fee| {
+        let result_of = |cap: &str, base_fee| {
             let policy = PolicyTable { max_fee_per_gas: cap.parse().unwrap(), ..PolicyTable::default() };
             fee_cap(&policy, &block(base_fee))
         };
         assert_eq!(
-            [told("100 gwei", 5), told("100 gwei", 20 * LEAST_FEE), told("3000 gwei", 30 * LEAST_FEE)],
+            [result_of("100 gwei", 5), result_of("100 gwei", 20 * LEAST_FEE), result_of("3000 gwei", 30 * LEAST_FEE)],
             [None, None, None]
         );
-        let high = told("100000 gwei", 20 * LEAST_FEE).unwrap();
+        let high = result_of("100000 gwei", 20 * LEAST_FEE).unwrap();
         assert!(high.contains("100000 gwei") && high.contains("79.") && high.contains("\"201 gwei\""), "{high}");
     }
 

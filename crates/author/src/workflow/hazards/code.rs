@@ -142,7 +142,7 @@ fn formats_by_locale(callee: &Expression<'_>) -> bool {
 
 /// The missing `await` in this line, which may be why it threw.
 #[must_use]
-pub fn unawaited_in(code: &str, line: u32) -> Option<String> {
+pub(crate) fn unawaited_in(code: &str, line: u32) -> Option<String> {
     let mut here = of(code).into_iter().filter(|hazard| hazard.line == Some(line));
     here.find(|hazard| hazard.problem.contains(unawaited::MARK)).map(|hazard| hazard.problem)
 }
@@ -153,11 +153,11 @@ fn milliseconds(code: &str) -> Vec<Hazard> {
     let mut start = 0;
     let mut found = Vec::new();
     for line in code.split_inclusive('\n') {
-        let place = line
+        let location = line
             .find("BigInt(ctx.timestamp")
             .filter(|_| !["1000", "1_000", "1e3"].iter().any(|unit| line.contains(unit)));
-        if let Some(place) = place {
-            let from = start + place as u32;
+        if let Some(location) = location {
+            let from = start + location as u32;
             let span = Span::new(from, from + "BigInt(ctx.timestamp".len() as u32);
             let problem =
                 "`ctx.timestamp` is in milliseconds, but contracts use seconds: write BigInt(ctx.timestamp / 1000)";
@@ -202,17 +202,17 @@ mod tests {
 
     #[test]
     fn apis_of_other_services_are_reported_with_replacements() {
-        let told = |code: &str| of(code).into_iter().map(|hazard| hazard.problem).collect::<Vec<_>>().join(" ");
-        let storage = told("export default { async run(ctx) { await ctx.storage.get('last'); } };");
+        let result_of = |code: &str| of(code).into_iter().map(|hazard| hazard.problem).collect::<Vec<_>>().join(" ");
+        let storage = result_of("export default { async run(ctx) { await ctx.storage.get('last'); } };");
         assert!(storage.starts_with("`storage` does not exist") && storage.contains("`interval`"), "{storage}");
-        let cron = told("const cron = require('node-cron');");
+        let cron = result_of("const cron = require('node-cron');");
         assert!(cron.starts_with("`require` does not exist") && cron.contains("[[triggers]]"), "{cron}");
         let deadline = "export default { run(ctx) { const deadline = BigInt(ctx.timestamp) + 600n; } };";
-        assert!(told(deadline).contains("milliseconds"), "{}", told(deadline));
+        assert!(result_of(deadline).contains("milliseconds"), "{}", result_of(deadline));
         for fine in
             ["const own = { storage: 1 }; own.storage;", "const ctx = { timestamp: 1 }; BigInt(ctx.timestamp / 1000);"]
         {
-            assert_eq!(told(fine), "", "{fine}");
+            assert_eq!(result_of(fine), "", "{fine}");
         }
     }
 

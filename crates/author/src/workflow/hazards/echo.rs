@@ -20,7 +20,7 @@ fn filters(manifest: &Manifest) -> impl Iterator<Item = EventFilter> {
 
 /// The events of a run that make the workflow due again; empty if something else has to happen, too.
 #[must_use]
-pub fn own<'a>(manifest: &Manifest, emitted: &'a [EventReport]) -> Vec<&'a EventReport> {
+pub(crate) fn own<'a>(manifest: &Manifest, emitted: &'a [EventReport]) -> Vec<&'a EventReport> {
     let matching = |filter: &EventFilter| -> Vec<&'a EventReport> {
         // Calls on the target chain emit nothing on another one.
         let emitted = emitted.iter().filter(|_| filter.chain_id == manifest.target_chain);
@@ -35,7 +35,7 @@ pub fn own<'a>(manifest: &Manifest, emitted: &'a [EventReport]) -> Vec<&'a Event
 
 /// The warning for these events of the workflow's own.
 #[must_use]
-pub fn in_words(manifest: &Manifest, own: &[&EventReport], known: &Decoder) -> Option<String> {
+pub(crate) fn in_words(manifest: &Manifest, own: &[&EventReport], known: &Decoder) -> Option<String> {
     let first = own.first()?;
     let event = first.decoded.clone().unwrap_or_else(|| "an event".to_owned());
     let remedy = receiver(manifest, own, known).map_or_else(
@@ -66,8 +66,8 @@ fn receiver(manifest: &Manifest, own: &[&EventReport], known: &Decoder) -> Optio
         return None;
     }
     let indexed = known.indexed(*own.first()?.topics.first()?);
-    let mut places = indexed.into_iter().enumerate().filter(|(_, (_, of))| *of == DynSolType::Address);
-    places.find_map(|(at, (name, _))| {
+    let mut positions = indexed.into_iter().enumerate().filter(|(_, (_, of))| *of == DynSolType::Address);
+    positions.find_map(|(at, (name, _))| {
         let is_other = own.iter().all(|event| event.topics.get(at + 1).is_some_and(|one| *one != account.into_word()));
         (is_other && !name.is_empty()).then_some((name, account))
     })
@@ -100,21 +100,26 @@ mod tests {
         EventReport { address: TOKEN, topics, data: Bytes::from(vec![0; 32]), decoded: Some("Transfer(…)".into()) }
     }
 
-    fn told(manifest: &Manifest, emitted: &[EventReport]) -> Option<String> {
+    fn warning_for(manifest: &Manifest, emitted: &[EventReport]) -> Option<String> {
         in_words(manifest, &own(manifest, emitted), &Decoder::gather(manifest, ""))
     }
 
     #[test]
     fn a_self_triggering_payment_is_reported_with_the_fix() {
         let paid = [transfer(ACCOUNT, Address::repeat_byte(7))];
-        let loops = told(&triggered(&on_transfer("")), &paid).unwrap();
+        let loops = warning_for(&triggered(&on_transfer("")), &paid).unwrap();
         assert!(loops.contains("triggers itself") && loops.contains(&format!("{{ to = \"{ACCOUNT}\" }}")), "{loops}");
         // The proposed filter ends it.
-        assert_eq!(told(&triggered(&on_transfer(&format!(", filter = {{ to = \"{ACCOUNT}\" }}"))), &paid), None);
-        let own = told(&triggered(&on_transfer(&format!(", filter = {{ from = \"{ACCOUNT}\" }}"))), &paid).unwrap();
+        assert_eq!(warning_for(&triggered(&on_transfer(&format!(", filter = {{ to = \"{ACCOUNT}\" }}"))), &paid), None);
+        let own =
+            warning_for(&triggered(&on_transfer(&format!(", filter = {{ from = \"{ACCOUNT}\" }}"))), &paid).unwrap();
         assert!(own.contains("Narrow the trigger's `filter`"), "{own}");
-        assert_eq!(told(&triggered("every = 1"), &paid), None);
-        assert_eq!(told(&triggered(&on_transfer("").replace("000002", "000003")), &paid), None, "another contract");
+        assert_eq!(warning_for(&triggered("every = 1"), &paid), None);
+        assert_eq!(
+            warning_for(&triggered(&on_transfer("").replace("000002", "000003")), &paid),
+            None,
+            "another contract"
+        );
     }
 
     #[test]
@@ -122,8 +127,8 @@ mod tests {
         let approval = on_transfer("").replace("Transfer(", "Approval(");
         let both = format!("{}\n[[triggers]]\n{approval}", on_transfer(""));
         let paid = [transfer(ACCOUNT, Address::repeat_byte(7))];
-        assert_eq!(told(&triggered(&both), &paid), None);
+        assert_eq!(warning_for(&triggered(&both), &paid), None);
         let any = Manifest { any_event: true, ..triggered(&both) };
-        assert!(told(&any, &paid).is_some());
+        assert!(warning_for(&any, &paid).is_some());
     }
 }

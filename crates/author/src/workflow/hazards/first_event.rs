@@ -128,7 +128,7 @@ mod tests {
 
     #[test]
     fn reading_only_the_first_event_is_reported() {
-        for (body, place) in [
+        for (body, position) in [
             ("return pay(ctx.events[0]);", "ctx.events[0]"),
             ("if (ctx.events.length === 0) return; const { data } = ctx.events[0]!;", "ctx.events[0]"),
             ("const { events } = ctx; return pay(events.at(0));", "events.at(0)"),
@@ -137,7 +137,7 @@ mod tests {
             ("const [log] = parseEventLogs({ abi, logs: ctx.events });", "[log]"),
             ("return pay(ctx.events?.[0]);", "ctx.events?.[0]"),
         ] {
-            assert_eq!(marked(body).as_deref(), Some(place), "{body}");
+            assert_eq!(marked(body).as_deref(), Some(position), "{body}");
         }
     }
 

@@ -5,15 +5,17 @@
 //! [`swaps`], [`approvals`] and [`echo`] check a run's calls and their events. A definite mistake is
 //! [`Severity::Wrong`] and blocks publishing; the rest are warnings.
 
-pub mod approvals;
-pub mod chain;
-pub mod code;
-pub mod echo;
+pub(crate) mod approvals;
+pub(crate) mod chain;
+pub(crate) mod code;
+pub(crate) mod echo;
+pub(crate) mod events;
 mod first_event;
+pub(crate) mod interval;
 mod repeats;
-pub mod swaps;
+pub(crate) mod swaps;
 mod unawaited;
-pub mod written;
+pub(crate) mod written;
 
 use std::ops::Range;
 
@@ -21,7 +23,7 @@ use super::project::Project;
 
 /// How certain the mistake is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Severity {
+pub(crate) enum Severity {
     /// Certainly a mistake.
     Wrong,
     /// Possibly intended.
@@ -30,7 +32,7 @@ pub enum Severity {
 
 /// One probable mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hazard {
+pub(crate) struct Hazard {
     pub severity: Severity,
     /// The problem and its fix.
     pub problem: String,
@@ -47,7 +49,7 @@ impl Hazard {
 
     /// The problem with its location, for output that does not show the code.
     #[must_use]
-    pub fn in_words(&self, project: &Project) -> String {
+    pub(crate) fn in_words(&self, project: &Project) -> String {
         match self.line {
             Some(line) => format!("{}: {}", project.place(line), self.problem),
             None => self.problem.clone(),
@@ -57,7 +59,7 @@ impl Hazard {
 
 /// Finds the hazards that can be detected offline.
 #[must_use]
-pub fn of(project: &Project) -> Vec<Hazard> {
+pub(crate) fn of(project: &Project) -> Vec<Hazard> {
     let mut found = written::of(&project.manifest, &project.manifest_path);
     found.extend(repeats::of(&project.manifest));
     match &project.declared {

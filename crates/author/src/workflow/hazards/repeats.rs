@@ -30,15 +30,15 @@ mod tests {
     fn a_condition_without_a_limit_is_reported() {
         const CONDITION: &str = "onchain = { target = \"0x0000000000000000000000000000000000000002\", abi = \"price() returns (uint256)\", \
                                  args = [], chainId = 31337, onchainCondition = { condition = \"LESS_THAN\", value = \"5\" } }";
-        let told = |text: &str| of(&load(text).unwrap()).map(|hazard| hazard.problem);
+        let result_of = |text: &str| of(&load(text).unwrap()).map(|hazard| hazard.problem);
         let alone = GOOD.replace("cron = \"0 * * * *\"", CONDITION);
-        assert!(told(&alone).unwrap().contains("again and again while price()"));
+        assert!(result_of(&alone).unwrap().contains("again and again while price()"));
         for limit in ["interval = 3600", "count = 1"] {
             let top = format!("target_chain = 31337\n{limit}");
-            assert_eq!(told(&alone.replace("target_chain = 31337", &top)), None, "{limit}");
+            assert_eq!(result_of(&alone.replace("target_chain = 31337", &top)), None, "{limit}");
         }
         let hourly = format!("cron = \"0 * * * *\"\n[[triggers]]\n{CONDITION}");
-        assert_eq!(told(&GOOD.replace("cron = \"0 * * * *\"", &hourly)), None);
-        assert_eq!(told(GOOD), None);
+        assert_eq!(result_of(&GOOD.replace("cron = \"0 * * * *\"", &hourly)), None);
+        assert_eq!(result_of(GOOD), None);
     }
 }

@@ -25,7 +25,7 @@ pub(super) fn of_steps(manifest: &Manifest, calls: &[Call]) -> Vec<Hazard> {
 
 /// Checks the calls of a run against its earlier reads.
 #[must_use]
-pub fn of_calls(calls: &[Call], reads: &[RecordedRead], known: &Decoder) -> Vec<String> {
+pub(crate) fn of_calls(calls: &[Call], reads: &[RecordedRead], known: &Decoder) -> Vec<String> {
     let asked: Vec<&str> = reads.iter().filter_map(|read| asked(read, known)).collect();
     let any = |names: &[&str]| asked.iter().copied().find(|asked| names.iter().any(|name| asked.starts_with(name)));
     let from_pool = any(&OF_POOLS).filter(|_| any(&OF_PRICES).is_none());
@@ -41,7 +41,7 @@ pub fn of_calls(calls: &[Call], reads: &[RecordedRead], known: &Decoder) -> Vec<
             ));
         } else if let Some(read) = from_pool {
             found.push(format!(
-                "call {index}: is `{name}` of {} made of what {read} said? That is the pool's own state, which anybody can move \
+                "call {index}: is `{name}` of {} made of what {read} returned? That is the pool's own state, which anybody can move \
                  for one block before yours. Take it from price feeds, or the pool's average: minimumFromFeeds and minimumFromPool of @ditto/workflow",
                 function.name
             ));
@@ -85,7 +85,7 @@ mod tests {
 
     const SWAP: &str = "function swap((uint256 amountIn, uint256 amountOutMinimum) params)";
 
-    fn told(minimum: u64, read: &str) -> Vec<String> {
+    fn warnings_for(minimum: u64, read: &str) -> Vec<String> {
         let code = format!("parseAbi([\"{SWAP}\", \"function {read}() view returns (uint256)\"])");
         let known = Decoder::gather(&load(GOOD).unwrap(), &code);
         let structs = crate::document::signature::Structs::default();
@@ -101,9 +101,9 @@ mod tests {
 
     #[test]
     fn a_swap_at_any_price_is_reported() {
-        assert!(told(0, "latestRoundData")[0].contains("`amountOutMinimum` of swap is 0"));
-        assert!(told(4, "slot0")[0].contains("made of what slot0 said"));
-        assert!(told(4, "latestRoundData").is_empty() && told(4, "owner").is_empty());
+        assert!(warnings_for(0, "latestRoundData")[0].contains("`amountOutMinimum` of swap is 0"));
+        assert!(warnings_for(4, "slot0")[0].contains("made of what slot0 returned"));
+        assert!(warnings_for(4, "latestRoundData").is_empty() && warnings_for(4, "owner").is_empty());
     }
 
     #[test]

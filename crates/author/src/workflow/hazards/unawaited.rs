@@ -199,7 +199,7 @@ mod tests {
 
     #[test]
     fn a_promise_that_is_used_as_a_value_is_reported() {
-        for (body, place) in [
+        for (body, position) in [
             ("const price = ctx.chain(31337).readContract({ abi });\nif (price > 250000000000n) return [];", "price"),
             ("const price = chain.readContract<bigint>({ abi });\nreturn price! / 10n;", "price!"),
             ("const own = chain.getBalance(a);\nconst half = (own as bigint) / 2n;", "(own as bigint)"),
@@ -214,7 +214,7 @@ mod tests {
             ("const now = rate(chain);\nif (now > 5n) return [];", "now"),
             ("const least = minimumFromPool(chain, {});\nif (least > 5n) return [];", "least"),
         ] {
-            assert_eq!(marked(body), Some((place.to_owned(), Severity::Wrong)), "{body}");
+            assert_eq!(marked(body), Some((position.to_owned(), Severity::Wrong)), "{body}");
         }
         let logged = "const price = chain.readContract({ abi });\nctx.log(`it is ${price}`);";
         assert_eq!(marked(logged), Some(("price".to_owned(), Severity::Doubtful)));

@@ -6,6 +6,7 @@ use alloy::primitives::{Address, U256, address};
 use serde_json::Value;
 
 use super::{Hazard, Severity, mistyped};
+use crate::workflow::amount::Amount;
 use crate::workflow::due;
 use crate::workflow::manifest::{AllowTable, Manifest};
 use crate::workflow::nodes::DEVNET;
@@ -56,7 +57,7 @@ fn cheap(manifest: &Manifest) -> Option<String> {
 
 /// Reports a `valid_until` that has passed.
 #[must_use]
-pub fn over(manifest: &Manifest, now: u64) -> Option<String> {
+pub(crate) fn over(manifest: &Manifest, now: u64) -> Option<String> {
     let until = manifest.valid_until?.0;
     (until != 0 && until < now)
         .then(|| format!("`valid_until`: it was {}, which has passed, so the workflow never runs", date(until)))
@@ -74,7 +75,7 @@ fn stand_in(manifest: &Manifest) -> Option<Hazard> {
 }
 
 /// Finds numbers that change when a script reads them.
-pub fn arguments(args: &Value) -> Vec<Hazard> {
+pub(crate) fn arguments(args: &Value) -> Vec<Hazard> {
     let mut found = Vec::new();
     walk("args", args, &mut |key, value| {
         let problem = value.as_str().and_then(miscounted);
@@ -104,7 +105,7 @@ fn miscounted(text: &str) -> Option<String> {
 }
 
 /// Visits every value that is not a table or list, with its dotted key.
-pub fn walk(key: &str, value: &Value, look: &mut impl FnMut(&str, &Value)) {
+pub(crate) fn walk(key: &str, value: &Value, look: &mut impl FnMut(&str, &Value)) {
     match value {
         Value::Object(table) => table.iter().for_each(|(name, value)| {
             walk(&if key.is_empty() { name.clone() } else { format!("{key}.{name}") }, value, look);
@@ -114,6 +115,24 @@ pub fn walk(key: &str, value: &Value, look: &mut impl FnMut(&str, &Value)) {
         }
         value => look(key, value),
     }
+}
+
+/// The budgets that the file writes with the unit `ether`: key, target and amount.
+pub(super) fn budgets_in_ether(path: &Path) -> Vec<(String, Address, Amount)> {
+    let table = std::fs::read_to_string(path).ok().and_then(|text| text.parse::<toml::Table>().ok());
+    let file = serde_json::to_value(table).unwrap_or_default();
+    let entries = file["policy"]["allow"].as_array().into_iter().flatten().enumerate();
+    let budgets = entries.flat_map(|(index, entry)| {
+        ["per_run", "per_day"].map(|key| {
+            let text = entry["budget"][key].as_str().filter(|text| text.to_lowercase().contains("eth"))?;
+            Some((
+                format!("policy.allow[{index}].budget.{key}"),
+                entry["target"].as_str()?.parse().ok()?,
+                text.parse().ok()?,
+            ))
+        })
+    });
+    budgets.flatten().collect()
 }
 
 #[cfg(test)]

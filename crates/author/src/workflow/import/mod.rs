@@ -123,7 +123,10 @@ pub async fn run(options: &ImportOptions) -> anyhow::Result<bool> {
         return upkeep::run(contract, options).await;
     }
     if options.contract.is_some() || options.upkeep.are_given() {
-        bail!("an address, `--check-data`, `--log-of` and `--event` belong to `workflow import upkeep ADDRESS`");
+        bail!(
+            "an address, `--rpc`, `--check-data`, `--log-of` and `--event` belong to `workflow import upkeep ADDRESS`. \
+             Importing a document needs no endpoint: pass `--rpc` to `run` and `publish`"
+        );
     }
     let network = options.network.as_deref().map(scaffold::network).transpose()?;
     let mut taken = BTreeSet::new();

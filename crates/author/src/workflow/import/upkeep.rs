@@ -66,7 +66,7 @@ enum Found {
 }
 
 /// Creates the workflow, and prints the next steps.
-pub async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<bool> {
+pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<bool> {
     let UpkeepFlags { check_data, log_of, event, rpc } = &options.upkeep;
     let network = options.network.as_deref().map(scaffold::network).transpose()?.unwrap_or_else(Network::local);
     let mut doubts = Vec::new();
@@ -113,8 +113,8 @@ pub async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<b
         bail!("--event: {}", error.problem);
     }
     if options.json {
-        let told = json!({ "directory": directory, "contract": contract, "logs": event.is_some(), "doubts": doubts });
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        let output = json!({ "directory": directory, "contract": contract, "logs": event.is_some(), "doubts": doubts });
+        println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(true);
     }
     let shown = directory.display();

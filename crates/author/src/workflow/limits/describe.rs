@@ -12,7 +12,7 @@ use crate::workflow::units::grouped;
 impl SessionLimits {
     /// One line for each call with a limit, and one for gas; none if everything that the policy allows is possible.
     #[must_use]
-    pub fn in_words(&self) -> Vec<String> {
+    pub(crate) fn in_words(&self) -> Vec<String> {
         let limited = self.entries.iter().filter(|entry| !entry.bounds.is_empty() || entry.budget.is_some());
         let words = |entry: &Entry| {
             let bounds = entry.bounds.iter().map(|bound| format!("`{}` {}", bound.argument.name, entry.allowed(bound)));
@@ -23,15 +23,9 @@ impl SessionLimits {
         limited.map(words).chain(fees).collect()
     }
 
-    /// Gas that checking them takes in each operation.
-    #[must_use]
-    pub fn gas(&self) -> u64 {
-        encoded::validation_gas(&self.encoded).saturating_sub(encoded::WITHOUT)
-    }
-
     /// Warns if a network gives an operation's validation too little gas for checking all these limits.
     #[must_use]
-    pub fn doubt(&self, verification_gas: u64) -> Option<String> {
+    pub(crate) fn doubt(&self, verification_gas: u64) -> Option<String> {
         let needed = encoded::validation_gas(&self.encoded);
         (needed > verification_gas).then(|| {
             format!(
@@ -47,7 +41,7 @@ impl SessionLimits {
     /// The reasons for which the module would refuse these calls in one operation. Earlier spending on the same day
     /// is unknown here, and the policy refuses calls that no entry allows.
     #[must_use]
-    pub fn breaches(&self, calls: &[Call]) -> Vec<String> {
+    pub(crate) fn breaches(&self, calls: &[Call]) -> Vec<String> {
         let mut found = Vec::new();
         let mut spent = vec![U256::ZERO; self.entries.len()];
         for (index, call) in calls.iter().enumerate() {

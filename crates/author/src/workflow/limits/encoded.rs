@@ -9,12 +9,12 @@ use super::{Allowed, Bound, ETHER, Entry};
 use crate::workflow::publication::ManifestError;
 
 /// Limit in `SessionLimits.sol`: validation reads all rules.
-const MAX_RULES: usize = 32;
+pub(crate) const MAX_RULES: usize = 32;
 /// See [`MAX_RULES`].
-const MAX_BUDGETS: usize = 8;
+pub(crate) const MAX_BUDGETS: usize = 8;
 /// The module stores limits as a contract's code, which has at most 24,576 bytes (EIP-170). The first byte is not
 /// data.
-const MAX_BYTES: usize = 24_575;
+pub(crate) const MAX_BYTES: usize = 24_575;
 
 /// Encodes the limits: one rule for each call, or several when an argument may have one of several values; and one for
 /// the `fees` of a day.
@@ -22,7 +22,7 @@ pub(super) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
     let (mut rules, mut budgets) = (Vec::new(), Vec::new());
     let too_many = || {
         let problem = format!(
-            "the contract takes {MAX_RULES} rules where there is a `where` or `budget`. Each entry is one, and one more for each further \
+            "the contract takes {MAX_RULES} rules. Each entry is one, and one more for each further \
              value of a list, except for one list of addresses: allow fewer calls or values"
         );
         ManifestError::new("policy.allow", problem)
@@ -74,18 +74,8 @@ pub(super) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
             return Err(ManifestError::new("policy.max_fees_per_day", problem));
         }
         budgets.push(Budget { maxPerOperation: most, maxPerDay: most });
-        rules.push(CallRule {
-            // No call can have this target. The module reads the rule as one for the operation's fee.
-            target: Address::ZERO,
-            selector: FixedBytes::ZERO,
-            maxValue: most,
-            arguments: Vec::new(),
-            recipientArgument: 0,
-            recipients: Vec::new(),
-            // At most 8.
-            budget: budgets.len() as u8,
-            amountArgument: ETHER,
-        });
+        // At most 8.
+        rules.push(fee_rule(most, budgets.len() as u8));
     }
     let limits = Limits { rules, budgets };
     let size = limits.abi_encode().len();
@@ -94,6 +84,20 @@ pub(super) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
         return Err(ManifestError::new("policy.allow", problem));
     }
     Ok(limits)
+}
+
+/// The rule for an operation's fee. No call can have its target.
+pub(super) fn fee_rule(most: U256, budget: u8) -> CallRule {
+    CallRule {
+        target: Address::ZERO,
+        selector: FixedBytes::ZERO,
+        maxValue: most,
+        arguments: Vec::new(),
+        recipientArgument: 0,
+        recipients: Vec::new(),
+        budget,
+        amountArgument: ETHER,
+    }
 }
 
 /// Whether the bound is a list of addresses. A rule has room for one.

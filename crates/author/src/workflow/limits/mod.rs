@@ -6,7 +6,9 @@
 
 mod describe;
 mod encoded;
-pub mod onchain;
+pub(crate) mod enforced;
+pub(crate) mod numbering;
+pub(crate) mod onchain;
 
 use std::collections::BTreeMap;
 
@@ -27,7 +29,7 @@ const ETHER: u16 = u16::MAX;
 
 /// The limits of a workflow's session.
 #[derive(Clone, Debug)]
-pub struct SessionLimits {
+pub(crate) struct SessionLimits {
     /// The limits in the contract's encoding.
     pub encoded: Limits,
     /// The daily limit on gas fees.
@@ -84,14 +86,14 @@ impl SessionLimits {
     /// The tokens whose amounts are limited. Other contracts' functions may count another token than the contract
     /// itself.
     #[must_use]
-    pub fn tokens(&self) -> Vec<Address> {
+    pub(crate) fn tokens(&self) -> Vec<Address> {
         let is_limited = |entry: &&Entry| entry.budget.is_some() || !entry.bounds.is_empty();
         self.entries.iter().filter(|entry| entry.counts_token()).filter(is_limited).map(|entry| entry.target).collect()
     }
 
     /// The same limits, with these tokens' amounts in their units.
     #[must_use]
-    pub fn in_units(mut self, units: &BTreeMap<Address, Unit>) -> Self {
+    pub(crate) fn in_units(mut self, units: &BTreeMap<Address, Unit>) -> Self {
         for entry in self.entries.iter_mut().filter(|entry| entry.counts_token()) {
             entry.unit = units.get(&entry.target).cloned();
         }
@@ -109,17 +111,23 @@ impl Entry {
 ///
 /// # Errors
 /// Names the key that the contract cannot express.
-pub fn of(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestError> {
+pub(crate) fn of(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestError> {
     let limited = manifest.policy.allow.iter().any(|allow| !allow.bounds.is_empty() || allow.budget.is_some());
-    if limited || manifest.policy.max_fees_per_day.is_some() { of_all(manifest).map(Some) } else { Ok(None) }
+    if !limited && manifest.policy.max_fees_per_day.is_none() {
+        return Ok(None);
+    }
+    if manifest.policy.enforce_on_chain == Some(false) {
+        let problem = "only the chain enforces `where`, `budget` and `max_fees_per_day`: remove them, or this key";
+        return Err(ManifestError::new("policy.enforce_on_chain", problem));
+    }
+    of_all(manifest).map(Some)
 }
 
-/// As [`of`], but a manifest without limits gives limits that allow everything that the policy allows. An account
-/// that enables a session again keeps its earlier limits, so these must replace them.
+/// As [`of`], but a manifest without limits gives limits that allow everything that the policy allows.
 ///
 /// # Errors
 /// As [`of`].
-pub fn of_all(manifest: &Manifest) -> Result<SessionLimits, ManifestError> {
+pub(crate) fn of_all(manifest: &Manifest) -> Result<SessionLimits, ManifestError> {
     let entries = manifest.policy.allow.iter().enumerate();
     let entries: Vec<Entry> =
         entries.map(|(at, allow)| entry(&format!("policy.allow[{at}]"), allow)).collect::<Result<_, _>>()?;
@@ -206,7 +214,7 @@ fn argument(inputs: &[Param], path: &str) -> Result<Argument, String> {
     let (mut inputs, mut before) = (inputs, 0_usize);
     let mut names = path.split('.').peekable();
     while let Some(name) = names.next() {
-        let at = place(inputs, name)?;
+        let at = index_of(inputs, name)?;
         let kinds: Vec<DynSolType> = inputs
             .iter()
             .take(at + 1)
@@ -233,7 +241,7 @@ fn argument(inputs: &[Param], path: &str) -> Result<Argument, String> {
     Err("name an argument".into())
 }
 
-fn place(inputs: &[Param], name: &str) -> Result<usize, String> {
+fn index_of(inputs: &[Param], name: &str) -> Result<usize, String> {
     let mut named = inputs.iter().enumerate().filter(|(_, input)| !name.is_empty() && input.name == name);
     match (named.next(), named.next()) {
         (Some((at, _)), None) => return Ok(at),

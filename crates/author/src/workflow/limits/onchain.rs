@@ -4,11 +4,12 @@ use alloy::primitives::{Address, FixedBytes, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CallRule, Limits};
 
 use super::ETHER;
+use crate::workflow::amount::Amount;
 
 /// The call that the module would reject; `None` if it accepts all calls. `today` is each budget's spending since
 /// midnight (UTC).
 #[must_use]
-pub fn refused<'a>(
+pub(crate) fn refused<'a>(
     limits: &Limits,
     today: &[U256],
     calls: impl Iterator<Item = (Address, U256, &'a [u8])>,
@@ -43,6 +44,15 @@ pub fn refused<'a>(
         }
     }
     None
+}
+
+/// Why the module would reject an operation that offers this much wei for gas.
+#[must_use]
+pub(crate) fn refused_fee(limits: &Limits, today: &[U256], fee: U256) -> Option<String> {
+    let rule = limits.rules.iter().find(|rule| rule.target.is_zero())?;
+    let spent = usize::from(rule.budget).checked_sub(1).and_then(|index| today.get(index)).copied().unwrap_or_default();
+    let left = rule.maxValue.saturating_sub(spent);
+    (fee > left).then(|| format!("a run offers {} for gas, and the session's fee limit leaves {} today: set a higher `policy.max_fees_per_day`", Amount(fee).rounded(), Amount(left).rounded()))
 }
 
 fn fits(rule: &CallRule, to: Address, value: U256, data: &[u8]) -> bool {
@@ -84,12 +94,12 @@ mod tests {
         let pays = |to: u8, amount: u64| {
             [hex!("a9059cbb").as_slice(), &(Address::with_last_byte(to), U256::from(amount)).abi_encode()].concat()
         };
-        let told =
+        let messages =
             |calls: &[Vec<u8>]| refused(&limits, &[], calls.iter().map(|data| (token, U256::ZERO, data.as_slice())));
-        assert_eq!(told(&[pays(0xb0, 4), pays(0xb0, 5)]), None);
-        assert!(told(&[pays(0xb0, 5), pays(0xb0, 5)]).unwrap().contains("call 1: it exceeds"));
-        assert!(told(&[pays(0xb1, 1)]).unwrap().contains("do not allow"));
-        assert!(told(&[vec![1, 2]]).is_some());
+        assert_eq!(messages(&[pays(0xb0, 4), pays(0xb0, 5)]), None);
+        assert!(messages(&[pays(0xb0, 5), pays(0xb0, 5)]).unwrap().contains("call 1: it exceeds"));
+        assert!(messages(&[pays(0xb1, 1)]).unwrap().contains("do not allow"));
+        assert!(messages(&[vec![1, 2]]).is_some());
         assert_eq!(
             refused(
                 &Limits { rules: Vec::new(), budgets: Vec::new() },
@@ -106,9 +116,9 @@ mod tests {
         let limits = limits::of(&load(&GOOD.replace("[network]", budget)).unwrap()).unwrap().unwrap().encoded;
         let pays = [hex!("a9059cbb").as_slice(), &(Address::with_last_byte(7), U256::from(4)).abi_encode()].concat();
         let token = Address::with_last_byte(2);
-        let told =
+        let text =
             |before: u64| refused(&limits, &[U256::from(before)], [(token, U256::ZERO, pays.as_slice())].into_iter());
-        assert_eq!(told(5), None);
-        assert!(told(6).unwrap().contains("6 were spent since 00:00 UTC"));
+        assert_eq!(text(5), None);
+        assert!(text(6).unwrap().contains("6 were spent since 00:00 UTC"));
     }
 }

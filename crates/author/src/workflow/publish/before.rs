@@ -29,7 +29,7 @@ const CONCURRENCY: usize = 64;
 ///
 /// # Errors
 /// When the endpoint does not respond.
-pub async fn successes(
+pub(crate) async fn successes(
     rpc: &Rpc,
     contracts: &ContractsConfig,
     block: &Block,
@@ -56,8 +56,8 @@ pub async fn successes(
     let mut found = Successes::default();
     let all: Vec<(B256, Vec<Log>)> = by_transaction.into_iter().collect();
     for some in all.chunks(CONCURRENCY) {
-        let asked = some.iter().map(|(hash, _)| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
-        for ((_, events), answer) in some.iter().zip(rpc.ask_all(asked).await) {
+        let requests = some.iter().map(|(hash, _)| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
+        for ((_, events), answer) in some.iter().zip(rpc.ask_all(requests).await) {
             let transaction: Transaction =
                 serde_json::from_str(answer?.get()).map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))?;
             let count = of_session(&transaction.input, account, session_key, events);
@@ -88,15 +88,15 @@ async fn made_at(rpc: &Rpc, log: &Log) -> Result<u64, RpcError> {
 fn of_session(input: &[u8], account: Address, session_key: Address, events: &[Log]) -> u64 {
     let mut decoder = OutcomeDecoder::default();
     let decoded = events.iter().filter_map(|log| decoder.decode(log.topics(), &log.data().data));
-    let mut places: Vec<(usize, bool)> = decoded
+    let mut positions: Vec<(usize, bool)> = decoded
         .filter_map(|event| {
             let head = [account.into_word().as_slice(), &event.nonce.to_be_bytes::<32>()].concat();
             Some((find(input, &head)?, event.failure.is_none()))
         })
         .collect();
-    places.sort_unstable();
-    let ends = places.iter().skip(1).map(|(at, _)| *at).chain([input.len()]);
-    let signed = places
+    positions.sort_unstable();
+    let ends = positions.iter().skip(1).map(|(at, _)| *at).chain([input.len()]);
+    let signed = positions
         .iter()
         .zip(ends)
         .filter(|((at, success), end)| *success && find(&input[*at..*end], session_key.as_slice()).is_some());

@@ -15,7 +15,7 @@ use crate::workflow::watch::network::NetworkFlags;
 ///
 /// # Errors
 /// When the file is incomplete, or its network executes on another chain.
-pub async fn apply(manifest: &mut Manifest, file: &Path, rpc: &[RpcFlag]) -> anyhow::Result<()> {
+pub(crate) async fn apply(manifest: &mut Manifest, file: &Path, rpc: &[RpcFlag]) -> anyhow::Result<()> {
     let target = manifest.target_chain;
     let node_url = rpc.iter().rev().find_map(|flag| flag.url_of(target, target)).map(str::to_owned);
     let flags = NetworkFlags { node_url, network: Some(file.to_owned()), ..NetworkFlags::default() };

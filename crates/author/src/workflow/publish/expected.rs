@@ -15,7 +15,7 @@ use ditto_core::terminal::with_causes;
 use ditto_workflow::policy::account;
 
 /// The expected result of a run.
-pub struct Expected {
+pub(crate) struct Expected {
     /// Its typical cost for the account, in wei.
     pub run_wei: U256,
     /// The maximum that it can cost under the policy, in wei.
@@ -28,14 +28,18 @@ pub struct Expected {
     pub units: BTreeMap<Address, Unit>,
     /// Its probable mistakes.
     pub warnings: Vec<String>,
+    /// Whether the script ended with an error.
+    pub threw: bool,
 }
 
 /// Runs the workflow as of now.
-pub async fn of(project: &Project, block: &Block) -> Expected {
+pub(crate) async fn of(project: &Project, block: &Block) -> Expected {
     let options = RunOptions { id: 1, ..RunOptions::default() };
     let units = BTreeMap::new();
+    let mut threw = false;
     let (cost, changes, warnings) = match run::simulate(project, &options, &Notes::default()).await {
         Ok(report) => {
+            threw = matches!(report.outcome, "threw" | "forbidden_import");
             let mut warnings = report.warnings;
             let breach = report.policy.and_then(|verdict| verdict.breach);
             let fails = report.trial.filter(|trial| trial.works == Some(false)).map(|trial| trial.explanation);
@@ -57,7 +61,7 @@ pub async fn of(project: &Project, block: &Block) -> Expected {
     };
     if let Some(cost) = cost {
         let (run_wei, most_wei, sponsor) = (cost.run_wei, cost.most_wei, cost.paymaster);
-        return Expected { run_wei, most_wei, sponsor, changes, units, warnings };
+        return Expected { run_wei, most_wei, sponsor, changes, units, warnings, threw };
     }
     // The cost of a small call.
     let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
@@ -71,5 +75,6 @@ pub async fn of(project: &Project, block: &Block) -> Expected {
         changes,
         units,
         warnings,
+        threw,
     }
 }

@@ -13,13 +13,13 @@ use crate::workflow::watch::state::State;
 use crate::workflow::watch::{inspect, published, recent};
 
 /// Reports the earlier versions that may act once more.
-pub async fn told(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
-    let mut told = Vec::new();
+pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
+    let mut messages = Vec::new();
     for Earlier { id, workflow } in &plan.replaced {
         let found = published::surrounded(network, *id, workflow.clone(), false, None).await;
         // If its state is unknown, it may be active.
         let state = match found {
-            Ok(found) => inspect::at(network, found, 0, known).await.map_or(State::Active, |standing| standing.state),
+            Ok(found) => inspect::at(network, found, 0, known).await.map_or(State::Active, |status| status.state),
             Err(_) => State::Active,
         };
         if state == State::Active {
@@ -27,17 +27,17 @@ pub async fn told(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String
                 || "for a few slots after this change".to_owned(),
                 |seconds| format!("for about {seconds} seconds after this change"),
             );
-            told.push(words(*id, &until, network.is_in_second_edition()));
+            messages.push(words(*id, &until, network.is_in_second_edition()));
         }
     }
     if let (Some(Earlier { id, .. }), Some(seconds)) = (&plan.resumed, network.under_way_seconds()) {
         let cancelled = recent::event(network, WorkflowCancelled::SIGNATURE_HASH, *id).await;
         let until = cancelled.map(|cancelled| cancelled.saturating_add(seconds));
         if let Some(until) = until.filter(|until| *until > network.block.timestamp) {
-            told.push(words(*id, &format!("until {}", date(until)), network.is_in_second_edition()));
+            messages.push(words(*id, &format!("until {}", date(until)), network.is_in_second_edition()));
         }
     }
-    told
+    messages
 }
 
 fn words(id: u64, until: &str, waits: bool) -> String {

@@ -8,6 +8,7 @@
 mod before;
 mod elsewhere;
 pub(super) mod expected;
+mod gas;
 mod in_flight;
 mod onchain;
 pub(super) mod operation;
@@ -15,13 +16,16 @@ pub(super) mod owner;
 pub(super) mod permits;
 pub(super) mod plan;
 mod purpose;
+mod renewal;
 mod replaced;
+mod room;
 mod session;
 mod similar;
+mod succession;
 mod summary;
 mod suspended;
 mod twins;
-mod wallet;
+pub(super) mod wallet;
 
 use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -40,23 +44,25 @@ use serde_json::json;
 use super::amount::{Amount, with_unit};
 use super::curators::following;
 use super::decoder::Decoder;
+use super::export::{self, SigningFlags};
 use super::hazards::{self, Severity};
 use super::manifest::{Form, Manifest};
 use super::nodes::{self, At, Block, RpcFlag};
 use super::project::Project;
 use super::tokens::Units;
 use super::units::grouped;
+use super::watch::index;
 use super::watch::inspect::{self, Next};
 use super::watch::nearby::Nearby;
 use super::watch::network::Network;
 use super::watch::published::Found;
 use super::watch::state::State;
-use super::{cost, describe, due, limits, publication, rehearsal, schedule};
+use super::{cost, describe, due, limits, publication, rehearsal, schedule, sdk};
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
 use ditto_tx::sender::{Payer, Sender};
 use onchain::OnChain;
 use permits::Permits;
-use plan::{Plan, Step};
+use plan::{Inputs, Plan, Step};
 use wallet::Wallet;
 
 #[derive(Args)]
@@ -64,10 +70,12 @@ pub struct PublishOptions {
     /// The workflow's directory, or its manifest
     #[arg(default_value = ".")]
     pub path: PathBuf,
-    /// File with the key of the account's owner: 64 hexadecimal digits, mode 600. Default: the variable
+    /// File with the key of the account's owner: a keystore or 64 hexadecimal digits, mode 600. Default: the variable
     /// OWNER_PRIVATE_KEY
     #[arg(long, value_name = "FILE")]
     pub key: Option<PathBuf>,
+    #[command(flatten)]
+    pub signing: SigningFlags,
     /// Publish on the network of this file instead of the manifest's: a workflow's directory, or a node's configuration
     #[arg(long, value_name = "FILE")]
     pub network: Option<PathBuf>,
@@ -81,6 +89,15 @@ pub struct PublishOptions {
     /// the deposit
     #[arg(long, value_name = "AMOUNT", value_parser = with_unit)]
     pub deposit: Option<Amount>,
+    /// Deposit although the same amount was deposited for this workflow in the last 20 hours
+    #[arg(long, requires = "deposit")]
+    pub again: bool,
+    /// File with another key that sends the transactions, and pays for code, policy and deposit
+    #[arg(long, value_name = "FILE")]
+    pub payer_key: Option<PathBuf>,
+    /// Publish an unchanged workflow again if it runs with the SDK of an earlier edition
+    #[arg(long)]
+    pub renew: bool,
     /// Keep earlier versions of the workflow next to the new one
     #[arg(long)]
     pub keep_earlier: bool,
@@ -114,7 +131,9 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let mut everywhere = project.clone();
     // Only the target chain is needed, except for a run.
     project.manifest.chains.retain(|id, _| *id == target);
-    let owner = owner::load_unless(options.dry_run, options.key.as_ref())?;
+    let owner = owner::load_unless(options.dry_run, options.key.as_ref(), &options.signing)?;
+    let payer_key =
+        options.payer_key.as_ref().map(|file| owner::load("--payer-key", Some(file), &options.signing)).transpose()?;
     let rpc = nodes::connect(&project.manifest).await?.remove(&target).context("the target chain is not connected")?;
     let mut block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
     let (chain, slots) = (&project.manifest.chains[&target], json!(project.manifest.network));
@@ -131,15 +150,15 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     };
     let wanted = plan::wanted(&project, followed, wallet)?;
     let base_fee = block.base_fee_per_gas.unwrap_or_default();
-    let signing = match owner {
-        Some(owner) => Some((Sender::new(rpc.clone(), owner.clone(), base_fee).await?, owner)),
+    let sender = match payer_key.or_else(|| owner.clone()) {
+        Some(key) => Some(Sender::new(rpc.clone(), key, base_fee).await?),
         None => None,
     };
-    if let Some((sender, _)) = &signing {
-        owner::confirm(&rpc, wanted.account, block.hash, sender.address()).await?;
+    if let Some(owner) = &owner {
+        owner::confirm(&rpc, wanted.account, block.hash, owner.address()).await?;
     }
-    let payer = match &signing {
-        Some((sender, _)) => sender.payer().clone(),
+    let payer = match &sender {
+        Some(sender) => sender.payer().clone(),
         None => {
             let owner = owner::of(&rpc, wanted.account, block.hash).await;
             Payer::new(rpc.clone(), owner.unwrap_or(wanted.account), base_fee).await
@@ -180,23 +199,33 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let resting = suspended::among(&network, &found, &wanted, &known).await;
     found.resting = resting.iter().map(|resting| resting.id).collect();
     warnings.extend(resting.iter().map(suspended::Suspended::in_words));
-    let (deposit, how) = (options.deposit, (options.keep_earlier, network.is_in_second_edition()));
-    let plan = Plan::make(&contracts, &project.manifest, wanted, &found, deposit, how, &payer, &rpc, &known).await?;
+    let (outdated, notes) = renewal::outdated(&network, &project, &found, &wanted, options.renew).await;
+    found.outdated = outdated;
+    let inputs = Inputs {
+        network: &network,
+        manifest: &project.manifest,
+        options: &options,
+        found: &found,
+        payer: &payer,
+        known: &known,
+    };
+    let plan = Plan::make(inputs, wanted).await?;
+    warnings.extend(notes.into_iter().chain(plan.warnings.clone()).chain(index::pruning_warning(&network).await));
     let nearby = Nearby::around(&project.dir);
-    let twins = twins::told(&network, &plan.wanted, &found.others, &nearby).await;
+    let twins = twins::warnings(&network, &plan.wanted, &found.others, &nearby).await;
     let (alike, twins): (Vec<u64>, Vec<String>) = twins.into_iter().unzip();
     warnings.extend(twins.iter().cloned());
     if plan.publishes.is_some() {
-        warnings.extend(similar::told(&network, &plan.wanted, &found.others, &nearby, &alike).await);
-        warnings.extend(replaced::told(&network, &plan, &known).await);
+        warnings.extend(similar::warnings(&network, &plan.wanted, &found.others, &nearby, &alike).await);
+        warnings.extend(replaced::warnings(&network, &plan, &known).await);
     }
-    warnings.extend(in_flight::told(&network, &plan, &known).await);
+    warnings.extend(in_flight::warnings(&network, &plan, &known).await);
     warnings.extend(used_up(&network, &plan, &found, &known).await);
     if let Some(follows) = &plan.wanted.follows {
         warnings.extend(follows.changes("do not publish this, or run `ditto-operator workflow cancel`"));
         warnings.extend(follows.doubts());
     }
-    if signing.is_none() && plan.steps.iter().any(|step| matches!(step, Step::Operation { .. })) {
+    if owner.is_none() && plan.sends_operation && plan.steps.iter().any(|step| matches!(step, Step::Operation { .. })) {
         warnings.push("without the owner's key, it cannot be checked whether the account accepts its operation".into());
     }
 
@@ -204,6 +233,13 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         None
     } else {
         let mut expected = expected::of(&everywhere, &block).await;
+        let edition = block.rules.edition;
+        if expected.threw
+            && plan.publishes.is_some()
+            && let Some(problem) = sdk::warning(&project.code, sdk::of(edition), edition)
+        {
+            bail!("operators could not run it: {problem}");
+        }
         if let Some(limits) = limits::of(&project.manifest)? {
             expected.units = rehearsal::units(&rpc, block.hash, &limits.tokens()).await;
         }
@@ -211,7 +247,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         // In the second edition, a missed run is retried, and a reverted run counts as missed.
         let repeats = network.is_in_second_edition() && !manifest.overlap && manifest.late_hours != Some(0);
         let session = (plan.wanted.account, plan.session_until);
-        let permits = Permits::of(manifest, session, &found, &expected, (&block, repeats), &known);
+        let permits = Permits::of(manifest, session, &found, &expected, (&block, repeats), &plan.enforced, &known);
         // The two checks overlap.
         let more: Vec<String> = expected.warnings.into_iter().filter(|warning| !warnings.contains(warning)).collect();
         warnings.extend(permits.warning().into_iter().chain(more));
@@ -229,21 +265,24 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
             println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8));
         }
     }
-    if let Some(balance) = balance {
+    if let Some(balance) = balance.filter(|_| sender.is_some() || options.dry_run) {
         plan.affordable(balance)?;
     }
     // Before anything is sent, checks whether the account would accept it. Without code and deposit this cannot be
     // tried yet.
-    let can_try = found.code && options.deposit.is_none() && plan.wanted.wallet.signs_here();
-    if let Some((sender, owner)) = signing.as_ref().filter(|_| can_try) {
+    let can_try = found.code && options.deposit.is_none() && plan.sends_operation;
+    if let Some((sender, owner)) = sender.as_ref().zip(owner.as_ref()).filter(|_| can_try) {
         for step in &plan.steps {
             let Step::Operation { what, calls, gas } = step else { continue };
             let (account, data, fees) = (plan.wanted.account, operation::call_data(calls), sender.fees());
-            let signed = operation::sign(&rpc, &contracts, account, owner, what.clone(), data, *gas, fees).await?;
+            let signed =
+                operation::sign(&network, account, (owner, sender.address()), what.clone(), data, *gas, fees).await?;
             signed.rehearse(&rpc, sender.address()).await?;
         }
     }
     if plan.steps.is_empty() || options.dry_run {
+        // A file from an earlier run must not be sent again.
+        write_file(&network, &plan, &options.signing, false, true).await?;
         if options.json {
             println!(
                 "{}",
@@ -269,11 +308,14 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
             twins.join("\n")
         );
     }
-    if asks && !confirmed()? {
+    if asks && sender.is_some() && !confirmed()? {
         bail!("nothing was sent");
     }
-    let (sender, owner) = signing.context("the owner's key is needed")?;
-    let outcome = carry_out(&plan, &sender, &owner, &rpc, &contracts, &known, options.json).await?;
+    let outcome = match &sender {
+        Some(sender) => carry_out(&plan, sender, owner.as_ref(), &network, &known, options.json).await?,
+        None => Published { transactions: Vec::new(), id: plan.published },
+    };
+    write_file(&network, &plan, &options.signing, sender.is_none(), options.json).await?;
     if options.json {
         println!(
             "{}",
@@ -285,8 +327,10 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
                 outcome.id
             ))?
         );
-    } else if !plan.wanted.wallet.signs_here() {
-        summary::calls_for_the_wallet(&plan);
+    } else if !plan.sends_operation {
+        if options.signing.file().is_none() {
+            summary::calls_for_the_wallet(&plan);
+        }
     } else if let Some(id) = outcome.id {
         println!("\n{GOOD}{} is workflow {id}{GOOD:#} of account {}", project.manifest.name, plan.wanted.account);
         afterwards(&project, &options, network, id).await;
@@ -323,46 +367,46 @@ async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decode
     let (id, cancelled, policy, session) = (0, false, None, None);
     let (deposit, balance) = (found.deposit, found.balance);
     let new = Found { id, workflow, cancelled, published_at: 0, session, policy, deposit, balance, paymaster: None };
-    let standing = inspect::at(network, new, 0, known).await.ok()?;
-    (standing.state == State::Done).then(|| {
-        let told = standing.hindrances.join(", ");
-        let next = standing.counted().saturating_add(1);
-        format!("it will not run: with its earlier versions {told}. For one more execution, set `count = {next}`")
+    let status = inspect::at(network, new, 0, known).await.ok()?;
+    (status.state == State::Done).then(|| {
+        let text = status.hindrances.join(", ");
+        let next = status.counted().saturating_add(1);
+        format!("it will not run: with its earlier versions {text}. For one more execution, set `count = {next}`")
     })
 }
 
 /// Prints when the workflow is due next, or why it is not, and how to watch and stop it.
 async fn afterwards(project: &Project, options: &PublishOptions, mut network: Network, id: u64) {
-    let (place, rpc) = (network.flags.clone(), network.rpc.clone());
+    let (flags, rpc) = (network.flags.clone(), network.rpc.clone());
     let key = options.key.as_ref().map_or_else(String::new, |key| format!(" --key {}", key.display()));
     let chain = rpc.chain();
     // The transaction is in a later block.
     if let Ok(blocks) = nodes::blocks(&[(chain, rpc)].into(), chain, At::Latest, &[]).await {
         network.block = Block { rules: network.block.rules, ..blocks[&chain] };
     }
-    let standing = inspect::one(&network, id, 0, &Decoder::standard()).await.ok();
-    match standing {
+    let status = inspect::one(&network, id, 0, &Decoder::standard()).await.ok();
+    match status {
         None => println!("  {DIM}due{DIM:#}    {}", hanging(&describe::triggers(&project.manifest).join(", and "), 9)),
-        Some(standing) if standing.state.goes_on() => {
-            let next = standing.next(&network, 3);
+        Some(status) if status.state.goes_on() => {
+            let next = status.next(&network, 3);
             let by_clock = publication::triggers(&project.manifest).ok().and_then(|triggers| {
                 // Whether it also depends on chain state.
                 due::next(&project.manifest, &triggers, due::now(), 0)
             });
-            let told = match by_clock {
+            let text = match by_clock {
                 Some(_) if next.is_empty() => "not once within a year: is the schedule as it is meant?".into(),
                 Some(_) => next.iter().map(Next::in_words).collect::<Vec<_>>().join(", "),
                 None => describe::triggers(&project.manifest).join(", and "),
             };
-            println!("  {DIM}due{DIM:#}    {}", hanging(&told, 9));
+            println!("  {DIM}due{DIM:#}    {}", hanging(&text, 9));
         }
-        Some(standing) => {
-            let why = standing.hindrances.join("; ");
+        Some(status) => {
+            let why = status.hindrances.join("; ");
             println!("  {DIM}due{DIM:#}    {}", hanging(&format!("{WARNING}not as it is{WARNING:#}: {why}"), 9));
         }
     }
-    println!("  {DIM}watch{DIM:#}  ditto-operator workflow status {id}{place}");
-    println!("  {DIM}stop{DIM:#}   ditto-operator workflow cancel {id}{place}{key}");
+    println!("  {DIM}watch{DIM:#}  ditto-operator workflow status {id}{flags}");
+    println!("  {DIM}stop{DIM:#}   ditto-operator workflow cancel {id}{flags}{key}");
 }
 
 /// Rejects definite mistakes, and returns possible ones.
@@ -374,34 +418,35 @@ async fn warnings(
 ) -> anyhow::Result<Vec<String>> {
     // A workflow that was published with Windows line endings keeps its hash.
     if let Some(written) = project.as_written.take() {
-        let asked = WorkflowRegistry::codeOfCall { codeHash: keccak256(&written) };
-        if project.manifest.publish == Form::Source && rpc.call(contracts.registry, &asked, block.hash).await.is_ok() {
+        let request = WorkflowRegistry::codeOfCall { codeHash: keccak256(&written) };
+        if project.manifest.publish == Form::Source && rpc.call(contracts.registry, &request, block.hash).await.is_ok()
+        {
             project.code = written;
         }
     }
     let (wrong, doubtful): (Vec<_>, Vec<_>) =
         hazards::of(project).into_iter().partition(|hazard| hazard.severity == Severity::Wrong);
     if !wrong.is_empty() {
-        let told: Vec<String> = wrong.iter().map(|hazard| hazard.in_words(project)).collect();
-        bail!("{}\n`ditto-operator workflow check` shows where", told.join("\n"));
+        let messages: Vec<String> = wrong.iter().map(|hazard| hazard.in_words(project)).collect();
+        bail!("{}\n`ditto-operator workflow check` shows where", messages.join("\n"));
     }
-    let mut told: Vec<String> = doubtful.iter().map(|hazard| hazard.in_words(project)).collect();
+    let mut messages: Vec<String> = doubtful.iter().map(|hazard| hazard.in_words(project)).collect();
     let manifest = &project.manifest;
-    told.extend(schedule::doubts(manifest));
+    messages.extend(schedule::doubts(manifest));
     let now = due::now();
     if hazards::written::over(manifest, now).is_none() {
-        told.extend(due::not_within_a_year(manifest, &publication::triggers(manifest)?, now));
+        messages.extend(due::not_within_a_year(manifest, &publication::triggers(manifest)?, now));
     }
-    told.extend(hazards::chain::of_network(project, rpc, block).await);
+    messages.extend(hazards::chain::of_network(project, rpc, block).await);
     let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
-    told.extend(hazards::chain::of_targets(rpc, block, called).await);
-    let (cap, asked) = (manifest.policy.max_fee_per_gas, Amount(U256::from(cost::least_fee(block))));
-    if cap < asked {
-        told.push(format!(
-            "`policy.max_fee_per_gas` is {cap}, and the chain asks {asked} for a unit of gas now: nothing runs until that falls"
+    messages.extend(hazards::chain::of_targets(rpc, block, called).await);
+    let (cap, request) = (manifest.policy.max_fee_per_gas, Amount(U256::from(cost::least_fee(block))));
+    if cap < request {
+        messages.push(format!(
+            "`policy.max_fee_per_gas` is {cap}, and the chain asks {request} for a unit of gas now: nothing runs until that falls"
         ));
     }
-    Ok(told)
+    Ok(messages)
 }
 
 /// Asks on the terminal whether to continue.
@@ -425,12 +470,12 @@ struct Published {
 async fn carry_out(
     plan: &Plan,
     sender: &Sender,
-    owner: &alloy::signers::local::PrivateKeySigner,
-    rpc: &Arc<Rpc>,
-    contracts: &ContractsConfig,
+    owner: Option<&alloy::signers::local::PrivateKeySigner>,
+    network: &Network,
     known: &Decoder,
     quiet: bool,
 ) -> anyhow::Result<Published> {
+    let Network { rpc, contracts, .. } = network;
     let mut published = Published { transactions: Vec::new(), id: plan.published };
     if !quiet {
         println!();
@@ -442,14 +487,15 @@ async fn carry_out(
                 let gas = sender.estimate(intent).await.with_context(|| format!("{}: it would fail", intent.what))?;
                 sender.send(intent, gas).await?
             }
-            Step::Operation { .. } if !plan.wanted.wallet.signs_here() => continue,
             Step::Operation { what, calls, gas: _ } => {
+                let Some(owner) = owner.filter(|_| plan.sends_operation) else { continue };
                 let account = plan.wanted.account;
                 let data = operation::call_data(calls);
                 let gas = operation::estimate(rpc, contracts, account, &data).await;
                 let gas = gas.map_err(|error| plan::would_fail(what, error, known))?;
                 let fees = sender.fees();
-                let signed = operation::sign(rpc, contracts, account, owner, what.clone(), data, gas, fees).await?;
+                let signed =
+                    operation::sign(network, account, (owner, sender.address()), what.clone(), data, gas, fees).await?;
                 signed.rehearse(rpc, sender.address()).await?;
                 let receipt = sender.send(&signed.intent, signed.gas).await?;
                 signed.succeeded(&receipt, known)?;
@@ -465,6 +511,29 @@ async fn carry_out(
         published.transactions.push((step.what().to_owned(), hash));
     }
     Ok(published)
+}
+
+/// Writes the account's calls for a wallet, if that is requested; `with_content`: and the transactions before them.
+async fn write_file(
+    network: &Network,
+    plan: &Plan,
+    signing: &SigningFlags,
+    with_content: bool,
+    quiet: bool,
+) -> anyhow::Result<()> {
+    if signing.file().is_none() {
+        return Ok(());
+    }
+    let (mut intents, mut operation) = (Vec::new(), ("", &[][..]));
+    for step in &plan.steps {
+        match step {
+            Step::Transaction { intent, .. } => intents.extend(with_content.then(|| intent.clone())),
+            Step::Operation { what, calls, .. } => operation = (what, calls),
+        }
+    }
+    let (from, calls) = export::account_calls(network, plan.wanted.account, operation.0, operation.1).await;
+    intents.extend(calls);
+    signing.write(network.rpc.chain(), from, &intents, quiet)
 }
 
 fn id(receipt: &TransactionReceipt, contracts: &ContractsConfig) -> Option<u64> {

@@ -16,14 +16,14 @@ use ditto_workflow::registry::options::Successes;
 
 /// A publication of the account that is not cancelled.
 #[derive(Clone, Debug)]
-pub struct Earlier {
+pub(crate) struct Earlier {
     pub id: u64,
     pub workflow: WorkflowRegistry::Workflow,
 }
 
 /// The existing on-chain state.
 #[derive(Debug)]
-pub struct OnChain {
+pub(crate) struct OnChain {
     /// The Unix time of the block at which this was read.
     pub now: u64,
     /// Whether the registry has the code.
@@ -49,11 +49,13 @@ pub struct OnChain {
     pub before: Successes,
     /// The publications that equal the wanted one and are suspended because their operations reverted.
     pub resting: Vec<WorkflowId>,
+    /// Those that equal the wanted one and are published again to get the current SDK.
+    pub outdated: Vec<WorkflowId>,
 }
 
 /// The items to look up.
 #[derive(Clone, Copy, Debug)]
-pub struct Wanted {
+pub(crate) struct Wanted {
     /// keccak256 of the code.
     pub code: B256,
     /// keccak256 of the policy.
@@ -70,7 +72,12 @@ pub struct Wanted {
 ///
 /// # Errors
 /// When the endpoint does not respond, or the contracts or the account are not as expected.
-pub async fn look(rpc: &Rpc, contracts: &ContractsConfig, block: &Block, wanted: &Wanted) -> anyhow::Result<OnChain> {
+pub(crate) async fn look(
+    rpc: &Rpc,
+    contracts: &ContractsConfig,
+    block: &Block,
+    wanted: &Wanted,
+) -> anyhow::Result<OnChain> {
     let Wanted { account, session_key, .. } = *wanted;
     for (what, address) in [
         ("registry", contracts.registry),
@@ -86,23 +93,24 @@ pub async fn look(rpc: &Rpc, contracts: &ContractsConfig, block: &Block, wanted:
     let installed = DittoValidatorModule::isInitializedCall { account };
     if !rpc.call(contracts.validator_module, &installed, block.hash).await? {
         bail!(
-            "account {account} has not installed the DittoValidatorModule {}; install it as an ERC-7579 validator first",
+            "account {account} has not installed the DittoValidatorModule {}; install it as an ERC-7579 validator first \
+             (a Safe needs the Safe7579 adapter), or create an account with `workflow account new`",
             contracts.validator_module
         );
     }
-    let asked = WorkflowRegistry::codeOfCall { codeHash: wanted.code };
-    let code = content(rpc, contracts, block, &asked, wanted.code);
-    let asked = WorkflowRegistry::policyOfCall { policyHash: wanted.policy };
-    let policy = content(rpc, contracts, block, &asked, wanted.policy);
+    let request = WorkflowRegistry::codeOfCall { codeHash: wanted.code };
+    let code = content(rpc, contracts, block, &request, wanted.code);
+    let request = WorkflowRegistry::policyOfCall { policyHash: wanted.policy };
+    let policy = content(rpc, contracts, block, &request, wanted.policy);
     let (code, policy) = tokio::try_join!(code, policy)?;
-    let asked = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
-    let session = match rpc.call(contracts.validator_module, &asked, block.hash).await {
+    let request = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
+    let session = match rpc.call(contracts.validator_module, &request, block.hash).await {
         Ok(session) => Some(session),
         Err(RpcError::Reverted(_)) => None,
         Err(error) => return Err(error.into()),
     };
-    let asked = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
-    let limits = match rpc.call(contracts.validator_module, &asked, block.hash).await {
+    let request = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
+    let limits = match rpc.call(contracts.validator_module, &request, block.hash).await {
         Ok(limits) => Some(limits),
         Err(RpcError::Reverted(_)) => None,
         Err(error) => return Err(error.into()),
@@ -131,6 +139,7 @@ pub async fn look(rpc: &Rpc, contracts: &ContractsConfig, block: &Block, wanted:
         cancelled,
         before: Successes::default(),
         resting: Vec::new(),
+        outdated: Vec::new(),
     })
 }
 

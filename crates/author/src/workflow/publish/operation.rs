@@ -8,17 +8,18 @@ use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
-use alloy::sol;
+
 use alloy::sol_types::{SolCall, SolError};
 use anyhow::{Context, bail};
 use ditto_chain::bindings::EntryPoint as EntryPointReads;
-use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Request, Rpc, RpcError};
+use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Request, Rpc, RpcError, StoragePrice};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::userop::{UserOperation, handleOpsCall};
 use ditto_sandbox::Call;
 use serde_json::json;
 
 use crate::workflow::decoder::Decoder;
+use crate::workflow::watch::network::Network;
 use ditto_tx::Fees;
 use ditto_tx::sender::Intent;
 use ditto_workflow::policy::account;
@@ -30,12 +31,8 @@ const PRE_VERIFICATION_GAS: u64 = 60_000;
 /// Gas that the EntryPoint itself uses for each operation.
 const HANDLING_GAS: u64 = 100_000;
 
-sol! {
-    function depositTo(address account) external payable;
-}
-
 /// A signed operation.
-pub struct Signed {
+pub(crate) struct Signed {
     /// The transaction that submits it.
     pub intent: Intent,
     /// Gas limit of that transaction.
@@ -47,28 +44,33 @@ pub struct Signed {
 /// Bytes of the transaction that submits an operation, besides its call data.
 const SUBMISSION_BYTES: u64 = 1_000;
 
+/// Validation may create the nonce and the deposit, so its gas follows the price of storage.
+fn verification_gas(storage: StoragePrice) -> u64 {
+    storage.validation_gas(VERIFICATION_GAS, true)
+}
+
 /// Wei that the account needs for an operation with this much gas.
 #[must_use]
-pub fn prefund(call_gas: u64, call_data: &[u8], fees: Fees) -> U256 {
-    let gas = call_gas + VERIFICATION_GAS + PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(call_data);
+pub(crate) fn prefund(storage: StoragePrice, call_gas: u64, call_data: &[u8], fees: Fees) -> U256 {
+    let gas = call_gas + verification_gas(storage) + PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(call_data);
     U256::from(gas) * U256::from(fees.max)
 }
 
 /// Gas limit of the transaction that submits an operation with this much gas for its calls.
 #[must_use]
-pub fn submission_gas(call_gas: u64, call_data: &[u8]) -> u64 {
-    with_handling(call_gas, NetworkConfig::calldata_gas(call_data) + 16 * SUBMISSION_BYTES)
+pub(crate) fn submission_gas(storage: StoragePrice, call_gas: u64, call_data: &[u8]) -> u64 {
+    with_handling(storage, call_gas, NetworkConfig::calldata_gas(call_data) + 16 * SUBMISSION_BYTES)
 }
 
 /// A call passes on 63 of 64 parts of its gas (EIP-150), so the transaction needs slightly more than the sum.
-fn with_handling(call_gas: u64, data_gas: u64) -> u64 {
-    let inner = call_gas + VERIFICATION_GAS + HANDLING_GAS;
+fn with_handling(storage: StoragePrice, call_gas: u64, data_gas: u64) -> u64 {
+    let inner = call_gas + verification_gas(storage) + HANDLING_GAS;
     inner + inner / 32 + 21_000 + data_gas
 }
 
 /// Call data for the account itself.
 #[must_use]
-pub fn call_data(calls: &[Call]) -> Bytes {
+pub(crate) fn call_data(calls: &[Call]) -> Bytes {
     account::execute(calls)
 }
 
@@ -76,39 +78,42 @@ pub fn call_data(calls: &[Call]) -> Bytes {
 ///
 /// # Errors
 /// When the calls would fail.
-pub async fn estimate(rpc: &Rpc, contracts: &ContractsConfig, account: Address, data: &Bytes) -> Result<u64, RpcError> {
-    let asked = json!([{ "from": contracts.entry_point, "to": account, "data": data }]);
-    let gas = rpc.ask_for::<U64>(Request::new("eth_estimateGas", &asked)).await?.to::<u64>();
-    Ok(gas.saturating_add(gas / 4))
-}
-
-/// Signs an operation of these calls.
-///
-/// # Errors
-/// When the endpoint does not respond.
-#[allow(clippy::too_many_arguments, reason = "each is another part of an operation")]
-pub async fn sign(
+pub(crate) async fn estimate(
     rpc: &Rpc,
     contracts: &ContractsConfig,
     account: Address,
-    owner: &PrivateKeySigner,
+    data: &Bytes,
+) -> Result<u64, RpcError> {
+    let request = json!([{ "from": contracts.entry_point, "to": account, "data": data }]);
+    let gas = rpc.ask_for::<U64>(Request::new("eth_estimateGas", &request)).await?.to::<u64>();
+    Ok(gas.saturating_add(gas / 4))
+}
+
+/// Signs an operation of these calls. Its fee goes to `submitter`.
+///
+/// # Errors
+/// When the endpoint does not respond.
+pub(crate) async fn sign(
+    network: &Network,
+    account: Address,
+    (owner, submitter): (&PrivateKeySigner, Address),
     what: String,
     data: Bytes,
     call_gas: u64,
     fees: Fees,
 ) -> anyhow::Result<Signed> {
-    let entry_point = contracts.entry_point;
+    let (rpc, entry_point, storage) = (&network.rpc, network.contracts.entry_point, network.block.rules.storage);
     // Lane 0 without a module belongs to the owner.
     let lane = EntryPointReads::getNonceCall { sender: account, key: alloy::primitives::Uint::ZERO };
-    let asked = json!([{ "to": entry_point, "data": Bytes::from(lane.abi_encode()) }, "latest"]);
+    let request = json!([{ "to": entry_point, "data": Bytes::from(lane.abi_encode()) }, "latest"]);
     let nonce: U256 =
-        rpc.ask_for(Request::new("eth_call", &asked)).await.context("cannot fetch the nonce from the EntryPoint")?;
+        rpc.ask_for(Request::new("eth_call", &request)).await.context("cannot fetch the nonce from the EntryPoint")?;
     let pre_verification_gas = PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(&data);
     let operation = UserOperation {
         sender: account,
         nonce,
         call_data: data,
-        verification_gas: VERIFICATION_GAS,
+        verification_gas: verification_gas(storage),
         call_gas,
         pre_verification_gas,
         max_fee: fees.max.into(),
@@ -118,9 +123,9 @@ pub async fn sign(
     let hash = operation.hash(entry_point, rpc.chain());
     let signature = owner.sign_hash_sync(&hash).context("the owner's key does not sign")?;
     let packed = operation.signed(signature.as_bytes().to_vec().into());
-    let call = handleOpsCall { ops: vec![packed], beneficiary: owner.address() };
+    let call = handleOpsCall { ops: vec![packed], beneficiary: submitter };
     let intent = Intent { what, to: entry_point, value: U256::ZERO, data: call.abi_encode().into() };
-    let gas = with_handling(call_gas, NetworkConfig::calldata_gas(&intent.data));
+    let gas = with_handling(storage, call_gas, NetworkConfig::calldata_gas(&intent.data));
     Ok(Signed { intent, gas, hash, entry_point })
 }
 
@@ -129,9 +134,9 @@ impl Signed {
     ///
     /// # Errors
     /// When the EntryPoint would reject the operation. The error gives the reason and the fix.
-    pub async fn rehearse(&self, rpc: &Rpc, from: Address) -> anyhow::Result<()> {
-        let asked = json!([{ "from": from, "to": self.intent.to, "data": self.intent.data }, "latest"]);
-        match rpc.ask(Request::new("eth_call", &asked)).await {
+    pub(crate) async fn rehearse(&self, rpc: &Rpc, from: Address) -> anyhow::Result<()> {
+        let request = json!([{ "from": from, "to": self.intent.to, "data": self.intent.data }, "latest"]);
+        match rpc.ask(Request::new("eth_call", &request)).await {
             Ok(_) => Ok(()),
             Err(RpcError::Reverted(data)) => bail!("{}: {}", self.intent.what, refusal(&data)),
             Err(error) => Err(error).with_context(|| self.intent.what.clone()),
@@ -142,7 +147,7 @@ impl Signed {
     ///
     /// # Errors
     /// When the calls reverted. The error gives the reason.
-    pub fn succeeded(&self, receipt: &TransactionReceipt, known: &Decoder) -> anyhow::Result<()> {
+    pub(crate) fn succeeded(&self, receipt: &TransactionReceipt, known: &Decoder) -> anyhow::Result<()> {
         let mut decoder = OutcomeDecoder::default();
         let logs = receipt.logs().iter().filter(|log| log.address() == self.entry_point);
         let outcome = logs
@@ -171,7 +176,7 @@ fn refusal(data: &[u8]) -> String {
         Some("AA21") => "the account cannot pay for its gas; give it a deposit with `--deposit AMOUNT`",
         Some("AA23") => {
             "the account does not accept a signature of this kind; is it a DittoAccount, or one whose ECDSA owner signs? Others make \
-             the calls with their own wallet: `--dry-run --json` prints them"
+             the calls with their own wallet: `--unsigned FILE` writes them"
         }
         Some("AA24") => "this is not the key of the account's owner",
         Some("AA25") => "another operation of the account used the nonce; try again",

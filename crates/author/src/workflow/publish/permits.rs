@@ -8,6 +8,7 @@ use super::expected::Expected;
 use super::onchain::OnChain;
 use crate::workflow::amount::Amount;
 use crate::workflow::decoder::Decoder;
+use crate::workflow::limits::enforced::Enforced;
 use crate::workflow::manifest::{AllowTable, Manifest};
 use crate::workflow::nodes::Block;
 use crate::workflow::rehearsal::Change;
@@ -16,7 +17,7 @@ use crate::workflow::{cost, due, limits, publication};
 use ditto_workflow::registry::REVERTS;
 
 /// The permissions and costs of a session.
-pub struct Permits {
+pub(crate) struct Permits {
     account: Address,
     /// The allowed calls, as text.
     calls: Vec<String>,
@@ -26,8 +27,8 @@ pub struct Permits {
     changes: Vec<Change>,
     /// The limits that the chain enforces, as text; `None` if it enforces none.
     limits: Option<Vec<String>>,
-    /// Whether the network's validator module can enforce any.
-    can_limit: bool,
+    /// Why it enforces none.
+    unlimited: Option<&'static str>,
     /// When the session ends; `None` if it does not end by itself.
     until: Option<u64>,
     run_wei: U256,
@@ -49,19 +50,29 @@ pub struct Permits {
 impl Permits {
     /// Collects them. `until` is the session's end, or zero.
     #[must_use]
-    pub fn of(
+    pub(crate) fn of(
         manifest: &Manifest,
         (account, until): (Address, u64),
         found: &OnChain,
         expected: &Expected,
         (block, repeats): (&Block, bool),
+        enforced: &Enforced,
         known: &Decoder,
     ) -> Self {
         let held = limits::of(manifest).ok().flatten();
         let in_words = held.map(|limits| limits.in_units(&expected.units).in_words());
-        // A session that had limits keeps some: the policy's targets and functions.
-        let keeps_some = found.limits.as_ref().is_some_and(|limits| !limits.rules.is_empty());
-        let kept = || keeps_some.then(|| vec!["exactly these targets and functions".to_owned()]);
+        let on_chain = enforced.limits().map(|limits| {
+            let fee = limits.rules.iter().find(|rule| rule.target.is_zero() && rule.budget == 0);
+            let fee = fee.map(|rule| format!("gas: {} a run", Amount(rule.maxValue).rounded()));
+            let rest = in_words.unwrap_or_else(|| {
+                vec!["nothing else. `where` and `budget` limit recipients, token amounts and a day's total".into()]
+            });
+            ["only these targets, functions and amounts of ether".to_owned()]
+                .into_iter()
+                .chain(fee)
+                .chain(rest)
+                .collect()
+        });
         let paymaster = manifest.paymaster.as_ref();
         let prefund = cost::prefund(block, cost::LEAST_CALL_GAS, &[], paymaster);
         let sponsored = expected.sponsor.map(|sponsor| sponsor.deposit_wei);
@@ -74,8 +85,11 @@ impl Permits {
             calls: manifest.policy.allow.iter().map(|allow| allowed(allow, known)).collect(),
             value: manifest.policy.max_value,
             changes: expected.changes.clone(),
-            limits: in_words.or_else(kept),
-            can_limit: found.limits.is_some(),
+            limits: on_chain,
+            unlimited: match enforced {
+                Enforced::Unlimited(reason) => Some(reason),
+                Enforced::Limited(_) => None,
+            },
             until: (until != 0).then_some(until),
             run_wei: expected.run_wei,
             most_wei: expected.most_wei,
@@ -91,12 +105,8 @@ impl Permits {
 
     /// Warns about a session that the chain does not limit.
     #[must_use]
-    pub fn warning(&self) -> Option<String> {
-        let advice = match self.can_limit {
-            true => "`where` and `budget` in [[policy.allow]] set limits that the chain enforces",
-            false => "This network's validator module cannot enforce any",
-        };
-        self.limits.is_none().then(|| {
+    pub(crate) fn warning(&self) -> Option<String> {
+        self.unlimited.map(|advice| {
             format!(
                 "the session has no limits on the chain. Only operators check the policy: more than two thirds of their power \
                  together could take everything that the account has, until the session ends. {advice}"
@@ -106,7 +116,7 @@ impl Permits {
 
     /// The lines to show, each with its name.
     #[must_use]
-    pub fn lines(&self) -> Vec<(&'static str, String)> {
+    pub(crate) fn lines(&self) -> Vec<(&'static str, String)> {
         let mut lines: Vec<(&str, String)> = self.calls.iter().map(|call| ("permits", call.clone())).collect();
         lines.push(("", format!("one run may send {} in all", ether(self.value))));
         lines.extend(self.changes.iter().map(|change| ("account", format!("{} by a run now", change.in_words()))));
@@ -182,7 +192,7 @@ impl Permits {
     }
 
     /// Adds the same information to a JSON report.
-    pub fn tell(&self, report: &mut Value) {
+    pub(crate) fn add_to(&self, report: &mut Value) {
         report["permits"] = json!({
             "calls": self.calls, "max_value_wei": self.value, "limited_by_chain": self.limits.is_some(), "until": self.until,
         });
@@ -211,7 +221,7 @@ fn ether(amount: Amount) -> String {
 
 /// An entry of the policy.
 #[must_use]
-pub fn allowed(allow: &AllowTable, known: &Decoder) -> String {
+pub(crate) fn allowed(allow: &AllowTable, known: &Decoder) -> String {
     let value = ether(allow.max_value);
     let Some(call) = &allow.call else {
         return format!("transfers of ether to {}, {value} each at most", allow.target);
@@ -251,6 +261,7 @@ mod tests {
             cancelled: None,
             before: Successes::default(),
             resting: Vec::new(),
+            outdated: Vec::new(),
         };
         let expected = Expected {
             run_wei: U256::from(10_u64.pow(14)),
@@ -264,21 +275,24 @@ mod tests {
             }],
             units: [(TOKEN, Unit::new(18, "DEMO"))].into(),
             warnings: Vec::new(),
+            threw: false,
         };
         let rules = cost::Rules::default();
         let block = Block { number: 1, hash: B256::ZERO, timestamp: 1_700_000_000, base_fee_per_gas: Some(5), rules };
         let account = Address::repeat_byte(0xaa);
-        Permits::of(&manifest, (account, until), &found, &expected, (&block, true), &Decoder::standard())
+        let enforced = Enforced::of(&manifest, found.limits.as_ref(), 200_000).unwrap();
+        Permits::of(&manifest, (account, until), &found, &expected, (&block, true), &enforced, &Decoder::standard())
     }
 
-    fn told(permits: &Permits) -> String {
+    fn summary_of(permits: &Permits) -> String {
         permits.lines().into_iter().map(|(name, text)| format!("{name} {text}\n")).collect()
     }
 
     #[test]
     fn the_summary_shows_the_signed_permissions() {
-        let permits = permits(GOOD, 0);
-        let told = told(&permits);
+        assert_eq!(permits(GOOD, 0).warning(), None);
+        let permits = permits(&GOOD.replace("[policy]", "[policy]\nenforce_on_chain = false"), 0);
+        let text = summary_of(&permits);
         for part in [
             "transfer(address,uint256) of 0x0000000000000000000000000000000000000002\n",
             "transfers of ether to 0x0000000000000000000000000000000000000001, 0.1 ether each at most",
@@ -290,7 +304,7 @@ mod tests {
             "a day 24 runs at most, for 0.0024 ether of gas at the present fee, and 1.92 ether by the policy's limits",
             "paid by the account, from its deposit of 0.1 ether",
         ] {
-            assert!(told.contains(part), "{part}: {told}");
+            assert!(text.contains(part), "{part}: {text}");
         }
         assert!(permits.warning().unwrap().contains("no limits on the chain"));
     }
@@ -298,13 +312,13 @@ mod tests {
     #[test]
     fn limits_and_an_end_are_shown_and_need_no_warning() {
         let permits = permits(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]"), 1_900_000_000);
-        let told = told(&permits);
-        assert!(told.contains("limits by the chain: transfer") && told.contains("until 2030-03-17"), "{told}");
+        let text = summary_of(&permits);
+        assert!(text.contains("limits by the chain: transfer") && text.contains("until 2030-03-17"), "{text}");
         let limited = self::permits(&GOOD.replace("[policy]", "[policy]\nmax_fees_per_day = \"0.5 ether\""), 0);
-        assert!(self::told(&limited).contains("the chain allows 0.5 ether"));
+        assert!(self::summary_of(&limited).contains("the chain allows 0.5 ether"));
         assert_eq!(permits.warning(), None);
         let mut report = json!({ "cost_wei": "1" });
-        permits.tell(&mut report);
+        permits.add_to(&mut report);
         assert_eq!(
             (&report["permits"]["limited_by_chain"], &report["permits"]["until"]),
             (&json!(true), &json!(1_900_000_000))
@@ -312,7 +326,7 @@ mod tests {
         assert_eq!((&report["run"]["most_wei"], &report["cost_wei"]), (&json!("80000000000000000"), &json!("1")));
         let budget = "budget = { amount = \"amount\", per_day = \"50 ether\" }\n[network]";
         assert!(
-            self::told(&self::permits(&GOOD.replace("[network]", budget), 0))
+            self::summary_of(&self::permits(&GOOD.replace("[network]", budget), 0))
                 .contains("in all 50 DEMO of `amount` a day")
         );
     }

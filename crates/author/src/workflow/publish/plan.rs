@@ -4,38 +4,39 @@ use alloy::primitives::{Address, B256, Bytes, U256, Uint, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use anyhow::{Context, bail};
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::{ContractsConfig, Rpc, RpcError};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeSessionCall;
+use ditto_chain::{RpcError, StoragePrice};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 use serde_json::json;
 
 use super::onchain::{Earlier, OnChain, Wanted};
-use super::operation::{self, depositToCall};
-use super::session;
 use super::wallet::Wallet;
+use super::{PublishOptions, gas, operation, room, session, succession};
 use crate::workflow::amount::Amount;
 use crate::workflow::build::build;
 use crate::workflow::curators::following::Following;
 use crate::workflow::decoder::Decoder;
 use crate::workflow::limits;
+use crate::workflow::limits::enforced::Enforced;
+use crate::workflow::limits::numbering;
 use crate::workflow::manifest::Manifest;
 use crate::workflow::project::Project;
 use crate::workflow::publication::{self, Beside};
+use crate::workflow::repeated;
 use crate::workflow::units::{bytes, grouped};
+use crate::workflow::watch::network::Network;
 use ditto_tx::Fees;
 use ditto_tx::sender::{Intent, Payer, TRANSACTION_GAS};
 use ditto_workflow::curated::Follow;
-use ditto_workflow::registry::options::{Options, Successes, for_script};
+use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
-/// Gas for storing content: 200 per byte as contract code, 16 per byte of call data, 32,000 and a storage slot per
-/// chunk of 24 KB.
-const GAS_PER_BYTE: u64 = 230;
-/// Gas of an account's operation whose calls cannot be tried yet, in addition to storage.
-const OPERATION_GAS: u64 = 450_000;
+/// Validation gas that is kept in reserve for a Safe or a Nexus, which take more than a DittoAccount.
+const WALLET_VALIDATION_GAS: u64 = 60_000;
 
 /// The wanted state on the chain.
 #[derive(Debug)]
-pub struct Target {
+pub(crate) struct Target {
     pub account: Address,
     pub code: Bytes,
     /// keccak256 of the code.
@@ -80,7 +81,7 @@ impl Target {
 
     /// The items to look up on the chain.
     #[must_use]
-    pub fn look_for(&self) -> Wanted {
+    pub(crate) fn look_for(&self) -> Wanted {
         Wanted {
             code: self.code_hash,
             policy: self.policy_hash,
@@ -96,7 +97,11 @@ impl Target {
 ///
 /// # Errors
 /// When it cannot be published.
-pub fn wanted(project: &Project, followed: Option<(Follow, Following)>, wallet: Wallet) -> anyhow::Result<Target> {
+pub(crate) fn wanted(
+    project: &Project,
+    followed: Option<(Follow, Following)>,
+    wallet: Wallet,
+) -> anyhow::Result<Target> {
     let manifest = &project.manifest;
     let account =
         manifest.account.context("`account` is not set in workflow.toml: which smart account does it act for?")?;
@@ -162,9 +167,12 @@ fn options(args: &[u8]) -> Options {
 pub(super) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowRegistry::Workflow) -> bool {
     let args = std::str::from_utf8(&published.args).unwrap_or_default();
     let there = options(&published.args);
-    let says = options(&wanted.args).earlier != Successes::default();
-    let earlier = if says { there.earlier } else { Successes::default() };
-    let alone = Options { replaces: Vec::new(), earlier, name: String::new(), ..there };
+    let stated = options(&wanted.args).earlier;
+    // With a full list of versions, `earlier` also has the successes of those that no longer fit.
+    let is_inherited =
+        stated == Successes::default() || (there.replaces.len() == MAX_REPLACES && there.earlier.count >= stated.count);
+    let earlier = if is_inherited { stated } else { there.earlier };
+    let alone = Options { replaces: Vec::new(), earlier, name: String::new(), takes_over: None, ..there };
     let args = alone.write(&for_script(args)).unwrap_or_else(|| args.to_owned());
     let published = WorkflowRegistry::Workflow { args: args.into_bytes().into(), ..published.clone() };
     published == *wanted
@@ -172,7 +180,7 @@ pub(super) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowR
 
 /// One transaction.
 #[derive(Debug)]
-pub enum Step {
+pub(crate) enum Step {
     /// A transaction of the owner's own account.
     Transaction { intent: Intent, gas: u64 },
     /// An operation of the smart account.
@@ -188,7 +196,7 @@ pub enum Step {
 impl Step {
     /// Purpose, for messages.
     #[must_use]
-    pub fn what(&self) -> &str {
+    pub(crate) fn what(&self) -> &str {
         match self {
             Self::Transaction { intent, .. } => &intent.what,
             Self::Operation { what, .. } => what,
@@ -197,14 +205,14 @@ impl Step {
 
     /// Estimated gas.
     #[must_use]
-    pub fn gas(&self) -> u64 {
+    pub(crate) fn gas(&self) -> u64 {
         match self {
             Self::Transaction { gas, .. } | Self::Operation { gas, .. } => *gas,
         }
     }
 
     /// The account's calls, for owners who execute them with another tool.
-    pub fn account_calls(&self) -> Vec<serde_json::Value> {
+    pub(crate) fn account_calls(&self) -> Vec<serde_json::Value> {
         let Self::Operation { calls, .. } = self else { return Vec::new() };
         calls
             .iter()
@@ -216,9 +224,20 @@ impl Step {
     }
 }
 
+/// The inputs of planning.
+#[derive(Clone, Copy)]
+pub(crate) struct Inputs<'a> {
+    pub network: &'a Network,
+    pub manifest: &'a Manifest,
+    pub options: &'a PublishOptions,
+    pub found: &'a OnChain,
+    pub payer: &'a Payer,
+    pub known: &'a Decoder,
+}
+
 /// The planned steps.
 #[derive(Debug)]
-pub struct Plan {
+pub(crate) struct Plan {
     /// The wanted state on the chain.
     pub wanted: Target,
     /// Descriptions of the items that already exist.
@@ -235,6 +254,13 @@ pub struct Plan {
     pub resumed: Option<Earlier>,
     /// When the session will end, in Unix seconds; zero if it does not end by itself.
     pub session_until: u64,
+    /// The session's limits.
+    pub enforced: Enforced,
+    /// Consequences that the author may not expect.
+    pub warnings: Vec<String>,
+    /// Whether the account's calls are sent as an operation, and not by a wallet.
+    pub sends_operation: bool,
+    storage: StoragePrice,
     fees: Fees,
     value: U256,
 }
@@ -244,19 +270,15 @@ impl Plan {
     ///
     /// # Errors
     /// When something is impossible.
-    #[allow(clippy::too_many_arguments, reason = "each is another party to the comparison")]
-    pub async fn make(
-        contracts: &ContractsConfig,
-        manifest: &Manifest,
-        wanted: Target,
-        found: &OnChain,
-        deposit: Option<Amount>,
-        (keep_earlier, named): (bool, bool),
-        payer: &Payer,
-        rpc: &Rpc,
-        known: &Decoder,
-    ) -> anyhow::Result<Self> {
+    pub(crate) async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
+        let Inputs { network, manifest, options, found, payer, .. } = inputs;
+        let reserve = if wanted.wallet.signs_here() { 0 } else { WALLET_VALIDATION_GAS };
+        let verification_gas = network.block.rules.terms.verification_gas.saturating_sub(reserve);
         let mut plan = Self {
+            enforced: Enforced::of(manifest, found.limits.as_ref(), verification_gas)?,
+            warnings: Vec::new(),
+            sends_operation: wanted.wallet.signs_here() && options.signing.file().is_none(),
+            storage: network.block.rules.storage,
             already: Vec::new(),
             steps: Vec::new(),
             published: None,
@@ -268,19 +290,14 @@ impl Plan {
             value: U256::ZERO,
             wanted,
         };
-        plan.content(contracts, found, payer, known).await?;
-        plan.operation(contracts, found, (manifest, keep_earlier, named), rpc, known).await?;
-        plan.pay(contracts, found, deposit, payer)?;
+        plan.content(inputs).await?;
+        plan.operation(inputs).await?;
+        plan.pay(inputs).await?;
         Ok(plan)
     }
 
-    async fn content(
-        &mut self,
-        contracts: &ContractsConfig,
-        found: &OnChain,
-        payer: &Payer,
-        known: &Decoder,
-    ) -> anyhow::Result<()> {
+    async fn content(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
+        let Inputs { network: Network { contracts, .. }, found, payer, known, .. } = inputs;
         let code = WorkflowRegistry::publishCodeCall { code: self.wanted.code.clone() }.abi_encode();
         let policy = WorkflowRegistry::publishPolicyCall { policy: self.wanted.policy.clone() }.abi_encode();
         let sizes = (bytes(self.wanted.code.len() as u64), bytes(self.wanted.policy.len() as u64));
@@ -296,12 +313,13 @@ impl Plan {
                 self.already.push(what);
                 continue;
             }
-            let reckoned = 200_000 + GAS_PER_BYTE * data.len() as u64;
-            if reckoned > TRANSACTION_GAS {
+            let estimate = gas::content(self.storage, data.len());
+            // Under Glamsterdam, gas for state does not count towards the cap.
+            if estimate > TRANSACTION_GAS && !self.storage.is_dear() {
                 bail!(
                     "{what}: storing it takes about {} gas, and a transaction may use at most {} (EIP-7825). \
                      `publish = \"compiled\"` leaves types and comments out",
-                    grouped(reckoned),
+                    grouped(estimate),
                     grouped(TRANSACTION_GAS)
                 );
             }
@@ -311,43 +329,74 @@ impl Plan {
                 value: U256::ZERO,
                 data: data.into(),
             };
-            let gas = payer.estimate(&intent).await.map_err(|error| would_fail(&intent.what, error, known))?;
+            let gas = payer.estimate(&intent).await.map_err(|error| {
+                let error = would_fail(&intent.what, error, known);
+                if estimate <= TRANSACTION_GAS {
+                    return error;
+                }
+                error.context(format!(
+                    "storing {what} takes about {} gas, more than the endpoint or a block allows. `publish = \
+                     \"compiled\"` leaves types and comments out",
+                    grouped(estimate)
+                ))
+            })?;
             self.steps.push(Step::Transaction { intent, gas });
         }
         Ok(())
     }
 
-    async fn operation(
-        &mut self,
-        contracts: &ContractsConfig,
-        found: &OnChain,
-        (manifest, keep_earlier, named): (&Manifest, bool, bool),
-        rpc: &Rpc,
-        known: &Decoder,
-    ) -> anyhow::Result<()> {
-        let wanted = &self.wanted;
+    /// The calls that open or change the session, and their purposes.
+    async fn session(&mut self, inputs: Inputs<'_>) -> anyhow::Result<(Vec<Call>, Vec<String>)> {
+        let Inputs { network, found, known, .. } = inputs;
+        let (wanted, module, keep_earlier) =
+            (&self.wanted, network.contracts.validator_module, inputs.options.keep_earlier);
         let (mut calls, mut parts) = (Vec::new(), Vec::new());
+        if let (Enforced::Limited(limits), Some(current)) = (&mut self.enforced, &found.limits) {
+            self.warnings
+                .extend(numbering::keep(network, (wanted.account, wanted.session_key), current, limits).await?);
+        }
+        let revoke = |key| call_to(module, revokeSessionCall { sessionKey: key }.abi_encode());
+        if found.session.is_none()
+            && let Some(key) = room::session_to_remove(network, wanted.account, known).await?
+        {
+            calls.push(revoke(key));
+            parts.push(format!("remove the unused session {key}"));
+        }
+        if session::loses_limits(self.enforced.limits(), found) {
+            calls.push(revoke(wanted.session_key));
+        }
         // Earlier versions that stay need the session, too.
         let stay = found.earlier.iter().filter(|_| keep_earlier).map(|earlier| &earlier.workflow);
         let all = stay.chain([&wanted.workflow]).map(|workflow| workflow.validUntil.to::<u64>());
         self.session_until = session::end(all);
-        match session::opening(manifest, found, wanted, self.session_until)? {
+        match session::opening(self.enforced.limits(), found, wanted, self.session_until) {
             None => self.already.push("the session".into()),
             Some((call, what)) => {
-                calls.push(call_to(contracts.validator_module, call));
+                calls.push(call_to(module, call));
                 parts.push(what.to_owned());
             }
         }
-        // Operators suspend a version permanently, so only a new version runs again.
-        let rests = |old: &Earlier| found.resting.contains(&old.id);
-        let mut running = found.earlier.iter().rev().filter(|earlier| !rests(earlier));
+        Ok((calls, parts))
+    }
+
+    async fn operation(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
+        let Inputs { network: Network { rpc, contracts, .. }, found, known, .. } = inputs;
+        let (mut calls, mut parts) = self.session(inputs).await?;
+        let (wanted, keep_earlier) = (&self.wanted, inputs.options.keep_earlier);
+        // Only a new version ends a suspension, or changes the SDK.
+        let is_stale = |old: &Earlier| found.resting.contains(&old.id) || found.outdated.contains(&old.id);
+        let mut running = found.earlier.iter().rev().filter(|earlier| !is_stale(earlier));
         let same = running.find(|earlier| is_same(&earlier.workflow, &wanted.workflow));
         self.published = same.map(|same| same.id);
         let published = self.published;
-        let replaced = found.earlier.iter().filter(|old| (!keep_earlier || rests(old)) && Some(old.id) != published);
+        let replaced = found.earlier.iter().filter(|old| (!keep_earlier || is_stale(old)) && Some(old.id) != published);
         for old in replaced.clone() {
             calls.push(call_to(contracts.registry, WorkflowRegistry::cancelCall { id: old.id }.abi_encode()));
-            let state = if rests(old) { "which is suspended, and which" } else { "which" };
+            let state = match old.id {
+                id if found.resting.contains(&id) => "which is suspended, and which",
+                id if found.outdated.contains(&id) => "which has an earlier edition's SDK, and which",
+                _ => "which",
+            };
             parts.push(format!("cancel workflow {}, {state} this replaces", old.id));
         }
         self.replaced = replaced.clone().cloned().collect();
@@ -372,9 +421,7 @@ impl Plan {
                     parts
                         .push(format!("continue the count after {} successes in an earlier deployment", counted.count));
                 }
-                let beside = Beside { replaces: continued(replaced.into_iter()), counted, named };
-                let args = publication::published_args(manifest, beside)?;
-                let workflow = WorkflowRegistry::Workflow { args: args.into_bytes().into(), ..wanted.workflow.clone() };
+                let workflow = self.publication(inputs, continued(replaced.into_iter()), counted).await?;
                 self.publishes = Some(workflow.clone());
                 let publish = WorkflowRegistry::publishCall { workflow };
                 calls.push(call_to(contracts.registry, publish.abi_encode()));
@@ -388,31 +435,70 @@ impl Plan {
         let data = operation::call_data(&calls);
         // The registry accepts a workflow only if it has the code. Until then the gas can only be estimated.
         let gas = if found.code {
-            operation::estimate(rpc, contracts, wanted.account, &data)
+            operation::estimate(rpc, contracts, self.wanted.account, &data)
                 .await
                 .map_err(|error| would_fail(&what, error, known))?
         } else {
-            OPERATION_GAS + GAS_PER_BYTE * data.len() as u64
+            gas::operation(self.storage, data.len())
         };
         self.steps.push(Step::Operation { what, calls, gas });
         Ok(())
     }
 
-    /// Checks that the account can pay for its operation.
-    fn pay(
+    /// The workflow with everything that it inherits from the versions in `replaces`.
+    async fn publication(
         &mut self,
-        contracts: &ContractsConfig,
-        found: &OnChain,
-        deposit: Option<Amount>,
-        payer: &Payer,
-    ) -> anyhow::Result<()> {
+        inputs: Inputs<'_>,
+        replaces: Vec<WorkflowId>,
+        counted: Successes,
+    ) -> anyhow::Result<WorkflowRegistry::Workflow> {
+        let Inputs { network, manifest, known, .. } = inputs;
+        let unlisted = replaces.get(MAX_REPLACES).copied();
+        let args =
+            publication::published_args(manifest, Beside { replaces, counted, named: network.is_in_second_edition() })?;
+        let mut options = options(args.as_bytes());
+        if let Some(id) = unlisted {
+            let Successes { count, last } = succession::successes_until(network, id, known).await?;
+            options.earlier = Successes {
+                count: count.max(options.earlier.count),
+                last: last.max(options.earlier.last).max(counted.last),
+            };
+        }
+        if let Some(old) = self.replaced.last() {
+            let (takeover, warning) = succession::takeover(network, old, &self.wanted.workflow, known).await?;
+            options.takes_over = takeover;
+            self.warnings.extend(warning);
+        }
+        let args = options.write(&args).filter(|args| args.len() <= publication::MAX_ARGS);
+        let args = args.context("`args` leave no room for the references to earlier versions: shorten them")?;
+        Ok(WorkflowRegistry::Workflow { args: args.into_bytes().into(), ..self.wanted.workflow.clone() })
+    }
+
+    /// The requested deposit, unless an earlier run of this command has made it.
+    async fn deposit(&mut self, Inputs { network, options, .. }: Inputs<'_>) -> anyhow::Result<Option<Intent>> {
+        let Some(amount) = options.deposit.filter(|amount| !amount.0.is_zero()) else { return Ok(None) };
+        let intent =
+            repeated::deposit(network.contracts.entry_point, self.wanted.account, amount, self.wanted.session_key);
+        if !options.again
+            && let Some(hash) = repeated::earlier_deposit(network, self.wanted.account, &intent).await?
+        {
+            self.already.push(format!("the deposit of {amount}, from transaction {hash}; `--again` makes another one"));
+            return Ok(None);
+        }
+        Ok(Some(intent))
+    }
+
+    /// Checks that the account can pay for its operation.
+    async fn pay(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
+        let Inputs { found, payer, .. } = inputs;
+        let deposit = self.deposit(inputs).await?;
         let needed = self.steps.iter().find_map(|step| match step {
-            Step::Operation { calls, gas, .. } if self.wanted.wallet.signs_here() => {
-                Some(operation::prefund(*gas, &operation::call_data(calls), payer.fees()))
+            Step::Operation { calls, gas, .. } if self.sends_operation => {
+                Some(operation::prefund(self.storage, *gas, &operation::call_data(calls), payer.fees()))
             }
             Step::Operation { .. } | Step::Transaction { .. } => None,
         });
-        let given = deposit.map_or(U256::ZERO, |amount| amount.0);
+        let given = deposit.as_ref().map_or(U256::ZERO, |intent| intent.value);
         let has = found.deposit.saturating_add(found.balance);
         if let Some(needed) = needed.filter(|needed| has.saturating_add(given) < *needed) {
             // Without a key, and if the account does not expose its owner, the address is the account's own.
@@ -428,31 +514,29 @@ impl Plan {
                 from.map_or_else(|| "the owner's own address".to_owned(), |address| address.to_string())
             );
         }
-        if !given.is_zero() {
-            let data = depositToCall { account: self.wanted.account }.abi_encode();
-            let what = format!("deposit {} for the account's gas", Amount(given));
-            let intent = Intent { what, to: contracts.entry_point, value: given, data: data.into() };
+        if let Some(intent) = deposit {
             self.value = given;
-            // Gas for a storage slot and an event.
-            self.steps.insert(0, Step::Transaction { intent, gas: 60_000 });
+            self.steps.insert(0, Step::Transaction { intent, gas: gas::deposit(self.storage) });
         }
         Ok(())
     }
 
     /// Maximum wei that the sender needs. It gets the gas of the account's operation back.
     #[must_use]
-    pub fn cost(&self) -> U256 {
+    pub(crate) fn cost(&self) -> U256 {
         let gas = self.steps.iter().map(|step| match step {
             Step::Transaction { gas, .. } => *gas,
-            Step::Operation { .. } if !self.wanted.wallet.signs_here() => 0,
-            Step::Operation { calls, gas, .. } => operation::submission_gas(*gas, &operation::call_data(calls)),
+            Step::Operation { .. } if !self.sends_operation => 0,
+            Step::Operation { calls, gas, .. } => {
+                operation::submission_gas(self.storage, *gas, &operation::call_data(calls))
+            }
         });
         self.price(gas.fold(0, u64::saturating_add)).saturating_add(self.value)
     }
 
     /// Maximum wei that the owner pays in the end: for its own transactions, and the deposit.
     #[must_use]
-    pub fn owner_pays(&self) -> U256 {
+    pub(crate) fn owner_pays(&self) -> U256 {
         let gas = self.steps.iter().map(|step| match step {
             Step::Transaction { gas, .. } => *gas,
             Step::Operation { .. } => 0,
@@ -462,11 +546,13 @@ impl Plan {
 
     /// Maximum wei that the account pays for its operation.
     #[must_use]
-    pub fn account_pays(&self) -> U256 {
+    pub(crate) fn account_pays(&self) -> U256 {
         let costs = self.steps.iter().map(|step| match step {
             Step::Transaction { .. } => U256::ZERO,
-            Step::Operation { .. } if !self.wanted.wallet.signs_here() => U256::ZERO,
-            Step::Operation { calls, gas, .. } => operation::prefund(*gas, &operation::call_data(calls), self.fees),
+            Step::Operation { .. } if !self.sends_operation => U256::ZERO,
+            Step::Operation { calls, gas, .. } => {
+                operation::prefund(self.storage, *gas, &operation::call_data(calls), self.fees)
+            }
         });
         costs.fold(U256::ZERO, U256::saturating_add)
     }
@@ -479,7 +565,7 @@ impl Plan {
     ///
     /// # Errors
     /// When it is not.
-    pub fn affordable(&self, balance: U256) -> anyhow::Result<()> {
+    pub(crate) fn affordable(&self, balance: U256) -> anyhow::Result<()> {
         let cost = self.cost();
         if cost > balance {
             bail!(
@@ -493,7 +579,7 @@ impl Plan {
 }
 
 /// Explains an endpoint's refusal to estimate gas.
-pub fn would_fail(what: &str, error: RpcError, known: &Decoder) -> anyhow::Error {
+pub(crate) fn would_fail(what: &str, error: RpcError, known: &Decoder) -> anyhow::Error {
     match error {
         RpcError::Reverted(data) => anyhow::anyhow!("{what}: it would revert: {}", known.revert(&data)),
         error => anyhow::Error::new(error).context(format!("{what}: the endpoint does not estimate it")),
@@ -545,9 +631,9 @@ mod tests {
             is_same(&of(r#"{"$ditto":{"earlier":{"count":3,"last":9}}}"#), &wanted("{}")),
             "the counts of an earlier deployment do not matter"
         );
-        let said = r#"{"$ditto":{"earlier":{"count":3,"last":9},"late_hours":24}}"#;
+        let text = r#"{"$ditto":{"earlier":{"count":3,"last":9},"late_hours":24}}"#;
         assert!(
-            is_same(&of(said), &wanted(said)) && !is_same(&of("{}"), &wanted(said)),
+            is_same(&of(text), &wanted(text)) && !is_same(&of("{}"), &wanted(text)),
             "a count in the manifest matters"
         );
         assert!(!is_same(&of(r#"{"$ditto":{"late_hours":24,"overlap":true}}"#), &wanted("{}")));

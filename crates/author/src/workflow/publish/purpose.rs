@@ -12,7 +12,7 @@ use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::KIND_LIMIT;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Purpose {
+pub(crate) struct Purpose {
     /// The contracts and functions that its policy allows.
     pub calls: BTreeSet<(Address, FixedBytes<4>)>,
     /// The other addresses in its code and arguments, for example those that it pays.
@@ -24,7 +24,7 @@ pub struct Purpose {
 impl Purpose {
     /// Reads a workflow with this code, and the policy of its session.
     #[must_use]
-    pub fn of(workflow: &WorkflowRegistry::Workflow, code: &[u8], policy: Option<&Policy>) -> Self {
+    pub(crate) fn of(workflow: &WorkflowRegistry::Workflow, code: &[u8], policy: Option<&Policy>) -> Self {
         let rules = policy.into_iter().flat_map(|policy| &policy.rules);
         let calls: BTreeSet<_> = rules.map(|rule| (rule.target, rule.selector)).collect();
         let args = for_script(&String::from_utf8_lossy(&workflow.args));
@@ -43,7 +43,7 @@ impl Purpose {
 
     /// The features that two workflows share, if they suggest that one is a version of the other.
     #[must_use]
-    pub fn shared(&self, other: &Self) -> Option<Vec<&'static str>> {
+    pub(crate) fn shared(&self, other: &Self) -> Option<Vec<&'static str>> {
         let calls = !self.calls.is_empty() && self.calls == other.calls;
         let parties = self.parties == other.parties;
         let some_party = self.parties.intersection(&other.parties).next().is_some();

@@ -22,10 +22,10 @@ const LISTED: usize = 4;
 const SHOWN: usize = 60;
 
 /// Describes each replaced workflow that had another recipient, target or arguments.
-pub async fn told(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
+pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
     let own = policy::read(&plan.wanted.policy).ok();
     let wanted = Purpose::of(&plan.wanted.workflow, &plan.wanted.code, own.as_ref());
-    let mut told = Vec::new();
+    let mut messages = Vec::new();
     for Earlier { id, workflow } in &plan.replaced {
         let Ok(found) = published::surrounded(network, *id, workflow.clone(), false, None).await else { continue };
         let code = attempt::code(network, &found).await.unwrap_or_default();
@@ -34,19 +34,19 @@ pub async fn told(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String
         arguments.extend(steps(&code, &plan.wanted.code, known));
         let differences = differences(&before, &wanted, arguments);
         if !differences.is_empty() {
-            told.push(format!(
+            messages.push(format!(
                 "workflow {id} ends, because this one has its name, and it had {}. If both are to run, give this one another \
                  `name`",
                 differences.join("; ")
             ));
         }
     }
-    told
+    messages
 }
 
 fn differences(before: &Purpose, now: &Purpose, arguments: Vec<String>) -> Vec<String> {
     // The arguments show which address replaces which.
-    let is_told = |address: &Address| {
+    let is_listed = |address: &Address| {
         let text = address.to_string().to_lowercase();
         arguments.iter().any(|line| line.to_lowercase().contains(&text))
     };
@@ -57,21 +57,21 @@ fn differences(before: &Purpose, now: &Purpose, arguments: Vec<String>) -> Vec<S
     // A contract that the new version calls is not a difference, even if the earlier version only read it.
     let is_called = |address: &Address| now.calls.iter().any(|(target, _)| target == address);
     let parties = before.parties.difference(&now.parties);
-    let parties: Vec<&Address> = parties.filter(|address| !is_told(address) && !is_called(address)).collect();
+    let parties: Vec<&Address> = parties.filter(|address| !is_listed(address) && !is_called(address)).collect();
     let mut targets: Vec<&Address> = before.calls.iter().map(|(target, _)| target).collect();
-    targets.retain(|target| !is_told(target) && !now.calls.iter().any(|(still, _)| still == *target));
+    targets.retain(|target| !is_listed(target) && !now.calls.iter().any(|(still, _)| still == *target));
     targets.dedup();
-    let mut told = Vec::new();
+    let mut messages = Vec::new();
     if !parties.is_empty() {
-        told.push(format!("another recipient or contract: {}", list(parties)));
+        messages.push(format!("another recipient or contract: {}", list(parties)));
     }
     if !targets.is_empty() {
-        told.push(format!("another target in its policy: {}", list(targets)));
+        messages.push(format!("another target in its policy: {}", list(targets)));
     }
     if !arguments.is_empty() {
-        told.push(format!("other arguments: {}", arguments.join(", ")));
+        messages.push(format!("other arguments: {}", arguments.join(", ")));
     }
-    told
+    messages
 }
 
 /// The arguments that differ, with the earlier and the new value.
@@ -134,11 +134,11 @@ mod tests {
         let args = |to: Address| format!(r#"{{"to":"{to}","amount":"5","$ditto":{{"late_hours":2}}}}"#).into_bytes();
         let changed = arguments(&args(old), &args(new));
         assert_eq!(changed, [format!("`args.to` was {old} and is {new}")]);
-        let told = differences(&of(old), &of(new), changed);
-        assert_eq!(told.len(), 1, "the argument says it already: {told:?}");
+        let text = differences(&of(old), &of(new), changed);
+        assert_eq!(text.len(), 1, "the argument says it already: {text:?}");
         // In the code, or in declared calls.
-        let told = differences(&of(old), &of(new), Vec::new());
-        assert_eq!(told, [format!("another recipient or contract: {old}")]);
+        let text = differences(&of(old), &of(new), Vec::new());
+        assert_eq!(text, [format!("another recipient or contract: {old}")]);
         assert!(differences(&of(old), &of(old), arguments(&args(old), &args(old))).is_empty());
     }
 
@@ -151,10 +151,10 @@ mod tests {
                 json!([{ "target": token, "abi": "transfer(address,uint256)", "value": "0", "args": [to, amount] }]);
             declared_steps(&steps, "steps").unwrap().1
         };
-        let told = steps(&pays("5"), &pays("6"), &Decoder::standard());
+        let text = steps(&pays("5"), &pays("6"), &Decoder::standard());
         assert!(
-            told.len() == 1 && told[0].starts_with("`steps[0]` was ") && told[0].ends_with("amount: 5)"),
-            "{told:?}"
+            text.len() == 1 && text[0].starts_with("`steps[0]` was ") && text[0].ends_with("amount: 5)"),
+            "{text:?}"
         );
         assert!(steps(&pays("5"), &pays("5"), &Decoder::standard()).is_empty());
         assert!(steps(&pays("5"), b"export default {}", &Decoder::standard()).is_empty());

@@ -2,15 +2,14 @@
 
 use alloy::primitives::Uint;
 use alloy::sol_types::SolCall;
-use anyhow::{Context, bail};
+
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
-    Session, enableSessionCall, enableSessionWithLimitsCall,
+    Limits, Session, enableSessionCall, enableSessionWithLimitsCall,
 };
 
 use super::onchain::OnChain;
 use super::plan::Target;
-use crate::workflow::limits;
-use crate::workflow::manifest::Manifest;
+
 use crate::workflow::watch::session::{NEVER, Opening};
 
 /// Seconds for which a session outlasts its workflow: an operation of the last slot may still be in flight then. This
@@ -18,7 +17,7 @@ use crate::workflow::watch::session::{NEVER, Opening};
 const OUTLASTS: u64 = 3_600;
 
 /// The end of a session for workflows that are valid until these times; zero if one of them has no end.
-pub fn end(mut valid_until: impl Iterator<Item = u64>) -> u64 {
+pub(crate) fn end(mut valid_until: impl Iterator<Item = u64>) -> u64 {
     let last = valid_until.try_fold(0, |last: u64, until| (until != 0).then_some(last.max(until)));
     last.filter(|last| *last != 0).map_or(0, |last| last + OUTLASTS)
 }
@@ -34,40 +33,23 @@ fn begin(session: &Session, now: u64, until: u64) -> u64 {
 }
 
 /// The account's call to its module, and its purpose; `None` if the session is already as wanted, with its end at
-/// `until`.
-///
-/// # Errors
-/// When the module cannot enforce the limits in the manifest.
-pub fn opening(
-    manifest: &Manifest,
+/// `until`. Enabling a session again keeps its limits, so the caller revokes it first if it [`loses_limits`].
+pub(crate) fn opening(
+    limits: Option<&Limits>,
     found: &OnChain,
     wanted: &Target,
     until: u64,
-) -> anyhow::Result<Option<(Vec<u8>, &'static str)>> {
-    let limits = match (limits::of(manifest)?, &found.limits) {
-        (Some(_), None) => bail!(
-            "`where` and `budget` in [[policy.allow]] need a validator module that holds sessions to limits, and this network's is of the \
-             first deployment, which cannot. Leave them out here: operators go by the rest of the policy"
-        ),
-        (Some(limits), Some(_)) => Some(limits.encoded),
-        // A session that is enabled again keeps its limits, so they are replaced by limits that allow what the
-        // policy allows.
-        (None, Some(there)) if !there.rules.is_empty() => {
-            let all =
-                limits::of_all(manifest).context("the session has limits on the chain, which have to be replaced")?;
-            Some(all.encoded)
-        }
-        (None, _) => None,
-    };
+) -> Option<(Vec<u8>, &'static str)> {
     // An ended session is opened again. A paused one stays paused.
     let open = found.session.as_ref().filter(|session| Opening::of(session, found.now).goes_on());
     let has_end = open.is_some_and(|session| session.validUntil.to::<u64>() == until);
     let has_policy = found.session.as_ref().is_some_and(|session| session.policyHash == wanted.policy_hash);
-    let has_limits = limits.is_none() || limits == found.limits;
+    let has_limits = limits == found.limits.as_ref().filter(|limits| !limits.rules.is_empty());
     if has_policy && has_limits && has_end {
-        return Ok(None);
+        return None;
     }
     let what = match (&found.session, has_policy, has_limits) {
+        _ if loses_limits(limits, found) => "open the session again, without its limits",
         (Some(_), true, true) if open.is_some() => "give the session its new end",
         (Some(_), true, true) => "open the session again",
         (None, ..) if limits.is_some() => "open the session, with its limits",
@@ -82,11 +64,16 @@ pub fn opening(
         validUntil: Uint::from(until),
         policyHash: wanted.policy_hash,
     };
-    let data = match limits {
+    let data = match limits.cloned() {
         Some(limits) => enableSessionWithLimitsCall { session, limits }.abi_encode(),
         None => enableSessionCall { session }.abi_encode(),
     };
-    Ok(Some((data, what)))
+    Some((data, what))
+}
+
+/// Whether the session has limits, and should have none.
+pub(crate) fn loses_limits(wanted: Option<&Limits>, found: &OnChain) -> bool {
+    wanted.is_none() && found.limits.as_ref().is_some_and(|limits| !limits.rules.is_empty())
 }
 
 #[cfg(test)]
@@ -94,7 +81,6 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::{Address, B256, U256};
     use ditto_chain::bindings::registry::WorkflowRegistry;
-    use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 
     use super::*;
     use crate::workflow::manifest::tests::{GOOD, load};
@@ -136,6 +122,7 @@ mod tests {
             cancelled,
             before: Default::default(),
             resting: Vec::new(),
+            outdated: Vec::new(),
         }
     }
 
@@ -145,24 +132,22 @@ mod tests {
 
     #[test]
     fn without_limits_nothing_is_new() {
-        let manifest = load(GOOD).unwrap();
         for module in [None, Some(none())] {
-            let (data, what) = opening(&manifest, &chain(None, module.clone()), &target(), 0).unwrap().unwrap();
+            let (data, what) = opening(None, &chain(None, module.clone()), &target(), 0).unwrap();
             assert_eq!((data.get(..4).unwrap(), what), (&enableSessionCall::SELECTOR[..], "open the session"));
-            assert_eq!(opening(&manifest, &chain(Some(POLICY), module.clone()), &target(), 0).unwrap(), None);
-            let (_, what) = opening(&manifest, &chain(Some(B256::ZERO), module), &target(), 0).unwrap().unwrap();
+            assert_eq!(opening(None, &chain(Some(POLICY), module.clone()), &target(), 0), None);
+            let (_, what) = opening(None, &chain(Some(B256::ZERO), module), &target(), 0).unwrap();
             assert_eq!(what, "give the session its new policy");
         }
     }
 
     #[test]
     fn a_pause_outlasts_an_edit_and_an_ended_session_does_not() {
-        let manifest = load(GOOD).unwrap();
         let with = |policy, (after, until): (u64, u64), wanted| {
             let mut found = chain(Some(policy), None);
             let session = found.session.as_mut().unwrap();
             (session.validAfter, session.validUntil) = (Uint::from(after), Uint::from(until));
-            opening(&manifest, &found, &target(), wanted).unwrap().map(|(data, what)| {
+            opening(None, &found, &target(), wanted).map(|(data, what)| {
                 let sent = enableSessionCall::abi_decode(&data).unwrap().session;
                 (sent.validAfter.to::<u64>(), sent.validUntil.to::<u64>(), what)
             })
@@ -185,26 +170,26 @@ mod tests {
     }
 
     #[test]
-    fn limits_are_set_once_and_only_where_supported() {
-        let text = GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]");
-        let (manifest, plain) = (load(&text).unwrap(), load(GOOD).unwrap());
-        let refused = opening(&manifest, &chain(Some(POLICY), None), &target(), 0).unwrap_err().to_string();
-        assert!(refused.contains("first deployment"), "{refused}");
+    fn limits_are_set_once_and_replaced_when_they_change() {
+        let encode = |text: &str| crate::workflow::limits::of_all(&load(text).unwrap()).unwrap().encoded;
+        let (bounded, plain) =
+            (encode(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]")), encode(GOOD));
 
-        let (data, what) = opening(&manifest, &chain(None, Some(none())), &target(), 0).unwrap().unwrap();
+        let (data, what) = opening(Some(&bounded), &chain(None, Some(none())), &target(), 0).unwrap();
         assert_eq!(what, "open the session, with its limits");
         let sent = enableSessionWithLimitsCall::abi_decode(&data).unwrap();
         assert_eq!((sent.session.policyHash, sent.limits.rules.len()), (POLICY, 2));
         let there = chain(Some(POLICY), Some(sent.limits.clone()));
-        assert_eq!(opening(&manifest, &there, &target(), 0).unwrap(), None, "equal limits need no change");
-        let (_, what) = opening(&manifest, &chain(Some(POLICY), Some(none())), &target(), 0).unwrap().unwrap();
+        assert_eq!(opening(Some(&bounded), &there, &target(), 0), None, "equal limits need no change");
+        let (_, what) = opening(Some(&bounded), &chain(Some(POLICY), Some(none())), &target(), 0).unwrap();
         assert_eq!(what, "give the session its new limits");
 
+        assert!(loses_limits(None, &there) && opening(None, &there, &target(), 0).is_some());
         // Limits that were removed from the manifest are also removed from the chain.
-        let (data, what) = opening(&plain, &there, &target(), 0).unwrap().unwrap();
+        let (data, what) = opening(Some(&plain), &there, &target(), 0).unwrap();
         assert_eq!(what, "give the session its new limits");
         let released = enableSessionWithLimitsCall::abi_decode(&data).unwrap().limits;
         assert!(released.rules.iter().all(|rule| rule.arguments.is_empty() && rule.budget == 0));
-        assert_eq!(opening(&plain, &chain(Some(POLICY), Some(released)), &target(), 0).unwrap(), None);
+        assert_eq!(opening(Some(&plain), &chain(Some(POLICY), Some(released)), &target(), 0), None);
     }
 }

@@ -16,7 +16,7 @@ use ditto_workflow::policy;
 const MAX_CANDIDATES: usize = 20;
 
 /// Describes the running workflows that resemble the wanted one, except those already reported.
-pub async fn told(
+pub(crate) async fn warnings(
     network: &Network,
     wanted: &Target,
     others: &[Publication],
@@ -28,7 +28,7 @@ pub async fn told(
     // The same code for another recipient was published on purpose.
     let candidates =
         others.iter().rev().filter(|other| other.workflow.codeHash != wanted.code_hash && !already.contains(&other.id));
-    let mut told = Vec::new();
+    let mut messages = Vec::new();
     for other in candidates.take(MAX_CANDIDATES) {
         let found = published::surrounded(network, other.id, other.workflow.clone(), false, None).await;
         // `list` reports workflows that cannot be read.
@@ -41,22 +41,22 @@ pub async fn told(
         let goes_on =
             inspect::at(network, found, 0, &Decoder::standard()).await.is_ok_and(|found| !found.state.is_over());
         if goes_on {
-            told.push(words(other.id, name.as_deref(), &shared, &network.flags));
+            messages.push(words(other.id, name.as_deref(), &shared, &network.flags));
         }
     }
-    told
+    messages
 }
 
 fn words(id: u64, name: Option<&str>, shared: &[&str], flags: &str) -> String {
     let (last, others) = shared.split_last().map_or(("", &[][..]), |(last, others)| (*last, others));
     let shared = if others.is_empty() { last.to_owned() } else { format!("{} and {last}", others.join(", ")) };
-    let (named, place) = match name {
+    let (named, position) = match name {
         Some(name) => (format!(" ({name})"), format!("under the name `{name}`")),
         None => (String::new(), "under its name".to_owned()),
     };
     format!(
         "workflow {id}{named} of this account still runs, and may do the same: it {shared}. If this is its next version, both \
-         will pay: publish this one {place}, or run `ditto-operator workflow cancel {id}{flags}`"
+         will pay: publish this one {position}, or run `ditto-operator workflow cancel {id}{flags}`"
     )
 }
 
@@ -66,8 +66,8 @@ mod tests {
 
     #[test]
     fn the_hint_names_the_similarities_and_the_fix() {
-        let told = words(5, Some("salary"), &["allows the same calls", "names the same addresses"], "");
-        assert!(told.contains("workflow 5 (salary)") && told.contains("under the name `salary`"), "{told}");
-        assert!(told.contains("it allows the same calls and names the same addresses"), "{told}");
+        let text = words(5, Some("salary"), &["allows the same calls", "names the same addresses"], "");
+        assert!(text.contains("workflow 5 (salary)") && text.contains("under the name `salary`"), "{text}");
+        assert!(text.contains("it allows the same calls and names the same addresses"), "{text}");
     }
 }

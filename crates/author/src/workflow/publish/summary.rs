@@ -16,7 +16,7 @@ use ditto_tx::sender::{Payer, REPLACEMENT_NOTE};
 const INDENT: usize = 11;
 
 /// Shows the plan. `balance` is the sender's, if its address is known.
-pub fn show(project: &Project, plan: &Plan, permits: Option<&Permits>, payer: &Payer, balance: Option<U256>) {
+pub(crate) fn show(project: &Project, plan: &Plan, permits: Option<&Permits>, payer: &Payer, balance: Option<U256>) {
     println!("{BOLD}{}{BOLD:#} for account {}", project.manifest.name, plan.wanted.account);
     entry("kind", &plan.wanted.wallet.in_words());
     entry("code", &plan.wanted.code_hash.to_string());
@@ -63,7 +63,7 @@ fn entry(name: &str, text: &str) {
 /// The cost of publishing, by payer: the owner for code, policy and deposit, the account for its own operation.
 fn payments(plan: &Plan, payer: &Payer, balance: Option<U256>) -> Vec<String> {
     let owner = match balance {
-        Some(_) => format!("the owner ({})", payer.address()),
+        Some(_) => format!("the sender ({})", payer.address()),
         None => "the account's owner".to_owned(),
     };
     let (own, accounts) = (Amount(plan.owner_pays()).rounded(), Amount(plan.account_pays()).rounded());
@@ -73,19 +73,19 @@ fn payments(plan: &Plan, payer: &Payer, balance: Option<U256>) -> Vec<String> {
     }
     if !accounts.0.is_zero() {
         lines.push(format!(
-            "to publish, the account pays at most {accounts} for its own operation, from its deposit: it refunds that transaction to the owner"
+            "to publish, the account pays at most {accounts} for its own operation, from its deposit: it refunds that transaction to the sender"
         ));
     }
     if let Some(balance) = balance {
         let (needs, has) = (Amount(plan.cost()).rounded(), Amount(balance).rounded());
-        lines.push(format!("sending takes at most {needs} until it is refunded; the owner has {has}"));
+        lines.push(format!("sending takes at most {needs} until it is refunded; the sender has {has}"));
         lines.push(REPLACEMENT_NOTE.to_owned());
     }
     lines
 }
 
 /// Prints the calls that the account's own wallet has to make.
-pub fn calls_for_the_wallet(plan: &Plan) {
+pub(crate) fn calls_for_the_wallet(plan: &Plan) {
     let calls: Vec<Value> = plan.steps.iter().flat_map(Step::account_calls).collect();
     if calls.is_empty() {
         return;
@@ -94,6 +94,7 @@ pub fn calls_for_the_wallet(plan: &Plan) {
     for call in &calls {
         println!("  to {} value {} data {}", text(&call["to"]), text(&call["value"]), text(&call["data"]));
     }
+    println!("{DIM}`--safe-file FILE` or `--unsigned FILE` writes them to a file{DIM:#}");
 }
 
 fn text(value: &Value) -> &str {
@@ -102,7 +103,7 @@ fn text(value: &Value) -> &str {
 
 /// The plan and its result as JSON.
 #[must_use]
-pub fn report(
+pub(crate) fn report(
     plan: &Plan,
     permits: Option<&Permits>,
     warnings: &[String],
@@ -113,7 +114,7 @@ pub fn report(
     let account_calls: Vec<_> = plan.steps.iter().flat_map(Step::account_calls).collect();
     let transactions: Vec<_> =
         transactions.iter().map(|(what, hash)| json!({ "what": what, "transaction": hash })).collect();
-    let mut told = json!({
+    let mut output = json!({
         "account": plan.wanted.account,
         "account_kind": plan.wanted.wallet.in_words(),
         "code_hash": plan.wanted.code_hash,
@@ -130,13 +131,13 @@ pub fn report(
         "warnings": warnings,
     });
     if let Some(follows) = &plan.wanted.follows {
-        told["follows"] = json!(follows);
+        output["follows"] = json!(follows);
     }
     if !plan.wanted.limits.is_empty() {
-        told["session_limits"] = json!(plan.wanted.limits);
+        output["session_limits"] = json!(plan.wanted.limits);
     }
     if let Some(permits) = permits {
-        permits.tell(&mut told);
+        permits.add_to(&mut output);
     }
-    told
+    output
 }

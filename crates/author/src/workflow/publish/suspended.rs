@@ -12,7 +12,7 @@ use crate::workflow::watch::{inspect, published};
 use ditto_workflow::registry::REVERTS;
 
 /// A suspended version.
-pub struct Suspended {
+pub(crate) struct Suspended {
     pub id: WorkflowId,
     /// Why its last operation reverted.
     why: Option<String>,
@@ -20,15 +20,15 @@ pub struct Suspended {
 
 /// The suspended versions among those that equal the wanted one. A version whose results cannot be read from the chain
 /// counts as running.
-pub async fn among(network: &Network, found: &OnChain, wanted: &Target, known: &Decoder) -> Vec<Suspended> {
+pub(crate) async fn among(network: &Network, found: &OnChain, wanted: &Target, known: &Decoder) -> Vec<Suspended> {
     let mut resting = Vec::new();
     for earlier in found.earlier.iter().filter(|earlier| plan::is_same(&earlier.workflow, &wanted.workflow)) {
         let Ok(found) = published::surrounded(network, earlier.id, earlier.workflow.clone(), false, None).await else {
             continue;
         };
-        let Ok(standing) = inspect::at(network, found, 1, known).await else { continue };
-        if standing.state == State::Resting {
-            let why = standing.executions.first().and_then(|execution| execution.reason.clone());
+        let Ok(status) = inspect::at(network, found, 1, known).await else { continue };
+        if status.state == State::Resting {
+            let why = status.executions.first().and_then(|execution| execution.reason.clone());
             resting.push(Suspended { id: earlier.id, why });
         }
     }
@@ -38,7 +38,7 @@ pub async fn among(network: &Network, found: &OnChain, wanted: &Target, known: &
 impl Suspended {
     /// Warns that the cause may persist.
     #[must_use]
-    pub fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         let why = self.why.as_ref().map_or_else(String::new, |why| format!(" ({why})"));
         format!(
             "workflow {} is suspended, because its last {REVERTS} operations reverted{why}. Published again, it runs again: unless the \

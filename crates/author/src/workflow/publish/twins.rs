@@ -26,9 +26,14 @@ enum Alike {
 }
 
 /// Describes the ones that continue to run next to the published workflow, with their numbers.
-pub async fn told(network: &Network, wanted: &Target, others: &[Publication], nearby: &Nearby) -> Vec<(u64, String)> {
+pub(crate) async fn warnings(
+    network: &Network,
+    wanted: &Target,
+    others: &[Publication],
+    nearby: &Nearby,
+) -> Vec<(u64, String)> {
     let parties = parties_of_calls(&wanted.code);
-    let mut told = Vec::new();
+    let mut messages = Vec::new();
     let candidates = others.iter().rev().filter_map(|other| {
         let same_code = other.workflow.codeHash == wanted.code_hash;
         // Whether different scripts do the same cannot be decided. For declared calls it can.
@@ -38,19 +43,19 @@ pub async fn told(network: &Network, wanted: &Target, others: &[Publication], ne
     for (other, same_code, how) in candidates.take(MAX_CANDIDATES) {
         // `list` reports workflows that cannot be read.
         let looked = inspect::all(network, wanted.account, vec![other.clone()], 0, &nearby.known).await;
-        let Some(standing) = looked.ok().and_then(|mut looked| looked.pop()) else { continue };
-        if standing.state.is_over() {
+        let Some(status) = looked.ok().and_then(|mut looked| looked.pop()) else { continue };
+        if status.state.is_over() {
             continue;
         }
         if !same_code {
-            let code = attempt::code(network, &standing.found).await.unwrap_or_default();
+            let code = attempt::code(network, &status.found).await.unwrap_or_default();
             if parties_of_calls(&code) != parties {
                 continue;
             }
         }
-        told.push((other.id, words(network, nearby, &standing, how)));
+        messages.push((other.id, words(network, nearby, &status, how)));
     }
-    told
+    messages
 }
 
 /// The similarity of the same code with these arguments.
@@ -89,9 +94,9 @@ fn parties_of_calls(code: &[u8]) -> Option<Vec<(Address, Vec<u8>)>> {
     Some(reduced.collect())
 }
 
-fn words(network: &Network, nearby: &Nearby, standing: &WorkflowStatus, how: Alike) -> String {
-    let (id, flags) = (standing.found.id, &network.flags);
-    let name = nearby.name(&standing.found).map_or_else(String::new, |name| format!(" ({name})"));
+fn words(network: &Network, nearby: &Nearby, status: &WorkflowStatus, how: Alike) -> String {
+    let (id, flags) = (status.found.id, &network.flags);
+    let name = nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
     let same = match how {
         Alike::Wholly => "does the same",
         Alike::InParties => "does the same with other amounts",

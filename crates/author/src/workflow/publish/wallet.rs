@@ -1,7 +1,7 @@
 //! Detects the account type. The command signs operations for some types, and prints the calls for the wallets of the
 //! rest.
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
 use anyhow::bail;
 use ditto_chain::Rpc;
@@ -9,11 +9,12 @@ use ditto_chain::Rpc;
 sol! {
     /// ERC-7579.
     function accountId() external view returns (string id);
+    function supportsModule(uint256 moduleTypeId) external view returns (bool);
 }
 
 /// An account type, by vendor.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Wallet {
+pub(crate) enum Wallet {
     /// The key of an ECDSA owner signs the operation's hash: DittoAccount, and most built with OpenZeppelin.
     Plain(String),
     /// The account's own wallet signs in its own format.
@@ -36,7 +37,7 @@ impl Wallet {
     ///
     /// # Errors
     /// When operators cannot act for accounts of this kind.
-    pub async fn of(rpc: &Rpc, account: Address, block: B256) -> anyhow::Result<Self> {
+    pub(crate) async fn of(rpc: &Rpc, account: Address, block: B256) -> anyhow::Result<Self> {
         // Older accounts have no `accountId()`.
         let id = rpc.call(account, &accountIdCall {}, block).await.unwrap_or_default();
         Self::known(&id.chars().filter(|c| !c.is_control()).take(64).collect::<String>())
@@ -58,9 +59,14 @@ impl Wallet {
         }
     }
 
+    /// Whether the owner can call the account's `execute` in an ordinary transaction.
+    pub(crate) fn obeys_owner(&self) -> bool {
+        matches!(self, Self::Plain(id) if id.starts_with("ditto.account.") && id != "ditto.account.1.0.0")
+    }
+
     /// Describes the account type.
     #[must_use]
-    pub fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         match self {
             Self::Plain(id) if id.is_empty() => "an ERC-7579 account".to_owned(),
             Self::Plain(id) => id.clone(),
@@ -70,9 +76,14 @@ impl Wallet {
 
     /// Whether the owner's key can sign the account's operations here.
     #[must_use]
-    pub fn signs_here(&self) -> bool {
+    pub(crate) fn signs_here(&self) -> bool {
         matches!(self, Self::Plain(_))
     }
+}
+
+/// Whether an account accepts validators, which are modules of type 1 in ERC-7579.
+pub(crate) async fn is_modular(rpc: &Rpc, account: Address, block: B256) -> bool {
+    rpc.call(account, &supportsModuleCall { moduleTypeId: U256::ONE }, block).await.unwrap_or(false)
 }
 
 #[cfg(test)]

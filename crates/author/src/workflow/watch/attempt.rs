@@ -10,6 +10,7 @@ use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_protocol::clock::Slot;
+use ditto_workflow::dry_run::with_margin;
 use serde::Serialize;
 use serde_json::json;
 
@@ -17,6 +18,7 @@ use super::network::Network;
 use super::published::Found;
 use crate::workflow::amount::Amount;
 use crate::workflow::curators::following::{self, Following};
+use crate::workflow::limits::numbering;
 use crate::workflow::limits::onchain;
 use crate::workflow::manifest::{AllowTable, Manifest, PolicyTable, TriggerTable};
 use crate::workflow::nodes::{self, RpcFlag};
@@ -26,14 +28,12 @@ use crate::workflow::report::RunReport;
 use crate::workflow::run::{self, RunOptions};
 use crate::workflow::show;
 use crate::workflow::units::counted;
+use crate::workflow::{cost, sdk};
 use ditto_workflow::curated::Follow;
 use ditto_workflow::policy::Policy;
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
-
-/// Seconds of a day.
-const DAY: u64 = 86_400;
 
 /// The result of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -113,7 +113,8 @@ pub async fn attempt(
     project.manifest.chains.retain(|_, chain| !chain.rpc.is_empty());
     // Programs read the calls of `status --json`.
     let options = RunOptions { id: found.id, slot, json: true, ..RunOptions::default() };
-    let report = run::simulate(&project, &options, &Notes::default()).await?;
+    let sdk = if project.declared.is_none() { sdk::of_workflow(network, found.id).await } else { None };
+    let mut report = run::simulate_with(&project, &options, &Notes::default(), sdk).await?;
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
     }
@@ -123,8 +124,13 @@ pub async fn attempt(
         Trigger::Condition(_) => held.holds == Some(true),
         _ => true,
     });
+    for (trigger, held) in triggers.iter().zip(&report.triggers) {
+        if trigger.reads_a_chain() && (held.holds.is_none() || held.is_broken()) {
+            report.warnings.push(format!("its trigger cannot be evaluated: {}: {}", held.trigger, held.detail));
+        }
+    }
     let refused = of_session(network, found, &report).await;
-    let mut attempt = told(report, tells, network.rpc.chain());
+    let mut attempt = summarize(report, tells, network.rpc.chain());
     attempt.works &= refused.is_none();
     attempt.problems.extend(refused);
     Ok(attempt)
@@ -133,24 +139,23 @@ pub async fn attempt(
 /// Checks the calls against the session's limits. The module of the first deployment has none.
 async fn of_session(network: &Network, found: &Found, report: &RunReport) -> Option<String> {
     let (account, session_key) = (found.workflow.account, found.workflow.sessionKey);
-    let asked = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
+    let request = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
     let Network { rpc, contracts, block, .. } = network;
-    let limits = rpc.call(contracts.validator_module, &asked, block.hash).await.ok()?;
-    let mut today = Vec::with_capacity(limits.budgets.len());
-    // Budgets are numbered from 1.
-    for (budget, limit) in (1_u8..).zip(&limits.budgets) {
-        let asked = DittoValidatorModule::spentOfCall { account, sessionKey: session_key, budget };
-        let spent = match limit.maxPerDay.is_zero() {
-            true => None,
-            false => rpc.call(contracts.validator_module, &asked, block.hash).await.ok(),
-        };
-        let of_today = spent.filter(|spent| spent.day == U256::from(block.timestamp / DAY));
-        today.push(of_today.map_or(U256::ZERO, |spent| spent.amount));
-    }
-    onchain::refused(&limits, &today, report.calls.iter().map(|call| (call.to, call.value, &call.data[..])))
+    let limits = rpc.call(contracts.validator_module, &request, block.hash).await.ok()?;
+    let spent =
+        numbering::spent_today(rpc, contracts.validator_module, block, (account, session_key), limits.budgets.len());
+    let today = spent.await.unwrap_or_default();
+    onchain::refused(&limits, &today, report.calls.iter().map(|call| (call.to, call.value, &call.data[..]))).or_else(
+        || {
+            let (gas, policy) = (report.trial.as_ref()?.gas?, found.policy.as_ref()?);
+            let operation = cost::operation(block, with_margin(gas), &[], found.options().paymaster.as_ref());
+            let fee = U256::from(operation.gas()) * U256::from(operation.max_fee.min(policy.maxFeePerGas));
+            onchain::refused_fee(&limits, &today, fee)
+        },
+    )
 }
 
-fn told(report: RunReport, tells: bool, chain: u64) -> Attempt {
+fn summarize(report: RunReport, tells: bool, chain: u64) -> Attempt {
     let works = report.good();
     let failed = report.problem.map(|problem| match problem.line {
         Some(line) => format!("a run fails in line {line}: {}", problem.message),
@@ -229,6 +234,7 @@ pub fn policy(policy: &Policy) -> PolicyTable {
         max_call_gas: u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX),
         max_fee_per_gas: Amount(U256::from(policy.maxFeePerGas)),
         max_fees_per_day: None,
+        enforce_on_chain: None,
         allow: allow.collect(),
     }
 }

@@ -114,8 +114,8 @@ async fn users(network: &Network, found: &Found) -> anyhow::Result<Vec<WorkflowI
     if others.is_empty() {
         return Ok(Vec::new());
     }
-    let standing = inspect::all(network, found.workflow.account, others, 0, &Decoder::standard()).await?;
-    let going = standing.into_iter().filter(|one| !matches!(one.state, State::Done | State::Expired));
+    let statuses = inspect::all(network, found.workflow.account, others, 0, &Decoder::standard()).await?;
+    let going = statuses.into_iter().filter(|one| !matches!(one.state, State::Done | State::Expired));
     Ok(going.map(|one| one.found.id).collect())
 }
 
@@ -125,11 +125,11 @@ mod tests {
 
     #[test]
     fn the_message_explains_why_a_session_stays_open() {
-        let told = |closing: Closing| closing.in_words(" --network x");
-        assert!(told(Closing::Used(vec![7])).contains("workflow 7 uses it"));
-        assert!(told(Closing::Used(vec![7, 9])).contains("workflows 7, 9 use it"));
-        assert!(told(Closing::Unknown("no logs".into())).contains("workflow revoke --network x"));
+        let result_of = |closing: Closing| closing.in_words(" --network x");
+        assert!(result_of(Closing::Used(vec![7])).contains("workflow 7 uses it"));
+        assert!(result_of(Closing::Used(vec![7, 9])).contains("workflows 7, 9 use it"));
+        assert!(result_of(Closing::Unknown("no logs".into())).contains("workflow revoke --network x"));
         let call = Call { to: [0; 20], value: [0; 32], data: Vec::new() };
-        assert!(told(Closing::Ends(call, Some(1_700_000_000))).contains("2023-11-14"));
+        assert!(result_of(Closing::Ends(call, Some(1_700_000_000))).contains("2023-11-14"));
     }
 }

@@ -120,6 +120,7 @@ impl Operations {
         let events = match logs(&network.rpc, &filter, (since[&chain].number, network.block.number), MAX_REQUESTS).await
         {
             Ok(found) => found.logs,
+            Err(error) if error.is_pruned() => Vec::new(),
             Err(error) => return Err(error).context("cannot fetch the EntryPoint's events"),
         };
         let inputs = inputs(network, &events).await;

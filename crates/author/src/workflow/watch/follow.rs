@@ -28,6 +28,7 @@ use super::trouble::{Kind, Message, Open};
 use super::vaults::troubles;
 use super::webhook::Webhook;
 use super::withdraw::address;
+use super::{governance, index};
 use crate::workflow::curators::following::Following;
 use crate::workflow::decoder::Decoder;
 use crate::workflow::nodes::RpcFlag;
@@ -92,6 +93,8 @@ pub struct WatchOptions {
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct SavedState {
     open: Open,
+    #[serde(default)]
+    governance: governance::Reported,
     /// Messages that are not delivered yet.
     waiting: VecDeque<Message>,
 }
@@ -107,7 +110,7 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
     let mut watcher = Watcher::new(&options);
     let mut failed = 0_u32;
     loop {
-        match watcher.look(&mut kept.open).await {
+        match watcher.look(&mut kept.open, &mut kept.governance).await {
             Ok(messages) => {
                 failed = 0;
                 kept.waiting.extend(messages);
@@ -118,8 +121,8 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
                 failed = failed.saturating_add(1);
                 eprintln!("{DIM}the check failed: {}{DIM:#}", with_causes(&error));
                 if failed >= BLIND {
-                    let told = format!("cannot read the chain, so it would miss problems: {}", with_causes(&error));
-                    kept.waiting.extend(kept.open.update(None, WATCHER, vec![(Kind::Blind, told)]));
+                    let text = format!("cannot read the chain, so it would miss problems: {}", with_causes(&error));
+                    kept.waiting.extend(kept.open.update(None, WATCHER, vec![(Kind::Blind, text)]));
                 }
             }
             Err(error) => return Err(error),
@@ -148,7 +151,7 @@ struct Watcher<'a> {
     published: BTreeMap<WorkflowId, u64>,
     looked: bool,
     well: bool,
-    /// The curators' updates that do not apply yet.
+    /// Updates of curators and of governance that do not apply yet.
     updates: Vec<String>,
     /// The accounts and vaults, once they are found.
     whose: Option<(Vec<Address>, Vec<Address>)>,
@@ -161,42 +164,51 @@ impl<'a> Watcher<'a> {
         Self { options, nearby, memory, published, looked: false, well: true, updates, whose: None }
     }
 
-    async fn look(&mut self, open: &mut Open) -> anyhow::Result<Vec<Message>> {
-        let mut places = Sources::find(&self.options.network, self.options.entry_point).await?;
+    async fn look(&mut self, open: &mut Open, reported: &mut governance::Reported) -> anyhow::Result<Vec<Message>> {
+        let mut sources = Sources::find(&self.options.network, self.options.entry_point).await?;
         let whose = match self.whose.take() {
             Some(whose) => whose,
-            None => self.find(&places).await?,
+            None => self.find(&sources).await?,
         };
         let (accounts, vaults) = self.whose.insert(whose).clone();
         if let (Some(account), true) = (self.options.account, self.options.ids.is_empty()) {
-            places.has_vault(account).await;
+            sources.has_vault(account).await;
         }
         self.well = true;
         self.updates.clear();
         let (mut messages, mut watched) = (Vec::new(), Vec::new());
-        if let Some(network) = &places.network {
+        let mut pending = None;
+        if let Some(network) = &sources.network {
+            pending = Some(governance::read(network).await.context("cannot read governance's pending changes")?);
+            if !self.looked
+                && let Some(warning) = index::pruning_warning(network).await
+            {
+                eprintln!("{WARNING}warning{WARNING:#}: {warning}");
+            }
             for account in accounts {
                 messages.extend(self.check_workflows(network, account, open, &mut watched).await?);
             }
             open.keep(&watched);
         }
-        messages.extend(self.check_vaults(&places, &vaults, open).await?);
+        messages.extend(self.check_vaults(&sources, &vaults, open).await?);
+        messages.extend(pending.iter().flat_map(|pending| reported.update(pending)));
+        self.updates.extend(reported.pending.iter().cloned());
         self.looked = true;
         Ok(messages)
     }
 
     /// The accounts and the vaults to watch.
-    async fn find(&self, places: &Sources) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
+    async fn find(&self, sources: &Sources) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
         if let Some(owner) = self.options.owner {
-            let (accounts, vaults) = places.of(owner).await?;
+            let (accounts, vaults) = sources.of(owner).await?;
             if accounts.is_empty() && vaults.is_empty() {
                 // Silence would look healthy.
-                bail!("--owner: {}", places.nothing_of(owner));
+                bail!("--owner: {}", sources.nothing_of(owner));
             }
             return Ok((accounts, vaults));
         }
-        let of_file = places.network.as_ref().and_then(|network| network.account);
-        let account = match (self.options.account.or(of_file), self.options.ids.first(), &places.network) {
+        let of_file = sources.network.as_ref().and_then(|network| network.account);
+        let account = match (self.options.account.or(of_file), self.options.ids.first(), &sources.network) {
             (Some(account), ..) => account,
             (None, Some(chosen), Some(network)) => {
                 let id = chosen.id(network).await?;
@@ -211,21 +223,21 @@ impl<'a> Watcher<'a> {
 
     async fn check_vaults(
         &mut self,
-        places: &Sources,
+        sources: &Sources,
         vaults: &[Address],
         open: &mut Open,
     ) -> anyhow::Result<Vec<Message>> {
-        let Some(place) = places.entry_point.as_ref().filter(|_| self.options.ids.is_empty()) else {
+        let Some(registry) = sources.entry_point.as_ref().filter(|_| self.options.ids.is_empty()) else {
             return Ok(Vec::new());
         };
         let mut known = Decoder::standard();
-        let found = place.look(vaults, &mut known).await?;
+        let found = registry.look(vaults, &mut known).await?;
         let all = || found.iter().flat_map(|vault| vault.workflows.iter().map(|workflow| (vault.vault, workflow)));
         if !self.looked && all().next().is_some() {
             println!("watching {} of vaults", counted(all().count(), "workflow"));
         }
         // A vault's workflow is run by the next executor on duty, or at the latest by the one after.
-        let (patience, now) = (self.options.patience.unwrap_or(VAULT_GRACE_SECONDS), place.block.timestamp);
+        let (patience, now) = (self.options.patience.unwrap_or(VAULT_GRACE_SECONDS), registry.block.timestamp);
         let mut messages = Vec::new();
         for (vault, workflow) in all() {
             let troubles = troubles(workflow, now, self.options.low, patience);
@@ -256,26 +268,26 @@ impl<'a> Watcher<'a> {
                 vacant.insert(at.context("the endpoint does not return a block's time")?);
             }
         }
-        let standing = inspect::all(network, account, found, 1, &self.nearby.known).await?;
-        let is_over = |standing: &WorkflowStatus| matches!(standing.state, State::Cancelled | State::Done);
+        let status = inspect::all(network, account, found, 1, &self.nearby.known).await?;
+        let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
         if !self.looked {
-            let going = standing.iter().filter(|standing| !is_over(standing)).count();
+            let going = status.iter().filter(|status| !is_over(status)).count();
             println!("watching {} of account {account}", counted(going, "workflow"));
         }
-        watched.extend(standing.iter().map(|standing| standing.found.id));
+        watched.extend(status.iter().map(|status| status.found.id));
         let mut messages = Vec::new();
-        for standing in &standing {
-            let now = if is_over(standing) { Vec::new() } else { self.troubles(network, standing).await };
+        for status in &status {
+            let now = if is_over(status) { Vec::new() } else { self.troubles(network, status).await };
             self.well &= now.is_empty();
-            let id = standing.found.id;
-            let name = self.nearby.name(&standing.found).map_or_else(String::new, |name| format!(" ({name})"));
-            let well = match standing.state {
+            let id = status.found.id;
+            let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
+            let well = match status.state {
                 State::Cancelled => "is cancelled",
                 State::Done => "is complete: it has executed `count` times",
                 _ => "is well again",
             };
             messages.extend(open.update(Some(id), (&format!("workflow {id}{name}"), well), now));
-            let follows = if is_over(standing) { None } else { Following::of_workflow(network, &standing.found).await };
+            let follows = if is_over(status) { None } else { Following::of_workflow(network, &status.found).await };
             let Some(follows) = follows else { continue };
             let leave = format!("`ditto-operator workflow cancel {id}{}`", network.flags);
             for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
@@ -291,29 +303,29 @@ impl<'a> Watcher<'a> {
         Ok(messages)
     }
 
-    async fn troubles(&mut self, network: &Network, standing: &WorkflowStatus) -> Vec<(Kind, String)> {
+    async fn troubles(&mut self, network: &Network, status: &WorkflowStatus) -> Vec<(Kind, String)> {
         let mut found = Vec::new();
-        if let Some(last) = standing.executions.first().filter(|last| last.ended == Ended::Reverted) {
+        if let Some(last) = status.executions.first().filter(|last| last.ended == Ended::Reverted) {
             let reason = last.reason.as_deref().unwrap_or("without saying why");
-            let place = last.transaction.map_or_else(String::new, |hash| format!(" ({hash})"));
+            let suffix = last.transaction.map_or_else(String::new, |hash| format!(" ({hash})"));
             found.push((
                 Kind::Failed,
-                format!("failed: the run that was due at {} reverted: {reason}{place}", date(last.due)),
+                format!("failed: the run that was due at {} reverted: {reason}{suffix}", date(last.due)),
             ));
         }
         // A paused or ended workflow is not expected to run.
-        if matches!(standing.state, State::Active | State::Resting) {
+        if matches!(status.state, State::Active | State::Resting) {
             let look = OverdueCheck {
                 network,
                 nodes: &self.options.rpc,
                 patience: self.options.patience.unwrap_or_else(|| patience(network)),
-                published: self.published.get(&standing.found.id).copied().unwrap_or_default(),
+                published: self.published.get(&status.found.id).copied().unwrap_or_default(),
             };
-            found.extend(self.memory.missed(&look, standing).await.map(|told| (Kind::Missed, told)));
+            found.extend(self.memory.missed(&look, status).await.map(|text| (Kind::Missed, text)));
         }
-        let left = standing.runs_left().filter(|left| *left < U256::from(self.options.low));
-        if let Some(left) = left.filter(|_| !standing.state.is_over()) {
-            let payer = match standing.found.paymaster {
+        let left = status.runs_left().filter(|left| *left < U256::from(self.options.low));
+        if let Some(left) = left.filter(|_| !status.state.is_over()) {
+            let payer = match status.found.paymaster {
                 Some(paymaster) => format!("paymaster {}", paymaster.address),
                 None => "its account".to_owned(),
             };

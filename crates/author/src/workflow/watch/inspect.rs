@@ -88,6 +88,11 @@ impl WorkflowStatus {
         self.done.successes
     }
 
+    /// The slot of the last of these successes.
+    pub(crate) fn last_success(&self) -> Option<Slot> {
+        self.done.last
+    }
+
     /// The latest execution of any version.
     #[must_use]
     pub fn latest(&self) -> Option<&Execution> {
@@ -118,7 +123,7 @@ pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -
     let account = found.workflow.account;
     let acted = ExecutionHistory::of(network, &found).await?;
     let operations = operations(network, account, std::iter::once((&found, &acted)), last).await?;
-    Ok(judged(network, found, acted, operations.as_ref(), last, known))
+    Ok(evaluate(network, found, acted, operations.as_ref(), last, known))
 }
 
 /// Reads an account's publications, in order.
@@ -143,9 +148,9 @@ pub async fn all(
         stream::iter(published).map(look).buffered(CONCURRENCY).try_collect().await?;
     let both = looked.iter().map(|(found, acted)| (found, acted));
     let operations = operations(network, account, both, last).await?;
-    let standing =
-        looked.into_iter().map(|(found, acted)| judged(network, found, acted, operations.as_ref(), last, known));
-    Ok(standing.collect())
+    let status =
+        looked.into_iter().map(|(found, acted)| evaluate(network, found, acted, operations.as_ref(), last, known));
+    Ok(status.collect())
 }
 
 /// The executions of a workflow, including replaced versions.
@@ -195,7 +200,7 @@ async fn operations<'a>(
     Operations::since(network, account, schedule.start_seconds(first)).await.map(Some)
 }
 
-fn judged(
+fn evaluate(
     network: &Network,
     found: Found,
     acted: ExecutionHistory,
@@ -257,8 +262,8 @@ mod tests {
     fn reverted_executions_do_not_count_and_retries_are_limited() {
         let mixed =
             [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
-        let told = past(4, (10, 2), &mixed, true);
-        assert_eq!((told.counted, told.earlier, told.last, told.rests), (11, 2, Some(7), false));
+        let text = past(4, (10, 2), &mixed, true);
+        assert_eq!((text.counted, text.earlier, text.last, text.rests), (11, 2, Some(7), false));
         let first = past(4, (12, 0), &mixed, false);
         assert_eq!((first.counted, first.last), (12, Some(9)), "the first edition counts all");
         let failing: Vec<_> = (0..5).map(|slot| execution(4, slot, Ended::Reverted)).collect();

@@ -3,33 +3,30 @@
 
 use std::collections::BTreeSet;
 
-use alloy::primitives::{Address, B256, Bytes};
-use alloy::sol_types::{SolCall, SolEvent};
-use anstream::println;
-use anyhow::{Context, bail};
+use alloy::primitives::{Address, B256};
+use anstream::{eprintln, println};
+use anyhow::Context;
 use clap::Args;
+use ditto_chain::Rpc;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::{Request, Rpc};
 use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::inspect::{self, WorkflowStatus};
-use super::logs::logs;
 use super::nearby::Nearby;
 use super::network::{Network, NetworkFlags};
 use super::owner::{self, Sources};
-use super::published::{Found, times};
+use super::published::{Found, is_failing, times};
 use super::session::ENDS_SOON;
 use super::state::State;
 use super::withdraw::address;
+use super::{diagnosis, index};
 use crate::workflow::describe;
 use crate::workflow::nodes::Block;
 use crate::workflow::units::{counted, date};
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
-/// Maximum number of requests for the registry's events: enough for a year of Ethereum's blocks.
-const MAX_REQUESTS: usize = 1_000;
 /// For how many seconds a workflow that ended by itself stays in the list: a day.
 const SHOWN_AFTER_END: u64 = 86_400;
 
@@ -51,6 +48,9 @@ pub struct ListOptions {
     pub all: bool,
     #[command(flatten)]
     pub network: NetworkFlags,
+    /// Do not dry-run the active workflows; report only what is on the chain
+    #[arg(long)]
+    pub no_run: bool,
     /// Print the list as JSON
     #[arg(long)]
     pub json: bool,
@@ -92,8 +92,10 @@ pub struct Line {
     /// When it ended by itself, in Unix seconds, if known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<u64>,
-    /// The problems that prevent it from running, according to the chain.
+    /// The problems that prevent it from running.
     pub hindrances: Vec<String>,
+    /// Whether it is active, but does not work.
+    pub failing: bool,
     /// Whether its session is still open, although it has ended and no other workflow uses the session.
     pub session_left_open: bool,
 }
@@ -103,28 +105,33 @@ pub struct Line {
 /// # Errors
 /// When the account is unknown, or the endpoint does not respond.
 pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
-    let mut places = Sources::find(&options.network, options.entry_point).await?;
-    if let Some(owner) = options.owner {
-        return owner::list(&places, owner, options).await;
+    let mut sources = Sources::find(&options.network, options.entry_point).await?;
+    if let Some(network) = &sources.network
+        && let Some(warning) = index::pruning_warning(network).await
+    {
+        eprintln!("{WARNING}warning{WARNING:#}: {warning}");
     }
-    let of_file = places.network.as_ref().and_then(|network| network.account);
+    if let Some(owner) = options.owner {
+        return owner::list(&sources, owner, options).await;
+    }
+    let of_file = sources.network.as_ref().and_then(|network| network.account);
     let account = options.account.or(of_file).context(
         "no account given. Name the smart account with `--account ADDRESS`, or with `--owner ADDRESS` the owner of accounts and vaults",
     )?;
-    let listed = match &places.network {
-        Some(network) => Some(Listed::read(network, account, &Nearby::of(&options.network), options.all).await?),
+    let listed = match &sources.network {
+        Some(network) => Some(Listed::with_options(network, account, &Nearby::of(&options.network), options).await?),
         None => None,
     };
-    let is_vault = places.has_vault(account).await;
-    let vaults = places.vaults(&[account], options.json).await?;
+    let is_vault = sources.has_vault(account).await;
+    let vaults = sources.vaults(&[account], options.json).await?;
     // An account is a vault only if it has workflows there.
     let vaults = vaults.filter(|vaults| is_vault || vaults.vaults.iter().any(|vault| !vault.workflows.is_empty()));
     if options.json {
-        let mut told = listed.map_or_else(|| json!({ "account": account }), |listed| listed.as_json());
+        let mut output = listed.map_or_else(|| json!({ "account": account }), |listed| listed.as_json());
         if let Some(vaults) = vaults {
-            told["vaults"] = json!(vaults.vaults);
+            output["vaults"] = json!(vaults.vaults);
         }
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(());
     }
     let has_published = listed.as_ref().is_some_and(|listed| !listed.is_empty());
@@ -135,7 +142,7 @@ pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
     match vaults {
         Some(vaults) => super::vaults::show(&vaults, options.all),
         None if listed.is_none() => println!("{BOLD}{account}{BOLD:#} has no workflows at this DittoEntryPoint"),
-        None if !has_published && places.entry_point.is_none() => println!(
+        None if !has_published && sources.entry_point.is_none() => println!(
             "{DIM}What it has scheduled at a DittoEntryPoint is not in this list: name that with `--entry-point ADDRESS`{DIM:#}"
         ),
         None => {}
@@ -160,12 +167,24 @@ impl Listed {
     /// # Errors
     /// When the node does not respond.
     pub async fn read(network: &Network, account: Address, nearby: &Nearby, all: bool) -> anyhow::Result<Self> {
-        let found = lines(network, account, nearby).await?;
+        Ok(Self::of(network, account, lines(network, account, nearby).await?, all))
+    }
+
+    pub(super) async fn with_options(
+        network: &Network,
+        account: Address,
+        nearby: &Nearby,
+        options: &ListOptions,
+    ) -> anyhow::Result<Self> {
+        Ok(Self::of(network, account, checked_lines(network, account, nearby, !options.no_run).await?, options.all))
+    }
+
+    fn of(network: &Network, account: Address, found: Vec<Line>, all: bool) -> Self {
         let now = network.block.timestamp;
         let left_open = found.iter().filter(|line| line.session_left_open).map(|line| line.workflow).collect();
         let (lines, hidden): (Vec<Line>, Vec<Line>) =
             found.into_iter().partition(|line| all || line.is_of_interest(now));
-        Ok(Self { account, lines, hidden: hidden.len(), left_open, flags: network.flags.clone() })
+        Self { account, lines, hidden: hidden.len(), left_open, flags: network.flags.clone() }
     }
 
     /// Whether the account has published nothing.
@@ -209,9 +228,15 @@ impl Line {
 
 /// `5      top-up active`. Not every workflow has a name.
 fn heading(line: &Line) -> String {
-    let style = if line.state.goes_on() { GOOD } else { WARNING };
+    let style = if line.failing {
+        BAD
+    } else if line.state.goes_on() {
+        GOOD
+    } else {
+        WARNING
+    };
     let name = line.name.as_deref().filter(|name| !name.is_empty()).map_or_else(String::new, |name| format!(" {name}"));
-    format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, line.state.word())
+    format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, line.state.label(line.failing))
 }
 
 fn show(line: &Line) {
@@ -248,16 +273,30 @@ pub fn executed(own: u64, earlier: u64) -> String {
 /// # Errors
 /// When the node does not respond.
 pub async fn lines(network: &Network, account: Address, nearby: &Nearby) -> anyhow::Result<Vec<Line>> {
+    checked_lines(network, account, nearby, false).await
+}
+
+async fn checked_lines(
+    network: &Network,
+    account: Address,
+    nearby: &Nearby,
+    dry_run: bool,
+) -> anyhow::Result<Vec<Line>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let published = published(rpc, contracts.registry, block, *first_block, account).await?;
     // Five, because a workflow is suspended after this many consecutive reverts.
-    let standing = inspect::all(network, account, published, 5, &nearby.known).await?;
-    let left_open = left_open(standing.iter().map(|one| (&one.found, one.state)), block.timestamp);
-    let line = |standing: WorkflowStatus| {
-        let open = left_open.contains(&standing.found.id);
-        Line { session_left_open: open, ..line(network, standing, nearby) }
-    };
-    Ok(standing.into_iter().map(line).collect())
+    let statuses = inspect::all(network, account, published, 5, &nearby.known).await?;
+    let left_open = left_open(statuses.iter().map(|one| (&one.found, one.state)), block.timestamp);
+    let mut lines = Vec::with_capacity(statuses.len());
+    for mut status in statuses {
+        status.hindrances.extend(diagnosis::last_revert(&status));
+        if dry_run && status.state == State::Active {
+            let problems = diagnosis::dry_run(network, &status).await;
+            status.hindrances.extend(problems);
+        }
+        lines.push(Line { session_left_open: left_open.contains(&status.found.id), ..line(network, status, nearby) });
+    }
+    Ok(lines)
 }
 
 /// The ended workflows whose sessions stay open although nothing needs them: for each session the latest.
@@ -270,14 +309,14 @@ fn left_open<'a>(all: impl DoubleEndedIterator<Item = (&'a Found, State)> + Clon
     of_ended.map(|(found, _)| found.id).collect()
 }
 
-fn line(network: &Network, standing: WorkflowStatus, nearby: &Nearby) -> Line {
-    let next = standing.next(network, 1);
-    let ended = match standing.state {
-        State::Done => standing.latest().map(|last| last.at.unwrap_or(last.due)),
-        State::Expired => Some(standing.found.window().1),
+fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -> Line {
+    let next = status.next(network, 1);
+    let ended = match status.state {
+        State::Done => status.latest().map(|last| last.at.unwrap_or(last.due)),
+        State::Expired => Some(status.found.window().1),
         _ => None,
     };
-    let WorkflowStatus { found, state, executed, executed_earlier, hindrances, .. } = standing;
+    let WorkflowStatus { found, state, executed, executed_earlier, hindrances, .. } = status;
     let triggers = found.workflow.triggers.iter();
     Line {
         workflow: found.id,
@@ -290,6 +329,7 @@ fn line(network: &Network, standing: WorkflowStatus, nearby: &Nearby) -> Line {
         executed,
         executed_earlier,
         ended,
+        failing: is_failing(state, &hindrances),
         hindrances,
         session_left_open: false,
     }
@@ -306,37 +346,7 @@ pub async fn published(
     first_block: u64,
     account: Address,
 ) -> anyhow::Result<Vec<Publication>> {
-    let topics: Value = json!([WorkflowRegistry::WorkflowPublished::SIGNATURE_HASH, null, account.into_word()]);
-    let filter = json!({ "address": registry, "topics": topics });
-    let found = logs(rpc, &filter, (first_block, block.number), MAX_REQUESTS).await;
-    let found = found.context("the endpoint does not return the registry's events")?;
-    if found.from > first_block {
-        bail!(
-            "what the account has published cannot be seen: the endpoint does not return the registry's events at once, and in parts \
-             they were read back to block {} only. Set `registry_first_block` to the block in which the registry was created, \
-             or ask another node",
-            found.from
-        );
-    }
-    let events: Vec<_> = found
-        .logs
-        .iter()
-        .filter_map(|log| {
-            Some((log.block_number?, WorkflowRegistry::WorkflowPublished::decode_log(&log.inner).ok()?.data))
-        })
-        .collect();
-    let cancelled = |(_, event): &(u64, WorkflowRegistry::WorkflowPublished)| {
-        let asked = WorkflowRegistry::isCancelledCall { id: event.id }.abi_encode();
-        Request::call(registry, &asked, block.hash)
-    };
-    let answers = rpc.ask_all(events.iter().map(cancelled).collect()).await;
-    let mut publications = Vec::with_capacity(events.len());
-    for ((block, event), answer) in events.into_iter().zip(answers) {
-        let returned: Bytes = serde_json::from_str(answer?.get())?;
-        let cancelled = WorkflowRegistry::isCancelledCall::abi_decode_returns(&returned)?;
-        publications.push(Publication { id: event.id, workflow: event.workflow, block, cancelled });
-    }
-    Ok(publications)
+    index::publications(rpc, registry, block, first_block, account).await
 }
 
 #[cfg(test)]
@@ -357,6 +367,7 @@ mod tests {
             executed_earlier: 0,
             ended,
             hindrances: Vec::new(),
+            failing: false,
             session_left_open: false,
         }
     }
@@ -389,10 +400,10 @@ mod tests {
         };
         let all =
             [(of(1, 1), State::Cancelled), (of(2, 1), State::Done), (of(3, 2), State::Done), (of(4, 2), State::Active)];
-        let told = |all: &[(Found, State)]| left_open(all.iter().map(|(found, state)| (found, *state)), 1_000);
-        assert_eq!(told(&all), BTreeSet::from([2]), "workflow 4 still uses the other session");
+        let result_of = |all: &[(Found, State)]| left_open(all.iter().map(|(found, state)| (found, *state)), 1_000);
+        assert_eq!(result_of(&all), BTreeSet::from([2]), "workflow 4 still uses the other session");
         let closed = (Found { session: None, ..of(5, 3) }, State::Cancelled);
-        assert_eq!(told(&[closed]), BTreeSet::new());
+        assert_eq!(result_of(&[closed]), BTreeSet::new());
     }
 
     #[test]

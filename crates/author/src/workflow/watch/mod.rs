@@ -8,8 +8,11 @@
 pub mod attempt;
 pub mod chosen;
 pub mod closing;
+mod diagnosis;
 pub mod executions;
 pub mod follow;
+mod governance;
+pub(crate) mod index;
 pub mod inspect;
 pub mod list;
 pub mod logs;

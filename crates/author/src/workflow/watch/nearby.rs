@@ -51,14 +51,14 @@ impl Nearby {
     #[must_use]
     pub fn around(here: &Path) -> Self {
         let mut nearby = Self::nothing();
-        let mut places = vec![here.to_owned()];
-        places.extend(directories(here));
+        let mut candidates = vec![here.to_owned()];
+        candidates.extend(directories(here));
         // Only directories next to a workflow are likely to contain other workflows.
         if let Some(above) = here.canonicalize().ok().filter(|_| here.join(MANIFEST).is_file()) {
-            places.extend(above.parent().into_iter().flat_map(directories));
+            candidates.extend(above.parent().into_iter().flat_map(directories));
         }
-        for place in places.into_iter().take(MANIFESTS) {
-            let path = place.join(MANIFEST);
+        for candidate in candidates.into_iter().take(MANIFESTS) {
+            let path = candidate.join(MANIFEST);
             let Some(manifest) = path.is_file().then(|| Manifest::load(&path, &[]).ok()).flatten() else { continue };
             let manifest = manifest.value;
             nearby.known.learn_triggers(&manifest);
@@ -103,8 +103,8 @@ mod tests {
         let manifest = load(&GOOD.replace("top-up", "savings")).unwrap();
         let mut found = twice();
         found.workflow.sessionKey = manifest.session_key(manifest.account.unwrap());
-        for place in [directory.path().to_owned(), directory.path().join("rent")] {
-            assert_eq!(Nearby::around(&place).name(&found).as_deref(), Some("savings"), "{}", place.display());
+        for candidate in [directory.path().to_owned(), directory.path().join("rent")] {
+            assert_eq!(Nearby::around(&candidate).name(&found).as_deref(), Some("savings"), "{}", position.display());
         }
         assert_eq!(Nearby::nothing().name(&found), None);
         found.workflow.args = br#"{"$ditto":{"name":"holiday\u001b[2J"}}"#.to_vec().into();

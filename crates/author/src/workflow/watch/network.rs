@@ -117,11 +117,11 @@ impl NetworkFlags {
             (Some(node), Some(contract)) => announced(node, contract).await?,
             _ => self.file()?,
         };
-        let told: NetworkSettings = layers.load()?.value;
-        let chain = told.target_chain.or(told.network.as_ref().and_then(|network| network.target_chain));
+        let settings: NetworkSettings = layers.load()?.value;
+        let chain = settings.target_chain.or(settings.network.as_ref().and_then(|network| network.target_chain));
         let chain =
             chain.context("the file does not set the chain on which workflows execute: `network.target_chain`")?;
-        let mut table = told.chains.get(&chain).cloned().unwrap_or_else(|| json!({}));
+        let mut table = settings.chains.get(&chain).cloned().unwrap_or_else(|| json!({}));
         if let (Some(node), Some(table)) = (&self.node_url, table.as_object_mut()) {
             table.insert("rpc".into(), json!([node]));
         }
@@ -143,15 +143,15 @@ impl NetworkFlags {
             bail!("the endpoint is on chain {found}, the network's workflows execute on chain {chain}");
         }
         let mut block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
-        block.rules = Rules::of(&rpc, &table, &json!(told.network), &block).await;
-        let schedule = told
+        block.rules = Rules::of(&rpc, &table, &json!(settings.network), &block).await;
+        let schedule = settings
             .network
             .map(|slots| SlotSchedule { genesis_seconds: slots.genesis_seconds, slot_seconds: slots.slot_seconds });
         // A chain that cannot be read causes an error only where it is needed.
-        let others = told.chains.into_iter().filter(|(id, _)| *id != chain);
+        let others = settings.chains.into_iter().filter(|(id, _)| *id != chain);
         let others = others.filter_map(|(id, table)| Some((id, serde_json::from_value::<ChainConfig>(table).ok()?)));
         let chains = others.chain([(chain, table)]).collect();
-        let (first_block, account) = (told.registry_first_block, told.account);
+        let (first_block, account) = (settings.registry_first_block, settings.account);
         Ok(Network { rpc, contracts, schedule, first_block, block, chains, account, flags })
     }
 
@@ -227,8 +227,8 @@ pub struct Announced {
 
 /// Reads the announcement; `None` if that fails.
 pub async fn announced_for(rpc: &Rpc, contracts: &ContractsConfig, block: &Block) -> Option<Announced> {
-    let asked = AttestationCenter::announcementCall {};
-    let text: String = rpc.call(contracts.attestation_center, &asked, block.hash).await.ok()?;
+    let request = AttestationCenter::announcementCall {};
+    let text: String = rpc.call(contracts.attestation_center, &request, block.hash).await.ok()?;
     let mut announced = read(&text)?;
     if !announced.chains.is_empty() && !announced.chains.contains(&rpc.chain()) {
         announced.chains.push(rpc.chain());

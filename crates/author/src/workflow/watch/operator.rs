@@ -15,9 +15,44 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 /// The largest accepted answer: eight runs, each with a reason.
 const MOST: usize = 64 * 1024;
 
+/// An operator's report on a workflow.
 #[derive(Deserialize)]
-struct RunsResponse {
-    runs: Vec<Run>,
+pub(crate) struct Report {
+    /// The latest runs, newest first.
+    pub runs: Vec<Run>,
+    /// The names of its readiness checks that fail. Released operators do not report them.
+    #[serde(default)]
+    pub failing_checks: Vec<String>,
+}
+
+impl Report {
+    /// The reasons for which this operator does not execute the workflow.
+    pub(crate) fn problems(&self) -> Vec<String> {
+        let checks = self
+            .failing_checks
+            .iter()
+            .map(|check| format!("the operator is not ready: its check `{check}` fails{}", meaning(check)));
+        // An attempt that is still in progress does not show that the previous one's problem is over.
+        let last = self.runs.iter().find(|run| !matches!(run.state.as_str(), "running" | "not_run"));
+        let refused = last.filter(|run| run.state == "refused").map(|run| {
+            format!("the operator refused its last run: {}", run.reason.as_deref().unwrap_or("no reason is recorded"))
+        });
+        // Text from the network must not control the terminal.
+        checks.chain(refused).map(|text| text.replace(char::is_control, " ")).collect()
+    }
+}
+
+/// Operators publish only the names of checks, because their reasons can contain private addresses.
+fn meaning(check: &str) -> &'static str {
+    match check {
+        "chain" => " (it cannot follow a chain, or does not have all published workflows)",
+        "triggers" => " (it cannot evaluate events or conditions)",
+        "trials" => " (all of its dry runs fail)",
+        "rpc" | "endpoints" => " (its endpoints do not work)",
+        "peers" | "alone" => " (it does not reach other operators)",
+        "load" => " (it is overloaded)",
+        _ => "",
+    }
 }
 
 /// Requests the latest runs, newest first.
@@ -25,6 +60,10 @@ struct RunsResponse {
 /// # Errors
 /// When the operator does not answer, or has no reports for authors.
 pub async fn runs(url: &str, workflow: WorkflowId) -> anyhow::Result<Vec<Run>> {
+    Ok(report(url, workflow).await?.runs)
+}
+
+pub(super) async fn report(url: &str, workflow: WorkflowId) -> anyhow::Result<Report> {
     let base: reqwest::Url = url.parse().ok().context("--operator: write an http(s) URL")?;
     let whole = format!("{}/workflows/{workflow}/runs", base.as_str().trim_end_matches('/'));
     let client = reqwest::Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).build()?;
@@ -34,6 +73,33 @@ pub async fn runs(url: &str, workflow: WorkflowId) -> anyhow::Result<Vec<Run>> {
         bail!("--operator: {base} answers {}: are its reports for authors on (`authors.listen`)?", answer.status());
     }
     let body = answer.bytes().await.ok().filter(|body| body.len() <= MOST);
-    let told: Option<RunsResponse> = body.and_then(|body| serde_json::from_slice(&body).ok());
-    Ok(told.with_context(|| format!("--operator: {base} answers something else: is it an operator?"))?.runs)
+    let response: Option<Report> = body.and_then(|body| serde_json::from_slice(&body).ok());
+    response.with_context(|| format!("--operator: {base} answers something else: is it an operator?"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn problems(states: &[&str], checks: &[&str]) -> Vec<String> {
+        let run =
+            |state: &&str| Run { slot: 1, attempt: 1, at: 1, state: (*state).into(), reason: Some("policy".into()) };
+        Report {
+            runs: states.iter().map(run).collect(),
+            failing_checks: checks.iter().map(|check| (*check).into()).collect(),
+        }
+        .problems()
+    }
+
+    #[test]
+    fn a_refusal_counts_until_a_later_run_works() {
+        assert_eq!(problems(&["running", "refused"], &[]), ["the operator refused its last run: policy"]);
+        assert!(problems(&["executed", "refused"], &[]).is_empty());
+    }
+
+    #[test]
+    fn failing_checks_are_explained_without_control_characters() {
+        let found = problems(&[], &["chain", "\x1b[2J"]);
+        assert!(found[0].contains("all published workflows") && !found[1].contains('\x1b'), "{found:?}");
+    }
 }

@@ -54,30 +54,43 @@ pub struct OverdueCheck<'a> {
 
 impl Memory {
     /// The missed run, if there is one.
-    pub async fn missed(&mut self, look: &OverdueCheck<'_>, standing: &WorkflowStatus) -> Option<String> {
-        let seen = self.0.entry(standing.found.id).or_default();
-        let date = Self::due_at(look, standing, seen).await?;
-        if let Some((_, told)) = seen.tried.as_ref().filter(|(tried, _)| *tried == date) {
-            return told.clone();
+    pub async fn missed(&mut self, look: &OverdueCheck<'_>, status: &WorkflowStatus) -> Option<String> {
+        let seen = self.0.entry(status.found.id).or_default();
+        let date = Self::due_at(look, status, seen).await?;
+        if let Some((_, text)) = seen.tried.as_ref().filter(|(tried, _)| *tried == date) {
+            return text.clone();
         }
-        let told = would_act(look, standing, date).await;
-        seen.tried = Some((date, told.clone()));
-        told
+        let text = would_act(look, status, date).await;
+        seen.tried = Some((date, text.clone()));
+        text
     }
 
     /// The last time at which it was due, long enough ago, without an execution since.
-    async fn due_at(look: &OverdueCheck<'_>, standing: &WorkflowStatus, seen: &mut Seen) -> Option<u64> {
-        let (network, found) = (look.network, &standing.found);
+    async fn due_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, seen: &mut Seen) -> Option<u64> {
+        let (network, found) = (look.network, &status.found);
         let (schedule, now) = (network.schedule?, network.block.timestamp);
         let triggers = found.triggers().ok()?;
         // One execution covers all earlier due times.
-        let acted = standing.latest().map_or(0, |last| last.due.max(last.at.unwrap_or_default()));
-        let rested = if acted == 0 { 0 } else { acted.saturating_add(found.limit().interval_seconds) };
-        let since = look.published.max(found.window().0).max(rested);
+        let acted = status.latest().map_or(0, |last| last.due.max(last.at.unwrap_or_default()));
+        let (workflow, interval) = (found.for_operators(), found.limit().interval_seconds);
+        let takeover = workflow.takeover().unwrap_or_default();
+        // `due_since` may itself be a due time.
+        let due_since = takeover.due_since.map_or(look.published, |since| since.saturating_sub(1));
+        let rested = if acted == 0 { 0 } else { acted.saturating_add(interval) };
+        let since = takeover.events_since.unwrap_or(look.published).max(found.window().0).max(rested);
         let latest = now.checked_sub(look.patience)?;
+        // A version that takes a run over needs time for it, too.
+        if look.published > latest {
+            return None;
+        }
         let mut dates = Vec::new();
         if triggers.iter().any(|trigger| matches!(trigger, Trigger::Cron(_) | Trigger::Interval { .. })) {
-            dates.push(due::last_of(&triggers, schedule, (since, latest))?.1.timestamp().unsigned_abs());
+            let (slot, time) = due::last_of(&triggers, schedule, (due_since.max(found.window().0).max(acted), latest))?;
+            let last = status.latest().map(|last| last.slot);
+            if !workflow.allows_in(network.block.rules.edition, slot, last, last, &network.pace()?) {
+                return None;
+            }
+            dates.push(time.timestamp().unsigned_abs());
         }
         let mut holds = true;
         for trigger in &triggers {
@@ -100,6 +113,21 @@ impl Memory {
     }
 }
 
+/// The due time of a run that has not executed yet, would act, and is still within `late_hours`.
+pub(crate) async fn open_run(network: &Network, status: &WorkflowStatus, published: u64) -> Option<u64> {
+    let is_condition = |trigger: &Trigger| matches!(trigger, Trigger::Condition(_) | Trigger::Limit(_));
+    // A condition that holds is not lost in an edit.
+    if status.found.triggers().ok()?.iter().all(is_condition) {
+        return None;
+    }
+    let check = OverdueCheck { network, nodes: &[], patience: 0, published };
+    let due = Memory::due_at(&check, status, &mut Seen::default()).await?;
+    if due.saturating_add(status.found.options().late_hours * 3_600) < network.block.timestamp {
+        return None;
+    }
+    would_act(&check, status, due).await.map(|_| due)
+}
+
 /// The time of the last matching event, in Unix seconds.
 async fn emitted(look: &OverdueCheck<'_>, event: &EventFilter) -> Option<u64> {
     let network = look.network;
@@ -114,14 +142,14 @@ async fn emitted(look: &OverdueCheck<'_>, event: &EventFilter) -> Option<u64> {
 
 /// The time of a block, in Unix seconds.
 pub async fn time_of(rpc: &Rpc, block: u64) -> Option<u64> {
-    let asked = Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
-    rpc.ask_for::<Option<Block>>(asked).await.ok().flatten().map(|block| block.timestamp)
+    let request = Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
+    rpc.ask_for::<Option<Block>>(request).await.ok().flatten().map(|block| block.timestamp)
 }
 
 /// The calls of a run at that time, if it returns any.
-async fn would_act(look: &OverdueCheck<'_>, standing: &WorkflowStatus, second: u64) -> Option<String> {
+async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<String> {
     let OverdueCheck { network, nodes, .. } = look;
-    let found = &standing.found;
+    let found = &status.found;
     let code = attempt::code(network, found).await.ok()?;
     let slot = network.schedule?.slot_at_ms(second.saturating_mul(1_000));
     let then = attempt::attempt(network, found, &code, nodes, slot).await;
@@ -130,10 +158,10 @@ async fn would_act(look: &OverdueCheck<'_>, standing: &WorkflowStatus, second: u
         Some(attempt) => attempt,
         None => attempt::attempt(network, found, &code, nodes, None).await.ok()?,
     };
-    told(&tried, &standing.hindrances, second)
+    describe_missed(&tried, &status.hindrances, second)
 }
 
-fn told(tried: &Attempt, hindrances: &[String], second: u64) -> Option<String> {
+fn describe_missed(tried: &Attempt, hindrances: &[String], second: u64) -> Option<String> {
     if tried.outcome == "nothing_to_do" {
         return None;
     }
@@ -164,10 +192,12 @@ mod tests {
             tells: true,
             warnings: Vec::new(),
         };
-        assert_eq!(told(&tried("nothing_to_do", &[]), &["it has no money".into()], 0), None);
-        let refused =
-            told(&tried("calls", &["the policy refuses it"]), &["its fee cap is low".into()], 0).unwrap_or_default();
+        assert_eq!(describe_missed(&tried("nothing_to_do", &[]), &["it has no money".into()], 0), None);
+        let refused = describe_missed(&tried("calls", &["the policy refuses it"]), &["its fee cap is low".into()], 0)
+            .unwrap_or_default();
         assert!(refused.contains("its fee cap is low; the policy refuses it"), "{refused}");
-        assert!(told(&tried("calls", &[]), &[], 0).is_some_and(|told| told.contains("an operator may know")));
+        assert!(
+            describe_missed(&tried("calls", &[]), &[], 0).is_some_and(|text| text.contains("an operator may know"))
+        );
     }
 }

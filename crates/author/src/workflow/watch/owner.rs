@@ -18,7 +18,7 @@ use crate::workflow::units::counted;
 use ditto_core::terminal::{BOLD, DIM};
 
 /// The sources of workflows: a network's registry, a `DittoEntryPoint`, or both.
-pub struct Sources {
+pub(crate) struct Sources {
     pub network: Option<Network>,
     pub entry_point: Option<VaultRegistry>,
 }
@@ -29,7 +29,7 @@ impl Sources {
     ///
     /// # Errors
     /// When a setting is missing. The error explains how to provide it.
-    pub async fn find(flags: &NetworkFlags, entry_point: Option<Address>) -> anyhow::Result<Self> {
+    pub(crate) async fn find(flags: &NetworkFlags, entry_point: Option<Address>) -> anyhow::Result<Self> {
         if let Some(entry_point) = alone(flags).await? {
             return Ok(Self { network: None, entry_point: Some(entry_point) });
         }
@@ -43,9 +43,9 @@ impl Sources {
 
     /// Whether this address is a vault in these sources. If the flags name no `DittoEntryPoint`, the vault's own is
     /// used.
-    pub async fn has_vault(&mut self, address: Address) -> bool {
+    pub(crate) async fn has_vault(&mut self, address: Address) -> bool {
         let (rpc, block) = match (&self.entry_point, &self.network) {
-            (Some(place), _) => (&place.rpc, place.block.hash),
+            (Some(registry), _) => (&registry.rpc, registry.block.hash),
             (None, Some(network)) => (&network.rpc, network.block.hash),
             (None, None) => return false,
         };
@@ -57,20 +57,20 @@ impl Sources {
             // Any contract may answer something. Only a real entry point opens.
             self.entry_point = VaultRegistry::open(endpoints, named).await.ok();
         }
-        self.entry_point.as_ref().is_some_and(|place| place.entry_point == named)
+        self.entry_point.as_ref().is_some_and(|registry| registry.entry_point == named)
     }
 
     /// The accounts with published workflows that belong to this address, and the vaults.
     ///
     /// # Errors
     /// When an endpoint does not respond.
-    pub async fn of(&self, owner: Address) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
+    pub(crate) async fn of(&self, owner: Address) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
         let accounts = match &self.network {
             Some(network) => owned::accounts(network, owner).await?,
             None => Vec::new(),
         };
         let vaults = match &self.entry_point {
-            Some(place) => owned::vaults(place, owner).await?,
+            Some(registry) => owned::vaults(registry, owner).await?,
             None => Vec::new(),
         };
         Ok((accounts, vaults))
@@ -78,21 +78,21 @@ impl Sources {
 
     /// A message that this address owns nothing, naming the sources searched.
     #[must_use]
-    pub fn nothing_of(&self, owner: Address) -> String {
-        nothing(owner, self.network.is_some(), self.entry_point.as_ref().map(|place| place.entry_point))
+    pub(crate) fn nothing_of(&self, owner: Address) -> String {
+        nothing(owner, self.network.is_some(), self.entry_point.as_ref().map(|registry| registry.entry_point))
     }
 
     /// Reads vaults; `None` without a `DittoEntryPoint`. Programs read amounts in the smallest unit.
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub async fn vaults(&self, vaults: &[Address], for_programs: bool) -> anyhow::Result<Option<Vaults>> {
-        let Some(place) = &self.entry_point else { return Ok(None) };
+    pub(crate) async fn vaults(&self, vaults: &[Address], for_programs: bool) -> anyhow::Result<Option<Vaults>> {
+        let Some(registry) = &self.entry_point else { return Ok(None) };
         let mut known = Decoder::standard();
         if !for_programs {
-            known.units = Units::on(place.rpc.chain());
+            known.units = Units::on(registry.rpc.chain());
         }
-        place.read(vaults, &mut known).await.map(Some)
+        registry.read(vaults, &mut known).await.map(Some)
     }
 }
 
@@ -100,7 +100,7 @@ impl Sources {
 ///
 /// # Errors
 /// When the endpoint stops answering.
-pub async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<VaultRegistry>> {
+pub(crate) async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<VaultRegistry>> {
     let (Some(node), Some(contract)) = (&flags.node_url, flags.contract_addr) else { return Ok(None) };
     let node = RpcUrl::from(node.as_str());
     // If the node does not respond, opening the network reports it.
@@ -112,27 +112,28 @@ pub async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<VaultRegistry>
 ///
 /// # Errors
 /// When an endpoint does not respond.
-pub async fn list(places: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<()> {
-    let (of_registry, of_vaults) = places.of(owner).await?;
+pub(crate) async fn list(sources: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<()> {
+    let (of_registry, of_vaults) = sources.of(owner).await?;
     let mut accounts = Vec::new();
-    if let Some(network) = &places.network {
+    if let Some(network) = &sources.network {
         let nearby = Nearby::of(&options.network);
         for account in of_registry {
-            accounts.push(Listed::read(network, account, &nearby, options.all).await?);
+            accounts.push(Listed::with_options(network, account, &nearby, options).await?);
         }
     }
-    let vaults = places.vaults(&of_vaults, options.json).await?;
+    let vaults = sources.vaults(&of_vaults, options.json).await?;
     if options.json {
         // `null` means unknown; an empty list means none.
-        let accounts = places.network.as_ref().map(|_| accounts.iter().map(Listed::as_json).collect::<Vec<Value>>());
-        let mut told = json!({ "owner": owner, "accounts": accounts, "vaults": null });
+        let accounts = sources.network.as_ref().map(|_| accounts.iter().map(Listed::as_json).collect::<Vec<Value>>());
+        let mut output = json!({ "owner": owner, "accounts": accounts, "vaults": null });
         if let Some(vaults) = vaults {
-            (told["vaults"], told["runs_since_block"]) = (json!(vaults.vaults), json!(vaults.runs_since_block));
+            (output["vaults"], output["runs_since_block"]) = (json!(vaults.vaults), json!(vaults.runs_since_block));
         }
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(());
     }
-    let of_registry = places.network.as_ref().map(|_| counted(accounts.len(), "account") + " with published workflows");
+    let of_registry =
+        sources.network.as_ref().map(|_| counted(accounts.len(), "account") + " with published workflows");
     let of_vaults = vaults.as_ref().map(|found| counted(found.vaults.len(), "vault"));
     let all: Vec<String> = of_registry.into_iter().chain(of_vaults).collect();
     println!("{BOLD}{owner}{BOLD:#} owns {}", all.join(" and "));
@@ -175,8 +176,8 @@ mod tests {
     #[test]
     fn an_empty_result_names_the_sources_searched() {
         let (owner, entry_point) = (Address::repeat_byte(1), Address::repeat_byte(2));
-        let told = nothing(owner, false, Some(entry_point));
-        assert!(told.contains(&owner.to_string()) && told.contains(&entry_point.to_string()), "{told}");
+        let text = nothing(owner, false, Some(entry_point));
+        assert!(text.contains(&owner.to_string()) && text.contains(&entry_point.to_string()), "{text}");
         assert!(nothing(owner, true, Some(entry_point)).contains("no vaults at"));
         assert!(nothing(owner, true, None).contains("--entry-point"));
     }

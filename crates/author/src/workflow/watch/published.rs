@@ -25,6 +25,9 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Limit, Trigger};
 
+/// Ends the only hindrance of an active workflow that its author asked for.
+const BY_INTERVAL: &str = "because of its `interval`";
+
 /// A workflow in the registry, with its session and funds.
 #[derive(Clone, Debug)]
 pub struct Found {
@@ -92,8 +95,8 @@ pub async fn surrounded(
 ) -> anyhow::Result<Found> {
     let Network { rpc, contracts, block, .. } = network;
     let (account, session_key) = (workflow.account, workflow.sessionKey);
-    let asked = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
-    let session = match rpc.call(contracts.validator_module, &asked, block.hash).await {
+    let request = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
+    let session = match rpc.call(contracts.validator_module, &request, block.hash).await {
         Ok(session) => Some(session),
         Err(RpcError::Reverted(_)) => None,
         Err(error) => return Err(error.into()),
@@ -119,8 +122,8 @@ pub async fn surrounded(
 pub(super) async fn policy_of(network: &Network, hash: B256) -> Result<Option<Policy>, RpcError> {
     let Network { rpc, contracts, block, .. } = network;
     let published = async |hash| {
-        let asked = WorkflowRegistry::policyOfCall { policyHash: hash };
-        match rpc.call(contracts.registry, &asked, block.hash).await {
+        let request = WorkflowRegistry::policyOfCall { policyHash: hash };
+        match rpc.call(contracts.registry, &request, block.hash).await {
             Ok(bytes) => Ok(Some(bytes)),
             Err(RpcError::Reverted(_)) => Ok(None),
             Err(error) => Err(error),
@@ -252,7 +255,7 @@ impl Found {
         if let (Some(schedule), Some(last)) = (network.schedule, past.last) {
             let rests = schedule.start_seconds(last).saturating_add(limit.interval_seconds);
             if limit.interval_seconds > 0 && rests > now {
-                found.push(format!("it waits until {}, because of its `interval`", date(rests)));
+                found.push(format!("it waits until {}, {BY_INTERVAL}", date(rests)));
             }
         }
         let fee = cost::least_fee(&network.block);
@@ -299,6 +302,11 @@ impl Found {
 #[must_use]
 pub fn times(number: u64) -> String {
     if number == 1 { "once".into() } else { format!("{number} times") }
+}
+
+/// Whether a workflow should run, but does not work.
+pub(crate) fn is_failing(state: State, hindrances: &[String]) -> bool {
+    state == State::Active && hindrances.iter().any(|problem| !problem.ends_with(BY_INTERVAL))
 }
 
 #[cfg(test)]

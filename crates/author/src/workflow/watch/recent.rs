@@ -2,11 +2,11 @@
 //! difference: no operation from before can be in flight any more.
 
 use alloy::primitives::{B256, U256};
-use alloy::sol_types::SolEvent;
-use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
+
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
+use super::index;
 use super::logs::logs;
 use super::network::Network;
 use super::overdue::time_of;
@@ -30,18 +30,20 @@ pub async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option
     }
 }
 
-/// When a workflow was published, in Unix seconds, however long ago. If the endpoint does not return such old events, a
-/// later time.
+/// When a workflow was published, in Unix seconds, however long ago. Without its event, the start of the search.
 pub async fn published(network: &Network, found: &Found) -> Option<u64> {
     if found.published_at != 0 {
         return Some(found.published_at);
     }
-    let Network { rpc, contracts, block, first_block, .. } = network;
-    let topics = [WorkflowPublished::SIGNATURE_HASH, B256::from(U256::from(found.id))];
-    let filter = json!({ "address": contracts.registry, "topics": topics });
-    let events = logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS).await.ok()?;
+    let events = index::publication_logs(network, found.id, MAX_REQUESTS).await.ok()?;
     let published = events.logs.first().and_then(|log| log.block_number);
-    time_of(rpc, published.unwrap_or(events.from)).await
+    time_of(&network.rpc, published.unwrap_or(events.from)).await
+}
+
+/// When a workflow was published, in Unix seconds, if the endpoint has its event.
+pub(crate) async fn published_exactly(network: &Network, id: WorkflowId) -> Option<u64> {
+    let events = index::publication_logs(network, id, index::MAX_REQUESTS).await.ok()?;
+    time_of(&network.rpc, events.logs.first()?.block_number?).await
 }
 
 /// The time of a block, in Unix seconds, if it is recent.

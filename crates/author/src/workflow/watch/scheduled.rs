@@ -16,25 +16,25 @@ sol! {
 
 /// The `DittoEntryPoint` that a vault names as its own; `None` if it is no vault. Accounts name none, although they may
 /// have workflows at one.
-pub async fn entry_point_of(rpc: &Rpc, vault: Address, block: B256) -> Option<Address> {
-    let told = rpc.call(vault, &dittoEntryPointCall {}, block).await.ok();
+pub(crate) async fn entry_point_of(rpc: &Rpc, vault: Address, block: B256) -> Option<Address> {
+    let answer = rpc.call(vault, &dittoEntryPointCall {}, block).await.ok();
     // Some accounts return zero for every call.
-    told.filter(|address| !address.is_zero())
+    answer.filter(|address| !address.is_zero())
 }
 
 /// The active ones. `None` if neither the vault nor the network's file names the `DittoEntryPoint`, or it cannot be
 /// read.
-pub async fn active(network: &Network, flags: &NetworkFlags, account: Address) -> Option<Vec<VaultWorkflow>> {
-    let told = entry_point_of(&network.rpc, account, network.block.hash).await;
-    let entry_point = told.or_else(|| flags.entry_point())?;
-    let place = VaultRegistry::open(network.chains.get(&network.rpc.chain())?, entry_point).await.ok()?;
-    let vaults = place.look(&[account], &mut Decoder::standard()).await.ok()?;
+pub(crate) async fn active(network: &Network, flags: &NetworkFlags, account: Address) -> Option<Vec<VaultWorkflow>> {
+    let answer = entry_point_of(&network.rpc, account, network.block.hash).await;
+    let entry_point = answer.or_else(|| flags.entry_point())?;
+    let registry = VaultRegistry::open(network.chains.get(&network.rpc.chain())?, entry_point).await.ok()?;
+    let vaults = registry.look(&[account], &mut Decoder::standard()).await.ok()?;
     Some(vaults.into_iter().flat_map(|vault| vault.workflows).collect())
 }
 
 /// A warning that they keep running, and how to end them; `None` if there are none. `ids`: the active ones, if known.
 #[must_use]
-pub fn warning(ids: Option<&[U256]>) -> Option<String> {
+pub(crate) fn warning(ids: Option<&[U256]>) -> Option<String> {
     let Some(ids) = ids else {
         return Some(
             "If it is a vault, or has scheduled workflows at a DittoEntryPoint, these still run and pay: its owner ends each \

@@ -98,13 +98,16 @@ mod tests {
 
     #[test]
     fn the_suggested_command_closes_the_session() {
-        let told = |state, end| in_words(state, end, 1_000, (5, " --network x"));
+        let result_of = |state, end| in_words(state, end, 1_000, (5, " --network x"));
         let (soon, late) = (Some(1_700), Some(1_001 + ENDS_SOON));
-        assert!(told(State::Cancelled, soon).contains("`ditto-operator workflow revoke --network x`"));
+        assert!(result_of(State::Cancelled, soon).contains("`ditto-operator workflow revoke --network x`"));
         for (state, end) in
             [(State::Cancelled, late), (State::Done, soon), (State::Active, soon), (State::Expired, None)]
         {
-            assert!(told(state, end).contains("`ditto-operator workflow cancel 5 --network x`"), "{state:?} {end:?}");
+            assert!(
+                result_of(state, end).contains("`ditto-operator workflow cancel 5 --network x`"),
+                "{state:?} {end:?}"
+            );
         }
     }
 }

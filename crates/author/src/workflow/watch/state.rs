@@ -40,6 +40,11 @@ impl State {
         }
     }
 
+    /// The state in a heading.
+    pub(crate) fn label(self, failing: bool) -> &'static str {
+        if failing { "active, but failing" } else { self.word() }
+    }
+
     /// Whether it continues without an action by the author.
     #[must_use]
     pub fn goes_on(self) -> bool {

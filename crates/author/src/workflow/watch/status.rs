@@ -17,11 +17,11 @@ use super::executions::{Ended, Execution};
 use super::inspect::{self, Next, WorkflowStatus};
 use super::nearby::Nearby;
 use super::network::{Network, NetworkFlags};
-use super::overdue::{Memory, OverdueCheck, patience};
-use super::published::{self, Found, times};
+
+use super::published::{self, Found, is_failing, times};
 use super::session::{self, Opening};
 use super::state::State;
-use super::{operator, recent};
+use super::{diagnosis, governance, index, operator};
 use crate::workflow::amount::Amount;
 use crate::workflow::curators::following::Following;
 use crate::workflow::decoder::Decoder;
@@ -118,6 +118,12 @@ pub struct Status {
     /// An operator's report on its latest runs, newest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub runs: Vec<Run>,
+    /// That operator's failing readiness checks.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub failing_checks: Vec<String>,
+    /// Governance's pending changes, and reasons why this report may be incomplete.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
     /// The account's deposit at the EntryPoint, in wei.
     #[serde(serialize_with = "digits")]
     pub deposit_wei: U256,
@@ -135,6 +141,19 @@ pub struct Status {
     pub runs_left: Option<U256>,
 }
 
+impl Status {
+    pub(crate) fn add_report(&mut self, report: operator::Report) {
+        if self.state == State::Active {
+            self.hindrances.extend(report.problems());
+        }
+        (self.runs, self.failing_checks) = (report.runs, report.failing_checks);
+    }
+
+    pub(crate) fn is_failing(&self) -> bool {
+        is_failing(self.state, &self.hindrances) || (self.state == State::Active && self.missed.is_some())
+    }
+}
+
 /// Reads and prints the state, and returns whether nothing prevents the workflow from running.
 ///
 /// # Errors
@@ -148,20 +167,22 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     let nodes = (!options.no_run).then_some(&options.rpc);
     let runs = async {
         match &options.operator {
-            Some(url) => operator::runs(url, id).await.map(Some),
+            Some(url) => operator::report(url, id).await.map(Some),
             None => Ok(None),
         }
     };
     let (status, runs) = tokio::join!(inspect_with_names(&network, id, options.last.into(), &nearby, nodes), runs);
     let (mut status, known) = status?;
-    if let Some(runs) = runs? {
-        status.runs = runs;
-        for reason in status.runs.iter_mut().filter_map(|run| run.reason.as_mut()) {
+    if let Some(mut report) = runs? {
+        for reason in report.runs.iter_mut().filter_map(|run| run.reason.as_mut()) {
             *reason = known.with_names(reason);
         }
+        status.add_report(report);
     }
+    status.warnings.extend(index::pruning_warning(&network).await);
+    status.warnings.extend(governance::read(&network).await.iter().flat_map(governance::describe));
     // A workflow that has finished is in a good state.
-    let good = status.hindrances.is_empty() || status.state == State::Done;
+    let good = (status.hindrances.is_empty() && status.missed.is_none()) || status.state == State::Done;
     if options.json {
         println!("{}", serde_json::to_string_pretty(&status)?);
     } else {
@@ -199,38 +220,28 @@ async fn inspect_with_names(
         known.learn_code(text);
     }
     let mut follows = Following::of_workflow(network, &found).await;
-    let standing = inspect::at(network, found, last, &known).await?;
-    let nodes = nodes.filter(|_| !standing.state.is_over());
+    let mut status = inspect::at(network, found, last, &known).await?;
+    status.hindrances.extend(diagnosis::last_revert(&status));
+    let nodes = nodes.filter(|_| !status.state.is_over());
     for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
         let Some(nodes) = nodes else { break };
-        match later(network, &standing.found, next.from, nodes).await {
+        match later(network, &status.found, next.from, nodes).await {
             Ok(attempt) => next.attempt = Some(attempt),
             Err(error) => next.not_tried = Some(format!("{error:#}")),
         }
     }
     let attempt = match (nodes, &code) {
-        (Some(nodes), Ok(code)) => Some(attempt::attempt(network, &standing.found, code, nodes, None).await),
+        (Some(nodes), Ok(code)) => Some(attempt::attempt(network, &status.found, code, nodes, None).await),
         (Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
         (None, _) => None,
     };
     let missed = match nodes {
-        Some(nodes) => missed(network, &standing, nodes).await,
+        Some(nodes) => diagnosis::missed(network, &status, nodes).await,
         None => None,
     };
     let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
     let congestion = space.ok().and_then(|space| space.congestion());
-    Ok((Status { follows, missed, congestion, ..told(network, standing, &known, nearby, attempt) }, known))
-}
-
-/// The last run that was due and would have acted, if nothing has executed since.
-async fn missed(network: &Network, standing: &WorkflowStatus, nodes: &[RpcFlag]) -> Option<String> {
-    // A paused or ended workflow is not expected to run.
-    if !matches!(standing.state, State::Active | State::Resting) {
-        return None;
-    }
-    let published = recent::published(network, &standing.found).await?;
-    let look = OverdueCheck { network, nodes, patience: patience(network), published };
-    Memory::default().missed(&look, standing).await
+    Ok((Status { follows, missed, congestion, ..assemble(network, status, &known, nearby, attempt) }, known))
 }
 
 /// Dry-runs the curator's version that is in force at a later time, so that the owner can preview it.
@@ -245,15 +256,15 @@ async fn later(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -
     attempt::attempt(network, &found, &code, nodes, None).await
 }
 
-fn told(
+fn assemble(
     network: &Network,
-    standing: WorkflowStatus,
+    status: WorkflowStatus,
     known: &Decoder,
     nearby: &Nearby,
     attempt: Option<anyhow::Result<Attempt>>,
 ) -> Status {
-    let (runs_left, next) = (standing.runs_left(), standing.next(network, 3));
-    let WorkflowStatus { found, state, executed, executions, executed_earlier, earlier, mut hindrances, .. } = standing;
+    let (runs_left, next) = (status.runs_left(), status.next(network, 3));
+    let WorkflowStatus { found, state, executed, executions, executed_earlier, earlier, mut hindrances, .. } = status;
     let (attempt, not_tried) = match attempt {
         Some(Ok(attempt)) => (Some(attempt), None),
         Some(Err(error)) => (None, Some(format!("{error:#}"))),
@@ -290,6 +301,8 @@ fn told(
         attempt,
         not_tried,
         runs: Vec::new(),
+        failing_checks: Vec::new(),
+        warnings: Vec::new(),
         deposit_wei: found.deposit,
         balance_wei: found.balance,
         paymaster: found.paymaster,
@@ -299,9 +312,19 @@ fn told(
 }
 
 fn show(network: &Network, status: &Status) {
-    let style = if status.state == State::Active { GOOD } else { WARNING };
+    let style = if status.is_failing() {
+        BAD
+    } else if status.state == State::Active {
+        GOOD
+    } else {
+        WARNING
+    };
     let name = status.name.as_ref().map_or_else(String::new, |name| format!(" {name}"));
-    println!("{BOLD}workflow {}{name}{BOLD:#} is {style}{}{style:#}", status.workflow, status.state.word());
+    println!(
+        "{BOLD}workflow {}{name}{BOLD:#} is {style}{}{style:#}",
+        status.workflow,
+        status.state.label(status.is_failing())
+    );
     entry("account", &status.account.to_string());
     entry("code", &status.code_hash.to_string());
     for (index, trigger) in status.triggers.iter().enumerate() {
@@ -332,8 +355,8 @@ fn show(network: &Network, status: &Status) {
         entry("before", &format!("{} by the versions that it continues", times(status.executed_earlier)));
     }
     for execution in &status.earlier_executions {
-        let told = format!("{} {DIM}(workflow {}){DIM:#}", ending(execution), execution.workflow);
-        println!("{:INDENT$} {}", "", hanging(&told, INDENT + 1));
+        let text = format!("{} {DIM}(workflow {}){DIM:#}", ending(execution), execution.workflow);
+        println!("{:INDENT$} {}", "", hanging(&text, INDENT + 1));
     }
     if let Some(missed) = &status.missed {
         entry("missed", &format!("{BAD}{missed}{BAD:#}"));
@@ -369,8 +392,8 @@ fn show(network: &Network, status: &Status) {
             entry("changes", &format!("{WARNING}{change}{WARNING:#}"));
             let tried = next.attempt.as_ref().map(Attempt::in_words);
             let not = next.not_tried.as_ref().map(|why| format!("a dry run was not possible: {why}"));
-            if let Some(told) = tried.or(not) {
-                entry("", &format!("version {} tried: {told}", next.version));
+            if let Some(text) = tried.or(not) {
+                entry("", &format!("version {} tried: {text}", next.version));
             }
             for problem in next.attempt.iter().flat_map(|attempt| &attempt.problems) {
                 entry("", &format!("{BAD}{problem}{BAD:#}"));
@@ -384,31 +407,26 @@ fn show(network: &Network, status: &Status) {
     }
     for (index, run) in status.runs.iter().enumerate() {
         let reason = run.reason.as_deref().map_or_else(String::new, |reason| format!(": {reason}"));
-        let told = format!("{} {}{reason}", date(run.at), run.state.replace('_', " "));
+        let text = format!("{} {}{reason}", date(run.at), run.state.replace('_', " "));
         // Text from the network must not control the terminal.
-        let told: String = told.chars().filter(|c| !c.is_control()).collect();
-        entry(if index == 0 { "operator" } else { "" }, &told);
+        let text: String = text.chars().filter(|c| !c.is_control()).collect();
+        entry(if index == 0 { "operator" } else { "" }, &text);
     }
     let tried = status.attempt.as_ref();
     for problem in tried.filter(|attempt| !attempt.tells).into_iter().flat_map(|attempt| &attempt.problems) {
         entry("", problem);
     }
-    for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings) {
+    for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings).chain(&status.warnings) {
         entry("mind", &format!("{WARNING}{warning}{WARNING:#}"));
     }
-    // An operator may know more than the chain and a dry run show.
-    let refused = status.runs.first().is_some_and(|run| matches!(run.state.as_str(), "refused" | "reverted"));
-    if status.hindrances.is_empty() && refused {
-        let now = if tried.is_some() { "neither the chain nor a dry run shows it now" } else { "no dry run was made" };
-        let said = format!("its last run produced no operation, for the operator's reason above; {now}");
-        entry("stands", &format!("{WARNING}{said}{WARNING:#}"));
-    } else if status.hindrances.is_empty() {
-        let said = match (tried, &status.missed) {
-            (Some(_), None) => "nothing prevents it from running",
-            (Some(_), Some(_)) => "nothing prevents it from running now",
-            (None, _) => "according to the chain, nothing prevents it from running",
+    if status.hindrances.is_empty() {
+        let (style, verdict) = match tried {
+            _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
+            Some(attempt) if !attempt.works => (WARNING, "if it were due now, it would fail as shown above"),
+            Some(_) => (GOOD, "nothing prevents it from running"),
+            None => (GOOD, "according to the chain, nothing prevents it from running"),
         };
-        entry("stands", &format!("{GOOD}{said}{GOOD:#}"));
+        entry("stands", &format!("{style}{verdict}{style:#}"));
     }
     for hindrance in &status.hindrances {
         let style = if status.state == State::Done { DIM } else { BAD };
@@ -432,12 +450,12 @@ fn entry(name: &str, text: &str) {
 fn ending(execution: &Execution) -> String {
     let due = date(execution.due);
     let paid = execution.cost_wei.map_or_else(String::new, |wei| format!(", for {} of gas", Amount(wei).rounded()));
-    let place = execution.transaction.map_or_else(String::new, |hash| format!(" {DIM}{hash}{DIM:#}"));
+    let suffix = execution.transaction.map_or_else(String::new, |hash| format!(" {DIM}{hash}{DIM:#}"));
     match execution.ended {
-        Ended::Succeeded => format!("{due} {GOOD}succeeded{GOOD:#}{paid}{place}"),
+        Ended::Succeeded => format!("{due} {GOOD}succeeded{GOOD:#}{paid}{suffix}"),
         Ended::Reverted => {
             let reason = execution.reason.as_deref().unwrap_or("without saying why");
-            format!("{due} {BAD}reverted{BAD:#}: {reason}{paid}{place}")
+            format!("{due} {BAD}reverted{BAD:#}: {reason}{paid}{suffix}")
         }
         Ended::Unknown => format!("{due} executed; the node no longer has its result"),
     }

@@ -23,7 +23,10 @@ use super::network::{Network, NetworkFlags};
 use super::{published, scheduled, withdraw};
 use crate::workflow::amount::Amount;
 use crate::workflow::decoder::Decoder;
+use crate::workflow::export::{self, SigningFlags};
+use crate::workflow::publish::wallet::Wallet;
 use crate::workflow::publish::{confirmed, operation, owner, plan};
+use crate::workflow::repeated;
 use crate::workflow::units::{counted, grouped};
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_tx::Fees;
@@ -31,10 +34,12 @@ use ditto_tx::sender::{REPLACEMENT_NOTE, Sender};
 
 #[derive(Args)]
 pub struct OwnerFlags {
-    /// File with the key of the account's owner: 64 hexadecimal digits, mode 600. Default: the variable
+    /// File with the key of the account's owner: a keystore or 64 hexadecimal digits, mode 600. Default: the variable
     /// OWNER_PRIVATE_KEY
     #[arg(long, value_name = "FILE")]
     pub key: Option<PathBuf>,
+    #[command(flatten)]
+    pub signing: SigningFlags,
     #[command(flatten)]
     pub network: NetworkFlags,
     /// Print the transaction without sending it. Without a key, print the account's calls
@@ -118,8 +123,8 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         .or(network.account)
         .context("no account given. Name the smart account with `--account ADDRESS`")?;
     let module = network.contracts.validator_module;
-    let asked = DittoValidatorModule::sessionKeysOfCall { account };
-    let keys = network.rpc.call(module, &asked, network.block.hash).await;
+    let request = DittoValidatorModule::sessionKeysOfCall { account };
+    let keys = network.rpc.call(module, &request, network.block.hash).await;
     let keys = keys.context("cannot read the account's sessions from the validator module")?;
     let deposit = withdraw::deposit(&network, account).await.unwrap_or_default();
     let remains = if deposit.is_zero() {
@@ -137,10 +142,10 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         let ids: Option<Vec<U256>> = active.as_ref().map(|all| all.iter().map(|one| one.workflow).collect());
         let warning = scheduled::warning(ids.as_deref());
         if flags.json {
-            let told = json!({
+            let output = json!({
                 "account": account, "transaction": Value::Null, "still_active": active, "warning": warning,
             });
-            println!("{}", serde_json::to_string_pretty(&told)?);
+            println!("{}", serde_json::to_string_pretty(&output)?);
             return Ok(());
         }
         nothing(flags, "no published workflow has a session of this account", account)?;
@@ -161,15 +166,24 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
          again.{remains} What the account scheduled at a DittoEntryPoint goes on, until it calls `cancel` there. \
          Allowances that its workflows approved stay: only `approve` with 0 ends them."
     );
-    send_and_report(&network, flags, account, &what, calls, &next, &[("still_active", json!(active))]).await
+    send_and_report(
+        &network,
+        flags,
+        account,
+        &what,
+        calls,
+        &next,
+        Extras { fields: &[("still_active", json!(active))], once: false },
+    )
+    .await
 }
 
 /// Reports that there is nothing to do.
-pub(super) fn nothing(flags: &OwnerFlags, told: &str, account: Address) -> anyhow::Result<()> {
+pub(crate) fn nothing(flags: &OwnerFlags, text: &str, account: Address) -> anyhow::Result<()> {
     if flags.json {
         println!("{}", serde_json::to_string_pretty(&json!({ "account": account, "transaction": Value::Null }))?);
     } else {
-        println!("{GOOD}{told}{GOOD:#}: nothing to do");
+        println!("{GOOD}{text}{GOOD:#}: nothing to do");
     }
     Ok(())
 }
@@ -183,10 +197,51 @@ pub(super) async fn send(
     calls: Vec<Call>,
     next: &str,
 ) -> anyhow::Result<()> {
-    send_and_report(network, flags, account, what, calls, next, &[]).await
+    send_and_report(network, flags, account, what, calls, next, Extras::default()).await
 }
 
-/// As [`send`], with further fields for the JSON.
+/// As [`send`], for calls that move funds. They are not sent if they were made recently, unless `again` is set.
+pub(crate) async fn pay(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    what: &str,
+    calls: Vec<Call>,
+    next: &str,
+    again: bool,
+) -> anyhow::Result<()> {
+    send_and_report(network, flags, account, what, calls, next, Extras { fields: &[], once: !again }).await
+}
+
+/// Reports a recent operation with the same calls, and returns whether there is one.
+async fn is_repetition(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    calls: &[Call],
+) -> anyhow::Result<bool> {
+    let Some(hash) = repeated::earlier_operation(network, account, &operation::call_data(calls)).await? else {
+        return Ok(false);
+    };
+    match flags.json {
+        true => {
+            println!("{:#}", json!({ "account": account, "transaction": Value::Null, "earlier_transaction": hash }))
+        }
+        false => println!(
+            "{WARNING}nothing was sent{WARNING:#}: transaction {hash} made the same payment. `--again` repeats it"
+        ),
+    }
+    Ok(true)
+}
+
+#[derive(Default)]
+struct Extras<'a> {
+    /// Further fields for the JSON.
+    fields: &'a [(&'a str, Value)],
+    /// Whether a repetition is refused.
+    once: bool,
+}
+
 async fn send_and_report(
     network: &Network,
     flags: &OwnerFlags,
@@ -194,23 +249,45 @@ async fn send_and_report(
     what: &str,
     calls: Vec<Call>,
     next: &str,
-    further: &[(&str, Value)],
+    Extras { fields: further, once }: Extras<'_>,
 ) -> anyhow::Result<()> {
     let Network { rpc, contracts, block, .. } = network;
-    let owner = owner::load_unless(flags.dry_run, flags.key.as_ref())?;
+    let owner = match Wallet::of(rpc, account, block.hash).await {
+        Ok(Wallet::Own { .. }) if flags.dry_run || flags.signing.file().is_some() => None,
+        Ok(Wallet::Own { name, .. }) => bail!(
+            "nothing was sent: account {account} is a {name}, so its own wallet must {what}. Replace `--key` with \
+             `--safe-file FILE` or `--unsigned FILE`, and send that file's transactions"
+        ),
+        _ => owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?,
+    };
     let (known, data) = (Decoder::standard(), operation::call_data(&calls));
     let gas = operation::estimate(rpc, contracts, account, &data).await;
     let gas = gas.map_err(|error| plan::would_fail(what, error, &known))?;
     let account_calls: Vec<Value> = calls
         .iter()
-        .map(|call| json!({ "to": Address::from(call.to), "data": alloy::hex::encode_prefixed(&call.data) }))
+        .map(|call| {
+            let (data, value) = (alloy::hex::encode_prefixed(&call.data), U256::from_be_bytes(call.value));
+            json!({ "to": Address::from(call.to), "data": data, "value": value.to_string() })
+        })
         .collect();
+    if flags.signing.file().is_some() {
+        let (from, intents) = export::account_calls(network, account, what, &calls).await;
+        flags.signing.write(rpc.chain(), from, &intents, flags.json)?;
+        if !flags.json {
+            return Ok(());
+        }
+    }
     let Some(owner) = owner else {
         return unsigned(flags, account, what, &account_calls, gas, further);
     };
     let sender = Sender::new(rpc.clone(), owner.clone(), block.base_fee_per_gas.unwrap_or_default()).await?;
     let free = Fees { max: 0, priority: 0 };
-    let signed = operation::sign(rpc, contracts, account, &owner, what.to_owned(), data, gas, free).await?;
+    let signed =
+        operation::sign(network, account, (&owner, sender.address()), what.to_owned(), data, gas, free).await?;
+    // After signing: an earlier attempt that is mined from now on takes the nonce of this operation.
+    if once && is_repetition(network, flags, account, &calls).await? {
+        return Ok(());
+    }
     signed.rehearse(rpc, sender.address()).await?;
     let cost = U256::from(signed.gas).saturating_mul(U256::from(sender.fees().max));
     let balance = sender.balance().await?;
@@ -228,15 +305,15 @@ async fn send_and_report(
         );
         println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}");
     }
-    let mut told = json!({
+    let mut output = json!({
         "what": what, "account": account, "from": sender.address(), "to": signed.intent.to, "data": signed.intent.data,
         "account_calls": account_calls, "gas": signed.gas, "cost_wei": cost.to_string(), "transaction": Value::Null,
         "next": next,
     });
-    further.iter().for_each(|(field, value)| told[*field] = value.clone());
+    further.iter().for_each(|(field, value)| output[*field] = value.clone());
     if flags.dry_run {
         match flags.json {
-            true => println!("{}", serde_json::to_string_pretty(&told)?),
+            true => println!("{}", serde_json::to_string_pretty(&output)?),
             false => println!("\n{DIM}nothing was sent (--dry-run){DIM:#}"),
         }
         return Ok(());
@@ -250,8 +327,8 @@ async fn send_and_report(
     let receipt = sender.send(&signed.intent, signed.gas).await?;
     signed.succeeded(&receipt, &known)?;
     if flags.json {
-        told["transaction"] = json!(receipt.transaction_hash);
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        output["transaction"] = json!(receipt.transaction_hash);
+        println!("{}", serde_json::to_string_pretty(&output)?);
     } else {
         println!("\n{GOOD}done{GOOD:#}  {}\n{next}", receipt.transaction_hash);
     }
@@ -268,11 +345,11 @@ fn unsigned(
     further: &[(&str, Value)],
 ) -> anyhow::Result<()> {
     if flags.json {
-        let mut told = json!({
+        let mut output = json!({
             "what": what, "account": account, "account_calls": calls, "gas": gas, "transaction": Value::Null,
         });
-        further.iter().for_each(|(field, value)| told[*field] = value.clone());
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        further.iter().for_each(|(field, value)| output[*field] = value.clone());
+        println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(());
     }
     println!("{BOLD}{what}{BOLD:#} of account {account}\n");
@@ -284,6 +361,8 @@ fn unsigned(
         );
     }
     println!("  {DIM}gas{DIM:#}    about {} for the calls", grouped(gas));
-    println!("\n{DIM}nothing was sent (--dry-run); `--key FILE` shows the transaction and its cost{DIM:#}");
+    println!(
+        "\n{DIM}nothing was sent (--dry-run); `--unsigned FILE` or `--safe-file FILE` writes it for a wallet{DIM:#}"
+    );
     Ok(())
 }

@@ -21,6 +21,8 @@ pub enum Kind {
     Blind,
     /// The curator that it follows announced an update, or withdrew the version that it runs.
     Update,
+    /// Governance is changing who can approve operations.
+    Governance,
 }
 
 /// A notification.
@@ -51,15 +53,15 @@ impl Open {
         now: Vec<(Kind, String)>,
     ) -> Vec<Message> {
         let key = workflow.map_or_else(String::new, |id| id.to_string());
-        let told = self.news(key, (name, well), now).into_iter();
-        told.map(|(trouble, text)| Message { workflow, vault: None, trouble, text }).collect()
+        let messages = self.news(key, (name, well), now).into_iter();
+        messages.map(|(trouble, text)| Message { workflow, vault: None, trouble, text }).collect()
     }
 
     /// The same for a workflow of a vault.
     pub fn update_vault(&mut self, vault: Address, id: U256, now: Vec<(Kind, String)>) -> Vec<Message> {
         let name = format!("workflow {id} of vault {vault}");
-        let told = self.news(format!("{vault}/{id}"), (&name, "is well again"), now).into_iter();
-        told.map(|(trouble, text)| Message { workflow: None, vault: Some(vault), trouble, text }).collect()
+        let messages = self.news(format!("{vault}/{id}"), (&name, "is well again"), now).into_iter();
+        messages.map(|(trouble, text)| Message { workflow: None, vault: Some(vault), trouble, text }).collect()
     }
 
     /// Records the problems under this key, and returns the changes.
@@ -71,13 +73,13 @@ impl Open {
     ) -> Vec<(Option<Kind>, String)> {
         let before = self.0.remove(&key).unwrap_or_default();
         let new = now.iter().filter(|(kind, _)| !before.contains(kind));
-        let mut told: Vec<_> = new.map(|(kind, text)| (Some(*kind), format!("{name} {text}"))).collect();
+        let mut messages: Vec<_> = new.map(|(kind, text)| (Some(*kind), format!("{name} {text}"))).collect();
         if !now.is_empty() {
             self.0.insert(key, now.into_iter().map(|(kind, _)| kind).collect());
         } else if !before.is_empty() {
-            told.push((None, format!("{name} {well}")));
+            messages.push((None, format!("{name} {well}")));
         }
-        told
+        messages
     }
 
     /// Reports a curator's action, such as `version 3`, once. Each has its own message, because a harmless update may
@@ -103,21 +105,21 @@ mod tests {
     #[test]
     fn each_problem_and_its_recovery_are_reported_once() {
         let mut open = Open::default();
-        let mut told = |now: &[Kind]| -> Vec<Option<Kind>> {
+        let mut result_of = |now: &[Kind]| -> Vec<Option<Kind>> {
             let now = now.iter().map(|kind| (*kind, "is in trouble".to_owned())).collect();
             open.update(Some(5), ("workflow 5", "is well again"), now)
                 .into_iter()
                 .map(|message| message.trouble)
                 .collect()
         };
-        assert_eq!(told(&[]), []);
-        assert_eq!(told(&[Kind::Low]), [Some(Kind::Low)]);
-        assert_eq!(told(&[Kind::Low]), [], "not in every check");
-        assert_eq!(told(&[Kind::Failed, Kind::Low]), [Some(Kind::Failed)]);
-        assert_eq!(told(&[Kind::Low]), [], "something is still wrong");
-        assert_eq!(told(&[]), [None]);
-        assert_eq!(told(&[]), []);
-        assert_eq!(told(&[Kind::Low]), [Some(Kind::Low)], "and again when it comes back");
+        assert_eq!(result_of(&[]), []);
+        assert_eq!(result_of(&[Kind::Low]), [Some(Kind::Low)]);
+        assert_eq!(result_of(&[Kind::Low]), [], "not in every check");
+        assert_eq!(result_of(&[Kind::Failed, Kind::Low]), [Some(Kind::Failed)]);
+        assert_eq!(result_of(&[Kind::Low]), [], "something is still wrong");
+        assert_eq!(result_of(&[]), [None]);
+        assert_eq!(result_of(&[]), []);
+        assert_eq!(result_of(&[Kind::Low]), [Some(Kind::Low)], "and again when it comes back");
     }
 
     #[test]
@@ -125,9 +127,9 @@ mod tests {
         let mut open = Open::default();
         let vault = Address::repeat_byte(7);
         let low = || vec![(Kind::Low, "runs out of money".to_owned())];
-        let told = open.update_vault(vault, U256::from(5), low());
-        assert_eq!((told[0].vault, told[0].workflow, told[0].trouble), (Some(vault), None, Some(Kind::Low)));
-        assert!(told[0].text.starts_with(&format!("workflow 5 of vault {vault} runs out")), "{}", told[0].text);
+        let text = open.update_vault(vault, U256::from(5), low());
+        assert_eq!((text[0].vault, text[0].workflow, text[0].trouble), (Some(vault), None, Some(Kind::Low)));
+        assert!(text[0].text.starts_with(&format!("workflow 5 of vault {vault} runs out")), "{}", text[0].text);
         assert_eq!(open.update(Some(5), ("", ""), low()).len(), 1, "another workflow 5");
         open.keep(&[5]);
         assert_eq!(open.update_vault(vault, U256::from(5), low()), []);
@@ -137,9 +139,9 @@ mod tests {
     #[test]
     fn every_announced_version_is_reported_once() {
         let mut open = Open::default();
-        let mut told = |version| open.curated(5, version, String::new()).is_some();
+        let mut result_of = |version| open.curated(5, version, String::new()).is_some();
         assert_eq!(
-            [told("version 2"), told("version 2"), told("version 3"), told("version 2")],
+            [result_of("version 2"), result_of("version 2"), result_of("version 3"), result_of("version 2")],
             [true, false, true, false]
         );
         open.keep(&[5]);

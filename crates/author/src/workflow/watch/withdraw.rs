@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use super::network::Network;
 use super::owner;
 use super::scheduled::entry_point_of;
-use super::stop::{OwnerFlags, nothing, send};
+use super::stop::{OwnerFlags, nothing, pay};
 use crate::workflow::amount::{Amount, with_unit};
 use crate::workflow::hazards::mistyped;
 use crate::workflow::nodes::Block;
@@ -39,6 +39,9 @@ pub struct WithdrawOptions {
     /// How much, such as "0.05 ether". Default: the whole deposit
     #[arg(long, value_parser = with_unit)]
     pub amount: Option<Amount>,
+    /// Withdraw although the same amount went to the same recipient in the last 20 hours
+    #[arg(long)]
+    pub again: bool,
     #[command(flatten)]
     pub flags: OwnerFlags,
 }
@@ -55,7 +58,7 @@ pub(super) fn address(text: &str) -> Result<Address, String> {
 }
 
 /// Parses a recipient strictly, because funds sent to a mistyped address are lost.
-fn recipient(text: &str) -> Result<Address, String> {
+pub(crate) fn recipient(text: &str) -> Result<Address, String> {
     let address = address(text)?;
     if address.is_zero() {
         return Err("nobody has the key of the zero address".into());
@@ -71,8 +74,8 @@ pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let whose = "no account given. Name the smart account with `--account ADDRESS`";
     // A vault's owner knows this address, but not the network's.
-    if let Some(place) = owner::alone(&flags.network).await? {
-        return without_deposit(flags, &place.rpc, &place.block, options.account.context(whose)?).await;
+    if let Some(registry) = owner::alone(&flags.network).await? {
+        return without_deposit(flags, &registry.rpc, &registry.block, options.account.context(whose)?).await;
     }
     let network = flags.network.open().await?;
     let account = options.account.or(network.account).context(whose)?;
@@ -102,25 +105,25 @@ pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     } else {
         format!("{} remain at the EntryPoint for the account's gas.", Amount(deposit - amount))
     };
-    send(&network, flags, account, &what, calls, &next).await
+    pay(&network, flags, account, &what, calls, &next, options.again || options.amount.is_none()).await
 }
 
 /// Reports that there is no deposit, and how to withdraw the account's or vault's own ether.
 async fn without_deposit(flags: &OwnerFlags, rpc: &Rpc, block: &Block, account: Address) -> anyhow::Result<()> {
-    let asked = Request::new("eth_getBalance", &json!([account, at(block.hash)]));
-    let balance: U256 = rpc.ask_for(asked).await.context("cannot fetch the account's balance")?;
+    let request = Request::new("eth_getBalance", &json!([account, at(block.hash)]));
+    let balance: U256 = rpc.ask_for(request).await.context("cannot fetch the account's balance")?;
     let is_vault = entry_point_of(rpc, account, block.hash).await.is_some();
     let next = of_its_own(account, balance, is_vault);
     if flags.json {
-        let told =
+        let text =
             json!({ "account": account, "transaction": Value::Null, "balance_wei": balance.to_string(), "next": next });
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        println!("{}", serde_json::to_string_pretty(&text)?);
         return Ok(());
     }
-    let told = "the account has no deposit at the EntryPoint";
+    let text = "the account has no deposit at the EntryPoint";
     match next {
-        Some(next) => println!("{WARNING}{told}{WARNING:#}, and this command takes out nothing else. {next}"),
-        None => nothing(flags, told, account)?,
+        Some(next) => println!("{WARNING}{text}{WARNING:#}, and this command takes out nothing else. {next}"),
+        None => nothing(flags, text, account)?,
     }
     Ok(())
 }
@@ -135,10 +138,7 @@ fn of_its_own(account: Address, balance: U256, is_vault: bool) -> Option<String>
              cannot pay after that: docs/entry-point.md says how to cancel them, and how to get tokens."
         )
     } else {
-        format!(
-            "{account} has {has} itself. Its own wallet can send it, or a workflow that runs once: docs/workflow-authors-guide.md has \
-             one, under \"Money and allowances that remain\"."
-        )
+        format!("{account} has {has} itself. `ditto-operator workflow account send` takes it out.")
     })
 }
 
@@ -147,8 +147,8 @@ fn of_its_own(account: Address, balance: U256, is_vault: bool) -> Option<String>
 /// # Errors
 /// When the endpoint does not respond.
 pub(super) async fn deposit(network: &Network, account: Address) -> anyhow::Result<U256> {
-    let asked = EntryPoint::balanceOfCall { account };
-    let deposit = network.rpc.call(network.contracts.entry_point, &asked, network.block.hash).await;
+    let request = EntryPoint::balanceOfCall { account };
+    let deposit = network.rpc.call(network.contracts.entry_point, &request, network.block.hash).await;
     deposit.context("cannot fetch the account's deposit from the EntryPoint")
 }
 

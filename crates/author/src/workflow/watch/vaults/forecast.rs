@@ -33,7 +33,7 @@ sol! {
 const TURNS: u64 = 16;
 
 /// The executors at a block, and their fees for the next one.
-pub struct Executors {
+pub(crate) struct Executors {
     node: Node,
     now: Situation,
     fees: Fees,
@@ -44,10 +44,10 @@ impl Executors {
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub async fn at(place: &VaultRegistry) -> anyhow::Result<Self> {
-        let block = place.block;
-        let chain = Batcher::start(place.rpc.clone(), place.rpc.batch());
-        let node = Node::connect(chain, place.entry_point, Address::ZERO).await?;
+    pub(crate) async fn at(registry: &VaultRegistry) -> anyhow::Result<Self> {
+        let block = registry.block;
+        let chain = Batcher::start(registry.rpc.clone(), registry.rpc.batch());
+        let node = Node::connect(chain, registry.entry_point, Address::ZERO).await?;
         let (parent, base_fee) = (B256::ZERO, block.base_fee_per_gas.unwrap_or_default());
         let head = Head { number: block.number, hash: block.hash, parent, timestamp: block.timestamp, base_fee };
         let now = Situation::read(&node, head).await?;
@@ -59,9 +59,9 @@ impl Executors {
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub async fn judge(
+    pub(crate) async fn judge(
         &self,
-        place: &VaultRegistry,
+        registry: &VaultRegistry,
         (vault, balance): (Address, U256),
         workflow: &mut VaultWorkflow,
         known: &Decoder,
@@ -71,8 +71,8 @@ impl Executors {
         let prefund = workflow.next.as_ref().map_or(U256::ZERO, |next| self.prefund(next.gas_limit));
         workflow.needs_wei = prefund.saturating_add(sent);
         let noted = runsOfCall { vault, workflowId: id };
-        let noted = place.rpc.call(place.entry_point, &noted, place.block.hash).await?;
-        let (rests_until, next_block) = (noted.restsUntil.saturating_to::<u64>(), place.block.number + 1);
+        let noted = registry.rpc.call(registry.entry_point, &noted, registry.block.hash).await?;
+        let (rests_until, next_block) = (noted.restsUntil.saturating_to::<u64>(), registry.block.number + 1);
         if rests_until > next_block {
             workflow.state = State::Resting;
         }
@@ -95,10 +95,10 @@ impl Executors {
                 None
             }
             Ok(Forecast::Fails(reason)) => {
-                let told = missing_prefund(&reason).map(|needed| needed.saturating_add(sent));
+                let messages = missing_prefund(&reason).map(|needed| needed.saturating_add(sent));
                 // A call that sends more than the balance fails without a reason.
                 let is_short = balance < workflow.needs_wei && GasPriceTooHigh::abi_decode(&reason).is_err();
-                if let Some(needed) = told.or(is_short.then_some(workflow.needs_wei)) {
+                if let Some(needed) = messages.or(is_short.then_some(workflow.needs_wei)) {
                     workflow.runs_left = Some(U256::ZERO);
                     workflow.needs_wei = workflow.needs_wei.max(needed);
                     let has = if balance.is_zero() { "no ether".to_owned() } else { Amount(balance).to_string() };
@@ -144,9 +144,9 @@ impl Executors {
         let turn = u64::from(self.now.epoch.blockSlotSize).max(1);
         let blocks: Vec<u64> = (0..TURNS).map(|ahead| first + ahead * turn).collect();
         let (node, hash) = (&self.node, self.now.head.hash);
-        let asked =
+        let request =
             |block: &u64| node.call(node.entry_point, &executorAtCall { blockNumber: U256::from(*block) }, hash);
-        let answers = node.chain.rpc().ask_all(blocks.iter().map(asked).collect()).await;
+        let answers = node.chain.rpc().ask_all(blocks.iter().map(request).collect()).await;
         for (block, answer) in blocks.into_iter().zip(answers) {
             let signer = decoded::<executorAtCall>(node.chain.rpc().chain(), Some(answer))?;
             if !signer.is_zero() {
@@ -159,8 +159,11 @@ impl Executors {
 
 /// The prefund that a run needs, if the vault cannot pay it.
 fn missing_prefund(reason: &[u8]) -> Option<U256> {
-    let told = PrefundFailed::abi_decode(reason).map(|refused| refused.amount);
-    told.or_else(|_| PrefundTooLow::abi_decode(reason).map(|refused| refused.needed)).ok().filter(|wei| !wei.is_zero())
+    let messages = PrefundFailed::abi_decode(reason).map(|refused| refused.amount);
+    messages
+        .or_else(|_| PrefundTooLow::abi_decode(reason).map(|refused| refused.needed))
+        .ok()
+        .filter(|wei| !wei.is_zero())
 }
 
 /// Why a run would not succeed; `None` if the workflow only waits.
@@ -188,16 +191,16 @@ mod tests {
 
     #[test]
     fn vault_errors_are_explained() {
-        let told = |reason: Vec<u8>| explained(&reason, &Decoder::standard()).unwrap_or_default();
+        let result_of = |reason: Vec<u8>| explained(&reason, &Decoder::standard()).unwrap_or_default();
         let wei = U256::from(5);
-        assert_eq!(told(NotDue { workflowId: wei }.abi_encode()), "", "it waits");
+        assert_eq!(result_of(NotDue { workflowId: wei }.abi_encode()), "", "it waits");
         assert_eq!(missing_prefund(&PrefundFailed { amount: wei }.abi_encode()), Some(wei));
         assert_eq!(missing_prefund(&PrefundTooLow { got: U256::ZERO, needed: wei }.abi_encode()), Some(wei));
         let silent = PrefundTooLow { got: U256::ZERO, needed: U256::ZERO }.abi_encode();
-        assert!(missing_prefund(&silent).is_none() && told(silent).contains("does not say why"));
+        assert!(missing_prefund(&silent).is_none() && result_of(silent).contains("does not say why"));
         let gwei = |number: u64| U256::from(number * 1_000_000_000);
         let dear = GasPriceTooHigh { gasPrice: gwei(3), maxGasPrice: gwei(2) }.abi_encode();
-        assert_eq!(told(dear), "executors offer up to 3 gwei for a unit of gas now, and its limit is 2 gwei");
-        assert_eq!(told(Revert::from("closed").abi_encode()), "the run reverts: \"closed\"");
+        assert_eq!(result_of(dear), "executors offer up to 3 gwei for a unit of gas now, and its limit is 2 gwei");
+        assert_eq!(result_of(Revert::from("closed").abi_encode()), "the run reverts: \"closed\"");
     }
 }

@@ -6,7 +6,7 @@
 
 mod forecast;
 mod next;
-pub mod owned;
+pub(crate) mod owned;
 mod payments;
 mod problems;
 mod runs;
@@ -25,22 +25,22 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::workflow::decoder::Decoder;
+use crate::workflow::erc20::balanceOfCall;
 use crate::workflow::nodes::{self, At, Block};
 use crate::workflow::units::{digits, maybe_digits};
 use forecast::Executors;
 use next::Next;
-use next::Token::balanceOfCall;
 use payments::{Funds, Projection, Tokens};
 use runs::{History, Paid, Runs};
 
-pub use problems::troubles;
-pub use show::show;
+pub(crate) use problems::troubles;
+pub(crate) use show::show;
 
 /// The number of workflows that are read concurrently.
 const CONCURRENCY: usize = 8;
 
 /// A `DittoEntryPoint` at a block.
-pub struct VaultRegistry {
+pub(crate) struct VaultRegistry {
     pub rpc: Arc<Rpc>,
     pub entry_point: Address,
     pub block: Block,
@@ -50,7 +50,7 @@ pub struct VaultRegistry {
 
 /// A vault and its workflows.
 #[derive(Clone, Debug, Serialize)]
-pub struct Vault {
+pub(crate) struct Vault {
     pub vault: Address,
     /// Its ether, in wei.
     #[serde(serialize_with = "digits")]
@@ -70,7 +70,7 @@ pub struct Vault {
 
 /// A vault's workflow.
 #[derive(Clone, Debug, Serialize)]
-pub struct VaultWorkflow {
+pub(crate) struct VaultWorkflow {
     /// The vault's number for it.
     #[serde(serialize_with = "digits")]
     pub workflow: U256,
@@ -108,7 +108,7 @@ pub struct VaultWorkflow {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum State {
+pub(crate) enum State {
     /// It runs when it is due.
     Active,
     /// It failed, and may run again from a later block on.
@@ -119,7 +119,7 @@ pub enum State {
 
 /// Vaults, and from which block on their runs are counted.
 #[derive(Clone, Debug, Serialize)]
-pub struct Vaults {
+pub(crate) struct Vaults {
     pub vaults: Vec<Vault>,
     /// 0, unless the endpoint does not return older events.
     pub runs_since_block: u64,
@@ -142,10 +142,10 @@ impl VaultRegistry {
     ///
     /// # Errors
     /// When the endpoint does not respond, or there is no `DittoEntryPoint` at this address.
-    pub async fn open(endpoints: &ChainConfig, entry_point: Address) -> anyhow::Result<Self> {
-        let asked = Request::new("eth_chainId", &json!([]));
+    pub(crate) async fn open(endpoints: &ChainConfig, entry_point: Address) -> anyhow::Result<Self> {
+        let request = Request::new("eth_chainId", &json!([]));
         let chain: u64 =
-            Rpc::new(0, endpoints)?.ask_for::<U64>(asked).await.context("the endpoint does not answer")?.to();
+            Rpc::new(0, endpoints)?.ask_for::<U64>(request).await.context("the endpoint does not answer")?.to();
         let rpc = Arc::new(Rpc::new(chain, endpoints)?);
         let block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
         let mut tracing = endpoints.clone();
@@ -161,7 +161,7 @@ impl VaultRegistry {
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub async fn read(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vaults> {
+    pub(crate) async fn read(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vaults> {
         let history = runs::read(self, vaults).await?;
         self.with_runs(vaults, history, known).await
     }
@@ -170,7 +170,7 @@ impl VaultRegistry {
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub async fn look(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vec<Vault>> {
+    pub(crate) async fn look(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vec<Vault>> {
         Ok(self.with_runs(vaults, History::default(), known).await?.vaults)
     }
 
@@ -238,8 +238,8 @@ impl VaultRegistry {
         let pays = workflows.iter().filter_map(|workflow| workflow.next.as_ref()?.pays.as_ref());
         let tokens: BTreeSet<Address> = pays.map(|pays| pays.token).collect();
         let balance = |token: Address| async move {
-            let asked = balanceOfCall { account: vault };
-            Some((token, self.rpc.call(token, &asked, self.block.hash).await.ok()?))
+            let request = balanceOfCall { account: vault };
+            Some((token, self.rpc.call(token, &request, self.block.hash).await.ok()?))
         };
         futures::future::join_all(tokens.into_iter().map(balance)).await.into_iter().flatten().collect()
     }

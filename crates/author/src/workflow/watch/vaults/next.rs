@@ -14,6 +14,7 @@ use super::VaultRegistry;
 use super::payments::Tokens;
 use super::runs::Registration;
 use crate::workflow::decoder::Decoder;
+use crate::workflow::erc20;
 use crate::workflow::units::{digits, grouped};
 use crate::workflow::{report, show};
 
@@ -38,15 +39,11 @@ sol! {
     interface Schedules {
         function schedule(RecurringCall call_, uint64 maxGasLimit, uint128 maxGasPrice) external returns (uint256);
     }
-    interface Token {
-        function transfer(address to, uint256 amount) external returns (bool);
-        function balanceOf(address account) external view returns (uint256);
-    }
 }
 
 /// The next of a workflow's recurring calls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Next {
+pub(crate) struct Next {
     /// As text.
     pub call: String,
     pub target: Address,
@@ -71,7 +68,7 @@ pub struct Next {
 
 impl From<RecurringCall> for Next {
     fn from(call: RecurringCall) -> Self {
-        let transfer = Token::transferCall::abi_decode(&call.data).ok();
+        let transfer = erc20::transferCall::abi_decode(&call.data).ok();
         let payee =
             if call.data.is_empty() { Some(call.target) } else { transfer.as_ref().map(|transfer| transfer.to) };
         Self {
@@ -92,7 +89,7 @@ impl From<RecurringCall> for Next {
 impl Next {
     /// The call as text.
     #[must_use]
-    pub fn in_words(&self, known: &Decoder) -> String {
+    pub(crate) fn in_words(&self, known: &Decoder) -> String {
         if let Ok(CuratedCalls::runCall { curator, name }) = CuratedCalls::runCall::abi_decode(&self.data) {
             let curated = format!("{curator}/{}", text(name));
             return format!("the calls of {curated}, which `ditto-operator workflow curated {curated}` shows");
@@ -103,7 +100,7 @@ impl Next {
 
     /// Warnings about probable mistakes that the contracts accept.
     #[must_use]
-    pub fn doubts(&self) -> Vec<String> {
+    pub(crate) fn doubts(&self) -> Vec<String> {
         let mut found = Vec::new();
         if self.target.is_zero() || self.payee.is_some_and(|payee| payee.is_zero()) {
             found.push(
@@ -131,38 +128,39 @@ fn text(name: B256) -> String {
 }
 
 /// The next call, if the vault exposes it.
-pub async fn read(place: &VaultRegistry, vault: Address, id: U256) -> Option<Next> {
-    let (rpc, block) = (&place.rpc, place.block.hash);
-    let asked = RecurringVault::callsCall { workflowId: id };
-    if let Ok(told) = rpc.call(vault, &asked, block).await {
-        let RecurringVault::callsReturn { target, value, next, every, left, data } = told;
-        let asked = RecurringVault::workflowLimitsCall { workflowId: id };
-        let limits = rpc.call(vault, &asked, block).await;
+pub(crate) async fn read(registry: &VaultRegistry, vault: Address, id: U256) -> Option<Next> {
+    let (rpc, block) = (&registry.rpc, registry.block.hash);
+    let request = RecurringVault::callsCall { workflowId: id };
+    if let Ok(text) = rpc.call(vault, &request, block).await {
+        let RecurringVault::callsReturn { target, value, next, every, left, data } = text;
+        let request = RecurringVault::workflowLimitsCall { workflowId: id };
+        let limits = rpc.call(vault, &request, block).await;
         let gas_limit = limits.map_or(0, |limits| limits.maxGasLimit.saturating_to::<u64>());
         return Some(Next { gas_limit, ..Next::from(RecurringCall { target, value, next, every, left, data }) });
     }
-    let module = module(place, vault, id).await?;
-    let asked = AccountWorkflows::workflowOfCall { account: vault, workflowId: id };
-    let item = rpc.call(module, &asked, block).await.ok()?;
+    let module = module(registry, vault, id).await?;
+    let request = AccountWorkflows::workflowOfCall { account: vault, workflowId: id };
+    let item = rpc.call(module, &request, block).await.ok()?;
     (item.maxGasLimit != 0).then(|| Next { gas_limit: item.maxGasLimit, ..Next::from(item.call_) })
 }
 
 /// The call as scheduled, decoded from the scheduling transaction, because vaults delete ended workflows. `None` if the
 /// endpoint does not have the transaction, or the workflow was created another way.
-pub async fn scheduled(place: &VaultRegistry, by: &Registration) -> Option<Next> {
+pub(crate) async fn scheduled(registry: &VaultRegistry, by: &Registration) -> Option<Next> {
     #[derive(Deserialize)]
     struct Transaction {
         input: Bytes,
     }
-    let asked = Request::new("eth_getTransactionByHash", &json!([by.transaction]));
-    let found: Option<Transaction> = place.rpc.ask_for(asked).await.ok()?;
+    let request = Request::new("eth_getTransactionByHash", &json!([by.transaction]));
+    let found: Option<Transaction> = registry.rpc.ask_for(request).await.ok()?;
     among(&found?.input, by)
 }
 
 /// The call in a transaction's input. An account's wallet wraps it, and may schedule several at once.
 fn among(input: &[u8], by: &Registration) -> Option<Next> {
-    let places = input.windows(4).enumerate().filter(|(_, four)| *four == Schedules::scheduleCall::SELECTOR.as_slice());
-    let calls = places.filter_map(|(at, _)| Schedules::scheduleCall::abi_decode(&input[at..]).ok());
+    let positions =
+        input.windows(4).enumerate().filter(|(_, four)| *four == Schedules::scheduleCall::SELECTOR.as_slice());
+    let calls = positions.filter_map(|(at, _)| Schedules::scheduleCall::abi_decode(&input[at..]).ok());
     let mut calls: Vec<RecurringCall> = calls.map(|scheduled| scheduled.call_).collect();
     // With more or fewer calls than workflows, they cannot be matched.
     (calls.len() == by.of && by.index < by.of).then(|| calls.swap_remove(by.index).into())
@@ -170,9 +168,9 @@ fn among(input: &[u8], by: &Registration) -> Option<Next> {
 
 /// The module that answers the entry point for an ERC-7579 account. Accounts do not name their fallback handlers, so a
 /// call shows it.
-async fn module(place: &VaultRegistry, account: Address, id: U256) -> Option<Address> {
-    let asked = AccountWorkflows::payPrefundCall { workflowId: id }.abi_encode();
-    let steps = place.traced(place.entry_point, account, asked).await;
+async fn module(registry: &VaultRegistry, account: Address, id: U256) -> Option<Address> {
+    let request = AccountWorkflows::payPrefundCall { workflowId: id }.abi_encode();
+    let steps = registry.traced(registry.entry_point, account, request).await;
     let handles =
         |step: &&Step| step.to != account && step.data.starts_with(&AccountWorkflows::payPrefundCall::SELECTOR);
     steps.iter().find(handles).map(|step| step.to)
@@ -202,8 +200,8 @@ mod tests {
         assert_eq!(next(Vec::new()).in_words(&known), format!("{target} receives 0.5 ether"));
         let curator = Address::repeat_byte(9);
         let run = CuratedCalls::runCall { curator, name: B256::right_padding_from(b"saver\x1b") };
-        let told = next(run.abi_encode()).in_words(&known);
-        assert!(told.starts_with(&format!("the calls of {curator}/saver\u{fffd}, which")), "{told}");
+        let text = next(run.abi_encode()).in_words(&known);
+        assert!(text.starts_with(&format!("the calls of {curator}/saver\u{fffd}, which")), "{text}");
     }
 
     fn call(target: Address, data: Vec<u8>, (every, left): (u32, u32)) -> RecurringCall {
@@ -231,7 +229,7 @@ mod tests {
     fn a_payment_reports_its_payee_and_probable_mistakes() {
         let doubts = |target, data, plan| Next::from(call(target, data, plan)).doubts().len();
         let (token, payee) = (Address::repeat_byte(7), Address::repeat_byte(8));
-        let transfer = |to| Token::transferCall { to, amount: U256::from(25) }.abi_encode();
+        let transfer = |to| erc20::transferCall { to, amount: U256::from(25) }.abi_encode();
         let paid = Next::from(call(token, transfer(payee), (60, 2)));
         assert_eq!((paid.payee, paid.pays), (Some(payee), Some(Tokens::new(token, U256::from(25)))));
         assert_eq!(doubts(token, transfer(payee), (60, 2)), 0);

@@ -36,8 +36,8 @@ sol! {
 ///
 /// # Errors
 /// When the endpoint does not respond.
-pub async fn active(place: &VaultRegistry) -> anyhow::Result<BTreeSet<(Address, U256)>> {
-    let VaultRegistry { rpc, entry_point, block, .. } = place;
+pub(crate) async fn active(registry: &VaultRegistry) -> anyhow::Result<BTreeSet<(Address, U256)>> {
+    let VaultRegistry { rpc, entry_point, block, .. } = registry;
     let count: u64 = rpc.call(*entry_point, &getAmountActiveWorkflowsCall {}, block.hash).await?.saturating_to();
     let step = usize::try_from(PAGE)?;
     let pages = (0..count).step_by(step).map(|from| {
@@ -57,21 +57,21 @@ pub async fn active(place: &VaultRegistry) -> anyhow::Result<BTreeSet<(Address, 
 ///
 /// # Errors
 /// When the endpoint does not respond.
-pub async fn vaults(place: &VaultRegistry, owner: Address) -> anyhow::Result<Vec<Address>> {
-    let mut all: BTreeSet<Address> = active(place).await?.into_iter().map(|(vault, _)| vault).collect();
+pub(crate) async fn vaults(registry: &VaultRegistry, owner: Address) -> anyhow::Result<Vec<Address>> {
+    let mut all: BTreeSet<Address> = active(registry).await?.into_iter().map(|(vault, _)| vault).collect();
     // Vaults whose workflows have ended may still have money.
-    let filter = json!({ "address": place.entry_point, "topics": [Registered::SIGNATURE_HASH] });
-    let registered = logs(&place.rpc, &filter, (0, place.block.number), MAX_REQUESTS).await;
+    let filter = json!({ "address": registry.entry_point, "topics": [Registered::SIGNATURE_HASH] });
+    let registered = logs(&registry.rpc, &filter, (0, registry.block.number), MAX_REQUESTS).await;
     let registered = registered.context("the endpoint does not return the DittoEntryPoint's events")?;
     all.extend(registered.logs.iter().filter_map(|log| Some(Registered::decode_log(&log.inner).ok()?.vault)));
-    Ok(belonging(&place.rpc, &place.block, owner, all).await?)
+    Ok(belonging(&registry.rpc, &registry.block, owner, all).await?)
 }
 
 /// The accounts with workflows in the registry that belong to this address, and itself, if it has some.
 ///
 /// # Errors
 /// When the endpoint does not respond.
-pub async fn accounts(network: &Network, owner: Address) -> anyhow::Result<Vec<Address>> {
+pub(crate) async fn accounts(network: &Network, owner: Address) -> anyhow::Result<Vec<Address>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let filter = json!({ "address": contracts.registry, "topics": [WorkflowPublished::SIGNATURE_HASH] });
     let published = logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS).await;
@@ -90,10 +90,10 @@ async fn belonging(
 ) -> Result<Vec<Address>, RpcError> {
     let questions = [ownerCall {}.abi_encode(), signerCall {}.abi_encode(), isOwnerCall { owner }.abi_encode()];
     let yes = [owner.into_word(), owner.into_word(), U256::ONE.into()];
-    let asked = contracts
+    let requests = contracts
         .iter()
         .flat_map(|contract| questions.iter().map(|question| Request::call(*contract, question, block.hash)));
-    let mut answers = rpc.ask_all(asked.collect()).await.into_iter();
+    let mut answers = rpc.ask_all(requests.collect()).await.into_iter();
     let mut found = Vec::new();
     for contract in contracts {
         let mut is_owner = contract == owner;

@@ -15,7 +15,7 @@ const MOST: u64 = 100_000;
 
 /// An amount of a token.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Tokens {
+pub(crate) struct Tokens {
     pub token: Address,
     /// In the token's smallest unit.
     #[serde(serialize_with = "digits")]
@@ -27,12 +27,12 @@ pub struct Tokens {
 
 impl Tokens {
     #[must_use]
-    pub fn new(token: Address, amount: U256) -> Self {
+    pub(crate) fn new(token: Address, amount: U256) -> Self {
         Self { token, amount, in_words: format!("{amount} of the token {token}") }
     }
 
     /// Writes it in the token's unit, if `known` has that.
-    pub fn put_into_words(&mut self, known: &Decoder) {
+    pub(crate) fn put_into_words(&mut self, known: &Decoder) {
         if let Some(unit) = known.units.here(self.token) {
             self.in_words = unit.in_words(self.amount);
         }
@@ -41,7 +41,7 @@ impl Tokens {
 
 /// A vault's funds.
 #[derive(Clone, Debug, Default)]
-pub struct Funds {
+pub(crate) struct Funds {
     /// In wei.
     pub ether: U256,
     /// Its balances of the tokens that its workflows pay. Tokens that are not listed are ignored.
@@ -56,7 +56,7 @@ impl From<U256> for Funds {
 
 /// The first payment that a vault cannot make unless it is topped up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Unpaid {
+pub(crate) struct Unpaid {
     /// The vault's number for the workflow.
     #[serde(serialize_with = "digits")]
     pub workflow: U256,
@@ -76,7 +76,7 @@ pub struct Unpaid {
 
 /// The payments that a vault's ether and tokens cover.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Projection {
+pub(crate) struct Projection {
     /// How many consecutive upcoming payments the vault can make, across all its workflows. `None` if it exposes no
     /// schedule.
     pub payments_left: Option<u64>,
@@ -85,7 +85,7 @@ pub struct Projection {
 }
 
 /// Records for each workflow how many of its payments the vault's tokens cover, ignoring other workflows.
-pub fn count_tokens(workflows: &mut [VaultWorkflow], tokens: &BTreeMap<Address, U256>) {
+pub(crate) fn count_tokens(workflows: &mut [VaultWorkflow], tokens: &BTreeMap<Address, U256>) {
     for workflow in workflows {
         let pays = workflow.next.as_ref().and_then(|next| next.pays.as_ref());
         let runs = pays.and_then(|pays| tokens.get(&pays.token)?.checked_div(pays.amount));
@@ -100,7 +100,7 @@ pub fn count_tokens(workflows: &mut [VaultWorkflow], tokens: &BTreeMap<Address, 
 
 /// Projects a vault's payments from a time in Unix seconds, assuming no top-ups and a constant gas price. Records for
 /// each workflow which of its runs are covered.
-pub fn project_payments(funds: impl Into<Funds>, workflows: &mut [VaultWorkflow], now: u64) -> Projection {
+pub(crate) fn project_payments(funds: impl Into<Funds>, workflows: &mut [VaultWorkflow], now: u64) -> Projection {
     let Funds { ether, mut tokens } = funds.into();
     let mut queue = BTreeSet::new();
     for (index, workflow) in workflows.iter_mut().enumerate() {
@@ -258,8 +258,8 @@ pub(super) mod tests {
         assert_eq!(broke[0].runs_left, Some(U256::ZERO), "its trial failed for that");
         broke[0].hindrance = Some("the run reverts".into());
         broke[0].name_missing_tokens(&[Tokens { in_words: "75 DEMO".into(), ..Tokens::new(token, U256::from(75)) }]);
-        let told = broke[0].hindrance.as_deref().unwrap();
-        assert!(told.starts_with("the run reverts. The vault has 75 DEMO, and a payment takes 80 of"), "{told}");
+        let text = broke[0].hindrance.as_deref().unwrap();
+        assert!(text.starts_with("the run reverts. The vault has 75 DEMO, and a payment takes 80 of"), "{text}");
     }
 
     #[test]

@@ -9,14 +9,14 @@ use crate::workflow::watch::trouble::Kind;
 /// The problems at a time in Unix seconds. `low`: fewest runs that the vault should be able to pay for. `patience`:
 /// seconds after which a due run counts as missed.
 #[must_use]
-pub fn troubles(workflow: &VaultWorkflow, now: u64, low: u64, patience: u64) -> Vec<(Kind, String)> {
+pub(crate) fn troubles(workflow: &VaultWorkflow, now: u64, low: u64, patience: u64) -> Vec<(Kind, String)> {
     let mut found = Vec::new();
     let is_broke = workflow.runs_left.is_some_and(|left| left.is_zero());
     match &workflow.hindrance {
         Some(why) if is_broke => found.push((Kind::Low, format!("has run out of money: {why}"))),
         Some(why) if workflow.state == State::Resting => found.push((Kind::Failed, format!("failed: {why}"))),
         Some(why) => found.push((Kind::Missed, format!("will not run when it is due: {why}"))),
-        None => found.extend(shortage(workflow, low).map(|told| (Kind::Low, told))),
+        None => found.extend(shortage(workflow, low).map(|text| (Kind::Low, text))),
     }
     let due = workflow.next.as_ref().map(|next| next.next).filter(|due| due.saturating_add(patience) < now);
     if let Some(due) = due.filter(|_| workflow.hindrance.is_none()) {
@@ -78,13 +78,13 @@ mod tests {
         // The rent could be paid now, but two purchases come before it.
         let mut all = [payment(1, 300, (3_000, 60, 12)), payment(2, 200, (1_000, 1_000, 100))];
         project_payments(U256::from(550), &mut all, 0);
-        let told = |workflow: &VaultWorkflow, low: u64| troubles(workflow, 0, low, 60);
-        let (kind, text) = told(&all[0], 1).remove(0);
+        let result_of = |workflow: &VaultWorkflow, low: u64| troubles(workflow, 0, low, 60);
+        let (kind, text) = result_of(&all[0], 1).remove(0);
         assert!(kind == Kind::Low && text.contains("after its other payments"), "{text}");
-        assert_eq!((told(&all[1], 2).len(), told(&all[1], 3).len()), (0, 1));
+        assert_eq!((result_of(&all[1], 2).len(), result_of(&all[1], 3).len()), (0, 1));
 
         let mut last = [payment(1, 300, (3_000, 60, 1))];
         project_payments(U256::from(550), &mut last, 0);
-        assert!(told(&last[0], 20).is_empty(), "all that is planned is paid");
+        assert!(result_of(&last[0], 20).is_empty(), "all that is planned is paid");
     }
 }

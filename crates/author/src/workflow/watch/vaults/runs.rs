@@ -34,7 +34,7 @@ const LISTED: usize = 31;
 
 /// How often a workflow ran.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Runs {
+pub(crate) struct Runs {
     pub succeeded: u64,
     pub failed: u64,
     /// The block of the last run.
@@ -47,7 +47,7 @@ pub struct Runs {
 
 /// One run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Run {
+pub(crate) struct Run {
     pub succeeded: bool,
     pub block: Option<u64>,
     /// The block's time, in Unix seconds.
@@ -78,7 +78,7 @@ impl Runs {
 
 /// The transaction in which a workflow was registered, the last time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Registration {
+pub(crate) struct Registration {
     pub transaction: B256,
     /// Its index among the vault's registrations in this transaction.
     pub index: usize,
@@ -88,7 +88,7 @@ pub struct Registration {
 
 /// The cost of runs for a vault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Paid {
+pub(crate) struct Paid {
     /// In wei, without the ether that the calls sent.
     #[serde(serialize_with = "digits")]
     pub cost_wei: U256,
@@ -110,7 +110,7 @@ type Key = (Address, U256);
 
 /// The runs of some vaults.
 #[derive(Debug, Default)]
-pub struct History {
+pub(crate) struct History {
     found: BTreeMap<Key, (Runs, Paid)>,
     registered: BTreeMap<Key, Registration>,
     /// The first block whose events were read.
@@ -119,19 +119,19 @@ pub struct History {
 
 impl History {
     /// The numbers of a vault's workflows, also of ended ones.
-    pub fn ids(&self, vault: Address) -> impl Iterator<Item = U256> {
+    pub(crate) fn ids(&self, vault: Address) -> impl Iterator<Item = U256> {
         self.found.keys().filter(move |(of, _)| *of == vault).map(|(_, id)| *id)
     }
 
     /// A workflow's runs.
     #[must_use]
-    pub fn of(&self, vault: Address, id: U256) -> (Runs, Paid) {
+    pub(crate) fn of(&self, vault: Address, id: U256) -> (Runs, Paid) {
         self.found.get(&(vault, id)).cloned().unwrap_or_default()
     }
 
     /// Where a workflow was registered, if that is among the events.
     #[must_use]
-    pub fn registration(&self, vault: Address, id: U256) -> Option<&Registration> {
+    pub(crate) fn registration(&self, vault: Address, id: U256) -> Option<&Registration> {
         self.registered.get(&(vault, id))
     }
 }
@@ -145,8 +145,8 @@ fn places(registered: &[(Key, B256)]) -> BTreeMap<Key, Registration> {
         places.insert(*key, Registration { transaction: *transaction, index: *count, of: 0 });
         *count += 1;
     }
-    for ((vault, _), place) in &mut places {
-        place.of = counted.get(&(*vault, place.transaction)).copied().unwrap_or_default();
+    for ((vault, _), position) in &mut places {
+        position.of = counted.get(&(*vault, position.transaction)).copied().unwrap_or_default();
     }
     places
 }
@@ -155,14 +155,14 @@ fn places(registered: &[(Key, B256)]) -> BTreeMap<Key, Registration> {
 ///
 /// # Errors
 /// When the endpoint does not respond.
-pub async fn read(place: &VaultRegistry, vaults: &[Address]) -> anyhow::Result<History> {
+pub(crate) async fn read(registry: &VaultRegistry, vaults: &[Address]) -> anyhow::Result<History> {
     if vaults.is_empty() {
         return Ok(History::default());
     }
     let events = [Registered::SIGNATURE_HASH, Succeeded::SIGNATURE_HASH, Failed::SIGNATURE_HASH];
     let of: Vec<B256> = vaults.iter().map(|vault| vault.into_word()).collect();
-    let filter = json!({ "address": place.entry_point, "topics": [events, of] });
-    let found = logs(&place.rpc, &filter, (0, place.block.number), MAX_REQUESTS).await;
+    let filter = json!({ "address": registry.entry_point, "topics": [events, of] });
+    let found = logs(&registry.rpc, &filter, (0, registry.block.number), MAX_REQUESTS).await;
     let found = found.context("the endpoint does not return the DittoEntryPoint's events")?;
     let mut history = History { since: found.from, ..History::default() };
     let mut successes: Vec<(Key, B256)> = Vec::new();
@@ -182,7 +182,7 @@ pub async fn read(place: &VaultRegistry, vaults: &[Address]) -> anyhow::Result<H
         }
     }
     history.registered = places(&registered);
-    let shares = shares(place, &successes).await?;
+    let shares = shares(registry, &successes).await?;
     for (key, (_, paid)) in &mut history.found {
         let own = || successes.iter().filter(|(of, _)| of == key);
         let known: Vec<Paid> = own().filter_map(|(_, transaction)| shares.get(transaction).copied()).collect();
@@ -194,15 +194,15 @@ pub async fn read(place: &VaultRegistry, vaults: &[Address]) -> anyhow::Result<H
     }
     let listed = history.found.values().flat_map(|(runs, _)| &runs.latest_runs);
     let undated = listed.filter(|run| run.at.is_none()).filter_map(|run| run.block).collect();
-    let times = times(&place.rpc, &undated).await;
+    let times = times(&registry.rpc, &undated).await;
     history.found.values_mut().for_each(|(runs, _)| runs.date(&times));
     Ok(history)
 }
 
 /// The times of blocks, in Unix seconds, where the endpoint returns them.
 async fn times(rpc: &Rpc, blocks: &BTreeSet<u64>) -> BTreeMap<u64, u64> {
-    let asked = |block: &u64| Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
-    let answers = rpc.ask_all(blocks.iter().map(asked).collect()).await;
+    let request = |block: &u64| Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
+    let answers = rpc.ask_all(blocks.iter().map(request).collect()).await;
     let read = blocks.iter().zip(answers).filter_map(|(number, answer)| {
         let block: Option<Block> = serde_json::from_str(answer.ok()?.get()).ok()?;
         Some((*number, block?.timestamp))
@@ -216,17 +216,17 @@ struct Receipt {
 }
 
 /// The cost of one success in each of these transactions.
-async fn shares(place: &VaultRegistry, successes: &[(Key, B256)]) -> anyhow::Result<BTreeMap<B256, Paid>> {
+async fn shares(registry: &VaultRegistry, successes: &[(Key, B256)]) -> anyhow::Result<BTreeMap<B256, Paid>> {
     let mut new = BTreeSet::new();
     let latest: Vec<B256> = successes.iter().rev().map(|(_, hash)| *hash).filter(|hash| new.insert(*hash)).collect();
     let latest = &latest[..latest.len().min(TRANSACTIONS)];
-    let asked = latest.iter().map(|hash| Request::new("eth_getTransactionReceipt", &json!([hash]))).collect();
+    let requests = latest.iter().map(|hash| Request::new("eth_getTransactionReceipt", &json!([hash]))).collect();
     let mut shares = BTreeMap::new();
-    for (hash, answer) in latest.iter().zip(place.rpc.ask_all(asked).await) {
+    for (hash, answer) in latest.iter().zip(registry.rpc.ask_all(requests).await) {
         let receipt: Option<Receipt> = serde_json::from_str(answer?.get())?;
         // Endpoints prune old receipts. The remaining ones give the average.
         let Some(receipt) = receipt else { continue };
-        shares.insert(*hash, share(place.entry_point, &receipt.logs));
+        shares.insert(*hash, share(registry.entry_point, &receipt.logs));
     }
     Ok(shares)
 }
@@ -287,10 +287,11 @@ mod tests {
             (key(VAULT, 3), second),
             (key(VAULT, 1), second),
         ]);
-        let place = |vault, id| found.get(&key(vault, id)).map(|place| (place.transaction, place.index, place.of));
-        assert_eq!(place(VAULT, 2), Some((first, 1, 2)));
-        assert_eq!(place(other, 1), Some((first, 0, 1)));
-        assert_eq!(place(VAULT, 1), Some((second, 1, 2)), "registered again");
+        let position =
+            |vault, id| found.get(&key(vault, id)).map(|position| (position.transaction, position.index, position.of));
+        assert_eq!(position(VAULT, 2), Some((first, 1, 2)));
+        assert_eq!(position(other, 1), Some((first, 0, 1)));
+        assert_eq!(position(VAULT, 1), Some((second, 1, 2)), "registered again");
     }
 
     #[test]

@@ -16,7 +16,7 @@ use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 const RUNS: usize = 5;
 
 /// Prints vaults and each workflow's next call. Ended workflows are only counted, unless `all` is set.
-pub fn show(vaults: &Vaults, all: bool) {
+pub(crate) fn show(vaults: &Vaults, all: bool) {
     for vault in &vaults.vaults {
         let Vault { vault: address, balance_wei, credit_wei, tokens, foreseen, paid, workflows } = vault;
         let ran: u64 = workflows.iter().map(|one| one.runs.succeeded + one.runs.failed).sum();
@@ -33,9 +33,9 @@ pub fn show(vaults: &Vaults, all: bool) {
         }
         // With one workflow, its own lines have the same information.
         if workflows.iter().filter(|one| one.payments_left.is_some()).count() > 1
-            && let Some(told) = together(foreseen)
+            && let Some(text) = together(foreseen)
         {
-            println!("  {}", hanging(&told, 2));
+            println!("  {}", hanging(&text, 2));
         }
         let (shown, ended): (Vec<&VaultWorkflow>, Vec<&VaultWorkflow>) =
             workflows.iter().partition(|workflow| all || workflow.state != State::Ended);
@@ -84,8 +84,8 @@ fn workflow(workflow: &VaultWorkflow) {
         let price = workflow.run_wei.map(|wei| format!(", for {} at most at the present price of gas", rounded(wei)));
         line(&format!("{when}{}", price.unwrap_or_default()));
     }
-    if let Some(told) = affordable(workflow) {
-        line(&told);
+    if let Some(message) = affordable(workflow) {
+        line(&message);
     }
     line(&ran(&workflow.runs, &cost(&workflow.paid)));
     // A hash that is cut into lines cannot be copied.
@@ -237,19 +237,19 @@ mod tests {
         };
         let tokens = |amount: u64| Some(Tokens::new(Address::repeat_byte(7), U256::from(amount)));
         let without_tokens = Unpaid { needs_tokens: tokens(25), has_tokens: tokens(10), ..unpaid.clone() };
-        let told = |left, first_unpaid| together(&Projection { payments_left: left, first_unpaid });
+        let result_of = |left, first_unpaid| together(&Projection { payments_left: left, first_unpaid });
         assert_eq!(
-            told(Some(2), Some(unpaid)).unwrap(),
+            result_of(Some(2), Some(unpaid)).unwrap(),
             "the ether is enough for the next 2 payments of all its workflows, and not for the one after: workflow 2 needs \
              0.2 ether at 2023-11-14 22:13:20 UTC, and the vault will have 0.05 ether"
         );
-        let told_of_tokens = told(Some(0), Some(without_tokens)).unwrap();
+        let told_of_tokens = result_of(Some(0), Some(without_tokens)).unwrap();
         assert!(
             told_of_tokens
                 .starts_with("the money is not enough for the next payment: workflow 2 needs 25 of the token 0x")
         );
-        assert_eq!(told(Some(1), None).unwrap(), "the ether is enough for the next payment of all its workflows");
-        assert_eq!(told(None, None), None);
+        assert_eq!(result_of(Some(1), None).unwrap(), "the ether is enough for the next payment of all its workflows");
+        assert_eq!(result_of(None, None), None);
 
         let of = |left, from| {
             affordable(&VaultWorkflow { payments_left: left, unpaid_from: from, ..payment(1, 5, (0, 60, 9)) })
@@ -274,8 +274,8 @@ mod tests {
         assert_eq!(scheduled(0, 1), "0x07 receives 5 wei, scheduled once");
         assert_eq!(scheduled(60, 12), "0x07 receives 5 wei, scheduled 12 times, every minute");
         let run = |succeeded, at| Run { succeeded, block: Some(1_234), at, transaction: Some(B256::repeat_byte(9)) };
-        let told = one_run(&run(true, Some(1_700_000_000)));
-        assert!(told.starts_with("2023-11-14 22:13:20 UTC ") && told.contains("0x0909"), "{told}");
+        let text = one_run(&run(true, Some(1_700_000_000)));
+        assert!(text.starts_with("2023-11-14 22:13:20 UTC ") && text.contains("0x0909"), "{text}");
         assert!(one_run(&run(false, None)).starts_with("block 1,234 "));
         let tokens = Tokens { in_words: "75 DEMO".into(), ..Tokens::new(Address::ZERO, U256::ONE) };
         assert_eq!(money(U256::ZERO, &[]), "0 ether");
@@ -290,9 +290,9 @@ mod tests {
         let latest_runs = Vec::new();
         let runs =
             Runs { succeeded: 2, failed: 1, last_run_block: Some(9), last_run: Some(1_700_000_000), latest_runs };
-        let told = ran(&runs, "0.1 ether");
+        let text = ran(&runs, "0.1 ether");
         assert_eq!(
-            told,
+            text,
             "succeeded 2 times, and failed once, for 0.1 ether in all; the last run was 2023-11-14 22:13:20 UTC"
         );
     }

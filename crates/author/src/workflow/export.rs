@@ -1,0 +1,96 @@
+//! Writes a command's transactions to a file, for a wallet that keeps its key.
+
+use std::path::{Path, PathBuf};
+
+use alloy::primitives::{Address, U256};
+use anstream::println;
+use anyhow::{Context, ensure};
+use clap::Args;
+use ditto_sandbox::Call;
+use ditto_tx::safe::Batch;
+use ditto_tx::sender::Intent;
+use serde_json::{Value, json};
+
+use super::publish::wallet::Wallet;
+use super::publish::{operation, owner};
+use super::units::counted;
+use super::watch::network::Network;
+
+/// The alternatives to a raw key.
+#[derive(Args, Clone, Debug, Default)]
+pub struct SigningFlags {
+    /// File with the password, if a key's file is a keystore. Default: ask on the terminal
+    #[arg(long, value_name = "FILE")]
+    pub password_file: Option<PathBuf>,
+    /// Write the unsigned transactions to this file, as `eth_sendTransaction` takes them. Needs no key
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["key", "dry_run", "safe_file"])]
+    pub unsigned: Option<PathBuf>,
+    /// Write the transactions to this file for Safe's Transaction Builder. Needs no key
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["key", "dry_run"])]
+    pub safe_file: Option<PathBuf>,
+}
+
+impl SigningFlags {
+    /// The file to write instead of signing.
+    pub(crate) fn file(&self) -> Option<&Path> {
+        self.unsigned.as_deref().or(self.safe_file.as_deref())
+    }
+
+    /// Writes the transactions, which `from` must send in this order.
+    pub(crate) fn write(&self, chain: u64, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
+        let Some(path) = self.file() else { return Ok(()) };
+        let written = match self.safe_file {
+            Some(_) => Batch { chain, safe: from, name: "Ditto workflow", calls }.write(path).map_err(Into::into),
+            None => write_unsigned(path, chain, from, calls),
+        };
+        written.with_context(|| format!("cannot write {}", path.display()))?;
+        if !quiet {
+            println!(
+                "\nwrote {} to {}. Nothing changes until {from} sends them, in this order:",
+                counted(calls.len(), "transaction"),
+                path.display()
+            );
+            calls.iter().for_each(|call| println!("  {}", call.what));
+        }
+        Ok(())
+    }
+}
+
+/// The sender and the transactions that make an account's calls without an operation: one of a DittoAccount's owner,
+/// or else the calls themselves, for the account's own wallet.
+pub(crate) async fn account_calls(
+    network: &Network,
+    account: Address,
+    what: &str,
+    calls: &[Call],
+) -> (Address, Vec<Intent>) {
+    let (rpc, block) = (&network.rpc, network.block.hash);
+    if Wallet::of(rpc, account, block).await.is_ok_and(|wallet| wallet.obeys_owner())
+        && let Some(owner) = owner::of(rpc, account, block).await
+    {
+        let execute =
+            || Intent { what: what.to_owned(), to: account, value: U256::ZERO, data: operation::call_data(calls) };
+        return (owner, (!calls.is_empty()).then(execute).into_iter().collect());
+    }
+    let intents = calls.iter().zip(1..).map(|(call, number)| Intent {
+        what: format!("{what} ({number} of {})", calls.len()),
+        to: call.to.into(),
+        value: U256::from_be_bytes(call.value),
+        data: call.data.clone().into(),
+    });
+    (account, intents.collect())
+}
+
+fn write_unsigned(path: &Path, chain: u64, from: Address, calls: &[Intent]) -> anyhow::Result<()> {
+    // A mistyped path may be a keystore's.
+    if path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0) {
+        let existing = serde_json::from_reader::<_, Value>(std::io::BufReader::new(std::fs::File::open(path)?));
+        ensure!(
+            existing.is_ok_and(|existing| existing["transactions"].is_array()),
+            "the file exists, and has other content"
+        );
+    }
+    let transaction = |call: &Intent| json!({ "chainId": U256::from(chain), "from": from, "to": call.to, "value": call.value, "data": call.data });
+    let file = json!({ "transactions": calls.iter().map(transaction).collect::<Vec<_>>() });
+    Ok(std::fs::write(path, format!("{file:#}\n"))?)
+}

@@ -1,0 +1,44 @@
+//! Estimates the gas of publishing where the endpoint cannot yet, at the chain's price of storage.
+
+use ditto_chain::StoragePrice;
+
+/// Gas per stored byte: 200 as contract code, and the rest for call data, memory and the event.
+const PER_BYTE: u64 = 230;
+/// The part of a new slot's price under Glamsterdam that pays for access. The rest pays for 64 bytes of state.
+const SLOT_ACCESS: u64 = 12_100;
+
+/// Storing code or a policy.
+pub(crate) fn content(storage: StoragePrice, bytes: usize) -> u64 {
+    estimate(storage, 200_000, bytes)
+}
+
+/// The account's calls that open a session and publish a workflow: two contracts and about ten slots.
+pub(crate) fn operation(storage: StoragePrice, bytes: usize) -> u64 {
+    estimate(storage, 550_000, bytes)
+}
+
+/// A deposit: one slot and an event.
+pub(crate) fn deposit(storage: StoragePrice) -> u64 {
+    40_000 + storage.0
+}
+
+fn estimate(storage: StoragePrice, fixed: u64, bytes: usize) -> u64 {
+    if !storage.is_dear() {
+        return fixed + PER_BYTE * bytes as u64;
+    }
+    let per_byte = PER_BYTE + (storage.0 - SLOT_ACCESS) / 64;
+    (fixed.saturating_mul(storage.0) / StoragePrice::CHEAP.0).saturating_add(per_byte.saturating_mul(bytes as u64))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn estimates_cover_the_prices_of_glamsterdam() {
+        let storage = StoragePrice(110_020);
+        assert!(content(storage, 10_000) > 10_000 * 1_530);
+        // Measured for the template's session and workflow.
+        assert!(operation(storage, 1_348) > 1_872_438);
+    }
+}

@@ -1,0 +1,170 @@
+//! An endpoint in front of anvil with the faults of hosted providers.
+
+use std::collections::HashMap;
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use anyhow::Context;
+use axum::extract::{DefaultBodyLimit, State};
+use axum::http::StatusCode;
+use axum::routing::post;
+use axum::{Json, Router};
+use clap::Args;
+use serde_json::{Value, json};
+use tokio::net::TcpListener;
+use tokio_util::task::AbortOnDropHandle;
+
+/// The load balancer's backends, of which one lags.
+const BACKENDS: u64 = 3;
+/// Batches of simulations exceed axum's default of 2 MB.
+const MAX_BODY_BYTES: usize = 64 << 20;
+
+#[derive(Args, Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Faults {
+    /// The endpoint's `eth_getLogs` silently omits the logs of this many newest blocks.
+    #[arg(long, default_value_t = 0, value_name = "BLOCKS")]
+    pub late_logs: u64,
+    /// The endpoint keeps logs and receipts of only this many blocks, and silently omits older ones.
+    #[arg(long, value_name = "BLOCKS")]
+    pub pruned_logs: Option<u64>,
+    /// Every third request reaches a backend that is this many blocks behind.
+    #[arg(long, default_value_t = 0, value_name = "BLOCKS")]
+    pub lagging_backend: u64,
+    /// The endpoint has no receipts for this many newest blocks.
+    #[arg(long, default_value_t = 0, value_name = "BLOCKS")]
+    pub late_receipts: u64,
+}
+
+/// The running endpoint. Dropping it stops it.
+#[derive(Debug)]
+pub struct Endpoint {
+    pub url: String,
+    _server: AbortOnDropHandle<()>,
+}
+
+struct Proxy {
+    faults: Faults,
+    upstream: String,
+    http: reqwest::Client,
+    requests: AtomicU64,
+}
+
+/// Starts it in front of the node at `upstream`.
+///
+/// # Errors
+/// When it cannot listen.
+pub async fn start(upstream: &str, faults: Faults) -> anyhow::Result<Endpoint> {
+    let port = ditto_runtime::ports::free_port()?;
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.context("the endpoint cannot listen")?;
+    let proxy =
+        Proxy { faults, upstream: upstream.to_owned(), http: reqwest::Client::new(), requests: AtomicU64::new(0) };
+    let router =
+        Router::new().route("/", post(handle)).layer(DefaultBodyLimit::max(MAX_BODY_BYTES)).with_state(Arc::new(proxy));
+    let server = tokio::spawn(async move {
+        if let Err(error) = axum::serve(listener, router).await {
+            tracing::error!(%error, "the endpoint stopped");
+        }
+    });
+    Ok(Endpoint { url: format!("http://127.0.0.1:{port}"), _server: AbortOnDropHandle::new(server) })
+}
+
+async fn handle(State(proxy): State<Arc<Proxy>>, Json(body): Json<Value>) -> Result<Json<Value>, StatusCode> {
+    let response = match body {
+        Value::Array(batch) => proxy.answer(batch).await.map(Value::Array),
+        single => proxy.answer(vec![single]).await.map(|mut responses| responses.pop().unwrap_or_default()),
+    };
+    response.map(Json).map_err(|_| StatusCode::BAD_GATEWAY)
+}
+
+impl Proxy {
+    async fn answer(&self, mut batch: Vec<Value>) -> reqwest::Result<Vec<Value>> {
+        let is_behind = self.requests.fetch_add(1, Ordering::Relaxed).is_multiple_of(BACKENDS);
+        let lag = if is_behind { self.faults.lagging_backend } else { 0 };
+        let head = number(&self.call("eth_blockNumber", json!([])).await?).unwrap_or_default().saturating_sub(lag);
+        let (mut numbers, mut refused) = (HashMap::new(), Vec::new());
+        for request in batch.iter_mut().filter(|_| lag > 0) {
+            let id = request["id"].clone();
+            for parameter in request.get_mut("params").and_then(Value::as_array_mut).into_iter().flatten() {
+                if parameter == "latest" {
+                    *parameter = json!(format!("{head:#x}"));
+                } else if let Some(hash) = parameter["blockHash"].as_str() {
+                    if !numbers.contains_key(hash) {
+                        let block = self.call("eth_getBlockByHash", json!([hash, false])).await?;
+                        numbers.insert(hash.to_owned(), number(&block["number"]));
+                    }
+                    refused.extend((numbers[hash] > Some(head)).then(|| id.clone()));
+                }
+            }
+        }
+        let mut responses: Vec<Value> = self.http.post(&self.upstream).json(&batch).send().await?.json().await?;
+        for response in &mut responses {
+            let id = response["id"].clone();
+            let method =
+                batch.iter().find(|request| request["id"] == id).and_then(|request| request["method"].as_str());
+            if refused.contains(&id) {
+                let error = json!({ "code": -32000, "message": "header for hash not found" });
+                *response = json!({ "jsonrpc": "2.0", "id": id, "error": error });
+            } else if let Some((method, result)) = method.zip(response.get_mut("result")) {
+                // A block may have been mined since `head` was read.
+                if lag > 0 || !method.starts_with("eth_getBlockBy") {
+                    self.faults.apply(method, result, head);
+                }
+            }
+        }
+        Ok(responses)
+    }
+
+    async fn call(&self, method: &str, params: Value) -> reqwest::Result<Value> {
+        let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
+        let response: Value = self.http.post(&self.upstream).json(&request).send().await?.json().await?;
+        Ok(response["result"].clone())
+    }
+}
+
+impl Faults {
+    /// Removes from a result what a backend with this head does not have.
+    fn apply(&self, method: &str, result: &mut Value, head: u64) {
+        let lacks = |item: &Value, delay: u64| {
+            number(&item["blockNumber"]).is_some_and(|block| {
+                block.saturating_add(delay) > head
+                    || self.pruned_logs.is_some_and(|kept| block.saturating_add(kept) <= head)
+            })
+        };
+        match (method, result) {
+            ("eth_blockNumber", result) => *result = json!(format!("{head:#x}")),
+            ("eth_getLogs", Value::Array(logs)) => logs.retain(|log| !lacks(log, self.late_logs)),
+            ("eth_getTransactionReceipt", receipt) if lacks(receipt, self.late_receipts) => *receipt = Value::Null,
+            ("eth_getBlockReceipts", receipts) if lacks(&receipts[0], self.late_receipts) => *receipts = Value::Null,
+            ("eth_getBlockByNumber" | "eth_getBlockByHash", block) if number(&block["number"]) > Some(head) => {
+                *block = Value::Null
+            }
+            _ => {}
+        }
+    }
+}
+
+fn number(quantity: &Value) -> Option<u64> {
+    u64::from_str_radix(quantity.as_str()?.strip_prefix("0x")?, 16).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn late_and_pruned_data_is_omitted() {
+        let faults = Faults { late_logs: 2, pruned_logs: Some(5), late_receipts: 1, ..Faults::default() };
+        let item = |block: u64| json!({ "blockNumber": format!("{block:#x}") });
+        let answer = |method, mut result| {
+            faults.apply(method, &mut result, 10);
+            result
+        };
+        assert_eq!(answer("eth_getLogs", (1..=10).map(item).collect()), (6..=8).map(item).collect::<Value>());
+        assert_eq!(
+            [5, 9, 10].map(|block| answer("eth_getTransactionReceipt", item(block)).is_null()),
+            [true, false, true]
+        );
+        assert!(answer("eth_getBlockByHash", json!({ "number": "0xb" })).is_null());
+    }
+}
