@@ -3,18 +3,21 @@
 
 use std::collections::BTreeSet;
 
+use alloy::eips::BlockId;
 use alloy::primitives::{Address, B256, U256, keccak256};
+use alloy::providers::Provider;
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{SolCall, SolValue};
 use anyhow::Context;
-use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry::{self, Policy, Rule};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
+use ditto_chain::{ContractsConfig, Rpc};
+use ditto_operator::workflow::account::NewAccount;
 use futures::future::try_join_all;
 
 use super::Demo;
 use super::workflows::Example;
-use crate::anvil::Chain;
-use crate::bindings::account_factory::DittoAccountFactory::{self, Session};
+use crate::anvil::{CHAIN_ID, Chain};
 use crate::bindings::counter::OccurrenceCounter;
 use crate::bindings::entry_point::EntryPoint;
 use crate::bindings::token::DemoToken;
@@ -76,27 +79,26 @@ pub async fn create(
         .map(|(index, example)| Start::new(seed, index, *example, demo))
         .collect::<Result<_, _>>()?;
     let mut accounts = Vec::with_capacity(starts.len());
+    let new = |start: &Start| NewAccount {
+        factory,
+        owner: start.owner.address(),
+        module: contracts.validator_module,
+        sessions: vec![start.session.clone()],
+        salt: start.salt(),
+    };
+    let rpc = Rpc::new(CHAIN_ID, &serde_json::from_value(serde_json::json!({ "rpc": [chain.url] }))?)?;
+    let block = chain.provider.get_block(BlockId::latest()).await?.context("the chain has no block")?.header.hash;
     // In groups: the connection would refuse thousands of concurrent requests.
     for portion in starts.chunks(64) {
-        let addresses = try_join_all(portion.iter().map(|start| async {
-            let factory = DittoAccountFactory::new(factory, &chain.provider);
-            let module = contracts.validator_module;
-            factory.accountOf(start.owner.address(), module, vec![start.session.clone()], start.salt()).call().await
-        }))
-        .await
-        .context("cannot read account addresses from the factory")?;
+        let addresses = try_join_all(portion.iter().map(|start| async { new(start).address(&rpc, block).await }))
+            .await
+            .context("cannot read account addresses from the factory")?;
         accounts.extend(portion.iter().zip(addresses).map(|(start, address)| start.account(address)));
     }
 
     for (start, account) in starts.iter().zip(&accounts) {
-        let call = DittoAccountFactory::createAccountCall {
-            owner: start.owner.address(),
-            module: contracts.validator_module,
-            sessions: vec![start.session.clone()],
-            salt: start.salt(),
-        };
-        let what = format!("create account {}", account.index);
-        row.add(payer.call(what, factory, U256::ZERO, call.abi_encode(), 600_000).await?).await?;
+        let intent = new(start).intent();
+        row.add(payer.call(intent.what, intent.to, intent.value, intent.data.to_vec(), 600_000).await?).await?;
         let call = EntryPoint::depositToCall { account: account.address };
         let what = format!("deposit for account {}", account.index);
         let deposit = U256::from(DEPOSIT);
