@@ -164,7 +164,7 @@ mod tests {
         assert!(
             vault.contains("has 0.5 ether") && vault.contains("\"withdraw(address,uint256)\" $TO 500000000000000000")
         );
-        assert!(of_its_own(account, wei, false).unwrap().contains("runs once"));
+        assert!(of_its_own(account, wei, false).unwrap().contains("account send"));
     }
 
     #[test]
