@@ -109,9 +109,10 @@ fn gathered(given: Vec<OsString>) -> Vec<OsString> {
     }
     others.extend(given);
     let words: Vec<usize> =
-        others.iter().enumerate().skip(1).filter(|(_, word)| !is_flag(word)).map(|(at, _)| at).take(2).collect();
+        others.iter().enumerate().skip(1).filter(|(_, word)| !is_flag(word)).map(|(at, _)| at).take(3).collect();
     let command = match words.as_slice() {
-        [first, second]
+        [first, second, third] if others[*first] == "workflow" && others[*second] == "account" => *third,
+        [first, second, ..]
             if OPTIONS_ON_SUBCOMMANDS.iter().any(|above| others.get(*first).is_some_and(|word| word == above)) =>
         {
             *second
