@@ -17,6 +17,7 @@ pub mod config;
 pub mod duties;
 pub mod keyring;
 pub mod load;
+pub mod membership;
 pub mod node;
 pub mod observe;
 pub mod pipeline;

@@ -16,7 +16,7 @@ use ditto_operator::commands::journal::{self, JournalCommand};
 use ditto_operator::commands::keys::{entry_point, epoch};
 use ditto_operator::commands::source::Source;
 use ditto_operator::commands::trace::{self, TraceOptions};
-use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, status, top};
+use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, stake, status, top};
 use ditto_operator::observe::metrics;
 
 /// Operator of the Ditto network
@@ -111,6 +111,14 @@ enum Command {
         source: Source,
         #[command(flatten)]
         options: keys::SendFlags,
+    },
+    /// Register, stake, leave and withdraw on L1. Prints the transactions; `--send` submits them with the controller's
+    /// key
+    Stake {
+        #[command(flatten)]
+        source: Source,
+        #[command(subcommand)]
+        what: stake::StakeCommand,
     },
     /// Show this operator's earnings by role, and the claimable amount
     Rewards {
@@ -264,6 +272,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
             Some(dep) => entry_point::set_active(false, &dep, source.overrides(), &options)?,
             None => keys::set_active(false, &options, &source.load()?)?,
         },
+        Command::Stake { source, what } => stake::act(&what, &source.load()?)?,
         Command::Rewards { source, options } => rewards::act(&options, &source.load()?)?,
         Command::Challenge { source, options } => challenge::act(&options, &source.load()?)?,
         Command::Arrange { source, options } => {

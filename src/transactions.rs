@@ -8,7 +8,7 @@ use std::sync::Arc;
 use alloy::primitives::utils::{format_ether, format_units};
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::signers::local::PrivateKeySigner;
-use alloy::sol_types::{SolCall, SolInterface};
+use alloy::sol_types::{Revert, SolCall, SolError, SolInterface};
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
@@ -21,8 +21,9 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
+use crate::membership::eigenlayer;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
-use ditto_tx::sender::{Intent, REPLACEMENT_NOTE, Sender};
+use ditto_tx::sender::{Intent, Payer, REPLACEMENT_NOTE, Sender};
 
 /// Whether to send, and the output format.
 #[derive(Args)]
@@ -57,7 +58,7 @@ pub(crate) struct Call<'a> {
 
 /// A contract at one block, read before anything is sent.
 pub(crate) struct ContractView {
-    rpc: Arc<Rpc>,
+    pub rpc: Arc<Rpc>,
     /// The contract that is called.
     pub obls: Address,
     /// Its name.
@@ -116,6 +117,11 @@ impl ContractView {
     pub async fn ask<C: SolCall>(&self, call: &C) -> anyhow::Result<C::Return> {
         let answer = self.rpc.call(self.obls, call, self.block.hash).await;
         answer.with_context(|| format!("{} does not answer", self.name))
+    }
+
+    /// Estimates costs for this address, at the current gas price.
+    pub async fn payer(&self, address: Address) -> Payer {
+        Payer::new(self.rpc.clone(), address, self.block.base_fee_per_gas.saturating_to()).await
     }
 
     /// A sender with this key, at the current gas price.
@@ -219,10 +225,15 @@ pub(crate) async fn carry_out(
 }
 
 /// Why the chain would refuse it, with the contract's own reason if it has one.
-fn refused(error: RpcError, contract: &str) -> anyhow::Error {
+pub(crate) fn refused(error: RpcError, contract: &str) -> anyhow::Error {
     let RpcError::Reverted(data) = &error else {
         return anyhow::Error::new(error).context("the node returns no gas estimate");
     };
+    if let Some(why) =
+        eigenlayer::explain(data).or_else(|| Revert::abi_decode(data).ok().map(|revert| format!("{:?}", revert.reason)))
+    {
+        return anyhow::anyhow!("{contract} would refuse it: {why}");
+    }
     if let Ok(why) = DittoEntryPointErrors::abi_decode(data) {
         return anyhow::anyhow!("{contract} would refuse it: {why:?}");
     }
@@ -249,7 +260,7 @@ fn refused(error: RpcError, contract: &str) -> anyhow::Error {
     }
 }
 
-fn confirmed(json: bool) -> anyhow::Result<bool> {
+pub(crate) fn confirmed(json: bool) -> anyhow::Result<bool> {
     if json || !std::io::stdin().is_terminal() {
         bail!("pass `--yes` to send: cannot ask for confirmation here");
     }

@@ -50,7 +50,9 @@ impl Leaving {
             Self::Counted => "Let it run until then; `ditto-operator doctor` says when the service can be stopped.",
             Self::Replaced { .. } => "Let it run until both have passed; then stop the service.",
             Self::Accepted { .. } => "Let it run until then; then stop the service.",
-            Self::Over { .. } => "Stop the service, and keep keys and journal.",
+            Self::Over { .. } => {
+                "Stop the service, and keep keys and journal. With stake on L1, check `stake status` first."
+            }
         }
     }
 }

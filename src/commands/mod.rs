@@ -11,6 +11,7 @@ pub mod leaving;
 pub mod rewards;
 pub mod run;
 pub mod source;
+pub mod stake;
 pub mod status;
 pub mod top;
 pub mod trace;

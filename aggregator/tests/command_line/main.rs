@@ -173,3 +173,53 @@ fn top_reports_an_unreachable_aggregator() {
     let told = said(&output);
     assert!(!output.status.success() && told.contains("nothing answers") && !told.contains("SECRET"), "{told}");
 }
+
+#[test]
+fn completions_end_quietly_when_their_reader_leaves() {
+    let (reader, writer) = std::io::pipe().unwrap();
+    drop(reader);
+    let output = Command::new(BINARY).args(["completions", "bash"]).stdout(writer).output().unwrap();
+    assert_eq!(String::from_utf8_lossy(&output.stderr), "");
+    assert_ne!(output.status.code(), Some(101));
+}
+
+#[tokio::test]
+async fn doctor_accepts_an_announced_key_and_reports_code_at_its_address() {
+    use alloy::sol_types::SolCall;
+    use ditto_chain::bindings::attestation_center::AttestationCenter::announceCall;
+
+    const NEXT: &str = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8";
+    let chain = ditto_harness::settlement::Chain::start(1, 0).await;
+    let (center, directory) = (chain.contracts.attestation_center, tempfile::tempdir().unwrap());
+    let announce = async |change: &str| {
+        let text = format!(
+            "registry_first_block = 1\nchains.10.pin_lag_seconds = 2\nchains.31337.contracts.registry = '{}'\n\
+             [network]\nname = 'test'\naggregator = '{}'\n{change}",
+            chain.counter, chain.network.aggregator
+        );
+        chain.send(chain.owner, center, announceCall { text }.abi_encode(), 0).await;
+    };
+    let expect = |expected: &str| {
+        let own = [
+            "state_dir=.",
+            "keys.submitter.env=KEY",
+            "telemetry.listen=127.0.0.1:0",
+            "p2p.listen=['/ip4/127.0.0.1/tcp/0']",
+        ];
+        let mut command = Command::new(BINARY);
+        command.args(["doctor", "--json", "--node-url", &chain.anvil.url, "--contract-addr", &center.to_string()]);
+        command.args(own.into_iter().flat_map(|setting| ["--set", setting]));
+        let text = said(&command.current_dir(&directory).env_clear().env("KEY", KEY).output().unwrap());
+        assert!(text.contains(expected), "{expected}: {text}");
+    };
+    announce("").await;
+    expect("have governance announce a change");
+    announce(&format!("#: changes.9000.aggregator = '{NEXT}'")).await;
+    // STOP, and REVERT.
+    for (code, expected) in [("0x00", "has code, which runs"), ("0x5f5ffd", "has code that refuses ether")] {
+        chain.ask("anvil_setCode", serde_json::json!([NEXT, code])).await;
+        expect(expected);
+    }
+    chain.end_grace().await;
+    expect("raise `graceSeconds`");
+}

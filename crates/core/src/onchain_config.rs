@@ -80,6 +80,7 @@ impl Announcement {
         let client = |chain| {
             Rpc::new(chain, &table).map_err(|error| match error {
                 RpcConfigError::Url { cause, .. } => AnnouncementError::Url(cause),
+                RpcConfigError::Client { cause, .. } => AnnouncementError::Node(cause),
                 error => AnnouncementError::Url(error.to_string()),
             })
         };

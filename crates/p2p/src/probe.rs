@@ -56,6 +56,7 @@ impl Identity for Anonymous {
 
 impl Admission for Anonymous {
     fn admit(&self, _: &Claim) -> Result<Role, Refusal> {
-        Err(Refusal::UnknownKey)
+        // Any other refusal would make the peer warn that it is not registered.
+        Err(Refusal::Busy)
     }
 }

@@ -1,6 +1,7 @@
 //! `ditto-operator doctor`: checks whether this machine, its endpoints, its keys and its registration are ready for
 //! an operator, and proposes fixes. It changes nothing, and may run beside a running operator.
 
+mod both_chains;
 mod journal;
 mod keys;
 pub(super) mod membership;
@@ -126,6 +127,9 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
     }
     let wrong_signer = membership::examine(&mut findings, &config, registered, &heads, absent).await;
     stake::examine(&mut findings, &config, registered, &heads).await;
+    if let Some(keys) = registered.filter(|_| node_answers) {
+        both_chains::examine(&mut findings, &config, keys).await;
+    }
     if let Some(place) = ExecutorTarget::of(&config) {
         let signer = keys.as_ref().filter(|_| !wrong_signer).map(|keys| keys.signer.address());
         vaults::examine(&mut findings, &place, &config.executor, signer, heads.get(&place.chain), counted.as_ref())

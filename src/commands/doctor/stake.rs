@@ -117,8 +117,8 @@ fn registration(findings: &mut Findings, l1: &L1State, keys: Option<&Keys>) {
     }
     match l1.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power) {
         None => {
-            let fix = "If this operator was registered there before, `keys.consensus` is probably the wrong key: restore the registered one. \
-                       A new operator registers its key and stake on L1: docs/contracts.md, Stake.";
+            let fix = "If this operator has joined there and not left, `keys.consensus` is probably the wrong key: restore the registered one. \
+                       A new operator begins with `ditto-operator stake register`.";
             findings.fail(SECTION, what, "AvsGovernance knows no operator with this consensus key", fix);
         }
         Some(0) => {

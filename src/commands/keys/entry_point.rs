@@ -1,10 +1,8 @@
 //! The same commands at a `DittoEntryPoint`: an operator's registration, its signer, and its activation.
 
 use std::sync::Arc;
-use std::time::{SystemTime, UNIX_EPOCH};
 
-use alloy::primitives::{Address, B256, U256};
-use alloy::signers::SignerSync;
+use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 use ditto_chain::Rpc;
@@ -13,11 +11,10 @@ use serde_json::json;
 
 use super::register::{ControllerOptions, SetSignerOptions, load};
 use crate::commands::executor::{ExecutorTarget, keys, signer};
+use crate::membership::executor_registration;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
 const NAME: &str = "DittoEntryPoint";
-/// Seconds for which the signature of a registration is valid.
-const VALID: u64 = 3_600;
 
 pub(super) async fn view(found: &ExecutorTarget) -> anyhow::Result<ContractView> {
     let rpc = Rpc::new(found.chain, &found.endpoints)?;
@@ -33,23 +30,14 @@ pub fn register(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::
     let key = operator.key.clone().context("the operator's own key has to sign its registration: give `--keystore`")?;
     block_on(async {
         let place = view(found).await?;
-        let salt = B256::from(rand::random::<[u8; 32]>());
-        let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs();
-        let expiry = U256::from(now + VALID);
-        let asked = Dep::calculateOperatorAVSRegistrationDigestHashCall { operator: operator.address, salt, expiry };
-        let digest = place.ask(&asked).await?;
-        let signature = key.sign_hash_sync(&digest)?.as_bytes().to_vec().into();
-        let data = Dep::registerOperatorToAVSCall {
-            operator: operator.address,
-            operatorSignature: Dep::SignatureWithSaltAndExpiry { signature, salt, expiry },
-        };
+        let data = executor_registration(&place.rpc, found.entry_point, &key).await?;
         let call = Call {
             what: "register this operator for vaults' workflows",
             name: "DittoEntryPoint.registerOperatorToAVS",
             data: data.abi_encode(),
             next: "Next: `ditto-operator set-signer --address ADDRESS`.",
         };
-        carry_out(&options.sending, &place, &operator, call).await
+        options.carry_out(&place, &operator, call).await
     })
 }
 
@@ -73,7 +61,7 @@ pub fn set_signer(found: &ExecutorTarget, options: &SetSignerOptions) -> anyhow:
             data: Dep::setDelegatedSignerCall { newDelegatedSigner: signer }.abi_encode(),
             next: "Next: give it about 0.01 ether, and start `ditto-operator run` with its key.",
         };
-        carry_out(sending, &place, &operator, call).await
+        options.controller.carry_out(&place, &operator, call).await
     })
 }
 
@@ -92,7 +80,7 @@ pub fn deregister(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow
             next: "It runs no vaults' workflows any more: take `executor.entry_point` out of its configuration, if that has it.\n\
                    A registration at OBLS goes on. To come back, register again.",
         };
-        carry_out(&options.sending, &place, &operator, call).await
+        options.carry_out(&place, &operator, call).await
     })
 }
 

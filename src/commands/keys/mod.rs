@@ -14,6 +14,7 @@ use ditto_core::keystore::command::{self, KeystoreCommand};
 pub use crate::transactions::SendFlags;
 pub use active::set_active;
 pub use generate::{GenerateOptions, generate};
+pub(crate) use register::load as load_controller;
 pub use register::{ControllerOptions, SetSignerOptions, deregister, register, set_signer};
 
 use crate::config::OperatorConfig;

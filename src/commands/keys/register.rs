@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
@@ -14,12 +14,14 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_core::keystore::KeyKind;
 use ditto_core::keystore::command::PasswordFlags;
 use ditto_core::secret::SecretSource;
-use ditto_protocol::bls::{Purpose, SecretKey, possession_digest};
+use ditto_tx::safe::Batch;
+use ditto_tx::sender::Intent;
 use serde_json::json;
 
 use crate::commands::leaving::Former;
 use crate::config::{KeysConfig, OperatorConfig};
 use crate::keyring::Keys;
+use crate::membership::registration;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
 /// The variable that the documented containers use.
@@ -36,8 +38,34 @@ pub struct ControllerOptions {
     /// The controller's address, if its key is elsewhere, such as a Safe's: prints the call to send.
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["keystore", "send"])]
     pub controller: Option<Address>,
+    /// Write the transactions to this file, for the Transaction Builder of the Safe that `--controller` names.
+    #[arg(long, value_name = "FILE", requires = "controller", conflicts_with_all = ["keystore", "send"])]
+    pub safe_file: Option<PathBuf>,
     #[command(flatten)]
     pub sending: SendFlags,
+}
+
+impl ControllerOptions {
+    /// Shows the transaction, and sends or writes it if requested.
+    pub(super) async fn carry_out(
+        &self,
+        view: &ContractView,
+        controller: &Caller,
+        call: Call<'_>,
+    ) -> anyhow::Result<()> {
+        let intent =
+            Intent { what: call.what.to_owned(), to: view.obls, value: U256::ZERO, data: call.data.clone().into() };
+        carry_out(&self.sending, view, controller, call).await?;
+        self.write_safe_file(view.rpc.chain(), &[intent])
+    }
+
+    pub(crate) fn write_safe_file(&self, chain: u64, calls: &[Intent]) -> anyhow::Result<()> {
+        let (Some(path), Some(safe)) = (&self.safe_file, self.controller) else { return Ok(()) };
+        let batch = Batch { chain, safe, name: "Ditto operator", calls };
+        batch.write(path).with_context(|| format!("`--safe-file`: cannot write {}", path.display()))?;
+        eprintln!("Import {} into the Safe's Transaction Builder on chain {chain}.", path.display());
+        Ok(())
+    }
 }
 
 /// The new signer.
@@ -74,7 +102,7 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
                 found.member.signer
             );
         }
-        let call = registration(&consensus, signer, controller.address, config, place.obls);
+        let call = registration(&consensus, signer, controller.address, config.network.target_chain, place.obls);
         let (what, next) = if later {
             (
                 "register the configured consensus key; as no signer's key is configured, the controller is its own signer"
@@ -88,7 +116,7 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
             )
         };
         let call = Call { what: &what, name: "OBLS.register", data: call.abi_encode(), next };
-        carry_out(&options.sending, &place, &controller, call).await
+        options.carry_out(&place, &controller, call).await
     })
 }
 
@@ -115,9 +143,9 @@ pub fn set_signer(options: &SetSignerOptions, config: &OperatorConfig) -> anyhow
             name: "OBLS.setSigner",
             data: OBLS::setSignerCall { signer }.abi_encode(),
             next: "Next: it counts from the next operator set on. Give it about 0.05 ether, and restart with its\n\
-                   key when that set is in force; until then the earlier key counts.",
+                   key when that set is in force; until then the earlier key counts. With stake on L1, also run `stake register`.",
         };
-        carry_out(sending, &place, &controller, call).await
+        options.controller.carry_out(&place, &controller, call).await
     })
 }
 
@@ -138,6 +166,7 @@ pub fn deregister(options: &ControllerOptions, config: &OperatorConfig) -> anyho
         let mut next = "Next: until there is a set without it, it is counted, and its silence is a missing vote: let it run until\n\
                         `ditto-operator doctor` says that it is in none. Keep the keys and the journal. To come back, register again."
             .to_owned();
+        next += "\nA registration on L1 goes on, with its vote and its slashable stake, until `ditto-operator stake leave`.";
         if let Some(entry_point) = config.executor.entry_point {
             next += &format!(
                 "\nThe DittoEntryPoint has a registration of its own, which goes on. This ends it:\n\
@@ -150,26 +179,8 @@ pub fn deregister(options: &ControllerOptions, config: &OperatorConfig) -> anyho
             data: OBLS::deregisterCall {}.abi_encode(),
             next: &next,
         };
-        carry_out(&options.sending, &place, &controller, call).await
+        options.carry_out(&place, &controller, call).await
     })
-}
-
-/// The registration call, with the proof of possession of the consensus key for this controller and OBLS.
-pub(super) fn registration(
-    consensus: &SecretKey,
-    signer: Address,
-    controller: Address,
-    config: &OperatorConfig,
-    obls: Address,
-) -> OBLS::registerCall {
-    let key = consensus.public();
-    let digest = possession_digest(controller, config.network.target_chain, obls, &key);
-    let possession = consensus.sign(&digest.0, Purpose::Possession).to_eip2537();
-    OBLS::registerCall {
-        key: key.to_eip2537().to_vec().into(),
-        possession: std::array::from_fn(|word| B256::from_slice(&possession[word * 32..(word + 1) * 32])),
-        signer,
-    }
 }
 
 async fn registered(place: &ContractView, controller: &Caller) -> anyhow::Result<OBLS::operatorOfReturn> {
@@ -177,7 +188,7 @@ async fn registered(place: &ContractView, controller: &Caller) -> anyhow::Result
     found.with_context(|| format!("{} is not registered at OBLS {}: register first", controller.address, place.obls))
 }
 
-pub(super) fn load(options: &ControllerOptions) -> anyhow::Result<Caller> {
+pub(crate) fn load(options: &ControllerOptions) -> anyhow::Result<Caller> {
     let role = "controller";
     if let Some(address) = options.controller {
         return Ok(Caller { address, key: None, role });

@@ -6,9 +6,9 @@ use anyhow::Context;
 use clap::Args;
 use serde_json::json;
 
-use super::register::registration;
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
+use crate::membership::registration;
 
 #[derive(Args)]
 pub struct RegistrationOptions {
@@ -26,7 +26,7 @@ pub(super) fn print(options: &RegistrationOptions, config: &OperatorConfig) -> a
     let contracts = config.contracts().context("the target chain names no contracts")?;
     let chain = config.network.target_chain;
     let signer = keys.signer.address();
-    let call = registration(&keys.consensus, signer, options.controller, config, contracts.obls);
+    let call = registration(&keys.consensus, signer, options.controller, chain, contracts.obls);
     let data = Bytes::from(call.abi_encode());
     if options.json {
         let told =

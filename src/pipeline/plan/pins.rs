@@ -55,7 +55,10 @@ impl Opener {
             match pin {
                 Some(head) => Ok(Some((*chain_id, head))),
                 None if is_paused() => Ok(None),
-                None => Err(NoPlan::NoPin(heads.lacking(self.clock.now_ms()))),
+                None => Err(NoPlan::NoPin(format!(
+                    "{} (if blocks come at their usual pace, the network's `chains.{chain_id}.pin_lag_seconds` is too short)",
+                    heads.lacking(self.clock.now_ms())
+                ))),
             }
         });
         let heads: Vec<(u64, Head)> = futures::future::try_join_all(waits).await?.into_iter().flatten().collect();

@@ -17,7 +17,7 @@ use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_network::Kind;
 use ditto_operator::config::StakeConfig;
-use ditto_protocol::bls::{Purpose, possession_digest};
+use ditto_operator::membership::{L1, Step};
 use serde::Serialize;
 use serde_json::json;
 
@@ -32,7 +32,7 @@ use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, connect, deploy, fund, mined, send, 
 use crate::process::Children;
 use crate::rewards::Treasury;
 use crate::setup::Network;
-use crate::setup::operators::{Conduct, Operator, POWER, words};
+use crate::setup::operators::{Conduct, Operator, POWER};
 use crate::stakers::StakerFund;
 use crate::transactions::Sender;
 
@@ -178,7 +178,7 @@ impl Restaking {
             synced_seconds,
         };
         for operator in &restaking.operators {
-            restaking.join(operator, keys, allocations).await?;
+            restaking.join(operator, keys).await?;
         }
         // Now that the operators have stake, this makes it the power source.
         founder.apply(json!({})).await?;
@@ -186,48 +186,29 @@ impl Restaking {
         Ok(restaking)
     }
 
-    /// Registers an operator with one ether of stake.
-    async fn join(&self, operator: &Operator, keys: Address, allocations: Address) -> anyhow::Result<()> {
+    /// Registers an operator with one token of stake, by the steps of `ditto-operator stake`.
+    async fn join(&self, operator: &Operator, keys: Address) -> anyhow::Result<()> {
         let account = operator.controller.address();
         let provider = &self.chain.provider;
         fund(provider, account).await?;
         // This account sends the operators' certified messages to L1.
         fund(provider, operator.signer_address()).await?;
-        let key = operator.consensus.public();
-        let possession =
-            operator.consensus.sign(&possession_digest(account, CHAIN_ID, keys, &key).0, Purpose::Possession);
-        let call = OBLS::registerCall {
-            key: key.to_eip2537().to_vec().into(),
-            possession: words(&possession.to_eip2537()),
-            signer: operator.signer_address(),
+        send(provider, GOVERNANCE, self.token, &DemoToken::mintCall { to: account, amount: U256::from(ETHER) }).await?;
+        let position =
+            async || anyhow::Ok(L1::find(self.l1.clone(), self.governance, Some(keys)).await?.position(account).await?);
+        let execute = async |steps: Vec<Step>| {
+            for Step { intent, .. } in steps {
+                let hash = submit(provider, json!({ "from": account, "to": intent.to, "data": intent.data })).await?;
+                mined(provider, hash).await.context(intent.what)?;
+            }
+            anyhow::Ok(())
         };
-        send(provider, account, keys, &call).await?;
-        let call = DevnetDelegationManager::registerAsOperatorCall {
-            _0: Address::ZERO,
-            allocationDelay: 0,
-            _2: String::new(),
-        };
-        send(provider, account, self.delegation, &call).await?;
-        self.stake(account, 1).await?;
-        let params = vec![DevnetAllocationManager::AllocateParams {
-            operatorSet: DevnetAllocationManager::OperatorSet { avs: self.governance, id: 0 },
-            strategies: vec![self.strategy],
-            newMagnitudes: vec![ETHER],
-        }];
-        let call = DevnetAllocationManager::modifyAllocationsCall { operator: account, params };
-        send(provider, account, allocations, &call).await?;
-        let params = DevnetAllocationManager::RegisterParams {
-            avs: self.governance,
-            operatorSetIds: vec![0],
-            data: Bytes::new(),
-        };
-        let call = DevnetAllocationManager::registerForOperatorSetsCall { operator: account, params };
-        send(provider, account, allocations, &call).await
-    }
-
-    /// Sets an operator's stake, in ether.
-    async fn stake(&self, operator: Address, ether: u64) -> anyhow::Result<()> {
-        send(&self.chain.provider, operator, self.delegation, &self.shares(operator, ether)).await
+        let newcomer = position().await?;
+        execute(newcomer.register(&operator.consensus, operator.signer_address(), 0, "")?).await?;
+        execute(newcomer.deposit(None, "1").await?).await?;
+        let staked = position().await?;
+        execute(staked.allocate(None, 100)?).await?;
+        execute(staked.join()).await
     }
 
     fn shares(&self, operator: Address, ether: u64) -> DevnetDelegationManager::setSharesCall {

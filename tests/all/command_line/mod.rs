@@ -3,8 +3,10 @@
 
 mod config;
 mod doctor;
+mod environment;
 mod keys;
 mod mistakes;
+mod on_chain;
 mod rewards;
 mod start;
 mod support;

@@ -4,6 +4,7 @@
 use super::chain::{Block, Chains, Heads};
 use super::finding::Findings;
 use crate::config::presets::Preset;
+use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Request, Rpc};
 use ditto_protocol::network::NetworkConfig;
 
@@ -18,13 +19,45 @@ const MIN_BLOCKS: u64 = 50;
 pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &Chains, heads: &Heads) {
     for (id, head) in heads {
         let between = BETWEEN.min(head.number);
-        let Some(chain) = chains.get(id).filter(|_| between >= MIN_BLOCKS) else { continue };
+        let Some(chain) = chains.get(id) else { continue };
         let Ok(rpc) = Rpc::new(*id, chain) else { continue };
         let Ok(earlier) = rpc.ask_for::<Block>(Request::block(head.number - between)).await else { continue };
-        let block_ms = head.timestamp.saturating_sub(earlier.timestamp).saturating_mul(1_000) / between;
+        let block_ms = (between >= MIN_BLOCKS)
+            .then(|| head.timestamp.saturating_sub(earlier.timestamp).saturating_mul(1_000) / between);
+        if let Some(contracts) = chain.contracts.filter(|_| *id == network.target_chain)
+            && let Ok(seconds) = rpc.call(contracts.obls, &OBLS::graceSecondsCall {}, head.hash).await
+        {
+            grace(findings, network, seconds, block_ms.unwrap_or_default());
+        }
+        let Some(block_ms) = block_ms else { continue };
+        pin_lag(findings, *id, block_ms / 1_000, chain.pin_lag_seconds, network.slot_seconds);
         // A number of seconds does not depend on the time between blocks.
         let by_blocks = *id == network.target_chain && network.settling().seconds.is_none();
         judge(findings, *id, block_ms, by_blocks.then_some(network.set_settles_blocks));
+    }
+}
+
+/// Nodes use a superseded set until the next one has settled, and its last operations have expired.
+fn grace(findings: &mut Findings, network: &NetworkConfig, seconds: u64, block_ms: u64) {
+    let by_blocks = network.set_settles_blocks.saturating_mul(block_ms) / 1_000;
+    let settling = network.settling().seconds.map_or(by_blocks, |(seconds, _)| seconds);
+    let needed = settling.saturating_add(network.validity_slots.saturating_mul(network.slot_seconds));
+    if seconds <= needed {
+        let detail = format!("OBLS accepts a superseded set for {seconds} s, but nodes use it for {needed} s or more");
+        let fix = "Ask governance to raise `graceSeconds`. Until then, each new operator set interrupts execution.";
+        findings.warn(SECTION, "grace time", detail, fix);
+    }
+}
+
+/// A pin is known only once the block after it has arrived.
+fn pin_lag(findings: &mut Findings, chain: u64, block_seconds: u64, lag: u64, slot_seconds: u64) {
+    let wait = block_seconds.saturating_sub(lag);
+    if wait > slot_seconds / 2 {
+        let detail = format!(
+            "with a block every {block_seconds} s, a slot of {slot_seconds} s waits up to {wait} s for its pin"
+        );
+        let fix = format!("If slots have no plan, ask governance for a lag above {block_seconds} on all nodes.");
+        findings.warn(SECTION, format!("chains.{chain}.pin_lag_seconds"), detail, fix);
     }
 }
 
@@ -68,6 +101,15 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use super::super::finding::Status;
     use super::*;
+
+    #[test]
+    fn the_default_pin_lag_is_too_short_for_ethereum() {
+        for (lag, warnings) in [(1, 1), (16, 0)] {
+            let mut findings = Findings::default();
+            pin_lag(&mut findings, 1, 12, lag, 12);
+            assert_eq!(findings.list().len(), warnings);
+        }
+    }
 
     #[test]
     fn a_changed_block_time_is_reported_with_broken_rules_first() {

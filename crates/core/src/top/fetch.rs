@@ -52,6 +52,8 @@ pub async fn status(url: &RpcUrl) -> Result<Status, FetchError> {
     whole.set_path(&path);
     // A proxy from the environment is meant for external addresses; this one is local.
     let client = reqwest::Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).no_proxy();
+    // Plain HTTP must work on a machine without CA certificates.
+    let client = if whole.scheme() == "http" { client.tls_certs_only([]) } else { client };
     let mut answer = client.build().map_err(silent)?.get(whole).send().await.map_err(silent)?;
     if !answer.status().is_success() {
         return Err(unknown_server(format!("it answers {}", answer.status())));

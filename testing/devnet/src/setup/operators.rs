@@ -4,8 +4,8 @@ use alloy::primitives::{Address, U256};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use ditto_chain::ContractsConfig;
-use ditto_chain::bindings::obls::OBLS;
-use ditto_protocol::bls::{Purpose, SecretKey, possession_digest};
+use ditto_operator::membership::registration;
+use ditto_protocol::bls::SecretKey;
 
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::keys::{Role, Seed};
@@ -90,14 +90,8 @@ pub async fn register(
     row: &mut TxGroup,
 ) -> anyhow::Result<()> {
     for operator in operators {
-        let key = operator.consensus.public();
-        let digest = possession_digest(operator.controller.address(), CHAIN_ID, contracts.obls, &key);
-        let possession = operator.consensus.sign(&digest.0, Purpose::Possession);
-        let call = OBLS::registerCall {
-            key: key.to_eip2537().to_vec().into(),
-            possession: words(&possession.to_eip2537()),
-            signer: operator.signer_address(),
-        };
+        let (signer, controller) = (operator.signer_address(), operator.controller.address());
+        let call = registration(&operator.consensus, signer, controller, CHAIN_ID, contracts.obls);
         let mut controller = Sender::funded(chain, operator.controller.clone()).await?;
         let what = format!("register {}", operator.name());
         row.add(controller.call(what, contracts.obls, U256::ZERO, call.abi_encode(), 1_000_000).await?).await?;
@@ -105,9 +99,4 @@ pub async fn register(
         fund(chain, operator.signer_address()).await?;
     }
     Ok(())
-}
-
-/// A G1 point as the contract's four words.
-pub(crate) fn words(point: &[u8; 128]) -> [alloy::primitives::B256; 4] {
-    std::array::from_fn(|word| alloy::primitives::B256::from_slice(&point[word * 32..(word + 1) * 32]))
 }

@@ -2,14 +2,14 @@
 //! executors. Their stake is their voting power in OBLS, as on every chain without EigenLayer.
 
 use alloy::network::TransactionBuilder;
-use alloy::primitives::{Address, B256, Bytes, U256, Uint};
+use alloy::primitives::{Address, Bytes, U256, Uint};
 use alloy::providers::Provider;
 use alloy::rpc::types::TransactionRequest;
-use alloy::signers::SignerSync;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 use ditto_executor::contracts::DittoEntryPoint as Dep;
 use ditto_network::Kind;
+use ditto_operator::membership::executor_registration;
 use ditto_testing::entry_point::{self as creation, RecurringCall};
 use serde_json::json;
 
@@ -81,14 +81,10 @@ pub async fn prepare(network: &Network, options: &Options) -> anyhow::Result<Vau
 async fn register(network: &Network, entry_point: Address) -> anyhow::Result<()> {
     let chain = &network.chain;
     let mut row = TxGroup::new(chain);
+    let rpc = crate::l1::connect(crate::anvil::CHAIN_ID, chain)?;
     for operator in &network.operators {
         let controller = operator.controller.clone();
-        let (address, salt, expiry) = (controller.address(), B256::ZERO, U256::MAX);
-        let asked = Dep::calculateOperatorAVSRegistrationDigestHashCall { operator: address, salt, expiry };
-        let digest = ask(chain, entry_point, &asked).await?;
-        let signature = controller.sign_hash_sync(&digest).context("the controller does not sign")?;
-        let signature = Dep::SignatureWithSaltAndExpiry { signature: signature.as_bytes().into(), salt, expiry };
-        let register = Dep::registerOperatorToAVSCall { operator: address, operatorSignature: signature };
+        let register = executor_registration(&rpc, entry_point, &controller).await?;
         let delegate = Dep::setDelegatedSignerCall { newDelegatedSigner: operator.signer_address() };
         let mut controller = Sender::funded(chain, controller).await?;
         let mut executor = Sender::funded(chain, operator.signer.clone()).await?;

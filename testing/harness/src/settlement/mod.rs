@@ -89,7 +89,7 @@ pub struct Chain {
     pub mischief: Address,
 }
 
-fn bytecode(artifact: &str) -> Bytes {
+pub fn bytecode(artifact: &str) -> Bytes {
     let value: serde_json::Value = serde_json::from_str(artifact).unwrap();
     serde_json::from_value(value["bytecode"].clone()).unwrap()
 }
@@ -208,13 +208,13 @@ impl Chain {
         self.send(self.owner, self.contracts.entry_point, call, wei).await;
     }
 
-    async fn send(&self, from: Address, to: Address, data: Vec<u8>, value: u64) {
+    pub async fn send(&self, from: Address, to: Address, data: Vec<u8>, value: u64) {
         let gas = U64::from(10_000_000);
         let value = U256::from(value);
         self.transact(json!({ "from": from, "to": to, "data": Bytes::from(data), "gas": gas, "value": value })).await;
     }
 
-    async fn create(&self, from: Address, code: &Bytes, arguments: Vec<u8>) -> Address {
+    pub async fn create(&self, from: Address, code: &Bytes, arguments: Vec<u8>) -> Address {
         let data = Bytes::from([code.as_ref(), &arguments].concat());
         let receipt = self.transact(json!({ "from": from, "data": data, "gas": U64::from(16_000_000) })).await;
         serde_json::from_value(receipt["contractAddress"].clone()).unwrap()

@@ -1,0 +1,73 @@
+//! Shows all transactions of a command, and then sends them or writes them for a Safe.
+
+use alloy::primitives::U256;
+use alloy::primitives::utils::format_ether;
+use anstream::println;
+use anyhow::ensure;
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
+use ditto_tx::sender::REPLACEMENT_NOTE;
+use serde_json::json;
+
+use crate::commands::keys::ControllerOptions;
+use crate::membership::{L1, Step};
+use crate::transactions::{Caller, ContractView, already, confirmed, refused};
+
+/// Gas assumed for a step that cannot be estimated yet: a deposit, with a margin.
+const ASSUMED_GAS: u64 = 600_000;
+
+pub(super) async fn show_and_send(
+    options: &ControllerOptions,
+    l1: &L1,
+    caller: &Caller,
+    steps: &[Step],
+) -> anyhow::Result<()> {
+    let (flags, chain) = (&options.sending, l1.rpc.chain());
+    if steps.is_empty() {
+        return already(flags, "no transaction is due", &json!({ "already": true, "transactions": [] }));
+    }
+    let view = ContractView::now(l1.rpc.clone(), l1.obls).await?;
+    let payer = view.payer(caller.address).await;
+    let estimate =
+        async |step: &Step| payer.estimate(&step.intent).await.map_err(|error| refused(error, step.function));
+    let (mut total, mut transactions) = (0_u64, Vec::new());
+    for step @ Step { intent, function, .. } in steps {
+        let gas = if step.needs_previous { ASSUMED_GAS } else { estimate(step).await? };
+        total = total.saturating_add(gas);
+        transactions.push(json!({ "call": function, "to": intent.to, "value": "0", "data": intent.data, "gas": gas }));
+        if !flags.json {
+            println!(
+                "{BOLD}{}{BOLD:#}\n  call   {function}\n  to     {}\n  data   {}\n",
+                intent.what, intent.to, intent.data
+            );
+        }
+    }
+    let (cost, balance) = (U256::from(total) * U256::from(payer.fees().max), payer.balance().await?);
+    if !flags.json {
+        println!("  chain  {chain}\n  from   {}   {DIM}the controller{DIM:#}", caller.address);
+        println!("  cost   about {} ether; the controller has {}", format_ether(cost), format_ether(balance));
+        println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}\n");
+    }
+    options.write_safe_file(chain, &steps.iter().map(|step| step.intent.clone()).collect::<Vec<_>>())?;
+    if let Some(key) = caller.key.clone().filter(|_| flags.send) {
+        ensure!(balance >= cost, "send the controller {} ether more on chain {chain}", format_ether(cost - balance));
+        let sender = view.sender(key).await?;
+        ensure!(flags.yes || confirmed(flags.json)?, "nothing was sent");
+        for (step, shown) in steps.iter().zip(&mut transactions) {
+            let hash = sender.send(&step.intent, estimate(step).await?).await?.transaction_hash;
+            shown["transaction"] = json!(hash);
+            if !flags.json {
+                println!("{GOOD}done{GOOD:#}  {}: transaction {hash}", step.function);
+            }
+        }
+    } else if !flags.json && options.safe_file.is_none() {
+        let hint = if caller.key.is_some() { "`--send` sends it" } else { "`--safe-file FILE` writes it for a Safe" };
+        println!("{WARNING}nothing was sent{WARNING:#}: {hint}");
+    }
+    if flags.json {
+        println!(
+            "{:#}",
+            json!({ "chain": chain, "from": caller.address, "cost_wei": cost.to_string(), "transactions": transactions })
+        );
+    }
+    Ok(())
+}

@@ -1,0 +1,253 @@
+//! Plans an operator's transactions on L1. Except for a deposit, a plan has only what is still missing, so an
+//! interrupted command can be repeated.
+
+use alloy::primitives::utils::format_units;
+use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::SolCall;
+use anyhow::{Context, bail, ensure};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_protocol::bls::SecretKey;
+use ditto_stake::bindings::governance::AvsGovernance;
+use ditto_tx::sender::Intent;
+
+use super::eigenlayer as eigen;
+use super::l1::{Holding, Position};
+use super::registration;
+
+/// One transaction of the controller.
+pub struct Step {
+    pub intent: Intent,
+    pub(crate) function: &'static str,
+    /// It would revert before the previous step is mined, so it cannot be estimated in advance.
+    pub(crate) needs_previous: bool,
+}
+
+fn step<C: SolCall>(what: impl Into<String>, to: Address, call: C) -> Step {
+    let intent = Intent { what: what.into(), to, value: U256::ZERO, data: call.abi_encode().into() };
+    Step { intent, function: C::SIGNATURE.split('(').next().unwrap_or_default(), needs_previous: false }
+}
+
+impl Position {
+    /// Registers the keys at L1's OBLS, or updates the signer there, and makes the controller an EigenLayer operator.
+    ///
+    /// # Errors
+    /// When the controller has registered another consensus key.
+    pub fn register(
+        &self,
+        consensus: &SecretKey,
+        signer: Address,
+        allocation_delay: u32,
+        metadata: &str,
+    ) -> anyhow::Result<Vec<Step>> {
+        let (l1, mut steps) = (&self.l1, Vec::new());
+        let call = registration(consensus, signer, self.controller, l1.rpc.chain(), l1.obls);
+        match &self.key {
+            None => steps.push(step(format!("register the consensus key and the signer {signer}"), l1.obls, call)),
+            Some(member) if member.key != call.key => {
+                bail!(
+                    "`keys.consensus`: {} has registered another key on L1, which cannot be replaced",
+                    self.controller
+                )
+            }
+            Some(member) if member.signer != signer => {
+                steps.push(step(
+                    format!("make {signer} the delegated signer"),
+                    l1.obls,
+                    OBLS::setSignerCall { signer },
+                ));
+            }
+            Some(_) => {}
+        }
+        if !self.is_eigenlayer_operator {
+            let call = eigen::registerAsOperatorCall {
+                approver: Address::ZERO,
+                allocationDelay: allocation_delay,
+                metadata: metadata.to_owned(),
+            };
+            steps.push(step(
+                "become an EigenLayer operator, permanently and open to all delegators",
+                l1.delegation,
+                call,
+            ));
+        }
+        Ok(steps)
+    }
+
+    /// Deposits the controller's own tokens. `tokens` is a decimal number of whole ones.
+    ///
+    /// # Errors
+    /// When the strategy or the amount is wrong, or the endpoint does not answer.
+    pub async fn deposit(&self, strategy: Option<Address>, tokens: &str) -> anyhow::Result<Vec<Step>> {
+        let (l1, owner) = (&self.l1, self.controller);
+        let [holding] = self.select(strategy)?[..] else { bail!("choose a `--strategy`: {}", self.strategies()) };
+        let token = holding.token.context("`--strategy`: validators' ether is restaked through an EigenPod")?;
+        let amount = amount(tokens, holding.decimals).with_context(|| {
+            format!(
+                "`--amount`: write a positive number of tokens with at most {} decimals, such as 1.5",
+                holding.decimals
+            )
+        })?;
+        let balance = l1.call(token, eigen::balanceOfCall { owner }).await?;
+        ensure!(
+            balance >= amount,
+            "`--amount`: {owner} has only {} of the token {token}",
+            format_units(balance, holding.decimals)?
+        );
+        let spender = l1.call(l1.delegation, eigen::strategyManagerCall {}).await?;
+        let allowance = l1.call(token, eigen::allowanceCall { owner, spender }).await?;
+        let mut steps = Vec::new();
+        if allowance < amount {
+            // Tokens such as USDT change an allowance only from zero.
+            if !allowance.is_zero() {
+                steps.push(step("reset the allowance", token, eigen::approveCall { spender, amount: U256::ZERO }));
+            }
+            steps.push(step(
+                format!("allow EigenLayer to take {tokens} tokens"),
+                token,
+                eigen::approveCall { spender, amount },
+            ));
+        }
+        let call = eigen::depositIntoStrategyCall { strategy: holding.strategy, token, amount };
+        let before = format_units(holding.own_shares, holding.decimals)?;
+        steps.push(step(
+            format!("deposit {tokens} of the token {token}, in addition to {before} own shares"),
+            spender,
+            call,
+        ));
+        steps.iter_mut().skip(1).for_each(|step| step.needs_previous = true);
+        Ok(steps)
+    }
+
+    /// Allocates this percentage of one strategy, or of each in which the operator has stake or an allocation.
+    ///
+    /// # Errors
+    /// When there is no such strategy.
+    pub fn allocate(&self, strategy: Option<Address>, percent: u8) -> anyhow::Result<Vec<Step>> {
+        ensure!(self.is_eigenlayer_operator, "run `ditto-operator stake register` first");
+        let mut holdings = self.select(strategy)?;
+        holdings.retain(|held| strategy.is_some() || !held.shares.is_zero() || held.future_magnitude() > 0);
+        ensure!(
+            !holdings.is_empty(),
+            "the operator has no stake: run `ditto-operator stake deposit`, or name a `--strategy`"
+        );
+        let what = format!("let the network slash {percent}% of the operator's and its delegators' stake");
+        Ok(self.modify(&what, holdings, percent).into_iter().collect())
+    }
+
+    /// Joins the network's operator set.
+    #[must_use]
+    pub fn join(&self) -> Vec<Step> {
+        if self.in_operator_set {
+            return Vec::new();
+        }
+        let join = eigen::Join { avs: self.l1.governance, sets: vec![self.l1.set().id], data: Bytes::new() };
+        let call = eigen::registerForOperatorSetsCall { operator: self.controller, join };
+        vec![step("join the network; the allocated stake becomes slashable", self.l1.allocations, call)]
+    }
+
+    /// Ends the registrations and the allocations. An allocation with a pending change must wait for that.
+    pub(crate) fn leave(&self) -> Vec<Step> {
+        let (l1, operator, mut steps) = (&self.l1, self.controller, Vec::new());
+        if self.in_operator_set {
+            let leave = eigen::Leave { operator, avs: l1.governance, sets: vec![l1.set().id] };
+            steps.push(step("leave the network", l1.allocations, eigen::deregisterFromOperatorSetsCall { leave }));
+        }
+        if self.by_signature {
+            steps.push(step(
+                "leave the network",
+                l1.governance,
+                AvsGovernance::deregisterOperatorFromAVSCall { operator },
+            ));
+        }
+        let settled = self.holdings.iter().filter(|held| held.allocation.pending == 0).collect();
+        steps.extend(self.modify("deallocate the operator's and its delegators' stake", settled, 0));
+        if self.key.is_some() {
+            steps.push(step("deregister the consensus key", l1.obls, OBLS::deregisterCall {}));
+        }
+        steps
+    }
+
+    /// Completes the withdrawals that are due, or else queues the controller's own tokens.
+    pub(crate) fn withdraw(&self, strategy: Option<Address>) -> anyhow::Result<Vec<Step>> {
+        let mut holdings = self.select(strategy)?;
+        let token = |strategy: &Address| holdings.iter().find(|held| held.strategy == *strategy)?.token;
+        let due = self.withdrawals.iter().filter(|(_, due)| *due <= self.block_number());
+        let steps: Vec<Step> = due
+            .filter_map(|(withdrawal, _)| {
+                let tokens = withdrawal.strategies.iter().map(token).collect::<Option<_>>()?;
+                let call =
+                    eigen::completeQueuedWithdrawalCall { withdrawal: withdrawal.clone(), tokens, asTokens: true };
+                Some(step(
+                    format!("receive the tokens queued in block {}", withdrawal.startBlock),
+                    self.l1.delegation,
+                    call,
+                ))
+            })
+            .collect();
+        holdings.retain(|held| held.token.is_some() && !held.own_shares.is_zero());
+        if !steps.is_empty() || holdings.is_empty() {
+            return Ok(steps);
+        }
+        ensure!(
+            !self.is_member() || strategy.is_some(),
+            "run `ditto-operator stake leave` first, or the operator keeps its delegators' vote. To stay, name one `--strategy`"
+        );
+        let (strategies, shares) = holdings.iter().map(|held| (held.strategy, held.own_shares)).unzip();
+        let call =
+            eigen::queueWithdrawalsCall { all: vec![eigen::Queue { strategies, shares, withdrawer: self.controller }] };
+        Ok(vec![step(
+            "queue the withdrawal of the controller's own tokens, also from other services",
+            self.l1.delegation,
+            call,
+        )])
+    }
+
+    fn modify(&self, what: &str, holdings: Vec<&Holding>, percent: u8) -> Option<Step> {
+        let magnitude = |held: &Holding| {
+            u64::try_from(u128::from(held.max_magnitude) * u128::from(percent) / 100).unwrap_or(u64::MAX)
+        };
+        let changed = holdings.into_iter().filter(|held| held.future_magnitude() != magnitude(held));
+        let (strategies, magnitudes): (Vec<_>, Vec<_>) = changed.map(|held| (held.strategy, magnitude(held))).unzip();
+        if strategies.is_empty() {
+            return None;
+        }
+        let what = format!("{what} in {strategies:?}");
+        let all = vec![eigen::Allocate { set: self.l1.set(), strategies, magnitudes }];
+        Some(step(what, self.l1.allocations, eigen::modifyAllocationsCall { operator: self.controller, all }))
+    }
+
+    /// The strategy with this address or token, or all.
+    fn select(&self, wanted: Option<Address>) -> anyhow::Result<Vec<&Holding>> {
+        ensure!(!self.holdings.is_empty(), "the network's governance has not weighted any strategy yet");
+        let matches =
+            |held: &&Holding| wanted.is_none_or(|wanted| held.strategy == wanted || held.token == Some(wanted));
+        let found: Vec<_> = self.holdings.iter().filter(matches).collect();
+        ensure!(!found.is_empty(), "`--strategy`: the network accepts only {}", self.strategies());
+        Ok(found)
+    }
+
+    fn strategies(&self) -> String {
+        self.holdings.iter().map(|held| held.strategy.to_string()).collect::<Vec<_>>().join(", ")
+    }
+}
+
+/// Parses a positive decimal number exactly. `parse_units` would accept a sign, and cut off extra decimals.
+fn amount(text: &str, decimals: u8) -> Option<U256> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let digits = format!("{whole}{fraction}{}", "0".repeat(usize::from(decimals).checked_sub(fraction.len())?));
+    let is_plain = digits.bytes().all(|byte| byte.is_ascii_digit());
+    U256::from_str_radix(&digits, 10).ok().filter(|amount| is_plain && !amount.is_zero())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_amount_is_read_exactly_or_refused() {
+        assert_eq!(amount("1.5", 6), Some(U256::from(1_500_000)));
+        for wrong in ["", ".", "0", "-1", "1,5", "1e3", "0x10", "1.2.3", "1.0000001", "1.00000é", &"9".repeat(77)] {
+            assert_eq!(amount(wrong, 6), None, "{wrong}");
+        }
+    }
+}
