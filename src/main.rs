@@ -219,13 +219,13 @@ fn act(command: Command) -> anyhow::Result<bool> {
     match command {
         Command::Doctor { source, options } => {
             return match source.entry_point()? {
-                Some(place) => doctor::run_alone(&options, &place, source.overrides()),
+                Some(target) => doctor::run_alone(&options, &target, source.overrides()),
                 None => doctor::run(&options, source.loaded()),
             };
         }
         Command::Workflow { what } => return workflow::act(what),
         Command::Run { source, options } => match source.entry_point()? {
-            Some(place) => executor::run(&place, source.overrides(), options.auto_deactivate)?,
+            Some(target) => executor::run(&target, source.overrides(), options.auto_deactivate)?,
             None => run::run(&options, || source.load())?,
         },
         Command::Journal { source, what } => journal::act(&source.load()?, &what)?,
@@ -278,8 +278,8 @@ fn act(command: Command) -> anyhow::Result<bool> {
         Command::Arrange { source, options } => {
             let which =
                 "which DittoEntryPoint? Give `--node-url URL --contract-addr ADDRESS`, or set `executor.entry_point`";
-            let (place, keys) = source.executor().context(which)?.context(which)?;
-            epoch::arrange(&place, executor::signer(&keys)?, &options)?;
+            let (target, keys) = source.executor().context(which)?.context(which)?;
+            epoch::arrange(&target, executor::signer(&keys)?, &options)?;
         }
         Command::Status { source, options } => status::act(&source, &options)?,
         Command::Generate(options) => keys::generate(&options)?,

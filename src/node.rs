@@ -552,7 +552,7 @@ async fn first_head(heads: &Heads, checks: &Checks, clock: &SlotClock) -> Head {
 
 /// Waits for the current operator set.
 async fn first_set(sets: &SetReader, heads: &Heads, checks: &Checks, clock: &SlotClock) -> Arc<OperatorSet> {
-    let mut said = String::new();
+    let mut last_logged = String::new();
     loop {
         let head = first_head(heads, checks, clock).await;
         match sets.current(&head).await {
@@ -563,10 +563,10 @@ async fn first_set(sets: &SetReader, heads: &Heads, checks: &Checks, clock: &Slo
             Err(error) => {
                 let now = error.to_string();
                 // A reorganisation between the head and the read resolves itself. Other problems are logged once.
-                if now != said {
+                if now != last_logged {
                     tracing::warn!(%error, "no operator set yet; trying again");
                     checks.set.not_ready(now.clone());
-                    said = now;
+                    last_logged = now;
                 }
                 tokio::time::sleep(PAUSE).await;
             }

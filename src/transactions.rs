@@ -84,12 +84,12 @@ impl ContractView {
         let rpc = Arc::new(Rpc::new(target, chain)?);
         // On the wrong chain, the transaction would be useless but still cost money.
         rpc.check_chain_ids().await?;
-        let place = Self::now(rpc, obls).await?;
-        let code: Bytes = place.rpc.ask_for(Request::new("eth_getCode", &json!([obls, at(place.block.hash)]))).await?;
+        let view = Self::now(rpc, obls).await?;
+        let code: Bytes = view.rpc.ask_for(Request::new("eth_getCode", &json!([obls, at(view.block.hash)]))).await?;
         if code.is_empty() {
             bail!("there is no contract at {obls} on chain {target}: correct `chains.{target}.contracts.obls`");
         }
-        Ok(place)
+        Ok(view)
     }
 
     /// Reads OBLS at the chain's latest block.
@@ -144,11 +144,11 @@ impl ContractView {
 }
 
 /// Reports that nothing has to be sent.
-pub(crate) fn already(flags: &SendFlags, told: &str, as_json: &Value) -> anyhow::Result<()> {
+pub(crate) fn already(flags: &SendFlags, message: &str, as_json: &Value) -> anyhow::Result<()> {
     if flags.json {
         println!("{}", serde_json::to_string_pretty(as_json)?);
     } else {
-        println!("{GOOD}{told}{GOOD:#}: nothing to do");
+        println!("{GOOD}{message}{GOOD:#}: nothing to do");
     }
     Ok(())
 }
@@ -156,11 +156,11 @@ pub(crate) fn already(flags: &SendFlags, told: &str, as_json: &Value) -> anyhow:
 /// Shows the transaction, and sends it if requested.
 pub(crate) async fn carry_out(
     flags: &SendFlags,
-    place: &ContractView,
+    view: &ContractView,
     caller: &Caller,
     call: Call<'_>,
 ) -> anyhow::Result<()> {
-    let ContractView { rpc, obls, name: contract, block } = place;
+    let ContractView { rpc, obls, name: contract, block } = view;
     let Call { what, name, data, next } = call;
     let intent = Intent { what: what.to_owned(), to: *obls, value: U256::ZERO, data: data.into() };
     let asked = json!([{ "from": caller.address, "to": intent.to, "data": intent.data }]);
@@ -171,13 +171,13 @@ pub(crate) async fn carry_out(
     let base_fee = block.base_fee_per_gas.saturating_to::<u128>();
     // Without a key, the sender is only used for its fee estimate; a Safe chooses its own fees.
     let sender = match &caller.key {
-        Some(key) => Some(place.sender(key.clone()).await?),
+        Some(key) => Some(view.sender(key.clone()).await?),
         None => None,
     };
     let price = sender.as_ref().map_or(base_fee.saturating_mul(2), |sender| sender.fees().max.into());
     let cost = U256::from(gas).saturating_mul(U256::from(price));
     let balance: U256 = rpc.ask_for(Request::new("eth_getBalance", &json!([caller.address, "latest"]))).await?;
-    let mut told = json!({
+    let mut report = json!({
         "chain": rpc.chain(), "call": name, "from": caller.address, "to": intent.to, "value": "0", "data": intent.data,
         "gas": gas, "max_fee_per_gas_wei": price.to_string(), "max_cost_wei": cost.to_string(),
         "balance_wei": balance.to_string(),
@@ -195,7 +195,7 @@ pub(crate) async fn carry_out(
     }
     let (true, Some(sender)) = (flags.send, sender) else {
         if flags.json {
-            println!("{}", serde_json::to_string_pretty(&told)?);
+            println!("{}", serde_json::to_string_pretty(&report)?);
         } else if caller.key.is_some() {
             println!("{WARNING}nothing was sent{WARNING:#}: `--send` sends it");
         } else {
@@ -213,10 +213,10 @@ pub(crate) async fn carry_out(
     let receipt = sender.send(&intent, gas).await?;
     let (hash, used) = (receipt.transaction_hash, receipt.gas_used);
     if flags.json {
-        told["transaction"] = json!(hash);
-        told["block"] = json!(receipt.block_number);
-        told["gas_used"] = json!(used);
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        report["transaction"] = json!(hash);
+        report["block"] = json!(receipt.block_number);
+        report["gas_used"] = json!(used);
+        println!("{}", serde_json::to_string_pretty(&report)?);
     } else {
         let block = receipt.block_number.unwrap_or_default();
         println!("{GOOD}done{GOOD:#}  transaction {hash} in block {block}, {used} gas\n{next}");

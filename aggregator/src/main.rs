@@ -240,13 +240,13 @@ fn run_doctor(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
 
 fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
     let loaded = source.loaded()?;
-    let doubts = loaded.doubts.len();
+    let warnings = loaded.doubts.len();
     let AggregatorConfig { network, chains, p2p, .. } = &loaded.value;
-    let mut told = None;
+    let mut announced = None;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     if !offline {
         let own = Shared { network, chains, first_block: None };
-        told = Some(runtime.block_on(ask(own, p2p)).checked(own, |key| loaded.origin(key)));
+        announced = Some(runtime.block_on(ask(own, p2p)).checked(own, |key| loaded.origin(key)));
     }
     // Logs a warning for each.
     let config = loaded.into_value();
@@ -255,10 +255,10 @@ fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
         Rpc::new(*id, chain)?;
     }
     let signer = if offline { config.submitter()? } else { runtime.block_on(config.announced_submitter())? };
-    anyhow::ensure!(doubts == 0, "fix the warnings above: the values are well-formed, but almost certainly mistakes");
-    if let Some(told) = &told {
-        told.doubtful.iter().for_each(|doubtful| eprintln!("warning: {doubtful}"));
-        anyhow::ensure!(told.wrong.is_empty(), "{}", told.wrong.join("\n"));
+    anyhow::ensure!(warnings == 0, "fix the warnings above: the values are well-formed, but almost certainly mistakes");
+    if let Some(announced) = &announced {
+        announced.doubtful.iter().for_each(|doubtful| eprintln!("warning: {doubtful}"));
+        anyhow::ensure!(announced.wrong.is_empty(), "{}", announced.wrong.join("\n"));
     }
     println!("the configuration is good");
     if let Some(chain) = config.chains.get(&config.network.target_chain) {
@@ -266,8 +266,8 @@ fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
     }
     println!("chain      {}", config.network.target_chain);
     println!("submitter  {}", signer.address());
-    if let Some(told) = told {
-        println!("rules      {}", told.asked);
+    if let Some(announced) = announced {
+        println!("rules      {}", announced.asked);
     }
     Ok(ExitCode::SUCCESS)
 }

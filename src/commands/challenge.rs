@@ -37,7 +37,7 @@ pub struct ChallengeOptions {
 /// The `ChallengeManager` at the latest block, with the clients to call it.
 struct ChallengeClient {
     challenger: Challenger,
-    place: ContractView,
+    view: ContractView,
 }
 
 /// Lists the recorded faults, or proves one.
@@ -112,14 +112,14 @@ impl ChallengeClient {
         let now = ContractView::now(rpc.clone(), contracts.obls).await?;
         let found = Challenger::find(rpc.clone(), contracts, now.block()).await?;
         let challenger = found.context("this network convicts nobody: its power source names no ChallengeManager")?;
-        let place = ContractView::of(rpc, challenger.manager, "ChallengeManager").await?;
-        Ok(Self { challenger, place })
+        let view = ContractView::of(rpc, challenger.manager, "ChallengeManager").await?;
+        Ok(Self { challenger, view })
     }
 
     async fn ask(&self, record: &Listed) -> anyhow::Result<Answer> {
         let evidence = record.evidence.as_ref().map_err(|error| anyhow::anyhow!("{}: {error}", record.file))?;
         record.proven.with_context(|| format!("{} proves nothing", record.file))?;
-        Ok(self.challenger.ask(evidence, self.place.block()).await?)
+        Ok(self.challenger.ask(evidence, self.view.block()).await?)
     }
 
     /// The first record that convicts.
@@ -134,7 +134,7 @@ impl ChallengeClient {
 
     /// The challenger's bounty for the next conviction.
     async fn bounty(&self) -> anyhow::Result<U256> {
-        let (bounty, free) = (self.place.ask(&bountyCall {}).await?, self.place.ask(&freeCall {}).await?);
+        let (bounty, free) = (self.view.ask(&bountyCall {}).await?, self.view.ask(&freeCall {}).await?);
         Ok(free.min(U256::from(bounty)))
     }
 
@@ -160,11 +160,11 @@ impl ChallengeClient {
                     "fault": known.map(Evidence::label),
                 })
             };
-            let told = json!({
+            let report = json!({
                 "challenge_manager": self.challenger.manager, "bounty_wei": bounty.to_string(),
                 "records": records.iter().map(one).collect::<Vec<Value>>(),
             });
-            println!("{}", serde_json::to_string_pretty(&told)?);
+            println!("{}", serde_json::to_string_pretty(&report)?);
             return Ok(());
         }
         if records.is_empty() {
@@ -209,14 +209,15 @@ impl ChallengeClient {
                     next: "Next: the operator is jailed. Unless governance refuses the conviction, the same command has you\n\
                            paid when it is final, and the operators have its stake slashed on L1.",
                 };
-                carry_out(flags, &self.place, &signer, call).await
+                carry_out(flags, &self.view, &signer, call).await
             }
             Answer::Convicted(conviction) => {
-                let known = self.place.ask(&convictionOfCall { conviction }).await?;
-                let told = json!({ "conviction": conviction, "final_from": known.finalFrom, "refused": known.refused });
-                let is_final = known.finalFrom <= self.place.time();
+                let known = self.view.ask(&convictionOfCall { conviction }).await?;
+                let report =
+                    json!({ "conviction": conviction, "final_from": known.finalFrom, "refused": known.refused });
+                let is_final = known.finalFrom <= self.view.time();
                 if known.bounty.is_zero() || !is_final || known.challenger != signer.address {
-                    return already(flags, &format!("{operator} is convicted ({conviction})"), &told);
+                    return already(flags, &format!("{operator} is convicted ({conviction})"), &report);
                 }
                 let ether = format_ether(U256::from(known.bounty));
                 let call = Call {
@@ -225,7 +226,7 @@ impl ChallengeClient {
                     data: payBountyCall { conviction }.abi_encode(),
                     next: "Next: the delegated signer has it.",
                 };
-                carry_out(flags, &self.place, &signer, call).await
+                carry_out(flags, &self.view, &signer, call).await
             }
             Answer::Never(reason) => bail!("{} convicts nobody: {reason}", record.file),
         }

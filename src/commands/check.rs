@@ -44,9 +44,9 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
                 }
             }
         }
-        if let Some(place) = ExecutorTarget::of(config) {
-            let rpc = Arc::new(Rpc::new(place.chain, &place.endpoints)?);
-            if let Err(NotConnected::Elsewhere(why)) = runtime.block_on(place.connect(rpc, keys.signer.address())) {
+        if let Some(target) = ExecutorTarget::of(config) {
+            let rpc = Arc::new(Rpc::new(target.chain, &target.endpoints)?);
+            if let Err(NotConnected::Elsewhere(why)) = runtime.block_on(target.connect(rpc, keys.signer.address())) {
                 wrong.push(format!(
                     "`executor.entry_point` ({}): {}",
                     loaded.origin("executor.entry_point"),

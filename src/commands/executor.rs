@@ -144,7 +144,7 @@ pub fn signer(keys: &KeysConfig) -> anyhow::Result<PrivateKeySigner> {
 ///
 /// # Errors
 /// When it cannot start or continue.
-pub fn run(place: &ExecutorTarget, overrides: &[(String, String)], auto_deactivate: bool) -> anyhow::Result<()> {
+pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactivate: bool) -> anyhow::Result<()> {
     let settings = settings(overrides)?;
     log::install(&settings.telemetry.log)?;
     let signer = signer(&settings.keys)?;
@@ -157,7 +157,7 @@ pub fn run(place: &ExecutorTarget, overrides: &[(String, String)], auto_deactiva
             binary: "ditto-operator".to_owned(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
             network: "vaults".to_owned(),
-            target_chain: place.chain,
+            target_chain: target.chain,
             ..Status::default()
         };
         if let Some(directory) = &settings.state_dir {
@@ -173,9 +173,9 @@ pub fn run(place: &ExecutorTarget, overrides: &[(String, String)], auto_deactiva
         tokio::spawn(report_doppelganger(neighbour, alone.clone(), stop.clone()));
         let directory = settings.state_dir.map(|directory| directory.join("executor"));
         let checks = (readiness.check("executor"), alone);
-        let (endpoints, entry_point) = (&place.endpoints, place.entry_point);
+        let (endpoints, entry_point) = (&target.endpoints, target.entry_point);
         let executor =
-            Executor::alone(place.chain, endpoints, entry_point, signer, settings.executor, directory, checks).await?;
+            Executor::alone(target.chain, endpoints, entry_point, signer, settings.executor, directory, checks).await?;
         let status = status(known, &executor, &readiness, began);
         let serving = serve(&settings.telemetry, metrics, readiness.clone(), status).await?;
         let (chain, mut heads, stopping) = (readiness.check("chain"), executor.heads.clone(), stop.clone());
@@ -189,7 +189,7 @@ pub fn run(place: &ExecutorTarget, overrides: &[(String, String)], auto_deactiva
             }
         });
         supervisor::up(readiness, stop.clone());
-        tracing::info!(executor = %address, entry_point = %place.entry_point, chain = place.chain, "running");
+        tracing::info!(executor = %address, entry_point = %target.entry_point, chain = target.chain, "running");
         let fault = tokio::select! {
             _ = terminate.recv() => None,
             _ = interrupt.recv() => None,

@@ -99,7 +99,7 @@ impl Former {
         let mut heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop);
         let head = first_head(&mut heads).await?;
         let sets = SetReader::new(rpc.clone(), obls, config.network.settling());
-        let place = OblsView { rpc: &rpc, obls, sets: &sets, head: &head };
+        let view = OblsView { rpc: &rpc, obls, sets: &sets, head: &head };
         let set = match sets.current(&head).await {
             Ok(set) => set,
             Err(SetError::Rpc(error)) => return Err(error.into()),
@@ -108,10 +108,10 @@ impl Former {
         };
         let (controller, power, leaving) = match set.members.iter().find(|member| is_own(member)) {
             Some(member) => {
-                let replaced = place.replaced(&member.key, set.id).await?;
+                let replaced = view.replaced(&member.key, set.id).await?;
                 (member.controller, member.power, replaced.unwrap_or(Leaving::Counted))
             }
-            None => match place.left(is_own, set.id).await {
+            None => match view.left(is_own, set.id).await {
                 Some((controller, leaving)) => (controller, 0, leaving),
                 None => return Ok(None),
             },

@@ -47,7 +47,7 @@ enum RewardsCommand {
 
 /// An account's earnings at one block.
 struct Account {
-    place: ContractView,
+    view: ContractView,
     earned: Earned,
     standing: Standing,
     epochs: Epochs,
@@ -103,9 +103,9 @@ impl Account {
         };
         let books = books(config, &contracts, rpc.clone(), rewards);
         let (standing, epochs) = (books.standing().await?, books.epochs().await?);
-        let place = ContractView::of(rpc, rewards, "Rewards").await?;
-        let settled = place.ask(&settledOfCall { account: address }).await?;
-        Ok(Self { place, earned: standing.sums.of(address), standing, epochs, settled })
+        let view = ContractView::of(rpc, rewards, "Rewards").await?;
+        let settled = view.ask(&settledOfCall { account: address }).await?;
+        Ok(Self { view, earned: standing.sums.of(address), standing, epochs, settled })
     }
 
     fn claimable(&self) -> U256 {
@@ -167,8 +167,8 @@ impl Account {
             return already(flags, "everything certified was claimed", &self.as_json());
         }
         let list = self.standing.sums.list();
-        let place = list.iter().position(|earned| earned.account == self.earned.account);
-        let proof = Tree::new(&list).proof(place.context("the account has earned nothing")?);
+        let index = list.iter().position(|earned| earned.account == self.earned.account);
+        let proof = Tree::new(&list).proof(index.context("the account has earned nothing")?);
         let key = Keys::signer(config)?;
         let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
         let (account, ether) = (self.earned.account, format_ether(self.claimable()));
@@ -178,7 +178,7 @@ impl Account {
             data: claimCall { earned: self.earned.into(), proof }.abi_encode(),
             next: "Next: the account has it. Later earnings can be claimed when their epoch is certified.",
         };
-        carry_out(flags, &self.place, &signer, call).await
+        carry_out(flags, &self.view, &signer, call).await
     }
 }
 

@@ -93,11 +93,11 @@ impl Source {
     /// # Errors
     /// When the given configuration cannot be read.
     pub fn executor(&self) -> anyhow::Result<Option<(ExecutorTarget, KeysConfig)>> {
-        if let Some(place) = self.entry_point()? {
-            return Ok(Some((place, executor::keys(&self.overrides)?)));
+        if let Some(target) = self.entry_point()? {
+            return Ok(Some((target, executor::keys(&self.overrides)?)));
         }
         let config = self.load()?;
-        Ok(ExecutorTarget::of(&config).map(|place| (place, config.keys)))
+        Ok(ExecutorTarget::of(&config).map(|target| (target, config.keys)))
     }
 
     /// The operator's telemetry address. The other configuration keys need not be valid.

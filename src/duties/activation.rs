@@ -66,7 +66,7 @@ impl Presence {
 
 impl Activator {
     async fn keep_active(self) {
-        let mut said = String::new();
+        let mut last_logged = String::new();
         loop {
             let now = match self.activate().await {
                 Ok(()) => {
@@ -74,9 +74,9 @@ impl Activator {
                 }
                 Err(error) => format!("this operator is not active yet; retrying: {error:#}"),
             };
-            if now != said {
+            if now != last_logged {
                 tracing::info!("{now}");
-                said = now;
+                last_logged = now;
             }
             tokio::time::sleep(PAUSE).await;
         }
@@ -109,10 +109,10 @@ impl Activator {
     /// Whether the operator is active, and a sender that can change it; `None` when the signer belongs to no
     /// operator.
     async fn read_status(&self) -> anyhow::Result<Option<(bool, Sender)>> {
-        let place = ContractView::now(self.rpc.clone(), self.obls).await?;
-        let controller = place.controller_of(self.signer.address()).await?;
-        let Some(found) = place.operator(controller).await? else { return Ok(None) };
-        let sender = place.sender(self.signer.clone()).await?.sharing(self.account.clone());
+        let view = ContractView::now(self.rpc.clone(), self.obls).await?;
+        let controller = view.controller_of(self.signer.address()).await?;
+        let Some(found) = view.operator(controller).await? else { return Ok(None) };
+        let sender = view.sender(self.signer.clone()).await?.sharing(self.account.clone());
         Ok(Some((found.active, sender)))
     }
 

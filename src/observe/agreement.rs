@@ -11,7 +11,7 @@ use alloy::primitives::Address;
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::Slot;
 use ditto_runtime::stage::Outcome;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 /// Pause between two checks.
@@ -64,7 +64,7 @@ impl Streak {
 impl Agreement {
     /// Another member's proposal was taken or refused.
     pub fn proposal(&self, slot: Slot, performer: Address, outcome: Outcome) {
-        let mut apart = self.lock();
+        let mut apart = self.0.lock();
         match outcome {
             "taken" => {
                 apart.proposals = Streak::default();
@@ -81,7 +81,7 @@ impl Agreement {
 
     /// The chain shows that a quorum approved or rejected an operation for which this operator had this verdict.
     pub fn decided(&self, slot: Slot, own: &str, approved: bool) {
-        let mut apart = self.lock();
+        let mut apart = self.0.lock();
         let approves = own == "approve";
         if approves == approved {
             apart.verdicts = Streak::default();
@@ -94,7 +94,7 @@ impl Agreement {
     /// Describes the problem, if this operator disagrees with all others.
     #[must_use]
     pub fn lacking(&self) -> Option<String> {
-        let apart = self.lock();
+        let apart = self.0.lock();
         let (what, (reason, times)) = if apart.proposals.is_long() && apart.performers.len() >= PERFORMERS {
             ("this operator refuses the proposals of all others", apart.proposals.reason())
         } else if apart.verdicts.is_long() {
@@ -107,10 +107,6 @@ impl Agreement {
              `ditto-operator config show`: {}",
             to_compare(reason)
         ))
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Disagreements> {
-        self.0.lock()
     }
 }
 
@@ -171,8 +167,8 @@ mod tests {
         }
         assert_eq!(agreement.lacking(), None, "a single performer may be the one that is wrong");
         agreement.proposal(100, Address::repeat_byte(2), "other_engine");
-        let told = agreement.lacking().unwrap_or_default();
-        assert!(told.contains("other_engine") && told.contains("`sandbox.limits`"), "{told}");
+        let reason = agreement.lacking().unwrap_or_default();
+        assert!(reason.contains("other_engine") && reason.contains("`sandbox.limits`"), "{reason}");
         agreement.proposal(101, one, "duplicate");
         assert!(agreement.lacking().is_some());
         agreement.proposal(101, one, "taken");
@@ -189,8 +185,8 @@ mod tests {
             agreement.decided(slot, "reject (other_operation)", true);
         }
         assert!(outvoted() >= before + SLOTS as f64);
-        let told = agreement.lacking().unwrap_or_default();
-        assert!(told.contains("quorum") && told.contains("`network.verification_gas`"), "{told}");
+        let reason = agreement.lacking().unwrap_or_default();
+        assert!(reason.contains("quorum") && reason.contains("`network.verification_gas`"), "{reason}");
         agreement.decided(9, "reject (policy)", false);
         assert_eq!(agreement.lacking(), None);
     }

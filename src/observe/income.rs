@@ -15,7 +15,7 @@ use ditto_stake::ReadError;
 use ditto_stake::bindings::treasury::Rewards::{freeCall, lastCertifiedCall, settledOfCall};
 use ditto_stake::rewards::{Books, Epochs, Standing};
 use metrics::{Unit, describe_gauge, gauge};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use crate::duties::attention::Attention;
@@ -78,7 +78,7 @@ impl Income {
     /// The state for `/status`; `None` if the network pays no operators, or this one is in no operator set.
     #[must_use]
     pub fn show(&self) -> Option<IncomeStatus> {
-        self.lock().clone()
+        self.0.lock().clone()
     }
 
     /// Reads the income periodically, until `stop`.
@@ -86,7 +86,7 @@ impl Income {
         let mut certified = Certified::default();
         loop {
             match reader.read(&mut certified).await {
-                Ok(Some(read)) => *self.lock() = Some(read),
+                Ok(Some(read)) => *self.0.lock() = Some(read),
                 Ok(None) => {}
                 Err(error) => tracing::debug!(%error, "cannot read what this operator earned; trying again"),
             }
@@ -95,10 +95,6 @@ impl Income {
                 () = tokio::time::sleep(CHECK_INTERVAL) => {}
             }
         }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Option<IncomeStatus>> {
-        self.0.lock()
     }
 }
 

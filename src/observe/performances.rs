@@ -13,7 +13,7 @@ use alloy::primitives::Address;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::verdict::{Verdict, VerdictVector};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 /// Number of a performer's last turns that count.
 const LAST: usize = 5;
@@ -40,7 +40,7 @@ impl Performances {
         if approved + rejected == 0 {
             return;
         }
-        let mut all = self.lock();
+        let mut all = self.0.lock();
         let turns = all.entry(performer).or_default();
         let turn = turns.entry(slot).or_default();
         (turn.approved, turn.rejected) = (turn.approved + approved, turn.rejected + rejected);
@@ -51,7 +51,7 @@ impl Performances {
 
     /// Forgets suspended performers, so that they start with a clean record, and former members.
     pub fn follow(&self, set: &OperatorSet) {
-        let mut all = self.lock();
+        let mut all = self.0.lock();
         if !all.is_empty() {
             let members = set.members.iter().enumerate().filter(|(index, _)| !set.resting().contains_key(index));
             let members: Vec<Address> = members.map(|(_, member)| member.controller).collect();
@@ -65,11 +65,7 @@ impl Performances {
         let is_bad = |turns: &BTreeMap<Slot, TurnVerdicts>| {
             turns.values().filter(|turn| turn.rejected > turn.approved).count() >= BAD
         };
-        self.lock().iter().filter(|(_, turns)| is_bad(turns)).map(|(performer, _)| *performer).collect()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Address, BTreeMap<Slot, TurnVerdicts>>> {
-        self.0.lock()
+        self.0.lock().iter().filter(|(_, turns)| is_bad(turns)).map(|(performer, _)| *performer).collect()
     }
 }
 
@@ -97,7 +93,7 @@ mod tests {
         assert!(!judge(&[NO, YES]) && !judge(&[Verdict::Abstain]), "half is not most, and no verdict is no turn");
         assert!(judge(&[NO, Verdict::Abstain]));
         assert!(judge(&[YES]) && !judge(&[YES]), "only the last turns count");
-        assert_eq!(performances.lock()[&one].len(), LAST);
+        assert_eq!(performances.0.lock()[&one].len(), LAST);
     }
 
     /// A slot may have several batches.

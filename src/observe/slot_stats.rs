@@ -422,8 +422,8 @@ mod tests {
         stats.late(2);
         let shown = serde_json::json!(stats.shown());
         assert_eq!([&shown[0]["due"], &shown[0]["late"], &shown[1]["late"]], [60, 5, 1]);
-        let told = stats.overload().unwrap_or_default();
-        assert!(told.starts_with("6 of the last 60 due occurrences were not finished in time"), "{told}");
+        let message = stats.overload().unwrap_or_default();
+        assert!(message.starts_with("6 of the last 60 due occurrences were not finished in time"), "{message}");
         (3..3 + RETAINED_SLOTS as u64).for_each(|slot| stats.note(slot, |counts| counts.due = 1));
         assert_eq!(stats.overload(), None, "that is over");
     }

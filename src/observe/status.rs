@@ -19,7 +19,7 @@ use ditto_protocol::election::performers;
 use ditto_protocol::operators::OperatorSet;
 use ditto_runtime::stage::Depths;
 use ditto_settlement::report::Report;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use serde_json::json;
 use tokio_util::sync::CancellationToken;
 
@@ -167,7 +167,7 @@ impl StatusSource {
                 // The task that follows the chain reports an outage.
                 if let Ok(wei) = target.ask_for::<U256>(asked).await {
                     metrics::gauge!("ditto_operator_balance_wei").set(f64::from(wei));
-                    *lock(&status.0.balance) = Some((wei, Instant::now()));
+                    *status.0.balance.lock() = Some((wei, Instant::now()));
                 }
             }
         });
@@ -223,7 +223,7 @@ impl StatusSource {
                 .network
                 .get()
                 .map_or_else(Vec::new, |network| network.listen_addresses().iter().map(ToString::to_string).collect()),
-            balance: lock(&self.0.balance).map(|(wei, at)| BalanceStatus {
+            balance: self.0.balance.lock().map(|(wei, at)| BalanceStatus {
                 address: self.0.signer.to_string(),
                 wei: wei.to_string(),
                 age_seconds: at.elapsed().as_secs(),
@@ -254,7 +254,7 @@ impl StatusSource {
 
     /// The next slot after this one in which this operator is the performer, if the set stays.
     fn next_turn(&self, set: &Arc<OperatorSet>, slot: Slot) -> Option<TurnStatus> {
-        let mut last = lock(&self.0.turn);
+        let mut last = self.0.turn.lock();
         // Computing a thousand elections takes a while, so the result is reused until that turn, or half of the
         // searched range, has passed.
         let known = last.as_ref().filter(|(of, turn)| {
@@ -289,11 +289,6 @@ fn role(set: &OperatorSet, key: &PublicKey, slot: Slot, ranks: usize) -> RoleSta
     };
     let rank = performers(set, slot, ranks).iter().position(|index| *index == own);
     RoleStatus { name: if rank.is_some() { "performer" } else { "attester" }.to_owned(), rank }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Each update is a single assignment, so a panic elsewhere leaves no partial state.
-    mutex.lock()
 }
 
 #[cfg(test)]

@@ -162,11 +162,11 @@ impl InFlight {
     /// Saves the changes. A failed save is retried with the next change; until then, a restart would lose them.
     pub async fn save(&self) {
         let Some(writer) = &self.writer else { return };
-        let news = std::mem::take(&mut self.known().unsaved);
-        if news.is_empty() {
+        let changes = std::mem::take(&mut self.known().unsaved);
+        if changes.is_empty() {
             return;
         }
-        let entries: Vec<(WorkflowId, Slot)> = news.iter().map(|(workflow, slot)| (*workflow, *slot)).collect();
+        let entries: Vec<(WorkflowId, Slot)> = changes.iter().map(|(workflow, slot)| (*workflow, *slot)).collect();
         let written = writer.write(move |tx| {
             let mut table = tx.open_table(NOTHING)?;
             for (workflow, slot) in &entries {
@@ -177,7 +177,7 @@ impl InFlight {
         if let Err(error) = written.await {
             tracing::warn!(%error, "cannot save the due times that produced no operation");
             let mut known = self.known();
-            for (workflow, slot) in news {
+            for (workflow, slot) in changes {
                 known.unsaved.entry(workflow).or_insert(slot);
             }
         }

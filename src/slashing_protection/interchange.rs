@@ -285,11 +285,11 @@ pub fn import(
             imported.proposals += 1;
         }
         let mut verdicts = tx.open_table(VERDICTS)?;
-        for said in from.verdicts.iter().filter(|said| said.slot >= floor) {
-            let key = key(Occurrence { workflow: said.workflow, slot: said.due }, said.slot);
+        for entry in from.verdicts.iter().filter(|entry| entry.slot >= floor) {
+            let key = key(Occurrence { workflow: entry.workflow, slot: entry.due }, entry.slot);
             let mut record = verdicts.get(&key)?.map(|known| Record::read(known.value())).unwrap_or_default();
             let sealed = record.is_sealed();
-            record.merge(&Record { approved: said.approved.unwrap_or_default(), rejected: said.rejected.clone() });
+            record.merge(&Record { approved: entry.approved.unwrap_or_default(), rejected: entry.rejected.clone() });
             imported.sealed += usize::from(record.is_sealed() && !sealed);
             imported.verdicts += 1;
             verdicts.insert(&key, record.bytes().as_slice())?;

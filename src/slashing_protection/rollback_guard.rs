@@ -127,7 +127,7 @@ pub struct ClockBehind {
 /// Updates the journal's time immediately and then periodically, until `stop`; reports to `check` whether it can
 /// sign.
 pub fn follow(journal: Journal, clock: SlotClock, heads: Heads, check: Check, stop: CancellationToken) {
-    let tell = move || {
+    let update = move || {
         // The block first: the clock is read later, and so cannot be earlier.
         let Some(head) = heads.latest() else { return FIRST_CHECK_INTERVAL };
         let block = clock.schedule().slot_at_ms(head.timestamp.saturating_mul(1_000)).unwrap_or_default();
@@ -138,12 +138,12 @@ pub fn follow(journal: Journal, clock: SlotClock, heads: Heads, check: Check, st
         });
         CHECK_INTERVAL
     };
-    let mut pause = tell();
+    let mut pause = update();
     tokio::spawn(async move {
         loop {
             tokio::select! {
                 () = stop.cancelled() => return,
-                () = tokio::time::sleep(pause) => pause = tell(),
+                () = tokio::time::sleep(pause) => pause = update(),
             }
         }
     });

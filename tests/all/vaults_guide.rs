@@ -38,9 +38,9 @@ impl Guide {
         let running = tokio::task::spawn_blocking(move || command_line.output().unwrap());
         stand.mine_until(command, async || running.is_finished()).await;
         let Output { status, stdout, stderr } = running.await.unwrap();
-        let (said, errors) = (String::from_utf8_lossy(&stdout).into_owned(), String::from_utf8_lossy(&stderr));
-        assert!(status.success(), "{command}: {said}{errors}");
-        said
+        let (text, errors) = (String::from_utf8_lossy(&stdout).into_owned(), String::from_utf8_lossy(&stderr));
+        assert!(status.success(), "{command}: {text}{errors}");
+        text
     }
 
     /// The output of `workflow list` for a payer.
@@ -111,41 +111,41 @@ async fn the_guide_works_word_for_word() {
     assert!(waits.is_some() && waits < works, "{log}");
     assert!(active().await, "it activated itself");
     let delegated = ("EXECUTOR_PRIVATE_KEY", &signer);
-    let told = guide.done(&stand, "status", &["--json"], delegated).await;
-    let told: serde_json::Value = serde_json::from_str(&told).unwrap();
-    assert_eq!((&told["registered"], &told["running"]["ready"]), (&true.into(), &true.into()), "{told:#}");
-    assert_eq!((&told["missed_turns"], &told["hindered"]), (&0.into(), &serde_json::Value::Null), "{told:#}");
-    let told = guide.done(&stand, "top", &["--once"], delegated).await;
-    assert!(told.contains("vaults: ") && told.contains("executor_du"), "{told}");
+    let output = guide.done(&stand, "status", &["--json"], delegated).await;
+    let output: serde_json::Value = serde_json::from_str(&output).unwrap();
+    assert_eq!((&output["registered"], &output["running"]["ready"]), (&true.into(), &true.into()), "{output:#}");
+    assert_eq!((&output["missed_turns"], &output["hindered"]), (&0.into(), &serde_json::Value::Null), "{output:#}");
+    let output = guide.done(&stand, "top", &["--once"], delegated).await;
+    assert!(output.contains("vaults: ") && output.contains("executor_du"), "{output}");
 
     let vault = stand.vault_that_pays(2, PAYEE, 0, 100 * GWEI).await;
     stand.mine_until("the second vault has paid", async || stand.anvil.balance(PAYEE).await == U256::from(2)).await;
-    let told = guide.listed("--owner", OWNER).await;
-    assert!(told["accounts"].is_null() && told["vaults"].as_array().unwrap().len() == 2, "{told:#}");
-    let found = |told: &serde_json::Value| {
-        let all = told["vaults"].as_array().unwrap().iter();
+    let output = guide.listed("--owner", OWNER).await;
+    assert!(output["accounts"].is_null() && output["vaults"].as_array().unwrap().len() == 2, "{output:#}");
+    let found = |output: &serde_json::Value| {
+        let all = output["vaults"].as_array().unwrap().iter();
         all.filter(|one| one["vault"] == serde_json::json!(vault))
             .map(|one| one["workflows"][0].clone())
             .next()
             .unwrap()
     };
-    let next = found(&told);
+    let next = found(&output);
     assert_eq!((&next["workflow"], &next["state"], &next["succeeded"]), (&"1".into(), &"active".into(), &1.into()));
-    assert_eq!((&next["left"], &next["hindrance"]), (&1.into(), &serde_json::Value::Null), "{told:#}");
-    assert_eq!((&next["payments_left"], &next["unpaid_from"]), (&1.into(), &serde_json::Value::Null), "{told:#}");
+    assert_eq!((&next["left"], &next["hindrance"]), (&1.into(), &serde_json::Value::Null), "{output:#}");
+    assert_eq!((&next["payments_left"], &next["unpaid_from"]), (&1.into(), &serde_json::Value::Null), "{output:#}");
     let wei = |value: &serde_json::Value| value.as_str().unwrap().parse::<u128>().unwrap();
-    assert!(next["cost_is_estimated"] == false && wei(&next["cost_wei"]) > 0, "{told:#}");
+    assert!(next["cost_is_estimated"] == false && wei(&next["cost_wei"]) > 0, "{output:#}");
     // The first run writes new slots, and the base fee may have changed.
-    assert!(wei(&next["run_wei"]) < 2 * wei(&next["cost_wei"]), "{told:#}");
-    let told = guide.refused("0x0000000000000000000000000000000000000a12").await;
-    assert!(told.contains("has no vaults or workflows"), "{told}");
-    let told = guide.refused("0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046").await;
-    assert!(told.contains("is mistyped"), "{told}");
+    assert!(wei(&next["run_wei"]) < 2 * wei(&next["cost_wei"]), "{output:#}");
+    let output = guide.refused("0x0000000000000000000000000000000000000a12").await;
+    assert!(output.contains("has no vaults or workflows"), "{output}");
+    let output = guide.refused("0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046").await;
+    assert!(output.contains("is mistyped"), "{output}");
     // A vault is found by its own address, too. Without money, its next run cannot begin.
     stand.anvil.set_balance(vault, U256::ZERO).await;
     stand.anvil.mine().await;
-    let told = guide.listed("--account", vault).await;
-    assert!(found(&told)["hindrance"].as_str().unwrap().contains("send it ether"), "{told:#}");
+    let output = guide.listed("--account", vault).await;
+    assert!(found(&output)["hindrance"].as_str().unwrap().contains("send it ether"), "{output:#}");
 
     // The pid is that of the program: the entry point replaces itself with it.
     kill_process(Pid::from_child(&daemon.0), Signal::TERM).unwrap();

@@ -65,9 +65,9 @@ pub async fn the_next_start_resumes(chain: &Chain) {
     assert!(limited.success());
     chain.ask("evm_increaseTime", json!([200])).await;
     let ended = tokio::task::spawn_blocking(move || child.wait_with_output().unwrap()).await.unwrap();
-    let said = String::from_utf8_lossy(&ended.stderr);
-    assert_eq!(ended.status.code(), Some(1), "{said}");
-    assert!(said.contains("error: the ledger") && said.contains("accepts no more changes"), "{said}");
+    let error_text = String::from_utf8_lossy(&ended.stderr);
+    assert_eq!(ended.status.code(), Some(1), "{error_text}");
+    assert!(error_text.contains("error: the ledger") && error_text.contains("accepts no more changes"), "{error_text}");
 
     let aggregator = Aggregator::start(chain, state.path(), free_port());
     aggregator.until("/metrics", "ditto_aggregator_tasks_total{state=\"expired\"} 1").await;

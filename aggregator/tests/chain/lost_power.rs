@@ -39,16 +39,16 @@ pub async fn other_signers_certify_again(chain: &Chain) {
     chain.jail(chain.operators[0].controller).await;
     let (last, network) = voters[3];
     network.send_vote(vote(chain, &set, last, &batch, &[0])).await.unwrap();
-    let anew = || measured("ditto_stage_items_total", &[("stage", "aggregate"), ("outcome", "made_anew")]);
+    let recertified = || measured("ditto_stage_items_total", &[("stage", "aggregate"), ("outcome", "made_anew")]);
     for _ in 0..300 {
-        if anew() > 0.5 {
+        if recertified() > 0.5 {
             break;
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     chain.fund(submitter).await;
     aggregator.until("/metrics", "ditto_aggregator_tasks_total{state=\"executed\"} 1").await;
-    assert!(anew() > 0.5 && chain.executions().await == 1);
+    assert!(recertified() > 0.5 && chain.executions().await == 1);
     stop.cancel();
     aggregator.end().await;
 }

@@ -262,7 +262,7 @@ async fn votes_under_the_previous_set_count_until_the_grace_period_ends() {
     chain.end_grace().await;
     aggregator.until("/metrics", "ditto_aggregator_submissions_total{outcome=\"dropped\"} 1").await;
     // Operators in no accepted set are disconnected; the others learn that votes under this set no longer count.
-    assert!(sees_the_aggregator(&networks[0], false).await, "an operator without stake is still heard");
+    assert!(sees_the_aggregator(&networks[0], false).await, "an operator without stake is still admitted");
     let refused = networks[3].send_vote(vote(&chain, &first, &chain.operators[3], &late, &[0])).await;
     assert!(matches!(refused, Err(SendError::Refused(_))), "{refused:?}");
     proposed(&chain, &first, 3, &networks[3]).await;

@@ -16,7 +16,7 @@ fn run(arguments: &[&str]) -> Output {
     Command::new(BINARY).args(arguments).env_clear().stdin(Stdio::null()).output().unwrap()
 }
 
-fn said(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
 }
 
@@ -58,9 +58,9 @@ fn the_effective_config_shows_its_sources_and_no_secret() {
     let directory = tempfile::tempdir().unwrap();
     let config = configuration(directory.path());
     let checked = run(&["config", "check", "--config", &config]);
-    assert!(checked.status.success(), "{}", said(&checked));
+    assert!(checked.status.success(), "{}", output_text(&checked));
     let shown = run(&["config", "show", "--config", &config, "--set", "submission.poll_ms=200"]);
-    let told = said(&shown);
+    let text = output_text(&shown);
     for (line, origin) in [
         ("network.set_settles_blocks = 900", "set by the preset base"),
         ("submission.confirmations = 2", "set by the preset base"),
@@ -68,20 +68,24 @@ fn the_effective_config_shows_its_sources_and_no_secret() {
         ("network.name = \"test\"", "aggregator.toml, line 4"),
         ("submission.max_attempts = 3", "default"),
     ] {
-        assert!(told.lines().any(|found| found.starts_with(line) && found.contains(origin)), "{line}: {told}");
+        assert!(text.lines().any(|found| found.starts_with(line) && found.contains(origin)), "{line}: {text}");
     }
-    assert!(shown.status.success() && !told.contains("SECRET") && !told.contains(KEY), "{told}");
+    assert!(shown.status.success() && !text.contains("SECRET") && !text.contains(KEY), "{text}");
     let wrong = run(&["config", "check", "--config", &config, "--set", "submission.confirmation=2"]);
-    assert!(said(&wrong).contains("did you mean `confirmations`"), "{}", said(&wrong));
+    assert!(output_text(&wrong).contains("did you mean `confirmations`"), "{}", output_text(&wrong));
     for (value, named) in [
         ("chains.8453.rpc=[\"ftp://127.0.0.1\"]", "chains.8453.rpc"),
         ("telemetry.log.filter=ditto_core=shouting", "`telemetry.log.filter`"),
     ] {
         let refused = run(&["config", "check", "--config", &config, "--set", value]);
-        assert!(!refused.status.success() && said(&refused).contains(named), "{value}: {}", said(&refused));
+        assert!(
+            !refused.status.success() && output_text(&refused).contains(named),
+            "{value}: {}",
+            output_text(&refused)
+        );
     }
     let other = run(&["config", "check", "--config", &config, "--preset", "bas"]);
-    assert!(said(&other).contains("did you mean `base`"), "{}", said(&other));
+    assert!(output_text(&other).contains("did you mean `base`"), "{}", output_text(&other));
 }
 
 #[test]
@@ -89,23 +93,27 @@ fn doctor_reports_missing_prerequisites_and_shows_no_secret() {
     let directory = tempfile::tempdir().unwrap();
     let config = configuration(directory.path());
     let output = run(&["doctor", "--json", "--config", &config]);
-    let told: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
-    assert!(!output.status.success() && told["ok"] == false, "{told}");
-    let findings = told["findings"].as_array().unwrap();
+    let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert!(!output.status.success() && report["ok"] == false, "{report}");
+    let findings = report["findings"].as_array().unwrap();
     let status = |section: &str, what: &str| {
         let of = |one: &&serde_json::Value| one["section"] == section && one["what"] == what;
         findings.iter().find(of).map(|one| one["status"].as_str().unwrap())
     };
     assert_eq!(status("submitter", "keys.submitter"), Some("ok"));
-    assert_eq!(status("chains", "chain 8453, node 0"), Some("fail"), "{told}");
+    assert_eq!(status("chains", "chain 8453, node 0"), Some("fail"), "{report}");
     assert_eq!(status("network", "rules and contracts"), Some("skip"));
-    assert!(!said(&output).contains("SECRET") && !said(&output).contains(&KEY[..16]), "{told}");
+    assert!(!output_text(&output).contains("SECRET") && !output_text(&output).contains(&KEY[..16]), "{report}");
     // This key does not belong to the network's aggregator.
     let output =
         run(&["doctor", "--config", &config, "--set", "network.aggregator=0x00000000000000000000000000000000000000aa"]);
-    assert!(said(&output).contains("keys.submitter") && output.status.code() == Some(1), "{}", said(&output));
+    assert!(
+        output_text(&output).contains("keys.submitter") && output.status.code() == Some(1),
+        "{}",
+        output_text(&output)
+    );
     // Without a configuration, the machine is still checked.
-    assert!(said(&run(&["doctor"])).contains("synchronisation"));
+    assert!(output_text(&run(&["doctor"])).contains("synchronisation"));
 }
 
 #[test]
@@ -130,12 +138,12 @@ fn a_running_aggregator_leaks_no_secret_in_log_arguments_or_core_dumps() {
         .spawn()
         .unwrap();
     // By then it has used its key, and reported the endpoint that does not answer.
-    let up = |told: &str| told.contains("listening for peers") && told.contains("cannot follow the chain");
+    let up = |logged: &str| logged.contains("listening for peers") && logged.contains("cannot follow the chain");
     let deadline = Instant::now() + Duration::from_secs(60);
-    let told = loop {
-        let told = fs::read_to_string(&log).unwrap();
-        if up(&told) || Instant::now() > deadline {
-            break told;
+    let logged = loop {
+        let logged = fs::read_to_string(&log).unwrap();
+        if up(&logged) || Instant::now() > deadline {
+            break logged;
         }
         std::thread::sleep(Duration::from_millis(20));
     };
@@ -143,10 +151,10 @@ fn a_running_aggregator_leaks_no_secret_in_log_arguments_or_core_dumps() {
     let (arguments, limits) = (proc("cmdline"), proc("limits"));
     aggregator.kill().unwrap();
     aggregator.wait().unwrap();
-    assert!(up(&told), "{told}");
+    assert!(up(&logged), "{logged}");
     let warned = |line: &str| line.starts_with('{') && line.contains("SUBMITTER") && line.contains("keystore is safer");
-    assert!(told.lines().any(warned), "the log does not warn of a key in the environment: {told}");
-    for text in [told, arguments] {
+    assert!(logged.lines().any(warned), "the log does not warn of a key in the environment: {logged}");
+    for text in [logged, arguments] {
         assert!(!text.contains("SECRET") && !text.contains(KEY), "a secret shows in {text}");
     }
     let core = limits.lines().find(|line| line.starts_with("Max core file size")).unwrap();
@@ -163,15 +171,15 @@ fn a_listing_exits_quietly_on_a_closed_pipe() {
         let mut listing = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
         drop(listing.stdout.take());
         let output = listing.wait_with_output().unwrap();
-        assert!(output.status.success() && output.stderr.is_empty(), "{list}: {}", said(&output));
+        assert!(output.status.success() && output.stderr.is_empty(), "{list}: {}", output_text(&output));
     }
 }
 
 #[test]
 fn top_reports_an_unreachable_aggregator() {
     let output = run(&["top", "--once", "--url", "http://user:SECRET@127.0.0.1:1"]);
-    let told = said(&output);
-    assert!(!output.status.success() && told.contains("nothing answers") && !told.contains("SECRET"), "{told}");
+    let text = output_text(&output);
+    assert!(!output.status.success() && text.contains("nothing answers") && !text.contains("SECRET"), "{text}");
 }
 
 #[test]
@@ -209,7 +217,7 @@ async fn doctor_accepts_an_announced_key_and_reports_code_at_its_address() {
         let mut command = Command::new(BINARY);
         command.args(["doctor", "--json", "--node-url", &chain.anvil.url, "--contract-addr", &center.to_string()]);
         command.args(own.into_iter().flat_map(|setting| ["--set", setting]));
-        let text = said(&command.current_dir(&directory).env_clear().env("KEY", KEY).output().unwrap());
+        let text = output_text(&command.current_dir(&directory).env_clear().env("KEY", KEY).output().unwrap());
         assert!(text.contains(expected), "{expected}: {text}");
     };
     announce("").await;

@@ -268,9 +268,9 @@ impl Endpoint {
         self.most().saturating_sub(guards(requests)).max(1)
     }
 
-    /// Lowers the batch limit after a batch of this size was refused. `told` is the limit, if the endpoint reported it.
-    fn lower_batch_limit(&self, asked: usize, told: Option<usize>) {
-        let most = told.filter(|most| (1..asked).contains(most)).unwrap_or(asked / 2).max(1);
+    /// Lowers the batch limit after a batch of this size was refused. `reported_limit` comes from the endpoint.
+    fn lower_batch_limit(&self, asked: usize, reported_limit: Option<usize>) {
+        let most = reported_limit.filter(|most| (1..asked).contains(most)).unwrap_or(asked / 2).max(1);
         if self.most.fetch_min(most, Ordering::Relaxed) > most {
             let (chain, endpoint) = (self.chain, &self.name);
             tracing::warn!(
@@ -301,7 +301,7 @@ impl Endpoint {
         }
         // The semaphores are never closed.
         let of_block = requests.iter().any(|request| request.anchor != Anchor::None);
-        let _place = if of_block { self.of_blocks.acquire().await.ok() } else { None };
+        let _block_permit = if of_block { self.of_blocks.acquire().await.ok() } else { None };
         let _permit = self.permits.acquire().await;
         self.keep_pace(asked.len() + usize::from(check && !beside)).await;
         let began = Instant::now();
@@ -369,8 +369,8 @@ impl Endpoint {
         loop {
             tokio::time::sleep(OPEN_LONG).await;
             self.keep_pace(1).await;
-            let told = tokio::time::timeout(PROMPT, self.exchange(&[&balance])).await;
-            if told.is_ok_and(|told| told.is_ok_and(|replies| matches!(replies.as_slice(), [Reply::Result(_)]))) {
+            let answer = tokio::time::timeout(PROMPT, self.exchange(&[&balance])).await;
+            if answer.is_ok_and(|answer| answer.is_ok_and(|replies| matches!(replies.as_slice(), [Reply::Result(_)]))) {
                 return;
             }
         }
@@ -402,8 +402,8 @@ impl Endpoint {
 
     /// The endpoint is not used for this block.
     pub(super) fn set_aside(&self, block: B256, why: Aside) {
-        let news = self.health().set_aside(block, why, Instant::now());
-        if !news {
+        let is_new = self.health().set_aside(block, why, Instant::now());
+        if !is_new {
             return;
         }
         if let Some(counter) = self.meters.aside.get(why as usize) {
@@ -506,8 +506,8 @@ impl Endpoint {
         match jsonrpc::replies(&answer, first, requests.len()) {
             Ok(replies) => Ok(replies),
             Err(Refusal::InParts(InParts::TooLong)) => Err(Fault::TooLarge),
-            Err(Refusal::InParts(InParts::TooMany(told))) => {
-                self.lower_batch_limit(requests.len(), told);
+            Err(Refusal::InParts(InParts::TooMany(reported_limit))) => {
+                self.lower_batch_limit(requests.len(), reported_limit);
                 Err(Fault::TooMany)
             }
             // Some endpoints send JSON-RPC errors with an HTTP status, others only the status.

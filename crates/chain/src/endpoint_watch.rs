@@ -123,8 +123,8 @@ mod tests {
         let check = readiness.check("endpoints");
         clients.watch(check.clone(), stop.clone()).await.unwrap();
         stop.cancel();
-        let told = || readiness.report().checks["endpoints"].reason.clone();
-        let reason = told().unwrap();
+        let current_reason = || readiness.report().checks["endpoints"].reason.clone();
+        let reason = current_reason().unwrap();
         assert!(reason.contains("second.test:80 is on chain 5") && reason.contains("a node of chain 1"), "{reason}");
         assert!(readiness.is_ready(), "the first one does the work");
 
@@ -138,7 +138,7 @@ mod tests {
         nodes.set("second.test", 1);
         rpc.recheck_chain_ids().await;
         clients.report(&check);
-        assert_eq!(told(), None);
+        assert_eq!(current_reason(), None);
         assert!(rpc.ask(sent()).await.is_ok());
         assert_eq!(nodes.asked("second.test"), ["eth_sendRawTransaction"]);
 

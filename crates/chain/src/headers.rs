@@ -12,7 +12,7 @@ use std::sync::Arc;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{B256, Bloom};
 use alloy::rpc::types::Header;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::value::{RawValue, to_raw_value};
 
@@ -91,11 +91,11 @@ impl Headers {
     /// Caches a header that a node returned.
     pub(crate) fn note(&self, block: &RawValue) {
         // The head is asked for more often than it changes.
-        if block_hash(block).is_none_or(|hash| self.lock().by_hash.contains_key(&hash)) {
+        if block_hash(block).is_none_or(|hash| self.cache.lock().by_hash.contains_key(&hash)) {
             return;
         }
         let Some((hash, known)) = CachedHeader::read(self.chain, block) else { return };
-        let mut cache = self.lock();
+        let mut cache = self.cache.lock();
         if cache.by_hash.insert(hash, Arc::new(known)).is_none() {
             cache.order.push_back(hash);
         }
@@ -108,7 +108,7 @@ impl Headers {
 
     /// The header of the block with this hash.
     pub(crate) fn get(&self, hash: B256) -> Option<Arc<CachedHeader>> {
-        self.lock().by_hash.get(&hash).cloned()
+        self.cache.lock().by_hash.get(&hash).cloned()
     }
 
     /// Answers a request for a block without transactions, by hash or as an ancestor of a known block.
@@ -172,15 +172,11 @@ impl Headers {
 
     /// A block and its known ancestors, down to this number or to the first one that is not known.
     fn line(&self, block: BlockNumHash, until: u64) -> Vec<Arc<CachedHeader>> {
-        let cache = self.lock();
+        let cache = self.cache.lock();
         let next = |known: &&Arc<CachedHeader>| cache.by_hash.get(&known.parent).filter(|_| known.number > until);
         let first =
             cache.by_hash.get(&block.hash).filter(|known| known.number == block.number && until <= block.number);
         std::iter::successors(first, next).cloned().collect()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Cache> {
-        self.cache.lock()
     }
 }
 
@@ -237,8 +233,8 @@ mod tests {
         }
         assert_eq!(ask(Request::block(5)), None, "without an anchor, only a node knows which one is meant");
         assert_eq!(ask(Request::new("eth_getBlockByHash", &json!([ours[5].0.hash, true]))), None);
-        let told: Value = serde_json::from_str(headers.get(ours[5].0.hash).unwrap().json.get()).unwrap();
-        assert!(told.get("transactions").is_none() && told["parentHash"] == json!(ours[4].0.hash));
+        let cached: Value = serde_json::from_str(headers.get(ours[5].0.hash).unwrap().json.get()).unwrap();
+        assert!(cached.get("transactions").is_none() && cached["parentHash"] == json!(ours[4].0.hash));
 
         let descends = |block: BlockNumHash, from| headers.descends(block, from);
         assert_eq!(descends(ours[9].0, ours[3].0), Some(true));
@@ -298,6 +294,6 @@ mod tests {
         let blocks = chain(CAPACITY as u64 + 10, 0, &[]);
         let headers = noted(&blocks);
         assert!(headers.get(blocks[9].0.hash).is_none() && headers.get(blocks[10].0.hash).is_some());
-        assert_eq!(headers.lock().by_hash.len(), CAPACITY);
+        assert_eq!(headers.cache.lock().by_hash.len(), CAPACITY);
     }
 }

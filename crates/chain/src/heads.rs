@@ -292,7 +292,7 @@ async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Result<bool, Rp
     let mut fresh = vec![latest];
     let mut child = latest;
     let oldest = blocks.first_key_value().map(|(number, _)| *number);
-    let mut told = between(rpc, blocks, &latest).await;
+    let mut new_heads = between(rpc, blocks, &latest).await;
     let mut linked = false;
     while (fresh.len() as u64) < KEPT {
         let Some(number) = child.number.checked_sub(1) else { break };
@@ -305,7 +305,7 @@ async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Result<bool, Rp
         if apart && fresh.len() as u64 >= GAP {
             break;
         }
-        child = match told.remove(&child.parent) {
+        child = match new_heads.remove(&child.parent) {
             Some(parent) => parent,
             None => {
                 let params = serde_json::json!([child.parent, false]);
@@ -358,7 +358,7 @@ async fn between(rpc: &Rpc, blocks: &BTreeMap<u64, Head>, latest: &Head) -> Hash
         return HashMap::new();
     }
     let asked = (latest.number.saturating_sub(missing)..latest.number).map(Request::block).collect();
-    let told = rpc.ask_all(asked).await.into_iter();
-    let told = told.filter_map(|block| serde_json::from_str::<RawHead>(block.ok()?.get()).ok());
-    told.map(|block| (block.hash, Head::from(block))).collect()
+    let answers = rpc.ask_all(asked).await.into_iter();
+    let answers = answers.filter_map(|block| serde_json::from_str::<RawHead>(block.ok()?.get()).ok());
+    answers.map(|block| (block.hash, Head::from(block))).collect()
 }

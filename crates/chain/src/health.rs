@@ -93,14 +93,14 @@ impl Health {
 
     /// Sets the endpoint aside for this block. Returns whether that is new.
     pub(super) fn set_aside(&mut self, block: B256, why: Aside, now: Instant) -> bool {
-        let news = !self.aside.iter().any(|(known, reason, _)| *known == block && *reason == why);
+        let is_new = !self.aside.iter().any(|(known, reason, _)| *known == block && *reason == why);
         self.aside.retain(|(known, ..)| *known != block);
         if self.aside.len() == ASIDE {
             self.aside.remove(0);
         }
         let pause = if why == Aside::Unknown { UNKNOWN } else { CONTRADICTS };
         self.aside.push((block, why, now + pause));
-        news
+        is_new
     }
 
     /// Records that the endpoint has this block.

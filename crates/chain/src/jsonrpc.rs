@@ -54,7 +54,7 @@ pub(super) fn body(requests: &[&Request], first: u64) -> Result<String, serde_js
 /// such as a refusal of the whole batch, is `Err`.
 pub(super) fn replies(body: &[u8], first: u64, count: usize) -> Result<Vec<Reply>, Refusal> {
     let packet: ResponsePacket = serde_json::from_slice(body).map_err(|error| Refusal::Garbled(error.to_string()))?;
-    let mut said: HashMap<u64, Reply> = HashMap::with_capacity(count);
+    let mut by_id: HashMap<u64, Reply> = HashMap::with_capacity(count);
     let responses = match packet {
         ResponsePacket::Single(response) => vec![response],
         ResponsePacket::Batch(responses) => responses,
@@ -80,7 +80,8 @@ pub(super) fn replies(body: &[u8], first: u64, count: usize) -> Result<Vec<Reply
             ResponsePayload::Success(result) => Reply::Result(result),
             ResponsePayload::Failure(error) => Reply::Error(error),
         };
-        said.entry(id)
+        by_id
+            .entry(id)
             .and_modify(|known| {
                 if !known.same(&reply) {
                     *known = Reply::None
@@ -88,7 +89,7 @@ pub(super) fn replies(body: &[u8], first: u64, count: usize) -> Result<Vec<Reply
             })
             .or_insert(reply);
     }
-    Ok((first..).take(count).map(|id| said.remove(&id).unwrap_or(Reply::None)).collect())
+    Ok((first..).take(count).map(|id| by_id.remove(&id).unwrap_or(Reply::None)).collect())
 }
 
 #[derive(Deserialize)]

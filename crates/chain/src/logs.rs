@@ -96,7 +96,7 @@ impl LogFilter {
                 .topics
                 .iter()
                 .enumerate()
-                .all(|(place, topic)| topic.is_empty() || topics.get(place).is_some_and(|found| topic.contains(found)))
+                .all(|(index, topic)| topic.is_empty() || topics.get(index).is_some_and(|found| topic.contains(found)))
     }
 
     /// Whether a block with this bloom may have matching logs.

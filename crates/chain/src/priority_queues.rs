@@ -90,11 +90,11 @@ async fn gather(lane: Arc<Lane>, mut queue: mpsc::Receiver<Waiting>) {
         }
         for together in by_block.into_values() {
             // The semaphore is never closed.
-            let Ok(place) = lane.permits.clone().acquire_owned().await else { return };
+            let Ok(permit) = lane.permits.clone().acquire_owned().await else { return };
             let lane = lane.clone();
             tokio::spawn(async move {
                 lane.ask(together).await;
-                drop(place);
+                drop(permit);
             });
         }
     }

@@ -41,8 +41,8 @@ pub(super) fn in_parts(error: &ErrorPayload) -> Option<InParts> {
     let limited =
         ["too large", "too big", "too many", "limit", "exceed", "more than", "at most", "up to", "maximum", "max "];
     let data = error.data.as_ref().map_or("", |data| data.get());
-    let said = limited.iter().any(|word| message.contains(word));
-    said.then(|| InParts::TooMany(number(&message).or_else(|| number(data))))
+    let names_limit = limited.iter().any(|word| message.contains(word));
+    names_limit.then(|| InParts::TooMany(number(&message).or_else(|| number(data))))
 }
 
 /// The same for an error that belongs to no single request. Whatever it says about a batch, smaller ones may work.

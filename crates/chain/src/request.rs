@@ -291,8 +291,8 @@ mod tests {
             (-32000, besu("Regular gas consumption exceeds TX_MAX_GAS_LIMIT")["message"].as_str().unwrap()),
             (-32000, besu("Precompile error")["message"].as_str().unwrap()),
         ] {
-            let said = error(json!({ "code": code, "message": message }));
-            assert!(matches!(said, RpcError::Node { .. }), "{message}: {said:?}");
+            let reply = error(json!({ "code": code, "message": message }));
+            assert!(matches!(reply, RpcError::Node { .. }), "{message}: {reply:?}");
         }
     }
 
@@ -312,7 +312,7 @@ mod tests {
 
     #[test]
     fn a_nodes_text_is_cut() {
-        let said = error(json!({ "code": 1, "message": "é".repeat(5_000) }));
-        assert!(said.to_string().chars().count() < 300);
+        let reply = error(json!({ "code": 1, "message": "é".repeat(5_000) }));
+        assert!(reply.to_string().chars().count() < 300);
     }
 }

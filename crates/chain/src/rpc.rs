@@ -194,8 +194,8 @@ impl Rpc {
         let asked: Vec<&Request> =
             requests.iter().zip(&own).filter(|(_, own)| own.is_none()).map(|(request, _)| request).collect();
         // A batch that does not yield is never cancelled.
-        let mut told = self.ask_each(&asked, false).await.unwrap_or_default().into_iter();
-        let answers = own.into_iter().map(|own| own.or_else(|| told.next()));
+        let mut responses = self.ask_each(&asked, false).await.unwrap_or_default().into_iter();
+        let answers = own.into_iter().map(|own| own.or_else(|| responses.next()));
         answers.map(|answer| answer.unwrap_or_else(|| Err(self.shape("no answer")))).collect()
     }
 
@@ -215,8 +215,8 @@ impl Rpc {
         let mut answers: Vec<Option<Answer>> = requests.iter().map(|_| None).collect();
         for (chunk, indices) in futures::future::join_all(asked).await {
             for (answer, index) in chunk?.into_iter().zip(indices) {
-                if let Some(place) = answers.get_mut(index) {
-                    *place = Some(answer);
+                if let Some(item) = answers.get_mut(index) {
+                    *item = Some(answer);
                 }
             }
         }
@@ -297,10 +297,10 @@ impl Rpc {
                             left.push(index);
                         }
                         // An endpoint's own error is kept, in case no other has a better answer.
-                        if let (Some(place), Some(answer)) = (answers.get_mut(index), answer)
-                            && (settled || place.is_none())
+                        if let (Some(entry), Some(answer)) = (answers.get_mut(index), answer)
+                            && (settled || entry.is_none())
                         {
-                            *place = Some(answer);
+                            *entry = Some(answer);
                         }
                     }
                     open = left;
@@ -311,8 +311,8 @@ impl Rpc {
                     let parts = asked.chunks(most).map(|part| Box::pin(self.ask_chunk(part.to_vec(), yields)));
                     let parts = futures::future::join_all(parts).await.into_iter().collect::<Option<Vec<_>>>()?;
                     for (index, answer) in std::mem::take(&mut open).into_iter().zip(parts.into_iter().flatten()) {
-                        if let Some(place) = answers.get_mut(index) {
-                            *place = Some(answer);
+                        if let Some(entry) = answers.get_mut(index) {
+                            *entry = Some(answer);
                         }
                     }
                 }
@@ -477,9 +477,9 @@ impl Rpc {
 
     /// Announces state entries that calls at this pin will read. The next load fetches them, along with the entries
     /// that earlier calls read together with them.
-    pub fn expect(&self, pin: B256, places: impl Iterator<Item = StateKey>) {
+    pub fn expect(&self, pin: B256, keys: impl Iterator<Item = StateKey>) {
         if let Some(evm) = &self.evm {
-            evm.expect(pin, places);
+            evm.expect(pin, keys);
         }
     }
 

@@ -111,7 +111,7 @@ type ContractCall = (Address, Vec<u8>);
 struct Lookup<'a> {
     reader: &'a SetReader,
     block: B256,
-    told: BTreeMap<ContractCall, Answer>,
+    answers: BTreeMap<ContractCall, Answer>,
     /// The calls that were needed.
     asked: Vec<ContractCall>,
 }
@@ -123,7 +123,7 @@ impl Lookup<'_> {
 
     async fn call_to<C: SolCall>(&mut self, to: Address, call: &C) -> Result<C::Return, RpcError> {
         let (rpc, asked) = (&self.reader.rpc, (to, call.abi_encode()));
-        let answer = match self.told.get(&asked) {
+        let answer = match self.answers.get(&asked) {
             Some(answer) => answer.clone(),
             None => rpc.ask(Request::call(to, &asked.1, self.block)).await,
         };
@@ -167,7 +167,7 @@ impl SetReader {
         let calls = self.asked.lock().clone();
         let requests = calls.iter().map(|(to, data)| Request::call(*to, data, block)).collect();
         let answers = if calls.is_empty() { Vec::new() } else { self.rpc.ask_all(requests).await };
-        Lookup { reader: self, block, told: calls.into_iter().zip(answers).collect(), asked: Vec::new() }
+        Lookup { reader: self, block, answers: calls.into_iter().zip(answers).collect(), asked: Vec::new() }
     }
 
     /// The set in force at a block, with its suspended performers, and its jailed operators at power zero.
@@ -252,7 +252,7 @@ impl SetReader {
     /// # Errors
     /// As [`Self::current`].
     pub async fn set(&self, id: u32, block: B256) -> Result<Arc<OperatorSet>, SetError> {
-        let mut lookup = Lookup { reader: self, block, told: BTreeMap::new(), asked: Vec::new() };
+        let mut lookup = Lookup { reader: self, block, answers: BTreeMap::new(), asked: Vec::new() };
         self.set_in(&mut lookup, id).await
     }
 

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use alloy::primitives::{B256, keccak256};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use serde_json::Value;
 
 use super::Request;
@@ -19,7 +19,7 @@ pub(super) struct Slow(Mutex<HashSet<B256>>);
 impl Slow {
     pub(super) fn note(&self, request: &Request) {
         let key = key(request);
-        let mut known = self.lock();
+        let mut known = self.0.lock();
         if known.len() >= REMEMBERED {
             let mut keep = ditto_runtime::eviction::keep_most();
             known.retain(|_| keep());
@@ -30,7 +30,7 @@ impl Slow {
     pub(super) fn forget(&self, request: &Request) {
         if !self.is_empty() {
             let key = key(request);
-            self.lock().remove(&key);
+            self.0.lock().remove(&key);
         }
     }
 
@@ -39,16 +39,12 @@ impl Slow {
             return false;
         }
         let key = key(request);
-        self.lock().contains(&key)
+        self.0.lock().contains(&key)
     }
 
     /// Usually empty, and then no request has to be hashed.
     fn is_empty(&self) -> bool {
-        self.lock().is_empty()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashSet<B256>> {
-        self.0.lock()
+        self.0.lock().is_empty()
     }
 }
 
@@ -94,6 +90,6 @@ mod tests {
         for number in 0..=REMEMBERED {
             slow.note(&Request::new("eth_getBalance", &json!([number, "latest"])));
         }
-        assert_eq!(slow.lock().len(), REMEMBERED - REMEMBERED / 8 + 1);
+        assert_eq!(slow.0.lock().len(), REMEMBERED - REMEMBERED / 8 + 1);
     }
 }

@@ -20,8 +20,8 @@ fn output_may_end(binary: &'static str) {
             return;
         }
         let payload = panic.payload();
-        let said = payload.downcast_ref::<String>().map(String::as_str).or(payload.downcast_ref::<&str>().copied());
-        match said.and_then(|said| said.strip_prefix(PRINTING)) {
+        let message = payload.downcast_ref::<String>().map(String::as_str).or(payload.downcast_ref::<&str>().copied());
+        match message.and_then(|message| message.strip_prefix(PRINTING)) {
             None => others(panic),
             Some(cause) if cause.contains("Broken pipe") => std::process::exit(0),
             Some(cause) => {
@@ -39,12 +39,12 @@ fn output_may_end(binary: &'static str) {
 /// in its environment, so that no message shows them.
 pub fn begin(binary: &'static str) {
     output_may_end(binary);
-    for (place, typed) in std::env::args_os().enumerate().skip(1) {
+    for (index, typed) in std::env::args_os().enumerate().skip(1) {
         let typed = typed.to_string_lossy();
         exposed::typed(&typed);
         if holds_key(&typed) {
             eprintln!(
-                "{binary}: argument {place} looks like a private key, so nothing was done. Command lines are visible to all users of this machine, \
+                "{binary}: argument {index} looks like a private key, so nothing was done. Command lines are visible to all users of this machine, \
                  and shells record them: treat that key as exposed, and make a new one. Keys are read from keystores"
             );
             std::process::exit(2);

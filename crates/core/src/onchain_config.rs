@@ -250,7 +250,7 @@ pub fn beyond_defaults(network: &NetworkConfig, target: &ChainConfig) -> Vec<Dif
         json!(ChainConfig::new(Vec::new()).pin_lag_seconds),
     );
     let beyond = rules.chain([lag]).filter(|(_, found, default)| found != default);
-    beyond.map(|(key, found, told)| Difference { key, found, told }).collect()
+    beyond.map(|(key, found, default_value)| Difference { key, found, told: default_value }).collect()
 }
 
 /// The chain id is the value being queried, so an error that mentions one would mislead.

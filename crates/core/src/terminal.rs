@@ -55,15 +55,15 @@ pub fn hanging(text: &str, indent: usize) -> String {
 /// An error with its causes. Many errors already contain their cause, so the chain alone would repeat it.
 #[must_use]
 pub fn with_causes(error: &anyhow::Error) -> String {
-    let mut told = String::new();
+    let mut text = String::new();
     for cause in error.chain().map(ToString::to_string) {
-        if told.is_empty() {
-            told = cause;
-        } else if !told.contains(&cause) {
-            told = format!("{told}: {cause}");
+        if text.is_empty() {
+            text = cause;
+        } else if !text.contains(&cause) {
+            text = format!("{text}: {cause}");
         }
     }
-    told
+    text
 }
 
 #[cfg(test)]

@@ -130,19 +130,19 @@ fn run(
     if gas_profile.deepest < KEPT_FRAMES {
         FRAMES.set(Some(machine.frame_stack));
     }
-    let places = std::mem::take(&mut machine.ctx.journaled_state.db_mut().lacks);
+    let state_keys = std::mem::take(&mut machine.ctx.journaled_state.db_mut().lacks);
     let outcome = ended(result, limits);
-    if places.is_empty() {
+    if state_keys.is_empty() {
         return outcome;
     }
     // An account that has code is not empty, and no block's hash is.
-    let may_be_empty = places.iter().all(|place| matches!(place, StateKey::Account(_) | StateKey::Slot(..)));
+    let may_be_empty = state_keys.iter().all(|key| matches!(key, StateKey::Account(_) | StateKey::Slot(..)));
     let if_empty = match outcome {
         Ok(Outcome::Returned(data)) if may_be_empty => Some(Ok(data)),
         Ok(Outcome::Reverted(data)) if may_be_empty => Some(Err(data)),
         _ => None,
     };
-    Ok(Outcome::Lacks { places, if_empty })
+    Ok(Outcome::Lacks { places: state_keys, if_empty })
 }
 
 /// Converts revm's result.

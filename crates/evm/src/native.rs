@@ -99,7 +99,7 @@ mod tests {
         // A blob of zeros is 0 at 7. Its commitment and proof are the point at infinity.
         let versioned_hash = hex!("010657f37554c781402a22917dee2f75def7ab966d7b770905398eba3c444014");
         let infinity = [&[0xc0][..], &[0; 47]].concat();
-        let told = |value: u64| {
+        let verify_value = |value: u64| {
             let words = [U256::from(7), U256::from(value)].map(|word| word.to_be_bytes::<32>()).concat();
             let input = [&versioned_hash[..], &words, &infinity, &infinity].concat();
             verify.execute(&input, 50_000, 0).unwrap()
@@ -107,8 +107,8 @@ mod tests {
         // The numbers that EIP-4844 returns for a valid proof.
         let field = hex!("73eda753299d7d483339d80809a1d80553bda402fffe5bfeffffffff00000001");
         let valid = [&U256::from(4_096).to_be_bytes::<32>()[..], &field].concat();
-        assert_eq!((told(0).bytes.as_ref(), told(0).gas_used), (valid.as_slice(), 50_000));
-        assert!(told(1).halt_reason().is_some());
+        assert_eq!((verify_value(0).bytes.as_ref(), verify_value(0).gas_used), (valid.as_slice(), 50_000));
+        assert!(verify_value(1).halt_reason().is_some());
     }
 
     #[test]

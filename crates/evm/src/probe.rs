@@ -15,8 +15,8 @@ use crate::{Account, Code, State};
 /// Code offsets: an initial jump, the routine that runs one instruction on a self-call, a table with an entry per
 /// instruction, and the loops.
 const RUN_ONE: u8 = 10;
-const PLACES: u16 = 33;
-const LOOPS: u16 = PLACES + 4 * 256;
+const TABLE: u16 = 33;
+const LOOPS: u16 = TABLE + 4 * 256;
 /// Gas for an instruction: 50,000, more than a new contract costs.
 const FOR_INSTRUCTION: [u8; 3] = [0x00, 0xc3, 0x50];
 /// Gas for a precompile: 100,000, more than a pairing of nothing costs.
@@ -30,7 +30,7 @@ const fn last(chain: u64) -> u8 {
 /// The probe's code for a chain, to be placed at an unused address without a balance. A call of it needs some 7 million gas.
 #[must_use]
 pub fn probe(chain: u64) -> Bytes {
-    let ([loops, loops_low], [places, places_low]) = (LOOPS.to_be_bytes(), PLACES.to_be_bytes());
+    let ([loops, loops_low], [table, table_low]) = (LOOPS.to_be_bytes(), TABLE.to_be_bytes());
     let mut code = vec![CALLER, ADDRESS, EQ, PUSH1, RUN_ONE, JUMPI, PUSH2, loops, loops_low, JUMP];
     // The instruction finds the second word of the call data 17 times on the stack.
     code.extend([JUMPDEST, PUSH1, 0x20, CALLDATALOAD]);
@@ -46,7 +46,7 @@ pub fn probe(chain: u64) -> Bytes {
     // The remaining gas reveals the transaction's intrinsic cost.
     code.extend([JUMPDEST, GAS, PUSH1, 0x40, MSTORE, PUSH0]);
     let again = here(&code);
-    code.extend([JUMPDEST, DUP1, PUSH1, 2, SHL, PUSH2, places, places_low, ADD, PUSH0, MSTORE]);
+    code.extend([JUMPDEST, DUP1, PUSH1, 2, SHL, PUSH2, table, table_low, ADD, PUSH0, MSTORE]);
     // The word is 1, but 0 for CALL: sending something costs more if the receiver does not exist.
     code.extend([DUP1, PUSH1, CALL, XOR, ISZERO, ISZERO, PUSH1, 0x20, MSTORE]);
     code.extend([GAS, PUSH0, PUSH0, PUSH1, 0x40, PUSH0, PUSH0, ADDRESS, PUSH3]);

@@ -26,11 +26,11 @@ pub(crate) struct View<'call> {
 
 impl View<'_> {
     /// Records a missing entry, and returns the guessed value.
-    fn lack<T: Default>(&mut self, place: StateKey) -> Result<T, Elsewhere> {
+    fn lack<T: Default>(&mut self, key: StateKey) -> Result<T, Elsewhere> {
         if self.lacks.len() == MAX_MISSING {
             return Err(Elsewhere::TooLarge);
         }
-        self.lacks.push(place);
+        self.lacks.push(key);
         Ok(T::default())
     }
 
@@ -75,7 +75,7 @@ impl Database for View<'_> {
         if let Some(code) = self.state.code(hash) {
             return Ok(code.0);
         }
-        let missing = |place: &StateKey| matches!(place, StateKey::Code(_, missing) if *missing == hash);
+        let missing = |key: &StateKey| matches!(key, StateKey::Code(_, missing) if *missing == hash);
         match self.coded.iter().find(|(of, _)| *of == hash).map(|(_, address)| *address) {
             // Many accounts have the same code.
             Some(address) if !self.lacks.iter().any(missing) => self.lack(StateKey::Code(address, hash)),

@@ -84,8 +84,8 @@ pub fn is_ours(now: &Situation, since: u64, signer: Address) -> bool {
     }
     // Nobody is on duty before the first epoch.
     let late = now.epoch.number == 0 || block >= since + FIRST;
-    let place = U256::from_be_bytes(keccak256(signer).0) % U256::from(now.executors.max(1));
-    late && U256::from(block % now.executors.max(1)) == place
+    let position = U256::from_be_bytes(keccak256(signer).0) % U256::from(now.executors.max(1));
+    late && U256::from(block % now.executors.max(1)) == position
 }
 
 /// The call that a step needs.

@@ -74,7 +74,7 @@ pub struct Parts {
 #[must_use]
 pub fn start(parts: Parts) -> Pipeline {
     let Parts { config, node, heads, account, fills_gaps, broadcast, turn, tally, flying, checks } = parts;
-    let doubts = RefusalBackoff::default();
+    let backoff = RefusalBackoff::default();
     let mut pipeline = Pipeline::new("executor", DRAIN);
 
     let (duty, to_duty) = pipeline.queue("executor_duty", &ONE);
@@ -90,8 +90,8 @@ pub fn start(parts: Parts) -> Pipeline {
         observe
     });
 
-    let (following, told) = (heads.clone(), turn.clone());
-    pipeline.source("executor_heads", |stopping| follow(following, duty, told, stopping));
+    let (following, shared_turn) = (heads.clone(), turn.clone());
+    pipeline.source("executor_heads", |stopping| follow(following, duty, shared_turn, stopping));
     pipeline.actor(
         to_duty,
         Duty {
@@ -116,7 +116,7 @@ pub fn start(parts: Parts) -> Pipeline {
             heads,
             config: config.clone(),
             workflows: Workflows::default(),
-            doubts: doubts.clone(),
+            doubts: backoff.clone(),
             budget: SimulationBudget::new(config.vault_simulation_gas),
             flying: flying.clone(),
             send,
@@ -131,7 +131,7 @@ pub fn start(parts: Parts) -> Pipeline {
         broadcast,
         config,
         flying,
-        doubts,
+        doubts: backoff,
         turn,
         tally,
         landed: Vec::new(),

@@ -155,8 +155,8 @@ mod tests {
         let message = SkipReason::NoFunds { signer, balance: U256::ZERO, needed }.to_string();
         assert!(message.contains("has 0 ether, and must own 0.00058 to send"), "{message}");
         assert!(message.ends_with(&format!("send 0.01 ether to {signer}")), "{message}");
-        let dear = SkipReason::NoFunds { signer, balance: U256::ONE, needed: needed * U256::from(100) };
-        assert!(dear.to_string().contains("send 0.58 ether"), "{dear}");
+        let expensive = SkipReason::NoFunds { signer, balance: U256::ONE, needed: needed * U256::from(100) };
+        assert!(expensive.to_string().contains("send 0.58 ether"), "{expensive}");
         let message = SkipReason::TooDear { asked: 612_500_000_000, most: 500_000_000_000 }.to_string();
         assert!(message.contains("612.5 gwei") && message.contains("allows 500:"), "{message}");
     }

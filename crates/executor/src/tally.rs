@@ -6,7 +6,7 @@ use alloy::primitives::U256;
 use ditto_core::telemetry::status::MissedTurn;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::store::{StoreError, TableDefinition, Writer};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex as AsyncMutex;
 
@@ -57,8 +57,8 @@ impl Totals {
     /// The totals including the turns that passed, by the clock, while no block arrived. Later blocks correct this.
     #[must_use]
     pub fn while_silent(mut self, by_clock: Option<(ByClock, SkipReason)>) -> Self {
-        if let Some((told, why)) = by_clock {
-            for (epoch, slot) in told.missed {
+        if let Some((estimate, why)) = by_clock {
+            for (epoch, slot) in estimate.missed {
                 self.end(Ended { epoch, slot, missed: Some(why.clone()) });
             }
         }
@@ -100,12 +100,12 @@ impl Tally {
 
     #[must_use]
     pub fn read(&self) -> Totals {
-        self.lock().clone()
+        self.totals.lock().clone()
     }
 
     /// Adds a confirmed transaction.
     pub fn add(&self, outcome: &TxOutcome, block: u64) {
-        let mut totals = self.lock();
+        let mut totals = self.totals.lock();
         totals.transactions += 1;
         totals.succeeded += outcome.succeeded.len() as u64;
         totals.failed += outcome.failed.len() as u64;
@@ -121,7 +121,7 @@ impl Tally {
 
     /// Adds a turn that is over.
     pub fn end(&self, ended: Ended) {
-        self.lock().end(ended);
+        self.totals.lock().end(ended);
         self.save();
     }
 
@@ -146,7 +146,7 @@ impl Tally {
         let totals = self.totals.clone();
         let written = writer.write(move |tx| {
             // Always write the latest totals, whatever the order of the changes. Serialisation cannot fail.
-            let json = serde_json::to_vec(&*locked(&totals)).unwrap_or_default();
+            let json = serde_json::to_vec(&*totals.lock()).unwrap_or_default();
             tx.open_table(TOTALS)?.insert((), json.as_slice())?;
             Ok(())
         });
@@ -154,14 +154,6 @@ impl Tally {
             tracing::warn!(%error, "cannot save the executor's totals");
         }
     }
-
-    fn lock(&self) -> MutexGuard<'_, Totals> {
-        locked(&self.totals)
-    }
-}
-
-fn locked(totals: &Mutex<Totals>) -> MutexGuard<'_, Totals> {
-    totals.lock()
 }
 
 fn now() -> u64 {

@@ -106,7 +106,7 @@ async fn try_group(
         };
         // The first workflow had all the available gas. Later ones that ran short are simulated again.
         let short = |one: &RunMeter::Tried| !one.ok && one.result.starts_with(&NotEnoughGas::SELECTOR);
-        let enough = tried.iter().skip(1).position(short).map_or(tried.len(), |place| place + 1).max(1);
+        let enough = tried.iter().skip(1).position(short).map_or(tried.len(), |idx| idx + 1).max(1);
         for (index, (workflow, one)) in group.iter().zip(&tried).take(enough).enumerate() {
             match success(workflow, one).filter(|(run, paid)| covers_its_gas(now, &fees, run, *paid, index == 0)) {
                 Some((run, _)) => {

@@ -9,7 +9,7 @@ use alloy::primitives::Address;
 use ditto_chain::Still;
 use ditto_core::telemetry::Check;
 use metrics::{counter, gauge};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 use crate::schedule::OwnTurn;
 use crate::skip_reason::SkipReason;
@@ -88,7 +88,7 @@ impl Turn {
 
     /// Handles a block. `own` is its epoch and slot if this executor is on duty. Returns the turn that ended, if any.
     pub fn at(&self, own: Option<(u32, u64)>) -> Option<Ended> {
-        let mut state = self.lock();
+        let mut state = self.0.state.lock();
         if state.seen.as_ref().map(|seen| seen.slot) == own {
             return None;
         }
@@ -110,7 +110,7 @@ impl Turn {
     /// Records a turn that passed without a block arriving. The node has recovered, so the next turn may succeed.
     pub fn unseen(&self, (epoch, slot): (u32, u64), why: SkipReason) -> Ended {
         counter!("ditto_executor_turns_total", "result" => "missed").increment(1);
-        let mut state = self.lock();
+        let mut state = self.0.state.lock();
         state.missed = Some((1, why.clone()));
         self.report(&mut state);
         Ended { epoch, slot, missed: Some(why) }
@@ -126,53 +126,53 @@ impl Turn {
     /// Whether a turn is in progress; estimated from the clock if no block arrives.
     #[must_use]
     pub fn is_under_way(&self) -> bool {
-        let state = self.lock();
-        state.by_clock.as_ref().map_or(state.seen.is_some() && state.node.is_none(), |told| told.on_duty)
+        let state = self.0.state.lock();
+        state.by_clock.as_ref().map_or(state.seen.is_some() && state.node.is_none(), |estimate| estimate.on_duty)
     }
 
     /// Stores the upcoming turns, for use while no block arrives.
     pub fn expect(&self, coming: Vec<OwnTurn>) {
-        self.lock().coming = coming;
+        self.0.state.lock().coming = coming;
     }
 
     /// The estimated turns while no block arrives, and the reason for the stall.
     #[must_use]
     pub fn by_clock(&self) -> Option<(ByClock, SkipReason)> {
-        let state = self.lock();
+        let state = self.0.state.lock();
         state.by_clock.clone().zip(state.node.clone())
     }
 
     /// Records that a workflow is due.
     pub fn wanted(&self) {
-        if let Some(seen) = self.lock().seen.as_mut() {
+        if let Some(seen) = self.0.state.lock().seen.as_mut() {
             seen.wanted = true;
         }
     }
 
     /// Records why no transaction was sent, although a workflow is or may be due.
     pub fn hindered(&self, why: SkipReason) {
-        if let Some(seen) = self.lock().seen.as_mut() {
+        if let Some(seen) = self.0.state.lock().seen.as_mut() {
             (seen.wanted, seen.skip_reason) = (true, Some(why));
         }
     }
 
     /// Records that a node accepted a transaction that runs workflows.
     pub fn sent(&self) {
-        if let Some(seen) = self.lock().seen.as_mut() {
+        if let Some(seen) = self.0.state.lock().seen.as_mut() {
             seen.sent = true;
         }
     }
 
     /// Records the problem predicted for the next turn, if any.
     pub fn foresee(&self, why: Option<SkipReason>) {
-        let mut state = self.lock();
+        let mut state = self.0.state.lock();
         (state.foreseen, state.node, state.left, state.by_clock) = (why, None, None, None);
         self.report(&mut state);
     }
 
     /// Records that the operator has left: there are no more turns, and nothing to fix.
     pub fn left(&self, why: String) {
-        let mut state = self.lock();
+        let mut state = self.0.state.lock();
         *state = State { left: Some(why), shown: state.shown, ..State::default() };
         self.report(&mut state);
     }
@@ -180,7 +180,7 @@ impl Turn {
     /// Records that the current blocks cannot be read.
     pub fn blind(&self, why: SkipReason) {
         self.hindered(why.clone());
-        let mut state = self.lock();
+        let mut state = self.0.state.lock();
         (state.node, state.by_clock) = (Some(why), None);
         self.report(&mut state);
     }
@@ -188,7 +188,7 @@ impl Turn {
     /// Records why blocks stopped arriving. `still` has the estimated current block, assuming that the chain advances.
     pub fn still(&self, why: String, still: Option<Still>) {
         let Some(Still { newest, expected, .. }) = still else { return self.blind(SkipReason::Silent(why)) };
-        let state = self.lock();
+        let state = self.0.state.lock();
         let used = state.seen.as_ref().filter(|seen| seen.sent).map(|seen| seen.slot);
         let over = |own: &&OwnTurn| own.last > newest && own.last <= expected && Some(own.slot) != used;
         let missed: Vec<_> = state.coming.iter().filter(over).map(|own| own.slot).collect();
@@ -200,7 +200,7 @@ impl Turn {
         };
         drop(state);
         self.blind(SkipReason::Silent(why));
-        self.lock().by_clock = Some(ByClock { missed, on_duty });
+        self.0.state.lock().by_clock = Some(ByClock { missed, on_duty });
     }
 
     fn report(&self, state: &mut State) {
@@ -227,10 +227,6 @@ impl Turn {
                 show(name, 1.0);
             }
         }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.0.state.lock()
     }
 }
 
@@ -273,7 +269,7 @@ mod tests {
         let silent = |expected| {
             let still = Still { newest: 24, since: 0, silence: std::time::Duration::ZERO, expected };
             turn.still("no block".into(), Some(still));
-            turn.by_clock().map(|(told, _)| (told.missed, told.on_duty))
+            turn.by_clock().map(|(estimate, _)| (estimate.missed, estimate.on_duty))
         };
         assert_eq!(silent(27), Some((vec![], true)));
         assert_eq!(silent(40), Some((vec![(1, 2), (1, 3)], false)));

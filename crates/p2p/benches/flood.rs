@@ -159,12 +159,12 @@ impl Flooder {
         let mut process = command.env(ENV, format!("{kind} {key} {to}")).stdout(Stdio::piped()).spawn().unwrap();
         let output = BufReader::new(process.stdout.take().unwrap());
         let (ready, banned, report) = (CancellationToken::new(), CancellationToken::new(), Arc::new(Mutex::new(None)));
-        let (is_ready, is_out, tells) = (ready.clone(), banned.clone(), report.clone());
+        let (is_ready, is_out, reporter) = (ready.clone(), banned.clone(), report.clone());
         std::thread::spawn(move || {
             for line in output.lines().map_while(Result::ok) {
                 is_ready.cancel();
                 if let Some((sent, ms)) = line.split_once(' ') {
-                    *tells.lock().unwrap() = Some((sent.parse().unwrap(), ms.parse().unwrap()));
+                    *reporter.lock().unwrap() = Some((sent.parse().unwrap(), ms.parse().unwrap()));
                     is_out.cancel();
                 }
             }

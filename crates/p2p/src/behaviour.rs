@@ -98,11 +98,11 @@ fn behaviour(config: &P2pConfig, realm: &Realm, keypair: &Keypair) -> Result<Beh
         let protocols = [(StreamProtocol::new(name), ProtocolSupport::Full)];
         Requests::with_codec(FrameCodec { max_request, max_response }, protocols, settings)
     };
-    let places = u32::try_from(config.max_peers + config.max_unauthenticated).unwrap_or(u32::MAX);
+    let max_connections = u32::try_from(config.max_peers + config.max_unauthenticated).unwrap_or(u32::MAX);
     let pending = u32::try_from(config.max_unauthenticated).unwrap_or(u32::MAX);
     let limits = ConnectionLimits::default()
         .with_max_pending_incoming(Some(pending))
-        .with_max_established(Some(places.saturating_mul(MAX_CONNECTIONS_PER_PEER)))
+        .with_max_established(Some(max_connections.saturating_mul(MAX_CONNECTIONS_PER_PEER)))
         .with_max_established_per_peer(Some(MAX_CONNECTIONS_PER_PEER));
     let identify = identify::Config::new("ditto/1".into(), keypair.public())
         .with_agent_version(concat!("ditto/", env!("CARGO_PKG_VERSION")).into())

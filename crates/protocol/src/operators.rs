@@ -115,7 +115,7 @@ impl OperatorSet {
     pub fn standbys(&self, slot: Slot) -> impl Iterator<Item = &Member> {
         let active: Vec<&Member> = self.members.iter().filter(|member| member.power > 0).collect();
         let first = usize::try_from(slot % (active.len() as u64).max(1)).unwrap_or_default();
-        (0..active.len()).map(move |place| active[(first + place) % active.len()])
+        (0..active.len()).map(move |offset| active[(first + offset) % active.len()])
     }
 
     /// The position in [`Self::standbys`] of the member with this delegated signer; `None` for an unknown signer.

@@ -216,7 +216,7 @@ fn watch_children() -> Result<OwnedFd, ZygoteError> {
 
 fn reap(
     children: &mut Vec<Child>,
-    mut tell: impl FnMut(Notice) -> Result<(), rustix::io::Errno>,
+    mut notify: impl FnMut(Notice) -> Result<(), rustix::io::Errno>,
 ) -> Result<(), rustix::io::Errno> {
     loop {
         let mut status = 0;
@@ -230,7 +230,7 @@ fn reap(
         let micros = |time: libc::timeval| time.tv_sec as u64 * 1_000_000 + time.tv_usec as u64;
         let cpu_us = micros(usage.ru_utime) + micros(usage.ru_stime);
         let peak_bytes = usage.ru_maxrss as u64 * 1024;
-        tell(match children.iter().position(|child| child.pid == pid) {
+        notify(match children.iter().position(|child| child.pid == pid) {
             Some(index) => Notice::Reaped { token: children.swap_remove(index).token, cpu_us, peak_bytes },
             None => Notice::Gone { pid: pid.unsigned_abs(), cpu_us, peak_bytes },
         })?;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_runtime::backoff::Exponential;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 use crate::config::VerificationConfig;
 
@@ -35,7 +35,7 @@ impl Bans {
     /// Bans an operator from now, for twice as long as the last time, and returns the duration. Votes that were
     /// queued before the ban do not extend it.
     pub fn ban(&self, operator: Address, now_ms: u64) -> Duration {
-        let mut offenders = self.lock();
+        let mut offenders = self.offenders.lock();
         let VerificationConfig { ban_ms, ban_max_ms, ban_forget_ms, .. } = self.config;
         offenders.retain(|_, offender| {
             offender.last_ms.saturating_add(ban_forget_ms) > now_ms || offender.until_ms > now_ms
@@ -53,11 +53,7 @@ impl Bans {
     /// Whether the operator is banned.
     #[must_use]
     pub fn holds(&self, operator: Address, now_ms: u64) -> bool {
-        self.lock().get(&operator).is_some_and(|offender| offender.until_ms > now_ms)
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashMap<Address, Offender>> {
-        self.offenders.lock()
+        self.offenders.lock().get(&operator).is_some_and(|offender| offender.until_ms > now_ms)
     }
 }
 

@@ -84,13 +84,13 @@ impl Batch {
     #[must_use]
     pub fn digest(&self, domain: &SigningDomain, verdicts: &VerdictVector) -> B256 {
         let (mut approved, mut rejected) = (Vec::new(), Vec::new());
-        for (place, verdict) in verdicts.0.iter().enumerate().take(self.hashes.len()) {
+        for (index, verdict) in verdicts.0.iter().enumerate().take(self.hashes.len()) {
             match verdict {
-                Verdict::Approve => approved.extend_from_slice(self.consents[place].as_slice()),
+                Verdict::Approve => approved.extend_from_slice(self.consents[index].as_slice()),
                 Verdict::Reject(reason) => {
                     let rejection = UserOpRejection {
-                        userOpHash: self.hashes[place],
-                        smartAccount: self.proposed.tasks[place].op.sender,
+                        userOpHash: self.hashes[index],
+                        smartAccount: self.proposed.tasks[index].op.sender,
                         reason: *reason as u8,
                     };
                     rejected.extend_from_slice(rejection.eip712_hash_struct().as_slice());
@@ -186,9 +186,9 @@ impl Certified {
     /// The final states of the tasks that it rejects, by index.
     #[must_use]
     pub fn rejected(&self) -> Vec<(u16, TaskState)> {
-        let places = (0u16..).zip(&self.verdicts.0);
-        let rejected = places.filter_map(|(place, verdict)| match verdict {
-            Verdict::Reject(reason) => Some((place, TaskState::Rejected { reason: reason.label().to_owned() })),
+        let indices = (0u16..).zip(&self.verdicts.0);
+        let rejected = indices.filter_map(|(index, verdict)| match verdict {
+            Verdict::Reject(reason) => Some((index, TaskState::Rejected { reason: reason.label().to_owned() })),
             Verdict::Approve | Verdict::Abstain => None,
         });
         rejected.collect()

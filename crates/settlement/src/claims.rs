@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use ditto_protocol::verdict::Verdict;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 use crate::batch::{AccountNonce, Certified, PartId};
 
@@ -21,7 +21,7 @@ impl Claims {
     /// Claims the operations that a certificate approves. Returns `false` if other certificates have claimed all of
     /// them.
     pub fn claim(&self, certified: &Certified, now_ms: u64) -> bool {
-        let mut claims = self.lock();
+        let mut claims = self.0.lock();
         claims.retain(|_, (_, until)| until.saturating_mul(1000) > now_ms);
         let (id, until) = (certified.id(), certified.batch.valid_until());
         let approved = certified.batch.nonces().zip(&certified.verdicts.0);
@@ -34,11 +34,7 @@ impl Claims {
 
     /// Releases the claims of a certificate that failed or must wait: others may carry its operations.
     pub fn release(&self, id: PartId) {
-        self.lock().retain(|_, (holder, _)| *holder != id);
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashMap<AccountNonce, (PartId, u64)>> {
-        self.0.lock()
+        self.0.lock().retain(|_, (holder, _)| *holder != id);
     }
 }
 

@@ -244,9 +244,9 @@ impl Simulation {
             assert!(self.electorate.decides(&made.verdicts, self.electorate.weight_of(&made.signers)));
             assert!(made.signers.iter().all(|signer| self.electorate.weight(*signer) > 0));
             assert!(self.is_sound(made), "a certificate does not verify");
-            for (place, byte) in made.verdicts.bytes().into_iter().enumerate().filter(|(_, byte)| *byte != 255) {
-                assert_eq!(decided[place], 255, "a task in two certificates");
-                decided[place] = byte;
+            for (index, byte) in made.verdicts.bytes().into_iter().enumerate().filter(|(_, byte)| *byte != 255) {
+                assert_eq!(decided[index], 255, "a task in two certificates");
+                decided[index] = byte;
             }
         }
         decided
@@ -274,16 +274,16 @@ impl Simulation {
     /// The verdicts on each task that have a quorum of their own among some attesters.
     pub fn own_quorums(&self, counts: impl Fn(Behaviour) -> bool) -> Vec<BTreeSet<u8>> {
         let tasks = self.batch.hashes.len();
-        let power = |place: usize, byte: u8| -> u128 {
+        let power = |index: usize, byte: u8| -> u128 {
             let stated = self.stated.iter().enumerate();
             stated
-                .filter(|(_, (behaviour, bytes))| counts(*behaviour) && bytes[place] == byte)
+                .filter(|(_, (behaviour, bytes))| counts(*behaviour) && bytes[index] == byte)
                 .map(|(member, _)| self.electorate.weight(member))
                 .sum()
         };
         let decides =
-            |place: usize, byte: &u8| *byte != 255 && self.electorate.suffices(*byte == 0, power(place, *byte));
-        (0..tasks).map(|place| [0u8, 3, 4, 5].into_iter().filter(|byte| decides(place, byte)).collect()).collect()
+            |index: usize, byte: &u8| *byte != 255 && self.electorate.suffices(*byte == 0, power(index, *byte));
+        (0..tasks).map(|index| [0u8, 3, 4, 5].into_iter().filter(|byte| decides(index, byte)).collect()).collect()
     }
 }
 

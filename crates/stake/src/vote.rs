@@ -113,12 +113,12 @@ mod tests {
         /// Any peer may send any bytes.
         #[test]
         fn decoded_votes_round_trip(
-            place in 0..Vote::SIZE,
+            index in 0..Vote::SIZE,
             value: u8,
             other in proptest::collection::vec(any::<u8>(), 0..200),
         ) {
             let mut bytes = vote().to_bytes(0);
-            bytes[place] = value;
+            bytes[index] = value;
             for bytes in [&bytes[..], &other] {
                 if let Some(read) = Vote::from_bytes(bytes) {
                     prop_assert_eq!(&read.to_bytes(bytes[134])[..], bytes);

@@ -30,12 +30,12 @@ impl NodeReply {
     #[must_use]
     pub fn by(message: &str) -> Self {
         let message = message.to_lowercase();
-        let says = |words: &[&str]| words.iter().any(|word| message.contains(word));
-        if says(&["already known", "already imported", "known transaction", "alreadyknown"]) {
+        let mentions = |words: &[&str]| words.iter().any(|word| message.contains(word));
+        if mentions(&["already known", "already imported", "known transaction", "alreadyknown"]) {
             Self::Yes
-        } else if says(&["nonce too low", "nonce is too low", "oldnonce"]) {
+        } else if mentions(&["nonce too low", "nonce is too low", "oldnonce"]) {
             Self::NonceTaken
-        } else if says(&[
+        } else if mentions(&[
             "underpriced",
             "replacement fee too low",
             "replacementnotallowed",
@@ -44,9 +44,9 @@ impl NodeReply {
             "gas price below minimum",
         ]) {
             Self::Underpriced
-        } else if says(&["insufficient funds", "insufficientfunds", "upfront cost exceeds"]) {
+        } else if mentions(&["insufficient funds", "insufficientfunds", "upfront cost exceeds"]) {
             Self::NoFunds
-        } else if says(&["exceeds the configured cap", "fee cap exceeded"]) {
+        } else if mentions(&["exceeds the configured cap", "fee cap exceeded"]) {
             Self::TooDear
         } else {
             Self::No

@@ -22,8 +22,8 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<Keys>
             Some(keys)
         }
         Err(error) => {
-            let told = with_causes(&error);
-            let fix = if told.contains("password") {
+            let message = with_causes(&error);
+            let fix = if message.contains("password") {
                 "Correct the password or its file. Make no new keys: a registered key cannot be exchanged."
             } else if Journal::path(&config.state_dir).exists() {
                 "This operator has run before: correct `keys` in the configuration, or put the keys' files back from your backup. Make no \
@@ -32,7 +32,7 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<Keys>
                 "Correct `keys` in the configuration, or put the keys' files back from your backup. Only a new operator without keys creates \
                  them, with `ditto-operator generate`."
             };
-            findings.fail(SECTION, "keys", told, fix);
+            findings.fail(SECTION, "keys", message, fix);
             None
         }
     }

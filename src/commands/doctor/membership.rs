@@ -51,7 +51,7 @@ pub async fn examine(
     }
 
     let sets = SetReader::new(rpc.clone(), contracts.obls, config.network.settling());
-    let place = OblsView { rpc: &rpc, obls: contracts.obls, sets: &sets, head };
+    let view = OblsView { rpc: &rpc, obls: contracts.obls, sets: &sets, head };
     let own = keys.consensus.public();
     let signer = keys.signer.address();
     let wrong_signer = match sets.current(head).await {
@@ -66,8 +66,8 @@ pub async fn examine(
             false
         }
         Ok(set) => match set.by_key(&own) {
-            Some((index, member)) => counted(findings, &place, &set, (index, member), signer, idle).await,
-            None => absent(findings, &place, keys, set.id).await,
+            Some((index, member)) => counted(findings, &view, &set, (index, member), signer, idle).await,
+            None => absent(findings, &view, keys, set.id).await,
         },
     };
     if wrong_signer {
@@ -81,7 +81,7 @@ pub async fn examine(
 /// For a member of the set in force: reports its power. Returns whether `keys.signer` is not the registered key.
 async fn counted(
     findings: &mut Findings,
-    place: &OblsView<'_>,
+    view: &OblsView<'_>,
     set: &OperatorSet,
     (index, member): (usize, &Member),
     signer: Address,
@@ -89,7 +89,7 @@ async fn counted(
 ) -> bool {
     // Check this before advising a start: the consensus key may be another operator's.
     if member.signer != signer
-        && let Some(found) = operator_of(place.rpc, place.obls, place.head.hash, signer).await
+        && let Some(found) = operator_of(view.rpc, view.obls, view.head.hash, signer).await
         && !has_key(&found, &member.key)
     {
         mixed(findings);
@@ -112,12 +112,12 @@ async fn counted(
             findings.warn(SECTION, "process", NOT_RUNNING, START);
         }
     }
-    next_sets::examine(findings, place, set, member, signer).await
+    next_sets::examine(findings, view, set, member, signer).await
 }
 
 /// Not in the set in force: checks whether it is in a newer one. Returns whether `keys.signer` is not the registered key.
-async fn absent(findings: &mut Findings, place: &OblsView<'_>, keys: &Keys, current: u32) -> bool {
-    let OblsView { rpc, obls, sets, head, .. } = *place;
+async fn absent(findings: &mut Findings, view: &OblsView<'_>, keys: &Keys, current: u32) -> bool {
+    let OblsView { rpc, obls, sets, head, .. } = *view;
     let newest = rpc.call(obls, &OBLS::currentSetIdCall {}, head.hash).await.unwrap_or(current);
     if newest > current
         && let Ok(set) = sets.set(newest, head.hash).await
@@ -148,7 +148,7 @@ async fn absent(findings: &mut Findings, place: &OblsView<'_>, keys: &Keys, curr
         Some(_) => None,
     };
     if let Some(back) = back
-        && next_sets::left(findings, place, &own, current, back).await
+        && next_sets::left(findings, view, &own, current, back).await
     {
         return false;
     }

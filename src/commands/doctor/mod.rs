@@ -47,7 +47,7 @@ pub fn run(options: &DoctorOptions, config: anyhow::Result<Loaded<OperatorConfig
 /// When the flags or variables are wrong, or the findings cannot be printed.
 pub fn run_alone(
     options: &DoctorOptions,
-    place: &ExecutorTarget,
+    target: &ExecutorTarget,
     overrides: &[(String, String)],
 ) -> anyhow::Result<bool> {
     let settings = settings(overrides)?;
@@ -66,7 +66,7 @@ pub fn run_alone(
         }
         let mut of_chains = Findings::default();
         let (heads, still) =
-            chain::examine(&mut of_chains, &[(place.chain, place.endpoints.clone())].into(), place.chain).await;
+            chain::examine(&mut of_chains, &[(target.chain, target.endpoints.clone())].into(), target.chain).await;
         let listens = settings.telemetry.listen;
         let running = ports::answers("ditto-operator", listens).await;
         let counted = running.as_ref().and_then(|status| status.executor.clone());
@@ -75,7 +75,7 @@ pub fn run_alone(
         ports::examine(&mut findings, "executor", listens, &p2p, running, !heads.is_empty() && still.is_empty()).await;
         of_chains.list().into_iter().for_each(|finding| findings.take(finding));
         let signer = key.ok().map(|key| key.address());
-        vaults::examine(&mut findings, place, &settings.executor, signer, heads.get(&place.chain), counted.as_ref())
+        vaults::examine(&mut findings, target, &settings.executor, signer, heads.get(&target.chain), counted.as_ref())
             .await;
         findings.list()
     });
@@ -131,9 +131,9 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
     if let Some(keys) = registered.filter(|_| node_answers) {
         both_chains::examine(&mut findings, &config, keys).await;
     }
-    if let Some(place) = ExecutorTarget::of(&config) {
+    if let Some(target) = ExecutorTarget::of(&config) {
         let signer = keys.as_ref().filter(|_| !wrong_signer).map(|keys| keys.signer.address());
-        vaults::examine(&mut findings, &place, &config.executor, signer, heads.get(&place.chain), counted.as_ref())
+        vaults::examine(&mut findings, &target, &config.executor, signer, heads.get(&target.chain), counted.as_ref())
             .await;
     }
     findings.list()

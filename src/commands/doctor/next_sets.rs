@@ -16,13 +16,12 @@ const WHAT: &str = "delegated signer";
 /// configured one is neither this set's nor the next one's.
 pub async fn examine(
     findings: &mut Findings,
-    place: &OblsView<'_>,
+    view: &OblsView<'_>,
     set: &OperatorSet,
     member: &Member,
     signer: Address,
 ) -> bool {
-    let asked =
-        place.rpc.call(place.obls, &OBLS::operatorOfCall { controller: member.controller }, place.head.hash).await;
+    let asked = view.rpc.call(view.obls, &OBLS::operatorOfCall { controller: member.controller }, view.head.hash).await;
     let Ok(now) = asked else {
         findings.skip(SECTION, "next operator set", "cannot read it from OBLS");
         return member.signer != signer;
@@ -30,7 +29,7 @@ pub async fn examine(
     let registered = !now.member.key.is_empty();
     signers(findings, set.id, member.signer, registered.then_some(now.member.signer), signer);
     let own = &member.key;
-    match place.replaced(own, set.id).await {
+    match view.replaced(own, set.id).await {
         Ok(Some(leaving)) => findings.warn(SECTION, "leaving", leaving.to_string(), leaving.advice()),
         Err(error) => findings.skip(SECTION, "leaving", error.to_string()),
         Ok(None) if !registered || !now.active => {
@@ -78,8 +77,8 @@ fn signers(findings: &mut Findings, set: u32, of_set: Address, of_next: Option<A
 }
 
 /// Reports that this key was in the previous set, with advice. `back` is the command that rejoins the next sets.
-pub async fn left(findings: &mut Findings, place: &OblsView<'_>, own: &PublicKey, current: u32, back: &str) -> bool {
-    let Some((_, leaving)) = place.left(|member| member.key == *own, current).await else { return false };
+pub async fn left(findings: &mut Findings, view: &OblsView<'_>, own: &PublicKey, current: u32, back: &str) -> bool {
+    let Some((_, leaving)) = view.left(|member| member.key == *own, current).await else { return false };
     let back = match leaving {
         Leaving::Over { .. } => format!(" To come back, `ditto-operator {back}`."),
         _ => String::new(),

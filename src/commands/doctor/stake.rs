@@ -175,17 +175,17 @@ mod tests {
         };
         let own = own_key(&keys.consensus.public());
         let block = L1Block { number: 1, hash: B256::ZERO, timestamp: 1 };
-        let told = |stakes: Vec<Stake>, barred: Vec<B256>| {
+        let findings_for = |stakes: Vec<Stake>, barred: Vec<B256>| {
             let mut findings = Findings::default();
             registration(&mut findings, &L1State { block, members: 4, stakes, barred }, Some(&keys));
             let found = findings.list().remove(0);
             (found.status, found.detail)
         };
         let stake = |key, power| vec![Stake { key, power }];
-        let (status, detail) = told(stake(own, 250), vec![]);
+        let (status, detail) = findings_for(stake(own, 250), vec![]);
         assert!(status == Status::Ok && detail.contains("power 250"), "{detail}");
-        assert_eq!(told(stake(own, 0), vec![]).0, Status::Fail);
-        assert_eq!(told(stake(B256::ZERO, 250), vec![]).0, Status::Fail, "somebody else");
-        assert!(told(stake(own, 250), vec![own]).1.contains("barred"));
+        assert_eq!(findings_for(stake(own, 0), vec![]).0, Status::Fail);
+        assert_eq!(findings_for(stake(B256::ZERO, 250), vec![]).0, Status::Fail, "somebody else");
+        assert!(findings_for(stake(own, 250), vec![own]).1.contains("barred"));
     }
 }

@@ -19,20 +19,20 @@ const SECTION: &str = "vaults";
 /// Checks the `DittoEntryPoint`, and the signer's status there. `counted`: the running executor's statistics.
 pub async fn examine(
     findings: &mut Findings,
-    place: &ExecutorTarget,
+    target: &ExecutorTarget,
     config: &ExecutorConfig,
     signer: Option<Address>,
     head: Option<&Head>,
     counted: Option<&ExecutorStatus>,
 ) {
-    let entry_point = place.entry_point;
+    let entry_point = target.entry_point;
     let (Some(signer), Some(head)) = (signer, head) else {
         return findings.skip(SECTION, "DittoEntryPoint", "needs the signer's key and a node of the target chain");
     };
     // Its endpoints are already checked.
-    let Ok(rpc) = Rpc::new(place.chain, &place.endpoints) else { return };
+    let Ok(rpc) = Rpc::new(target.chain, &target.endpoints) else { return };
     let read = async {
-        let node = place.connect(Arc::new(rpc), signer).await?;
+        let node = target.connect(Arc::new(rpc), signer).await?;
         let now = Situation::read(&node, *head).await.map_err(NotConnected::Node)?;
         let operator = operator_of(&node, head).await.map_err(NotConnected::Node)?;
         Ok::<_, NotConnected>((now, operator))
@@ -49,7 +49,7 @@ pub async fn examine(
                 let fix = "Take `executor.entry_point` out of the configuration, or configure that signer's key.";
                 return findings.warn(SECTION, "registration", detail, fix);
             }
-            registration(findings, place, signer, operator);
+            registration(findings, target, signer, operator);
             if operator.is_some() {
                 activity(findings, config, &now);
             }
@@ -62,9 +62,9 @@ pub async fn examine(
     }
 }
 
-fn registration(findings: &mut Findings, place: &ExecutorTarget, signer: Address, operator: Option<(Address, U256)>) {
+fn registration(findings: &mut Findings, target: &ExecutorTarget, signer: Address, operator: Option<(Address, U256)>) {
     const WHAT: &str = "registration";
-    let there = format!("--node-url URL --contract-addr {}", place.entry_point);
+    let there = format!("--node-url URL --contract-addr {}", target.entry_point);
     match operator {
         None => {
             let fix = format!(

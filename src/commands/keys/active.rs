@@ -17,16 +17,16 @@ pub fn set_active(active: bool, flags: &SendFlags, config: &OperatorConfig) -> a
     let key = Keys::signer(config)?;
     let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
-        let place = ContractView::connect(config).await?;
-        let controller = place.controller_of(signer.address).await?;
+        let view = ContractView::connect(config).await?;
+        let controller = view.controller_of(signer.address).await?;
         if controller.is_zero() {
             bail!(
                 "{} is no operator's delegated signer at OBLS {}: `ditto-operator register` or `set-signer` makes it one",
                 signer.address,
-                place.obls
+                view.obls
             );
         }
-        let found = place.operator(controller).await?.context("OBLS changed while it was read: try again")?;
+        let found = view.operator(controller).await?.context("OBLS changed while it was read: try again")?;
         if found.active == active {
             let state = if active { "active" } else { "inactive" };
             return already(
@@ -47,6 +47,6 @@ pub fn set_active(active: bool, flags: &SendFlags, config: &OperatorConfig) -> a
             )
         };
         let data = OBLS::setActiveCall { active }.abi_encode();
-        carry_out(flags, &place, &signer, Call { what, name: "OBLS.setActive", data, next }).await
+        carry_out(flags, &view, &signer, Call { what, name: "OBLS.setActive", data, next }).await
     })
 }

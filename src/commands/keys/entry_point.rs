@@ -29,15 +29,15 @@ pub fn register(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::
     let operator = load(options)?;
     let key = operator.key.clone().context("the operator's own key has to sign its registration: give `--keystore`")?;
     block_on(async {
-        let place = view(found).await?;
-        let data = executor_registration(&place.rpc, found.entry_point, &key).await?;
+        let contract_view = view(found).await?;
+        let data = executor_registration(&contract_view.rpc, found.entry_point, &key).await?;
         let call = Call {
             what: "register this operator for vaults' workflows",
             name: "DittoEntryPoint.registerOperatorToAVS",
             data: data.abi_encode(),
             next: "Next: `ditto-operator set-signer --address ADDRESS`.",
         };
-        options.carry_out(&place, &operator, call).await
+        options.carry_out(&contract_view, &operator, call).await
     })
 }
 
@@ -49,11 +49,11 @@ pub fn set_signer(found: &ExecutorTarget, options: &SetSignerOptions) -> anyhow:
     let operator = load(&options.controller)?;
     let signer: Address = options.address.context("which signer? Give `--address ADDRESS`")?;
     block_on(async {
-        let place = view(found).await?;
+        let contract_view = view(found).await?;
         let sending = &options.controller.sending;
-        if place.ask(&Dep::getAssignedOperatorCall { delegatedSigner: signer }).await? == operator.address {
-            let told = format!("{signer} is the delegated signer already");
-            return already(sending, &told, &json!({ "signer": signer, "already": true }));
+        if contract_view.ask(&Dep::getAssignedOperatorCall { delegatedSigner: signer }).await? == operator.address {
+            let message = format!("{signer} is the delegated signer already");
+            return already(sending, &message, &json!({ "signer": signer, "already": true }));
         }
         let call = Call {
             what: &format!("make {signer} the delegated signer"),
@@ -61,7 +61,7 @@ pub fn set_signer(found: &ExecutorTarget, options: &SetSignerOptions) -> anyhow:
             data: Dep::setDelegatedSignerCall { newDelegatedSigner: signer }.abi_encode(),
             next: "Next: give it about 0.01 ether, and start `ditto-operator run` with its key.",
         };
-        options.controller.carry_out(&place, &operator, call).await
+        options.controller.carry_out(&contract_view, &operator, call).await
     })
 }
 
@@ -72,7 +72,7 @@ pub fn set_signer(found: &ExecutorTarget, options: &SetSignerOptions) -> anyhow:
 pub fn deregister(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
     let operator = load(options)?;
     block_on(async {
-        let place = view(found).await?;
+        let contract_view = view(found).await?;
         let call = Call {
             what: "end this operator's registration for vaults' workflows",
             name: "DittoEntryPoint.deregisterOperatorFromAVS",
@@ -80,7 +80,7 @@ pub fn deregister(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow
             next: "It runs no vaults' workflows any more: take `executor.entry_point` out of its configuration, if that has it.\n\
                    A registration at OBLS goes on. To come back, register again.",
         };
-        options.carry_out(&place, &operator, call).await
+        options.carry_out(&contract_view, &operator, call).await
     })
 }
 
@@ -97,11 +97,11 @@ pub fn set_active(
     let key = signer(&keys(overrides)?)?;
     let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
-        let place = view(found).await?;
-        if place.ask(&Dep::isActiveExecutorCall { delegatedSigner: signer.address }).await? == active {
+        let contract_view = view(found).await?;
+        if contract_view.ask(&Dep::isActiveExecutorCall { delegatedSigner: signer.address }).await? == active {
             let state = if active { "active" } else { "inactive" };
-            let told = format!("the executor is {state} already");
-            return already(flags, &told, &json!({ "active": active, "already": true }));
+            let message = format!("the executor is {state} already");
+            return already(flags, &message, &json!({ "active": active, "already": true }));
         }
         let call = if active {
             Call {
@@ -118,6 +118,6 @@ pub fn set_active(
                 next: "It has no slots any more.",
             }
         };
-        carry_out(flags, &place, &signer, call).await
+        carry_out(flags, &contract_view, &signer, call).await
     })
 }

@@ -23,20 +23,20 @@ const SHOWS: u64 = 4;
 ///
 /// # Errors
 /// When the node does not answer, or refuses a transaction.
-pub fn arrange(place: &ExecutorTarget, key: PrivateKeySigner, flags: &SendFlags) -> anyhow::Result<()> {
+pub fn arrange(target: &ExecutorTarget, key: PrivateKeySigner, flags: &SendFlags) -> anyhow::Result<()> {
     let caller = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
-        let (node, mut heads, _following) = place.follow(caller.address).await?;
+        let (node, mut heads, _following) = target.follow(caller.address).await?;
         // The last call that was sent, and the block at which that was.
         let mut sent: Option<(Step, u64)> = None;
-        let mut told = None;
+        let mut last_reported = None;
         loop {
             let now = read(&node, &heads).await?;
             let (block, progress) = (now.head.number, Progress::of(&now));
             match progress {
                 Progress::NotOver(_) | Progress::Begun(_) => return finish(flags, &now, progress, sent.is_some()),
                 Progress::Due(step, _) if sent.is_none_or(|(last, at)| last != step || block > at + SHOWS) => {
-                    if let Err(error) = send(place, &node, flags, &caller, step).await {
+                    if let Err(error) = send(target, &node, flags, &caller, step).await {
                         heads.changed().await;
                         if Progress::of(&read(&node, &heads).await?) == progress {
                             return Err(error);
@@ -47,8 +47,8 @@ pub fn arrange(place: &ExecutorTarget, key: PrivateKeySigner, flags: &SendFlags)
                     }
                     sent = Some((step, block));
                 }
-                Progress::Drawing(seed) if told != Some(seed) => {
-                    told = Some(seed);
+                Progress::Drawing(seed) if last_reported != Some(seed) => {
+                    last_reported = Some(seed);
                     eprintln!(
                         "{DIM}waiting for block {seed}, which draws the order; the chain is at block {block}{DIM:#}"
                     );
@@ -66,7 +66,7 @@ async fn read(node: &Node, heads: &Heads) -> anyhow::Result<Situation> {
 }
 
 async fn send(
-    place: &ExecutorTarget,
+    target: &ExecutorTarget,
     node: &Node,
     flags: &SendFlags,
     caller: &Caller,
@@ -81,11 +81,11 @@ async fn send(
         Step::Begin(_) => ("begin the next epoch", "DittoEntryPoint.beginEpoch", "It starts with the next slot."),
     };
     let data = epochs::call(node, step).await?.to_vec();
-    carry_out(flags, &view(place).await?, caller, Call { what, name, data, next }).await
+    carry_out(flags, &view(target).await?, caller, Call { what, name, data, next }).await
 }
 
 fn finish(flags: &SendFlags, now: &Situation, progress: Progress, did: bool) -> anyhow::Result<()> {
-    let (epoch, told, block) = match progress {
+    let (epoch, message, block) = match progress {
         Progress::Begun(start) => {
             (now.next.number, format!("epoch {} starts with block {start}", now.next.number), start)
         }
@@ -99,12 +99,12 @@ fn finish(flags: &SendFlags, now: &Situation, progress: Progress, did: bool) -> 
     let begun = matches!(progress, Progress::Begun(_));
     let as_json = json!({ "epoch": epoch, "begun": begun, "block": block, "already": !did });
     if !did {
-        return already(flags, &told, &as_json);
+        return already(flags, &message, &as_json);
     }
     if flags.json {
         println!("{}", serde_json::to_string_pretty(&as_json)?);
     } else {
-        println!("{GOOD}{told}{GOOD:#}");
+        println!("{GOOD}{message}{GOOD:#}");
     }
     Ok(())
 }

@@ -51,10 +51,10 @@ pub fn generate(options: &GenerateOptions) -> anyhow::Result<()> {
     }
     if options.show_private_keys {
         if options.json {
-            let told = made.iter().map(|(name, _, _, secret, public)| {
+            let entries = made.iter().map(|(name, _, _, secret, public)| {
                 (*name, json!({ "public": public, "private_key": hex::encode(secret.expose()) }))
             });
-            println!("{}", serde_json::to_string_pretty(&told.collect::<std::collections::BTreeMap<_, _>>())?);
+            println!("{}", serde_json::to_string_pretty(&entries.collect::<std::collections::BTreeMap<_, _>>())?);
             return Ok(());
         }
         eprintln!("These are private keys: whoever sees them can act for you. Keystores are safer.");
@@ -81,8 +81,9 @@ pub fn generate(options: &GenerateOptions) -> anyhow::Result<()> {
         write_new(&path(name), json.as_bytes())?;
     }
     if options.json {
-        let told = made.iter().map(|(name, _, _, _, public)| (*name, json!({ "public": public, "file": path(name) })));
-        println!("{}", serde_json::to_string_pretty(&told.collect::<std::collections::BTreeMap<_, _>>())?);
+        let entries =
+            made.iter().map(|(name, _, _, _, public)| (*name, json!({ "public": public, "file": path(name) })));
+        println!("{}", serde_json::to_string_pretty(&entries.collect::<std::collections::BTreeMap<_, _>>())?);
         return Ok(());
     }
     println!("{GOOD}made three keys{GOOD:#}, each in a keystore that your password opens");

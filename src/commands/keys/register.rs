@@ -91,8 +91,8 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
     let later = !config.keys.signer.is_there() && config.keys.signer == KeysConfig::default().signer;
     let signer = if later { controller.address } else { Keys::signer(config)?.address() };
     block_on(async {
-        let place = ContractView::connect(config).await?;
-        if let Some(found) = place.operator(controller.address).await? {
+        let view = ContractView::connect(config).await?;
+        if let Some(found) = view.operator(controller.address).await? {
             let same = found.member.key.as_ref() == consensus.public().to_eip2537().as_slice();
             let which =
                 if same { "with this consensus key" } else { "with another consensus key, which cannot be exchanged" };
@@ -102,7 +102,7 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
                 found.member.signer
             );
         }
-        let call = registration(&consensus, signer, controller.address, config.network.target_chain, place.obls);
+        let call = registration(&consensus, signer, controller.address, config.network.target_chain, view.obls);
         let (what, next) = if later {
             (
                 "register the configured consensus key; as no signer's key is configured, the controller is its own signer"
@@ -116,7 +116,7 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
             )
         };
         let call = Call { what: &what, name: "OBLS.register", data: call.abi_encode(), next };
-        options.carry_out(&place, &controller, call).await
+        options.carry_out(&view, &controller, call).await
     })
 }
 
@@ -132,11 +132,11 @@ pub fn set_signer(options: &SetSignerOptions, config: &OperatorConfig) -> anyhow
         None => Keys::signer(config)?.address(),
     };
     block_on(async {
-        let place = ContractView::connect(config).await?;
-        let old = registered(&place, &controller).await?.member.signer;
+        let view = ContractView::connect(config).await?;
+        let old = registered(&view, &controller).await?.member.signer;
         if old == signer {
-            let told = format!("{signer} is the delegated signer already");
-            return already(sending, &told, &json!({ "signer": signer, "already": true }));
+            let message = format!("{signer} is the delegated signer already");
+            return already(sending, &message, &json!({ "signer": signer, "already": true }));
         }
         let call = Call {
             what: &format!("make {signer} the delegated signer, in place of {old}"),
@@ -145,7 +145,7 @@ pub fn set_signer(options: &SetSignerOptions, config: &OperatorConfig) -> anyhow
             next: "Next: it counts from the next operator set on. Give it about 0.05 ether, and restart with its\n\
                    key when that set is in force; until then the earlier key counts. With stake on L1, also run `stake register`.",
         };
-        options.controller.carry_out(&place, &controller, call).await
+        options.controller.carry_out(&view, &controller, call).await
     })
 }
 
@@ -156,8 +156,8 @@ pub fn set_signer(options: &SetSignerOptions, config: &OperatorConfig) -> anyhow
 pub fn deregister(options: &ControllerOptions, config: &OperatorConfig) -> anyhow::Result<()> {
     let controller = load(options)?;
     block_on(async {
-        let place = ContractView::connect(config).await?;
-        if let Err(error) = registered(&place, &controller).await {
+        let view = ContractView::connect(config).await?;
+        if let Err(error) = registered(&view, &controller).await {
             let Some(former) = Former::find(config, |member| member.controller == controller.address).await? else {
                 return Err(error);
             };
@@ -179,13 +179,13 @@ pub fn deregister(options: &ControllerOptions, config: &OperatorConfig) -> anyho
             data: OBLS::deregisterCall {}.abi_encode(),
             next: &next,
         };
-        options.carry_out(&place, &controller, call).await
+        options.carry_out(&view, &controller, call).await
     })
 }
 
-async fn registered(place: &ContractView, controller: &Caller) -> anyhow::Result<OBLS::operatorOfReturn> {
-    let found = place.operator(controller.address).await?;
-    found.with_context(|| format!("{} is not registered at OBLS {}: register first", controller.address, place.obls))
+async fn registered(view: &ContractView, controller: &Caller) -> anyhow::Result<OBLS::operatorOfReturn> {
+    let found = view.operator(controller.address).await?;
+    found.with_context(|| format!("{} is not registered at OBLS {}: register first", controller.address, view.obls))
 }
 
 pub(crate) fn load(options: &ControllerOptions) -> anyhow::Result<Caller> {

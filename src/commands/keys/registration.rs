@@ -29,9 +29,9 @@ pub(super) fn print(options: &RegistrationOptions, config: &OperatorConfig) -> a
     let call = registration(&keys.consensus, signer, options.controller, chain, contracts.obls);
     let data = Bytes::from(call.abi_encode());
     if options.json {
-        let told =
+        let report =
             json!({ "chain": chain, "from": options.controller, "to": contracts.obls, "value": "0", "data": data });
-        println!("{}", serde_json::to_string_pretty(&told)?);
+        println!("{}", serde_json::to_string_pretty(&report)?);
         return Ok(());
     }
     println!("On chain {chain}, from the controller:\n");

@@ -50,19 +50,19 @@ impl ConsensusStatus {
     /// # Errors
     /// When the node does not answer.
     pub async fn read(config: &OperatorConfig, signer: Address, is_own: bool) -> anyhow::Result<Self> {
-        let place = ContractView::connect(config).await?;
+        let view = ContractView::connect(config).await?;
         let target = config.network.target_chain;
         let chain = config.chains.get(&target).context("the target chain has no table")?;
         let rpc = Arc::new(Rpc::new(target, chain)?);
         let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([signer, "latest"]))).await?;
-        let controller = place.controller_of(signer).await?;
+        let controller = view.controller_of(signer).await?;
         let (mut former, mut registered_signer) = (None, None);
-        let operator = match place.operator(controller).await? {
+        let operator = match view.operator(controller).await? {
             None => {
                 former = Former::find(config, |member| member.signer == signer).await?;
                 // Opening a keystore takes about a second, so it is done only when needed.
                 if is_own && let Ok(key) = Keys::consensus(config) {
-                    registered_signer = signer_of(&rpc, place.obls, place.block(), &key.public()).await;
+                    registered_signer = signer_of(&rpc, view.obls, view.block(), &key.public()).await;
                 }
                 // A registered operator has not left: this signer only belongs to the previous set.
                 former = former.filter(|former| registered_signer.is_none() || former.set.2 > 0);
@@ -73,7 +73,7 @@ impl ConsensusStatus {
                 let _ends = stop.clone().drop_guard();
                 let mut heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop);
                 let head = first_head(&mut heads).await?;
-                let sets = SetReader::new(rpc, place.obls, config.network.settling());
+                let sets = SetReader::new(rpc, view.obls, config.network.settling());
                 let set = sets.current(&head).await.ok().map(|set| {
                     let own = set.members.iter().find(|member| member.controller == controller);
                     (set.id, set.total_power, own.map_or(0, |member| member.power))
@@ -106,30 +106,31 @@ impl ConsensusStatus {
     }
 
     pub fn as_json(&self) -> Value {
-        let mut told = json!({
+        let mut report = json!({
             "network": self.network, "chain": self.chain, "signer": self.signer, "balance_wei": self.balance.to_string(),
             "registered": self.operator.is_some(),
         });
         if let Some(registered) = self.registered_signer {
-            told["registered_signer"] = json!(registered);
+            report["registered_signer"] = json!(registered);
         }
         if let Some(Former { controller, set: (id, total, own), leaving }) = &self.former {
-            (told["controller"], told["operator_set"]) = (json!(controller), json!(id));
-            (told["power"], told["total_power"]) = (json!(own.to_string()), json!(total.to_string()));
-            told["leaving"] = json!(leaving.to_string());
+            (report["controller"], report["operator_set"]) = (json!(controller), json!(id));
+            (report["power"], report["total_power"]) = (json!(own.to_string()), json!(total.to_string()));
+            report["leaving"] = json!(leaving.to_string());
         }
         if let Some(Registered { controller, active, jailed, set, earned }) = &self.operator {
-            told["controller"] = json!(controller);
-            (told["active"], told["jailed"]) = (json!(active), json!(jailed));
+            report["controller"] = json!(controller);
+            (report["active"], report["jailed"]) = (json!(active), json!(jailed));
             if let Some((id, total, own)) = set {
-                told["operator_set"] = json!(id);
-                (told["power"], told["total_power"]) = (json!(own.to_string()), json!(total.to_string()));
+                report["operator_set"] = json!(id);
+                (report["power"], report["total_power"]) = (json!(own.to_string()), json!(total.to_string()));
             }
             if let Ok([earned, claimable]) = earned {
-                (told["earned_wei"], told["claimable_wei"]) = (json!(earned.to_string()), json!(claimable.to_string()));
+                (report["earned_wei"], report["claimable_wei"]) =
+                    (json!(earned.to_string()), json!(claimable.to_string()));
             }
         }
-        told
+        report
     }
 
     pub fn print(&self) {

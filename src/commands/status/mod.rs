@@ -48,16 +48,17 @@ pub fn act(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
 fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
     // With the address of a DittoEntryPoint, there is no other part.
     let alone = source.entry_point()?;
-    let (config, place, keys, executor, listens) = match alone {
-        Some(place) => {
+    let (config, executor_target, keys, executor, listens) = match alone {
+        Some(executor_target) => {
             let settings = settings(source.overrides())?;
-            (None, Some(place), settings.keys, settings.executor, settings.telemetry.listen)
+            (None, Some(executor_target), settings.keys, settings.executor, settings.telemetry.listen)
         }
         None => {
             let config = source.load()?;
-            let (place, keys, executor) = (ExecutorTarget::of(&config), config.keys.clone(), config.executor.clone());
+            let (executor_target, keys, executor) =
+                (ExecutorTarget::of(&config), config.keys.clone(), config.executor.clone());
             let listens = config.telemetry.listen;
-            (Some(config), place, keys, executor, listens)
+            (Some(config), executor_target, keys, executor, listens)
         }
     };
     let address = match options.address {
@@ -66,18 +67,18 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
     };
     block_on(async {
         let running = ports::answers("ditto-operator", listens).await;
-        let mut told = json!({ "running": running.as_ref().map(|status| json!({ "ready": status.ready, "checks": status.checks })) });
+        let mut report = json!({ "running": running.as_ref().map(|status| json!({ "ready": status.ready, "checks": status.checks })) });
         let mut add = |more: Value| {
-            if let (Value::Object(told), Value::Object(more)) = (&mut told, more) {
-                told.extend(more);
+            if let (Value::Object(report), Value::Object(more)) = (&mut report, more) {
+                report.extend(more);
             }
         };
         if !options.json {
             process(listens, running.as_ref());
         }
         let target = config.as_ref().and_then(|config| config.chains.get_key_value(&config.network.target_chain));
-        let (chain, endpoints) = match (&place, target) {
-            (Some(place), _) => (place.chain, &place.endpoints),
+        let (chain, endpoints) = match (&executor_target, target) {
+            (Some(executor_target), _) => (executor_target.chain, &executor_target.endpoints),
             (None, Some((chain, endpoints))) => (*chain, endpoints),
             (None, None) => anyhow::bail!("the target chain has no table"),
         };
@@ -103,9 +104,9 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
             }
         }
         // For a wrong signer, this section could only advise registering it.
-        if let Some(place) = place.as_ref().filter(|_| options.json || !wrong_signer) {
+        if let Some(executor_target) = executor_target.as_ref().filter(|_| options.json || !wrong_signer) {
             let seen = vaults::VaultsStatus::read(
-                place,
+                executor_target,
                 address,
                 &executor,
                 running.and_then(|status| status.executor),
@@ -119,7 +120,7 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
             }
         }
         if options.json {
-            println!("{}", serde_json::to_string_pretty(&told)?);
+            println!("{}", serde_json::to_string_pretty(&report)?);
         }
         Ok(())
     })
@@ -127,11 +128,11 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
 
 /// Warns that the chain has stalled, so the rest of the output is stale.
 fn frozen(chain: u64, still: &Still) {
-    let told = format!(
+    let message = format!(
         "chain {chain} has had {still}. What follows is as of block {}; `ditto-operator doctor` says what to do",
         still.newest
     );
-    println!("{WARNING}frozen{WARNING:#}: {}\n", hanging(&told, 2));
+    println!("{WARNING}frozen{WARNING:#}: {}\n", hanging(&message, 2));
 }
 
 /// The operator on this machine, and why it cannot work.

@@ -17,11 +17,11 @@ use ditto_core::terminal::{BOLD, DIM, WARNING, hanging};
 
 /// The executor's state, from the chain and from the running process.
 pub struct VaultsStatus<'a> {
-    place: &'a ExecutorTarget,
+    target: &'a ExecutorTarget,
     signer: Address,
     standing: Standing,
     /// The on-chain problem that prevents runs, if any.
-    hindrance: Option<SkipReason>,
+    skip_reason: Option<SkipReason>,
     /// The local executor's statistics, if it has this signer.
     counted: Option<ExecutorStatus>,
 }
@@ -32,41 +32,41 @@ impl<'a> VaultsStatus<'a> {
     /// # Errors
     /// When the node does not answer.
     pub async fn read(
-        place: &'a ExecutorTarget,
+        target: &'a ExecutorTarget,
         signer: Address,
         config: &ExecutorConfig,
         counted: Option<ExecutorStatus>,
         still: Option<Still>,
     ) -> anyhow::Result<Self> {
-        let (node, heads, _following) = place.follow(signer).await?;
+        let (node, heads, _following) = target.follow(signer).await?;
         let head = heads.latest().context("the node reports no block")?;
         let present = still.map_or(head.number, |still| still.expected.max(head.number));
         let standing = Standing::read(&node, head, present).await?;
-        let hindrance = SkipReason::foreseen(&standing.now, config, signer);
+        let skip_reason = SkipReason::foreseen(&standing.now, config, signer);
         let counted = counted.filter(|counted| counted.executor == signer.to_string());
-        Ok(Self { place, signer, standing, hindrance, counted })
+        Ok(Self { target, signer, standing, skip_reason, counted })
     }
 
     pub fn as_json(&self) -> Value {
         let Standing { now, operator, stake, turns, money, .. } = &self.standing;
-        let mut told = json!({
-            "chain": self.place.chain, "entry_point": self.place.entry_point, "block": now.head.number,
+        let mut report = json!({
+            "chain": self.target.chain, "entry_point": self.target.entry_point, "block": now.head.number,
             "operator": operator, "registered": operator.is_some(), "signer": self.signer, "active": now.active,
             "stake": stake.map(|stake| stake.to_string()), "on_duty": self.standing.is_on_duty(), "balance_wei": now.balance.to_string(),
             "epoch": now.epoch.number,
             "slots": { "own": turns.own.len(), "of": turns.of, "next": self.standing.next_turn() },
             "earned_wei": money.earned.to_string(), "spent_wei": money.spent.to_string(), "last_run": money.last_run,
-            "hindered": self.hindrance.as_ref().map(ToString::to_string),
+            "hindered": self.skip_reason.as_ref().map(ToString::to_string),
         });
         if let Some(counted) = &self.counted {
-            told["counted"] = json!(counted);
-            told["missed_turns"] = json!(counted.missed_turns);
+            report["counted"] = json!(counted);
+            report["missed_turns"] = json!(counted.missed_turns);
         }
-        told
+        report
     }
 
     pub fn print(&self) {
-        let ExecutorTarget { chain, entry_point, .. } = self.place;
+        let ExecutorTarget { chain, entry_point, .. } = self.target;
         println!("{BOLD}Executor of vaults' workflows{BOLD:#}  {DIM}at {entry_point}, chain {chain}{DIM:#}\n");
         let Standing { now, operator, stake, turns, money, .. } = &self.standing;
         let block = now.head.number;
@@ -116,7 +116,7 @@ impl<'a> VaultsStatus<'a> {
             }
         }
         // For a running executor, this is already printed above.
-        if let (Some(why), None) = (&self.hindrance, &self.counted) {
+        if let (Some(why), None) = (&self.skip_reason, &self.counted) {
             println!("\n{WARNING}it cannot run anything{WARNING:#}: {}", hanging(&why.to_string(), 2));
         }
     }

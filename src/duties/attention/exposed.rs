@@ -41,9 +41,9 @@ impl Reporter {
         for exposed in exposed.iter().filter_map(read).take(MOST) {
             let topics = vec![vec![BatchCertified::SIGNATURE_HASH], vec![exposed.proposal]];
             let certificates = logs(self.domain.attestation_center, topics, from.saturating_sub(BEFORE)).await?;
-            let places = certificates.iter().filter_map(Place::of);
-            for place in places.filter(|place| place.event.index == exposed.index) {
-                let Some(submission) = Submission::read(&self.chain, &self.domain, place).await? else { continue };
+            let locations = certificates.iter().filter_map(Place::of);
+            for location in locations.filter(|location| location.event.index == exposed.index) {
+                let Some(submission) = Submission::read(&self.chain, &self.domain, location).await? else { continue };
                 let (Some(proofs), certified) = (submission.approved(), submission.certified) else { continue };
                 let set = self.sets.set(certified.proposal.setId, to.hash).await?;
                 let slot = certified.proposal.slot;

@@ -131,9 +131,9 @@ impl Reporter {
         };
         let mut cases = Vec::new();
         for log in self.chain.logs(to, &filter).await? {
-            let Some(place) = Place::of(&log) else { continue };
+            let Some(location) = Place::of(&log) else { continue };
             let block = log.block_number;
-            let Some(submission) = Submission::read(&self.chain, &self.domain, place).await? else { continue };
+            let Some(submission) = Submission::read(&self.chain, &self.domain, location).await? else { continue };
             let Some(runs) = submission.approved().and_then(|proofs| self.attention.runs(proofs)) else { continue };
             let Some(secret) = secret_of(&runs) else { continue };
             let certified = submission.certified;
@@ -155,7 +155,7 @@ impl Reporter {
         let rank = case.set.standby_rank(case.slot, self.signer.address());
         let Some(rank) = rank.filter(|rank| *rank < REPORTERS) else { return Ok(()) };
         tokio::time::sleep(STEP.saturating_mul(rank.try_into().unwrap_or(u32::MAX))).await;
-        let place = sending::ContractView::of(self.chain.rpc().clone(), rule.rewards, "Rewards").await?;
+        let view = sending::ContractView::of(self.chain.rpc().clone(), rule.rewards, "Rewards").await?;
         let Some(head) = self.heads.latest() else { return Ok(()) };
         let filter = LogFilter {
             address: vec![rule.rewards],
@@ -173,7 +173,7 @@ impl Reporter {
             value: U256::ZERO,
             data: data.abi_encode().into(),
         };
-        let sender = place.sender(self.signer.clone()).await?.sharing(self.account.clone());
+        let sender = view.sender(self.signer.clone()).await?.sharing(self.account.clone());
         let gas = sender.estimate(&intent).await?;
         let mined = sender.send(&intent, gas).await?;
         tracing::warn!(

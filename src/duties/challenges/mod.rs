@@ -120,8 +120,8 @@ pub fn files(state_dir: &Path) -> Vec<PathBuf> {
     let entries = |directory: &Path| std::fs::read_dir(directory).into_iter().flatten().flatten();
     // The standby has a directory for each signer.
     let standbys = entries(&state_dir.join("standby")).map(|entry| entry.path());
-    let places = std::iter::once(state_dir.to_owned()).chain(standbys);
-    let found = places.flat_map(|place| entries(&evidence::directory(&place)).map(|entry| entry.path()));
+    let directories = std::iter::once(state_dir.to_owned()).chain(standbys);
+    let found = directories.flat_map(|dir| entries(&evidence::directory(&dir)).map(|entry| entry.path()));
     // A file whose name begins with a dot is still being written.
     let is_record = |path: &PathBuf| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();

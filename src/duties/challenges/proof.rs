@@ -23,16 +23,16 @@ pub(super) fn call(evidence: &Evidence, set: &OperatorSet) -> Result<Vec<u8>, Re
             let key = PublicKey::from_bytes(key).ok();
             let member = is_accused(key.and_then(|key| set.by_key(&key)).map(|(index, _)| index))?;
             let (one, other) = twice(&first.approved, &second.approved).ok_or(Reason::NoFault)?;
-            let vote = |said: &evidence::SignedVote, index| vote(said, index, evidence.chain_id);
+            let vote = |signed_vote: &evidence::SignedVote, index| vote(signed_vote, index, evidence.chain_id);
             let (first, second) = vote(first, one).zip(vote(second, other)).ok_or(Reason::Refused)?;
             Ok(challengeVotesCall { setId: set.id, member, first, second }.abi_encode())
         }
         Fault::Proposals { first, second } => {
             let performer = first.proposal.performer;
             let member = is_accused(set.members.iter().position(|member| member.signer == performer))?;
-            let signed = |said: &evidence::SignedProposal| SignedProposal {
-                proposal: proposal(&said.proposal),
-                signature: said.signature.clone(),
+            let signed = |signed_vote: &evidence::SignedProposal| SignedProposal {
+                proposal: proposal(&signed_vote.proposal),
+                signature: signed_vote.signature.clone(),
             };
             let (first, second) = (signed(first), signed(second));
             Ok(challengeProposalsCall { setId: set.id, member, first, second }.abi_encode())
@@ -56,10 +56,10 @@ fn twice(first: &[Consent], second: &[Consent]) -> Option<(u16, u16)> {
     twice.next()?
 }
 
-fn vote(said: &evidence::SignedVote, index: u16, chain_id: u64) -> Option<SignedVote> {
-    let plain: &[u8; 96] = said.signature.as_ref().try_into().ok()?;
+fn vote(signed_vote: &evidence::SignedVote, index: u16, chain_id: u64) -> Option<SignedVote> {
+    let plain: &[u8; 96] = signed_vote.signature.as_ref().try_into().ok()?;
     let point = Signature::from_bytes(plain)?.to_eip2537();
-    let approved = said.approved.iter().map(|consent| UserOpConsent {
+    let approved = signed_vote.approved.iter().map(|consent| UserOpConsent {
         userOpHash: consent.user_op_hash,
         smartAccount: consent.smart_account,
         sessionKey: consent.session_key,
@@ -68,13 +68,13 @@ fn vote(said: &evidence::SignedVote, index: u16, chain_id: u64) -> Option<Signed
         validUntil: U48::saturating_from(consent.valid_until),
         targetChainId: U256::from(chain_id),
     });
-    let rejected = said.rejected.iter().map(|rejection| UserOpRejection {
+    let rejected = signed_vote.rejected.iter().map(|rejection| UserOpRejection {
         userOpHash: rejection.user_op_hash,
         smartAccount: rejection.smart_account,
         reason: rejection.reason,
     });
     Some(SignedVote {
-        proposal: proposal(&said.proposal),
+        proposal: proposal(&signed_vote.proposal),
         approved: approved.collect(),
         rejected: rejected.collect(),
         index,

@@ -97,10 +97,10 @@ fn two_approvals_for_one_occurrence_convict_and_nothing_else_does() {
 #[test]
 fn records_of_the_standby_are_found_too() {
     let dir = tempfile::tempdir().unwrap();
-    for (place, file) in
+    for (project_dir, file) in
         [("", "000000000012-b.json"), ("standby/0x01", "000000000007-a.json"), ("", ".000000000001-c.json")]
     {
-        let directory = evidence::directory(&dir.path().join(place));
+        let directory = evidence::directory(&dir.path().join(project_dir));
         std::fs::create_dir_all(&directory).unwrap();
         std::fs::write(directory.join(file), "{}").unwrap();
     }

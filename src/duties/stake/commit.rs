@@ -54,11 +54,11 @@ impl Commit {
             true => (&self.target, self.account.clone()),
             false => (&self.l1, None),
         };
-        let place = ContractView::of(chain.clone(), domain.handler, "the message's contract").await?;
-        if message.is_done(chain, domain, place.block()).await? {
+        let view = ContractView::of(chain.clone(), domain.handler, "the message's contract").await?;
+        if message.is_done(chain, domain, view.block()).await? {
             return Ok("sent_by_others");
         }
-        let sender = place.sender(self.signer.clone()).await?.sharing(account);
+        let sender = view.sender(self.signer.clone()).await?.sharing(account);
         let what = format!("send the certified {}", message.name());
         let intent = Intent { what, to: domain.handler, value: U256::ZERO, data: due.certified.call() };
         // Fails if the contract would refuse the message, so no gas is wasted.

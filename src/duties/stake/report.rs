@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ditto_core::telemetry::status::StakeStatus;
 use ditto_stake::stakers::Funds;
 use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 use super::Abstention;
 
@@ -105,14 +105,14 @@ impl Report {
         if let Some(seconds) = reading.followed {
             gauge!(FOLLOWED).set(seconds as f64);
         }
-        self.lock().reading = Some(reading);
+        self.0.lock().reading = Some(reading);
     }
 
     pub(super) fn convicted(&self, found: Convicted) {
         gauge!(CONVICTIONS, "state" => "refusable").set(found.refusable as f64);
         gauge!(CONVICTIONS, "state" => "final").set(found.waiting as f64);
         gauge!(CONVICTED).set(f64::from(u8::from(found.own)));
-        let before = std::mem::replace(&mut self.lock().convicted, found);
+        let before = std::mem::replace(&mut self.0.lock().convicted, found);
         if found.own && !before.own {
             tracing::error!(
                 "this operator is convicted or barred, and its votes do not count: stop it, and see `doctor`"
@@ -123,22 +123,22 @@ impl Report {
     /// Records governance's funds for stakers; `None` if it does not pay them.
     pub(super) fn funds(&self, funds: Option<Funds>) {
         let payments = funds.and_then(|funds| funds.payments());
-        let told = std::mem::replace(&mut self.lock().pays_stakers, payments.is_some());
+        let paid_before = std::mem::replace(&mut self.0.lock().pays_stakers, payments.is_some());
         // Export the gauge only once payments begin; reset it when they stop.
-        if payments.is_some() || told {
+        if payments.is_some() || paid_before {
             gauge!(STAKER_PAYMENTS).set(payments.unwrap_or(f64::NAN));
         }
     }
 
     /// This operator signs nothing in a round.
     pub(super) fn abstained(&self, why: &Abstention) {
-        let told = why.to_string();
-        let mut state = self.lock();
+        let message = why.to_string();
+        let mut state = self.0.lock();
         // Reasons last for many rounds, and each is logged once.
-        if state.abstains.as_ref() != Some(&told) {
-            tracing::warn!(reason = why.label(), "this operator does not certify operator sets now: {told}");
+        if state.abstains.as_ref() != Some(&message) {
+            tracing::warn!(reason = why.label(), "this operator does not certify operator sets now: {message}");
         }
-        state.abstains = Some(told);
+        state.abstains = Some(message);
         counter!(ROUNDS, "outcome" => "abstained").increment(1);
         counter!(ABSTENTIONS, "reason" => why.label()).increment(1);
     }
@@ -155,13 +155,13 @@ impl Report {
 
     /// A round ended without a quorum for this operator's messages.
     pub(super) fn not_certified(&self) {
-        let before = self.lock().uncertified;
+        let before = self.0.lock().uncertified;
         self.over("no_quorum", before.saturating_add(1));
     }
 
     fn over(&self, outcome: &'static str, uncertified: u64) {
         counter!(ROUNDS, "outcome" => outcome).increment(1);
-        let mut state = self.lock();
+        let mut state = self.0.lock();
         (state.abstains, state.uncertified) = (None, uncertified);
     }
 
@@ -172,7 +172,7 @@ impl Report {
     /// The state at `now_ms` (Unix time).
     #[must_use]
     pub fn show(&self, now_ms: u64) -> StakeStatus {
-        let state = self.lock();
+        let state = self.0.lock();
         let followed = state.reading.and_then(|reading| reading.followed);
         StakeStatus {
             l1_block: state.reading.map(|reading| reading.l1_block),
@@ -184,10 +184,6 @@ impl Report {
             convicted: state.convicted.own,
             abstains: state.abstains.clone(),
         }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.0.lock()
     }
 }
 

@@ -59,7 +59,7 @@ pub async fn watch_for(key: &[u8], stop: CancellationToken) -> watch::Receiver<N
 }
 
 async fn poll(secret: &Secret, state: &watch::Sender<Neighbour>) {
-    let mut said = false;
+    let mut warned = false;
     loop {
         let looked = match secret.address().and_then(|name| bind(&name)) {
             Ok(listener) => first(secret, &listener, state).await,
@@ -68,7 +68,7 @@ async fn poll(secret: &Secret, state: &watch::Sender<Neighbour>) {
         };
         state.send_replace(Neighbour::None);
         if let Err(error) = looked
-            && !std::mem::replace(&mut said, true)
+            && !std::mem::replace(&mut warned, true)
         {
             tracing::warn!(%error, "a second process with this key on this machine is not detected here, at most on the \
                 network");

@@ -37,17 +37,17 @@ pub fn watch(
     others: RuleSources,
     stop: CancellationToken,
 ) -> watch::Receiver<Option<String>> {
-    let (told, apart) = watch::channel(None);
+    let (reason_sender, apart) = watch::channel(None);
     tokio::spawn(async move {
         tokio::select! {
             () = stop.cancelled() => {}
-            () = poll(config, others, &told) => {}
+            () = poll(config, others, &reason_sender) => {}
         }
     });
     apart
 }
 
-async fn poll(config: Arc<OperatorConfig>, mut others: RuleSources, told: &watch::Sender<Option<String>>) {
+async fn poll(config: Arc<OperatorConfig>, mut others: RuleSources, reason_sender: &watch::Sender<Option<String>>) {
     loop {
         tokio::time::sleep(GRACE_PERIOD).await;
         let connected = others.peers.borrow_and_update().iter().any(|peer| peer.role.is_aggregator());
@@ -60,7 +60,7 @@ async fn poll(config: Arc<OperatorConfig>, mut others: RuleSources, told: &watch
             // A panic is already logged, and gives no reason.
             tokio::task::spawn_blocking(compared).await.unwrap_or_default()
         };
-        told.send_replace(why);
+        reason_sender.send_replace(why);
         let changed = tokio::select! {
             changed = others.peers.changed() => changed,
             changed = others.contract.changed() => changed,
@@ -102,11 +102,11 @@ mod tests {
         let of = |keys: &[&str]| -> Vec<Difference> {
             keys.iter().map(|key| Difference { key: (*key).into(), found: json!(500), told: json!(750) }).collect()
         };
-        let told = |keys: &[&str]| reason(&Compared { differing: of(keys), ..Compared::default() });
-        let differs = told(&["network.edition_2_from", "network.fallback_delay_ms"]).unwrap_or_default();
+        let reason_for = |keys: &[&str]| reason(&Compared { differing: of(keys), ..Compared::default() });
+        let differs = reason_for(&["network.edition_2_from", "network.fallback_delay_ms"]).unwrap_or_default();
         assert!(differs.contains("`network.fallback_delay_ms`: it is 500 here, and 750 in the network"), "{differs}");
         assert!(!differs.contains("edition"), "{differs}");
-        assert_eq!(told(&["network.edition_2_from", "registry_first_block"]), None);
+        assert_eq!(reason_for(&["network.edition_2_from", "registry_first_block"]), None);
 
         let doubted =
             |nodes| reason(&Compared { unconfirmed: of(&["network.attempts"]), nodes, ..Compared::default() });

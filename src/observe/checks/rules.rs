@@ -66,9 +66,10 @@ impl Rules {
 /// contracts.
 fn contradiction(differing: &[Difference]) -> Option<String> {
     let rules = differing.iter().filter(|one| !one.key.starts_with("chains."));
-    let told = |one: &Difference| format!("`{}`: {}; {}. {}", one.key, in_words(one), consequence(one), remedy(one));
-    let told: Vec<String> = rules.map(told).collect();
-    (!told.is_empty()).then(|| format!("{} {RESTART}", told.join(" ")))
+    let describe =
+        |one: &Difference| format!("`{}`: {}; {}. {}", one.key, in_words(one), consequence(one), remedy(one));
+    let describe: Vec<String> = rules.map(describe).collect();
+    (!describe.is_empty()).then(|| format!("{} {RESTART}", describe.join(" ")))
 }
 
 #[cfg(test)]
@@ -81,11 +82,11 @@ mod tests {
     fn a_rule_that_contradicts_the_network_s_is_named_with_both_values() {
         let rule = |key: &str, found: Value| Difference { key: key.to_owned(), found, told: json!(77) };
         assert_eq!(contradiction(&[]), None);
-        assert_eq!(contradiction(&[rule("chains.1.contracts.obls", json!(3))]), None, "another check tells");
-        let told = contradiction(&[rule("network.edition_2_from", json!(5))]).unwrap_or_default();
+        assert_eq!(contradiction(&[rule("chains.1.contracts.obls", json!(3))]), None, "another check reports this");
+        let message = contradiction(&[rule("network.edition_2_from", json!(5))]).unwrap_or_default();
         assert!(
-            ["`network.edition_2_from`", "5 here", "77 in the network"].iter().all(|part| told.contains(part)),
-            "{told}"
+            ["`network.edition_2_from`", "5 here", "77 in the network"].iter().all(|part| message.contains(part)),
+            "{message}"
         );
     }
 }

@@ -15,15 +15,15 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Compares the two until `stop`, and reports to `check`.
 pub async fn watch(sets: AcceptedSets, key: PublicKey, signer: Address, check: Check, stop: CancellationToken) {
-    let mut said = None;
+    let mut last_logged = None;
     loop {
-        let told = other(&sets, &key, signer);
+        let problem = other(&sets, &key, signer);
         // The check itself logs only a change from ready to not ready.
-        if let Some(told) = told.as_ref().filter(|_| told != said) {
-            tracing::warn!("{told}");
+        if let Some(problem) = problem.as_ref().filter(|_| problem != last_logged) {
+            tracing::warn!("{problem}");
         }
-        said.clone_from(&told);
-        check.set(told);
+        last_logged.clone_from(&problem);
+        check.set(problem);
         tokio::select! {
             () = stop.cancelled() => return,
             () = tokio::time::sleep(CHECK_INTERVAL) => {}
@@ -67,8 +67,11 @@ mod tests {
         let sets = AcceptedSets::new();
         assert_eq!(other(&sets, &key(1), own), None, "no set is known yet");
         sets.replace(vec![set(1, old)]);
-        let told = other(&sets, &key(1), own).unwrap();
-        assert!(told.contains(&own.to_string()) && told.contains(&old.to_string()) && told.contains("set 1"), "{told}");
+        let problem = other(&sets, &key(1), own).unwrap();
+        assert!(
+            problem.contains(&own.to_string()) && problem.contains(&old.to_string()) && problem.contains("set 1"),
+            "{problem}"
+        );
         assert_eq!(other(&sets, &key(2), own), None, "an operator outside the set proposes nothing");
         sets.replace(vec![set(2, own)]);
         assert_eq!(other(&sets, &key(1), own), None);

@@ -53,8 +53,8 @@ mod tests {
         assert_eq!(resting(&sets, &own), None, "no set is known yet");
         let set = operator_set(&[1; 3]);
         sets.replace(vec![Arc::new(set.with_resting(&[(controller(1), 1_800_000_000)].into()))]);
-        let told = resting(&sets, &own).unwrap();
-        assert!(told.contains("2027-01-15 08:00:00 UTC"), "{told}");
+        let message = resting(&sets, &own).unwrap();
+        assert!(message.contains("2027-01-15 08:00:00 UTC"), "{message}");
         assert_eq!(resting(&sets, &secret(2).public()), None);
         sets.replace(vec![Arc::new(set)]);
         assert_eq!(resting(&sets, &own), None, "it is over");

@@ -11,7 +11,7 @@ use ditto_chain::{ContractsConfig, Head, Heads, Rpc};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Occurrence;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
 use super::chain::{Names, search};
@@ -30,7 +30,7 @@ pub(super) struct Open(Mutex<BTreeMap<Slot, Names>>);
 impl Open {
     /// Adds the hashes in a history line.
     pub fn note(&self, line: &Line) {
-        let mut slots = self.lock();
+        let mut slots = self.0.lock();
         if matches!(line.event, Event::Due { .. }) {
             slots.entry(line.attempt).or_default();
         }
@@ -45,14 +45,10 @@ impl Open {
 
     /// Takes out the earliest slots that are over.
     pub fn take(&self, is_over: impl Fn(Slot) -> bool) -> BTreeMap<Slot, Names> {
-        let mut slots = self.lock();
+        let mut slots = self.0.lock();
         let open = slots.keys().copied().find(|slot| !is_over(*slot));
         let rest = open.map(|slot| slots.split_off(&slot)).unwrap_or_default();
         std::mem::replace(&mut *slots, rest)
-    }
-
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Slot, Names>> {
-        self.0.lock()
     }
 }
 
@@ -87,7 +83,7 @@ impl Endings {
         for (slot, names) in self.history.open.take(|slot| self.network.valid_until(slot) < head.timestamp) {
             // The last valid block is before the head, and by now every endpoint has that one.
             match search(&self.rpc, &self.contracts, &names, head.number.saturating_sub(1)).await {
-                Ok(shown) => self.tell(slot, &names, shown),
+                Ok(shown) => self.record(slot, &names, shown),
                 Err(error) => {
                     tracing::debug!(slot, %error, "cannot add the outcomes of the slot's tasks to the history")
                 }
@@ -95,7 +91,7 @@ impl Endings {
         }
     }
 
-    fn tell(&self, attempt: Slot, names: &Names, shown: Vec<(Occurrence, Event)>) {
+    fn record(&self, attempt: Slot, names: &Names, shown: Vec<(Occurrence, Event)>) {
         let mut open: BTreeSet<Occurrence> = names.occurrences();
         for (occurrence, event) in shown {
             if event.is_end() {
@@ -106,10 +102,10 @@ impl Endings {
             {
                 self.agreement.decided(attempt, own, approved);
             }
-            self.history.tell(occurrence, attempt, || event);
+            self.history.record(occurrence, attempt, || event);
         }
         for occurrence in open {
-            self.history.tell(occurrence, attempt, || Event::Expired);
+            self.history.record(occurrence, attempt, || Event::Expired);
         }
     }
 }
@@ -185,7 +181,7 @@ mod tests {
         let certificate = LogEntry { log_index: 1, ..log(CENTER, 16, &certified(PROPOSAL, 0)) };
         let logs = vec![log(ENTRY_POINT, 16, &ended(OURS, true)), certificate];
         let (rpc, asked) = node(logs).await;
-        let (lines, told) = crossbeam_channel::bounded(16);
+        let (lines, receiver) = crossbeam_channel::bounded(16);
         let history = History { lines: Some(lines), ..History::default() };
         let agreement = Arc::<Agreement>::default();
         let ends = Endings {
@@ -201,16 +197,16 @@ mod tests {
         }
         // Slot 7 begins at second 14, and its operations are valid until 20.
         ends.poll(head(20)).await;
-        assert!(asked.lock().is_empty() && told.is_empty(), "the operations may still execute");
+        assert!(asked.lock().is_empty() && receiver.is_empty(), "the operations may still execute");
         ends.poll(head(21)).await;
         let (block, transaction) = (16, B256::with_last_byte(0xee));
-        let found: Vec<(u64, Event)> = told.try_iter().map(|line| (line.workflow, line.event)).collect();
+        let found: Vec<(u64, Event)> = receiver.try_iter().map(|line| (line.workflow, line.event)).collect();
         let certified = Event::Certified { proposal: PROPOSAL, index: 0, signers: 4, block, transaction };
         let executed = Event::Executed { operation: OURS, block, transaction };
         assert_eq!(found, [(1, certified.clone()), (2, certified), (1, executed), (2, Event::Expired)]);
         history.open.note(&judged(2, LATE));
         ends.poll(head(22)).await;
-        assert!(told.is_empty(), "the outcome is already recorded");
+        assert!(receiver.is_empty(), "the outcome is already recorded");
         let asked = asked.lock();
         assert_eq!(asked.len(), 1, "one request covers all tasks: {asked:#?}");
         assert_eq!((&asked[0]["fromBlock"], &asked[0]["toBlock"]), (&json!("0xe"), &json!("0x14")));
@@ -220,7 +216,7 @@ mod tests {
     #[tokio::test]
     async fn an_operation_is_not_reported_as_expired_while_the_node_lags() {
         let (rpc, asked) = node(Vec::new()).await;
-        let (lines, told) = crossbeam_channel::bounded(16);
+        let (lines, receiver) = crossbeam_channel::bounded(16);
         let history = History { lines: Some(lines), ..History::default() };
         let agreement = Arc::<Agreement>::default();
         let ends = Endings {
@@ -234,7 +230,7 @@ mod tests {
         history.open.note(&judged(1, OURS));
         // The previous block is the 21st, and the endpoint has 20.
         ends.poll(head(22)).await;
-        assert_eq!((asked.lock().len(), told.len()), (0, 0));
+        assert_eq!((asked.lock().len(), receiver.len()), (0, 0));
     }
 
     #[test]

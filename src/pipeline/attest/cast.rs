@@ -180,8 +180,8 @@ pub(super) mod tests {
         for receipt in [taken, VoteReceipt::Duplicate] {
             assert_eq!(cast_with(vec![Ok(receipt)], nobody(), soon).await, ("direct", 0, false));
         }
-        for hindrance in [NotConnected, Silent, Refused(VoteRefusal::Busy), Refused(VoteRefusal::RateLimited)] {
-            assert_eq!(cast_with(vec![Err(hindrance)], vec![Ok(())], soon).await, ("gossiped", 1, true));
+        for failure in [NotConnected, Silent, Refused(VoteRefusal::Busy), Refused(VoteRefusal::RateLimited)] {
+            assert_eq!(cast_with(vec![Err(failure)], vec![Ok(())], soon).await, ("gossiped", 1, true));
         }
         let known = vec![Err(PublishError::Duplicate)];
         assert_eq!(cast_with(vec![Err(NotConnected)], known, soon).await, ("gossiped", 1, true));

@@ -168,8 +168,8 @@ impl Opener {
         let node = self.chains[&self.network.target_chain].rpc();
         let (to, data) = price.question();
         let answer: Bytes = node.ask_for(Request::call(to, &data, head.hash)).await?;
-        let told = || RpcError::shape(node.chain(), format!("{to} does not return the data fee"));
-        Ok(Terms { data_wei: price.read(&answer).ok_or_else(told)?, ..terms })
+        let malformed = || RpcError::shape(node.chain(), format!("{to} does not return the data fee"));
+        Ok(Terms { data_wei: price.read(&answer).ok_or_else(malformed)?, ..terms })
     }
 
     fn context(

@@ -333,16 +333,16 @@ async fn tasks_are_cut_into_batches_that_fit() {
         task
     };
     assert_eq!(cut(32, 8, heavy).await, [3, 3, 2], "the gas limits a batch");
-    let dear = |max_fee| {
+    let with_max_fee = |max_fee| {
         move |workflow| {
             let mut task = task(workflow);
             (task.op.call_gas, task.op.max_fee) = (1_000_000, max_fee);
             task
         }
     };
-    assert_eq!(cut(32, 4, dear(1_000_000_000)).await, [4]);
+    assert_eq!(cut(32, 4, with_max_fee(1_000_000_000)).await, [4]);
     assert_eq!(
-        cut(32, 4, dear(600_000_000_000)).await,
+        cut(32, 4, with_max_fee(600_000_000_000)).await,
         [1; 4],
         "nodes accept at most one coin of fees per transaction"
     );

@@ -366,10 +366,10 @@ fn contradictory_journals_seal_the_occurrence() {
 
 proptest! {
     #[test]
-    fn no_order_of_verdicts_makes_a_conflict(said in proptest::collection::vec((1u8..5, 0u8..3), 1..40)) {
+    fn no_order_of_verdicts_makes_a_conflict(attempts in proptest::collection::vec((1u8..5, 0u8..3), 1..40)) {
         let mut record = Record::default();
         let (mut approved, mut rejected) = (Vec::new(), Vec::new());
-        for (operation, verdict) in said {
+        for (operation, verdict) in attempts {
             let operation = B256::repeat_byte(operation);
             let verdict = [Verdict::Approve, Verdict::Reject(Reason::Threw), Verdict::Abstain][usize::from(verdict)];
             let mut reread = Record::read(&record.bytes());
@@ -426,8 +426,11 @@ fn a_damaged_journal_has_one_remedy_and_it_works() {
     let file = Journal::path(directory.path());
     let length = std::fs::metadata(&file).unwrap().len();
     std::fs::write(&file, vec![0xa5; usize::try_from(length).unwrap()]).unwrap();
-    let told = refusal(directory.path()).to_string();
-    assert!(told.contains("damaged") && told.contains("journal init --replace") && !told.contains("backup"), "{told}");
+    let message = refusal(directory.path()).to_string();
+    assert!(
+        message.contains("damaged") && message.contains("journal init --replace") && !message.contains("backup"),
+        "{message}"
+    );
     Journal::replace(directory.path(), &identity(), 9, 77).unwrap();
     assert!(propose(&open(directory.path()), 40, B256::repeat_byte(1)));
 }

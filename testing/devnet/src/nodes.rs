@@ -148,9 +148,9 @@ pub fn start(
 ) -> anyhow::Result<Nodes> {
     let bin_dir = bin_dir(options)?;
     let bootstrap = network.bootstrap;
-    let (mute, tells_authors) = (options.mute_aggregator, options.keep);
+    let (mute, serves_authors) = (options.mute_aggregator, options.keep);
     let (log, sandbox) = (&options.log, &options.sandbox);
-    let written = Writer { dir, network, entry_point, mute, tells_authors, log, sandbox };
+    let written = Writer { dir, network, entry_point, mute, serves_authors, log, sandbox };
     let honest = options.operators.saturating_sub(options.byzantine + options.dissenting);
     let older = honest.saturating_sub(options.older)..honest;
 
@@ -237,7 +237,7 @@ struct Writer<'a> {
     network: &'a Network,
     entry_point: Option<Address>,
     mute: bool,
-    tells_authors: bool,
+    serves_authors: bool,
     log: &'a str,
     sandbox: &'a toml::Table,
 }
@@ -271,8 +271,8 @@ impl Writer<'_> {
         if let Some(node) = self.network.wrong_node.as_ref().filter(|_| name == WITH_WRONG_NODE) {
             chain.rpc = vec![node.url.clone().into()];
         }
-        let tells = self.tells_authors && name == SERVES_AUTHORS && release == Release::This;
-        let authors = tells.then(free_port).transpose()?;
+        let has_author_api = self.serves_authors && name == SERVES_AUTHORS && release == Release::This;
+        let authors = has_author_api.then(free_port).transpose()?;
         let is_operator = matches!(standby, Some(StandbyTable::Operator { .. }));
         let runs_vaults = is_operator && release == Release::This;
         let config = NodeConfig {
@@ -345,13 +345,13 @@ pub async fn ready(children: &mut Children, nodes: &Nodes, patience: Duration) -
                 break;
             }
             if tokio::time::Instant::now() >= deadline {
-                let said = match answer {
+                let body = match answer {
                     Ok(answer) => answer.text().await.unwrap_or_default(),
                     Err(error) => error.to_string(),
                 };
                 let tail = children.tail(&node.name);
-                let twin = if said.contains("another process runs") { OTHER_SEED } else { "" };
-                bail!("{} is not ready after {patience:?}; {url} says: {said}\n{tail}{twin}", node.name);
+                let twin = if body.contains("another process runs") { OTHER_SEED } else { "" };
+                bail!("{} is not ready after {patience:?}; {url} says: {body}\n{tail}{twin}", node.name);
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         }

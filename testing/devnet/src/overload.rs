@@ -153,13 +153,13 @@ mod tests {
 
     #[test]
     fn an_inconclusive_run_suggests_a_change() {
-        for (steps, says) in [
+        for (steps, advice) in [
             (&[-50, -50, -50, -50, 50][..], "Use fewer"),
             (&[10, 20, 50, 100, 10], "Use more"),
             (&[50, -50, -50, -50, -50, -50, -50], "not in time again"),
         ] {
             let judged = judged(steps);
-            assert!(!judged.ok && judged.to_string().contains(says), "{judged}");
+            assert!(!judged.ok && judged.to_string().contains(advice), "{judged}");
         }
     }
 }

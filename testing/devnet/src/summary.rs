@@ -29,11 +29,11 @@ pub fn table(report: &Report) -> String {
         let net = signed(vaults.executors_net_wei as f64 / 1e9);
         table.row("operators earned", net, "gwei: what vaults paid, minus the gas of the runs");
         if let Some(killed) = &vaults.killed {
-            let told = format!("payments that fell due in the turn of {}, which was killed", killed.name);
-            table.row("taken over", killed.taken_over, &told);
+            let label = format!("payments that fell due in the turn of {}, which was killed", killed.name);
+            table.row("taken over", killed.taken_over, &label);
             if let Some(judged) = killed.judged_idle {
-                let told = format!("verdicts of the operators that {} left its turn idle", killed.name);
-                table.row("judged idle", u64::from(judged), &told);
+                let label = format!("verdicts of the operators that {} left its turn idle", killed.name);
+                table.row("judged idle", u64::from(judged), &label);
             }
         }
     }

@@ -163,14 +163,14 @@ impl<'a> Watch<'a> {
         self.say(&format!("\n{}", SlotLine::head()));
         loop {
             self.strike(children).await;
-            if let Some(said) = self.kill_schedule.strike(children, SystemClock.now_ms())? {
-                self.say(&format!("{:>10} {said}", ""));
+            if let Some(message) = self.kill_schedule.strike(children, SystemClock.now_ms())? {
+                self.say(&format!("{:>10} {message}", ""));
             }
             let vaults_wait = match &mut self.vaults {
                 Some(vaults) => {
-                    let said = vaults.look(children).await?;
+                    let message = vaults.look(children).await?;
                     let wait = !vaults.is_over(SystemClock.now_ms() / 1_000);
-                    said.into_iter().for_each(|said| self.say(&format!("{:>10} {said}", "")));
+                    message.into_iter().for_each(|message| self.say(&format!("{:>10} {message}", "")));
                     wait
                 }
                 None => false,
@@ -185,9 +185,9 @@ impl<'a> Watch<'a> {
                 self.load.look(&self.scraper, self.nodes, children);
             }
             if let Some(ramp) = &mut self.ramp {
-                let told = ramp.look(now, &lock(&self.ledger), &self.scraper, self.nodes, children);
+                let progress = ramp.look(now, &lock(&self.ledger), &self.scraper, self.nodes, children);
                 let over = ramp.over();
-                told.into_iter().for_each(|step| self.say(&format!("{:>10} {step}", "")));
+                progress.into_iter().for_each(|step| self.say(&format!("{:>10} {step}", "")));
                 if over {
                     return Ok(());
                 }
@@ -339,8 +339,8 @@ impl<'a> Watch<'a> {
         tokio::time::sleep(Duration::from_millis(kill.at_ms.saturating_sub(now))).await;
         children.kill(elected);
         kill.done = true;
-        let said = format!("{elected} is killed: it is elected for slot {}, which begins now", kill.slot);
-        self.say(&format!("{:>10} {said}", ""));
+        let message = format!("{elected} is killed: it is elected for slot {}, which begins now", kill.slot);
+        self.say(&format!("{:>10} {message}", ""));
     }
 
     /// Compares the ledgers of the aggregator and its standby, after killing them.

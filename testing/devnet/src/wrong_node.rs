@@ -84,8 +84,8 @@ mod tests {
     fn only_balances_are_wrong() {
         let question = br#"[{"id":1,"method":"eth_getBalance"},{"id":2,"method":"eth_call"}]"#;
         let answer = Bytes::from(r#"[{"id":2,"result":"0x0f"},{"id":1,"result":"0x0"}]"#);
-        let told: Value = serde_json::from_slice(&falsified(question, answer)).unwrap();
-        assert_eq!(told, json!([{ "id": 2, "result": "0x0f" }, { "id": 1, "result": "0x1" }]));
+        let response: Value = serde_json::from_slice(&falsified(question, answer)).unwrap();
+        assert_eq!(response, json!([{ "id": 2, "result": "0x0f" }, { "id": 1, "result": "0x1" }]));
         let one = falsified(br#"{"id":1,"method":"eth_getBalance"}"#, Bytes::from(r#"{"id":1,"result":"0xff"}"#));
         assert_eq!(serde_json::from_slice::<Value>(&one).unwrap()["result"], "0x100");
         let refused = Bytes::from(r#"{"id":1,"error":{"code":-32000}}"#);

@@ -23,8 +23,8 @@ pub struct LoadedState {
 
 impl LoadedState {
     /// Whether a loaded state entry is empty.
-    fn is_empty(&self, place: &StateKey) -> bool {
-        match place {
+    fn is_empty(&self, key: &StateKey) -> bool {
+        match key {
             StateKey::Account(address) => self.accounts.get(address) == Some(&Account::default()),
             StateKey::Slot(address, slot) => self.slots.get(&(*address, *slot)) == Some(&U256::ZERO),
             StateKey::Code(..) | StateKey::BlockHash(_) => false,
@@ -93,12 +93,12 @@ impl Node {
         let call = Call::read(&params.to_string()).unwrap();
         for rounds in 0..ROUNDS {
             match ditto_evm::call(&call, &self.block, self.rules, &self.known, &Limits::default()) {
-                Outcome::Lacks { places, if_empty } => {
-                    for place in &places {
-                        self.read(*place).await;
+                Outcome::Lacks { places: keys, if_empty } => {
+                    for key in &keys {
+                        self.read(*key).await;
                     }
                     // Its next run must end in the same way.
-                    if let Some(ended) = if_empty.filter(|_| places.iter().all(|place| self.known.is_empty(place))) {
+                    if let Some(ended) = if_empty.filter(|_| keys.iter().all(|key| self.known.is_empty(key))) {
                         let again = ditto_evm::call(&call, &self.block, self.rules, &self.known, &Limits::default());
                         assert_eq!(again, ended.map_or_else(Outcome::Reverted, Outcome::Returned), "{params}");
                     }
@@ -130,9 +130,9 @@ impl Node {
         here
     }
 
-    async fn read(&mut self, place: StateKey) {
+    async fn read(&mut self, key: StateKey) {
         let at = at(self.hash);
-        match place {
+        match key {
             StateKey::Account(address) => {
                 let nonce: U64 = self.ask("eth_getTransactionCount", json!([address, at])).await;
                 let balance: U256 = self.ask("eth_getBalance", json!([address, at])).await;

@@ -283,15 +283,15 @@ async fn answer(shared: &Shared, body: Bytes) -> Response {
     }
     let request = shared.http.post(&shared.upstream).header("content-type", "application/json").body(body.to_vec());
     let Ok(response) = request.send().await else { return StatusCode::BAD_GATEWAY.into_response() };
-    let told = response.bytes().await.unwrap();
-    let told: Vec<Value> = serde_json::from_slice(&told).expect("anvil answers a batch with an array");
+    let reply = response.bytes().await.unwrap();
+    let reply: Vec<Value> = serde_json::from_slice(&reply).expect("anvil answers a batch with an array");
     let error = |id: &Value, code: i64, message: &str| json!({ "jsonrpc": "2.0", "id": id, "error": { "code": code, "message": message } });
     let method = |id: &Value| {
         asked.iter().find(|request| request["id"] == *id).map(|request| request["method"].as_str().unwrap().to_owned())
     };
     let number = |value: &Value| u64::from_str_radix(value.as_str().unwrap().trim_start_matches("0x"), 16).unwrap();
-    let mut answers = Vec::with_capacity(told.len());
-    for answer in told {
+    let mut answers = Vec::with_capacity(reply.len());
+    for answer in reply {
         let (id, of) = (answer["id"].clone(), method(&answer["id"]).unwrap());
         match &mischief {
             Mischief::Silent(method) if of == *method => {}

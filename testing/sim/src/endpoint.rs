@@ -53,12 +53,12 @@ impl World {
         self.after(there, move |world| {
             let view = world.nodes[from].view;
             let Some(asked) = world.chain_of(chain) else { return };
-            let said = asked.answer(view, &body);
-            world.checker.answered(from, &body, &said);
+            let response = asked.answer(view, &body);
+            world.checker.answered(from, &body, &response);
             let back = MS * world.random.within(1, 4);
             world.after(back, move |world| {
                 // The node may have stopped waiting.
-                drop(answer.send(Ok(said)));
+                drop(answer.send(Ok(response)));
                 world.touch(from);
             });
         });

@@ -297,7 +297,7 @@ impl Fixture {
             (node.peer, node.peers.subscribe())
         });
         let program: Arc<Mutex<Program>> = Arc::default();
-        let (place, (consensus, signer)) = (program.clone(), self.keys[at].clone());
+        let (shared_program, (consensus, signer)) = (program.clone(), self.keys[at].clone());
         let directory = self.directory.join(at.to_string());
         if at == 0 {
             let begins = aggregator::StartArgs {
@@ -314,7 +314,7 @@ impl Fixture {
                 peers,
             };
             let starting = async { Ok(Program::Aggregator(Box::new(aggregator::start(begins).await?))) };
-            runtime.spawn(begin(at, place, starting));
+            runtime.spawn(begin(at, shared_program, starting));
         } else {
             let config = self.config(at)?;
             if !directory.exists() {
@@ -322,7 +322,7 @@ impl Fixture {
             }
             let begins = operator::StartArgs { node: at, config, consensus, signer, events, peer, peers };
             let starting = async { Ok(Program::Operator(Box::new(operator::start(begins).await?))) };
-            runtime.spawn(begin(at, place, starting));
+            runtime.spawn(begin(at, shared_program, starting));
         }
         Ok(Process { runtime, program })
     }
@@ -332,10 +332,14 @@ fn controller(at: usize) -> Address {
     Address::from_word(keccak256(format!("controller {at}")))
 }
 
-async fn begin(at: usize, place: Arc<Mutex<Program>>, starting: impl Future<Output = anyhow::Result<Program>> + Send) {
+async fn begin(
+    at: usize,
+    shared_program: Arc<Mutex<Program>>,
+    starting: impl Future<Output = anyhow::Result<Program>> + Send,
+) {
     let program = starting.await.unwrap_or_else(|error| {
         with(|world| world.checker.note(format_args!("{at} does not start: {error:#}")));
         Program::Failed
     });
-    *place.lock() = program;
+    *shared_program.lock() = program;
 }

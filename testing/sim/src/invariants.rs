@@ -104,9 +104,9 @@ impl InvariantChecker {
     }
 
     /// Records an endpoint's answer.
-    pub fn answered(&mut self, to: usize, asked: &str, said: &[u8]) {
+    pub fn answered(&mut self, to: usize, asked: &str, response: &[u8]) {
         // Requests and answers are most of the traffic, so they get a quick checksum.
-        let sums = [asked.as_bytes(), said].map(|bytes| (bytes.len(), crc32fast::hash(bytes)));
+        let sums = [asked.as_bytes(), response].map(|bytes| (bytes.len(), crc32fast::hash(bytes)));
         (os::now(), to, sums).hash(&mut self.digest);
     }
 
@@ -136,7 +136,9 @@ impl InvariantChecker {
     }
 
     fn was_rejected_dishonestly(&self, task: &TaskRecord) -> bool {
-        self.said.iter().any(|((from, ..), said)| !self.is_honest(*from) && said.rejected.contains(&task.user_op_hash))
+        self.said
+            .iter()
+            .any(|((from, ..), statement)| !self.is_honest(*from) && statement.rejected.contains(&task.user_op_hash))
     }
 
     fn proposes(&mut self, from: usize, batch: ProposedBatch) {
@@ -161,16 +163,16 @@ impl InvariantChecker {
         let mut broken = Vec::new();
         for ((index, task), verdict) in (0u16..).zip(&batch.tasks).zip(&vote.verdicts.0) {
             let hash = self.domain.user_op_hash(task);
-            let said = self.said.entry((from, slot, task.occurrence)).or_default();
+            let recorded = self.said.entry((from, slot, task.occurrence)).or_default();
             match verdict {
                 Verdict::Approve => {
-                    said.approved.insert(hash);
+                    recorded.approved.insert(hash);
                     self.approvals.entry((vote.batch, index)).or_default().insert(from);
                 }
-                Verdict::Reject(_) => drop(said.rejected.insert(hash)),
+                Verdict::Reject(_) => drop(recorded.rejected.insert(hash)),
                 Verdict::Abstain => {}
             }
-            if said.approved.len() > 1 || said.approved.intersection(&said.rejected).next().is_some() {
+            if recorded.approved.len() > 1 || recorded.approved.intersection(&recorded.rejected).next().is_some() {
                 broken.push(format!("(1) operator {from} contradicts itself on {} in slot {slot}", task.occurrence));
             }
         }

@@ -70,14 +70,14 @@ impl Liar {
     fn vote_otherwise(&self, bytes: &[u8], batches: &Batches) -> Option<Vec<u8>> {
         let mut vote = Vote::decode(bytes).ok()?;
         let batch = batches.get(&vote.batch)?;
-        let said = |workflow: u64, verdict: Verdict| match (self.lie, verdict) {
+        let falsify = |workflow: u64, verdict: Verdict| match (self.lie, verdict) {
             (Lie::Forged, _) => verdict,
             (Lie::Dissenting(remainder), _) if workflow % 3 != remainder || verdict != Verdict::Approve => verdict,
             (_, Verdict::Approve) => Verdict::Reject(Reason::OtherOperation),
             (_, Verdict::Reject(_) | Verdict::Abstain) => Verdict::Approve,
         };
         for (task, verdict) in batch.tasks.iter().zip(&mut vote.verdicts.0) {
-            *verdict = said(task.occurrence.workflow, *verdict);
+            *verdict = falsify(task.occurrence.workflow, *verdict);
         }
         let digest = self.domain.verdict_digest(vote.batch.proposal, &batch.tasks, &vote.verdicts);
         let purpose = if self.lie == Lie::Forged { Purpose::Peer } else { Purpose::Vote };

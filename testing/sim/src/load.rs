@@ -63,8 +63,8 @@ pub fn compare(seed: u64) -> anyhow::Result<ExitCode> {
             .output()
     };
     let runs: Vec<Output> = RUNS.par_iter().map(run).collect::<Result<_, _>>()?;
-    let said: Vec<String> = runs.iter().map(|run| String::from_utf8_lossy(&run.stdout).into_owned()).collect();
-    let throughput: Vec<(f64, u64)> = said.iter().map(|said| numbers(said).unwrap_or_default()).collect();
+    let outputs: Vec<String> = runs.iter().map(|run| String::from_utf8_lossy(&run.stdout).into_owned()).collect();
+    let throughput: Vec<(f64, u64)> = outputs.iter().map(|outputs| numbers(outputs).unwrap_or_default()).collect();
     // Operators that cannot work ahead are not measured against those that can.
     let best = |lag: u64| {
         let rates = RUNS.iter().zip(&throughput).filter(|((_, _, other), _)| *other <= lag);
@@ -72,23 +72,23 @@ pub fn compare(seed: u64) -> anyhow::Result<ExitCode> {
     };
     let mut well = best(1) > 0.0;
     println!("workflows  machines  pin lag  due in a slot  done in a slot  served");
-    for (((workflows, slower, lag), (rate, served)), (run, said)) in
-        RUNS.iter().zip(&throughput).zip(runs.iter().zip(said))
+    for (((workflows, slower, lag), (rate, served)), (run, outputs)) in
+        RUNS.iter().zip(&throughput).zip(runs.iter().zip(outputs))
     {
         let machines = if *slower == 1 { "equal".to_owned() } else { format!("one 1/{slower}") };
         println!("{workflows:>9} {machines:>9} {lag:>6} s {:>14.0} {rate:>15.1} {served:>7}", due(*workflows));
         let least = if *slower == 1 { LEAST_PERCENT } else { LEAST_PERCENT_SLOW };
         if !run.status.success() || rate * 100.0 < best(*lag) * least {
             well = false;
-            println!("less than {least} % of the best, or broken:\n{said}{}", String::from_utf8_lossy(&run.stderr));
+            println!("less than {least} % of the best, or broken:\n{outputs}{}", String::from_utf8_lossy(&run.stderr));
         }
     }
     Ok(if well { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// The rate and the number of served workflows that a run prints.
-fn numbers(said: &str) -> Option<(f64, u64)> {
-    let mut numbers = said.lines().find_map(|line| line.strip_prefix("carried "))?.split(' ');
+fn numbers(output: &str) -> Option<(f64, u64)> {
+    let mut numbers = output.lines().find_map(|line| line.strip_prefix("carried "))?.split(' ');
     Some((numbers.next()?.parse().ok()?, numbers.next()?.parse().ok()?))
 }
 

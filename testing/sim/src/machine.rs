@@ -74,14 +74,14 @@ fn dry_runs(params: &str) -> Option<u64> {
     const NAME: &str = "\"data\":\"0x";
     let data = params.get(params.find(NAME)? + NAME.len()..)?;
     // The position of the operations among the call's arguments.
-    let place = match u32::from_str_radix(data.get(..8)?, 16).ok()?.to_be_bytes() {
+    let index = match u32::from_str_radix(data.get(..8)?, 16).ok()?.to_be_bytes() {
         DryRun::dryRunCall::SELECTOR => 2,
         CallMeter::meterCall::SELECTOR => 0,
         _ => return None,
     };
     // A word has 64 digits, and these numbers fit the last 16.
     let word = |from: usize| u64::from_str_radix(data.get(8 + 2 * from + 48..8 + 2 * from + 64)?, 16).ok();
-    word(usize::try_from(word(32 * place)?).ok()?)
+    word(usize::try_from(word(32 * index)?).ok()?)
 }
 
 #[cfg(test)]

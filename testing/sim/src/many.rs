@@ -53,12 +53,12 @@ pub fn run(seeds: Range<u64>, jobs: usize, twice: u64) -> anyhow::Result<ExitCod
             std::thread::sleep(POLL);
         }
         for Running { seed, mut child, .. } in ended {
-            let mut said = String::new();
+            let mut text = String::new();
             if let Some(mut output) = child.stdout.take() {
-                output.read_to_string(&mut said)?;
+                output.read_to_string(&mut text)?;
             }
             let well = child.wait()?.success();
-            let last = said.lines().last().unwrap_or_default().to_owned();
+            let last = text.lines().last().unwrap_or_default().to_owned();
             executed += last.split(' ').nth(2).and_then(|count| count.parse::<u64>().ok()).unwrap_or_default();
             let before = digests.insert(seed, last.clone());
             let differs = before.is_some_and(|before| before != last);
@@ -66,7 +66,7 @@ pub fn run(seeds: Range<u64>, jobs: usize, twice: u64) -> anyhow::Result<ExitCod
                 println!("seed {seed} gave two different runs");
             }
             if !well || differs {
-                println!("{}\n  replay it: {} --seed {seed} --log", said.trim_end(), program.display());
+                println!("{}\n  replay it: {} --seed {seed} --log", text.trim_end(), program.display());
                 failed.push(seed);
             }
         }

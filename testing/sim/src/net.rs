@@ -29,8 +29,8 @@ type Answer = Result<VoteReceipt, SendError>;
 impl Transport for Connection {
     fn publish(&self, topic: Topic, bytes: Vec<u8>) -> BoxFuture<'_, Result<(), PublishError>> {
         let published = with(|world| {
-            let said = world.outgoing(self.node, topic, bytes).into_iter();
-            said.map(|bytes| world.publish(self.node, topic, bytes)).reduce(|first, _| first).unwrap_or(Ok(()))
+            let messages = world.outgoing(self.node, topic, bytes).into_iter();
+            messages.map(|bytes| world.publish(self.node, topic, bytes)).reduce(|first, _| first).unwrap_or(Ok(()))
         });
         Box::pin(std::future::ready(published))
     }
@@ -59,13 +59,13 @@ impl Transport for Connection {
 async fn send(from: usize, to: Option<[u8; 20]>, bytes: Vec<u8>) -> Answer {
     let (answer, answered) = oneshot::channel();
     with(|world| {
-        let mut said = world.outgoing(from, Topic::Votes, bytes).into_iter();
-        match said.next() {
+        let mut messages = world.outgoing(from, Topic::Votes, bytes).into_iter();
+        match messages.next() {
             Some(bytes) => world.vote(from, to, bytes, answer),
             None => drop(answer.send(Ok(VoteReceipt::Accepted))),
         }
         // The other messages of a liar.
-        said.for_each(|bytes| drop(world.publish(from, Topic::Votes, bytes)));
+        messages.for_each(|bytes| drop(world.publish(from, Topic::Votes, bytes)));
     });
     match tokio::time::timeout(TIMEOUT, answered).await {
         Ok(Ok(answer)) => answer,

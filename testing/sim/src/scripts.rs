@@ -41,7 +41,7 @@ impl Runs for Scripts {
             let params = format!("[\"{PAYEE:#x}\"]");
             let request = ReadRequest { chain_id, method: "eth_getBalance".to_owned(), params };
             let (answer, answered) = oneshot::channel();
-            reads.read(request.clone(), ReadReply::new(move |said| drop(answer.send(said))));
+            reads.read(request.clone(), ReadReply::new(move |response| drop(answer.send(response))));
             let (outcome, hash) = match answered.await {
                 Ok(ReadAnswer::Ok(balance)) => {
                     let occurrence = occurrence.unwrap_or_default();

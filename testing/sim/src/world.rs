@@ -130,21 +130,21 @@ thread_local! {
 
 /// Installs the world.
 pub fn put(world: World) {
-    WORLD.with(|place| *place.borrow_mut() = Some(world));
+    WORLD.with(|cell| *cell.borrow_mut() = Some(world));
 }
 
 /// Removes the world and returns it.
 #[must_use]
 pub fn take() -> Option<World> {
-    WORLD.with(|place| place.borrow_mut().take())
+    WORLD.with(|cell| cell.borrow_mut().take())
 }
 
 /// Runs a function with the world. The function must not run a node or call this function again.
 #[allow(clippy::expect_used)] // a bug of the simulation
 pub fn with<R>(act: impl FnOnce(&mut World) -> R) -> R {
-    WORLD.with(|place| {
-        let mut place = place.borrow_mut();
-        act(place.as_mut().expect("nothing runs without a world"))
+    WORLD.with(|cell| {
+        let mut cell = cell.borrow_mut();
+        act(cell.as_mut().expect("nothing runs without a world"))
     })
 }
 

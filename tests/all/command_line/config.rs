@@ -25,7 +25,7 @@ fn config(file: &str, variables: &[(&str, &str)], arguments: &[&str]) -> Output 
     command.env_clear().envs(variables.iter().copied()).stdin(Stdio::null()).output().unwrap()
 }
 
-fn said(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
 }
 
@@ -42,7 +42,7 @@ fn every_value_shows_its_origin_and_no_credential() {
     let file = announced("[telemetry]\nlisten = \"127.0.0.1:9500\"\n");
     let variables = [("DITTO_P2P__MAX_PEERS", "7"), ("EXECUTOR_PRIVATE_KEY", "5ec4e7")];
     let output = config(&file, &variables, &["show", "--set", "reads.prefetch=9"]);
-    let shown = said(&output);
+    let shown = output_text(&output);
     assert!(output.status.success(), "{shown}");
     for (line, origin) in [
         ("network.target_chain = 8453", "set by the preset base"),
@@ -76,7 +76,7 @@ fn a_preset_may_come_from_any_source_and_non_public_keys_stay_required() {
     let file = announced("").replace("preset = \"base\"\n", "");
     for (variables, flags) in [(vec![("DITTO_PRESET", "base")], vec![]), (vec![], vec!["--preset", "base"])] {
         let output = config(&file, &variables, &[vec!["show"], flags].concat());
-        assert!(said(&output).contains("network.target_chain = 8453"), "{}", said(&output));
+        assert!(output_text(&output).contains("network.target_chain = 8453"), "{}", output_text(&output));
     }
     for (file, named) in [
         (announced("").replace(CONTRACTS, ""), vec!["`chains.8453.contracts.", "not public", "announcement"]),
@@ -85,14 +85,14 @@ fn a_preset_may_come_from_any_source_and_non_public_keys_stay_required() {
         ("preset = \"arbitrom\"".to_owned(), vec!["did you mean `arbitrum`", "line 1"]),
     ] {
         let output = config(&file, &[], &["show"]);
-        let told = said(&output);
-        assert!(!output.status.success() && named.iter().all(|part| told.contains(part)), "{named:?}: {told}");
+        let text = output_text(&output);
+        assert!(!output.status.success() && named.iter().all(|part| text.contains(part)), "{named:?}: {text}");
     }
     // The second chain is read-only, and needs no contracts.
     let file =
         announced("[chains.1]\nrpc = [\"http://127.0.0.1:1\"]\n").replace("\"base\"", "[\"base\", \"ethereum\"]");
-    let told = said(&config(&file, &[], &["show"]));
-    assert!(told.contains("chains.1.pin_lag_seconds = 16") && told.contains("network.target_chain = 8453"), "{told}");
+    let text = output_text(&config(&file, &[], &["show"]));
+    assert!(text.contains("chains.1.pin_lag_seconds = 16") && text.contains("network.target_chain = 8453"), "{text}");
 }
 
 #[test]
@@ -110,9 +110,9 @@ fn the_nearest_key_is_suggested_for_any_unknown_key() {
         ("", vec![("DITTO_KEYS__SINGER__FILE", "/x")], ["`keys.singer`", "`signer`"]),
     ] {
         let output = config(&announced(more), &variables, &["check"]);
-        let told = said(&output);
-        assert!(!output.status.success() && told.contains("did you mean"), "{named:?}: {told}");
-        assert!(named.iter().all(|part| told.contains(part)), "{named:?}: {told}");
+        let text = output_text(&output);
+        assert!(!output.status.success() && text.contains("did you mean"), "{named:?}: {text}");
+        assert!(named.iter().all(|part| text.contains(part)), "{named:?}: {text}");
     }
 }
 
@@ -126,13 +126,17 @@ fn invalid_toml_is_reported_without_its_password() {
     ] {
         for command in ["check", "show"] {
             let output = config(&announced("").replace(from, to), &[], &[command]);
-            let told = said(&output);
-            assert!(!output.status.success() && told.contains("is not valid TOML: line "), "{to}: {told}");
-            assert!(!told.contains("SECRET"), "{to}: {told}");
+            let text = output_text(&output);
+            assert!(!output.status.success() && text.contains("is not valid TOML: line "), "{to}: {text}");
+            assert!(!text.contains("SECRET"), "{to}: {text}");
         }
     }
     // A private key in place of its file.
     let key = "5e".repeat(32);
     let output = config(&announced(&format!("[keys]\nsigner = \"{key}\"\n")), &[], &["check"]);
-    assert!(said(&output).contains("`keys.signer`") && !said(&output).contains(&key), "{}", said(&output));
+    assert!(
+        output_text(&output).contains("`keys.signer`") && !output_text(&output).contains(&key),
+        "{}",
+        output_text(&output)
+    );
 }

@@ -89,24 +89,24 @@ fn a_journal_that_prevents_the_start_is_a_fault() {
             Command::new(BINARY).arg("journal").args(words).arg("--config").arg(&config).env_clear().output().unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     };
-    let told = || {
+    let journal_finding = || {
         let (_, findings) = examine(&config);
         let found = find(&findings, "disk", "journal");
         (found["status"].as_str().unwrap().to_owned(), found["detail"].as_str().unwrap().to_owned())
     };
-    assert_eq!(told().0, "warn", "there is no journal yet");
+    assert_eq!(journal_finding().0, "warn", "there is no journal yet");
     journal(&["init"]);
-    assert_eq!(told().0, "ok");
+    assert_eq!(journal_finding().0, "ok");
     journal(&["export", "--retire"]);
-    let (status, detail) = told();
+    let (status, detail) = journal_finding();
     assert!(status == "fail" && detail.contains("signs elsewhere"), "{detail}");
     fs::remove_dir_all(&state).unwrap();
     journal(&["init"]);
     fs::remove_file(state.join("journal.redb.marks")).unwrap();
-    let (status, detail) = told();
+    let (status, detail) = journal_finding();
     assert!(status == "fail" && detail.contains("marks"), "{detail}");
     fs::write(state.join("journal.redb"), [7; 9_000]).unwrap();
-    let (status, detail) = told();
+    let (status, detail) = journal_finding();
     assert!(status == "fail" && detail.contains("damaged"), "{detail}");
     // The journal of another key.
     fs::remove_dir_all(&state).unwrap();
@@ -118,8 +118,13 @@ fn a_journal_that_prevents_the_start_is_a_fault() {
     assert!(found["status"] == "fail" && found["fix"].as_str().unwrap().starts_with(advice), "{found:#}");
     let mut replace = Command::new(BINARY);
     let output = replace.args(["journal", "init", "--replace", "--config"]).arg(&config).env_clear().output().unwrap();
-    let told = String::from_utf8_lossy(&output.stderr);
-    assert!(!output.status.success() && told.contains(advice) && told.contains("protects the key's stake"), "{told}");
+    let journal_finding = String::from_utf8_lossy(&output.stderr);
+    assert!(
+        !output.status.success()
+            && journal_finding.contains(advice)
+            && journal_finding.contains("protects the key's stake"),
+        "{journal_finding}"
+    );
 }
 
 /// Everything below a directory that does not belong to this user.

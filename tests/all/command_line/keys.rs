@@ -25,13 +25,13 @@ fn run(arguments: &[&str]) -> Output {
     command(arguments).output().unwrap()
 }
 
-fn said(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
 }
 
 fn good(output: Output) -> String {
-    assert!(output.status.success(), "{}", said(&output));
-    said(&output)
+    assert!(output.status.success(), "{}", output_text(&output));
+    output_text(&output)
 }
 
 fn private(path: &Path, content: &str) -> String {
@@ -45,9 +45,9 @@ fn generated() -> (TempDir, String, PathBuf) {
     let password = private(&directory.path().join("password"), PASSWORD);
     let keys = directory.path().join("keys");
     let made = run(&["generate", "--out", keys.to_str().unwrap(), "--password-file", &password, "--light"]);
-    let told = good(made);
+    let text = good(made);
     for name in ["controller.json", "signer.json", "consensus.json", "ditto-operator doctor"] {
-        assert!(told.contains(name), "{told}");
+        assert!(text.contains(name), "{text}");
     }
     (directory, password, keys)
 }
@@ -92,7 +92,7 @@ fn an_operator_runs_with_generated_keystores() {
     // With a wrong password, the error says so and names the key.
     private(Path::new(&password), "something else");
     let output = run(&["config", "check", "--config", &config]);
-    assert!(!output.status.success() && said(&output).contains("`keys.consensus`"), "{}", said(&output));
+    assert!(!output.status.success() && output_text(&output).contains("`keys.consensus`"), "{}", output_text(&output));
 }
 
 #[test]
@@ -101,8 +101,8 @@ fn exchanged_keystores_are_noticed() {
     let exchanged = keystores(&keys, &password).replace("consensus.json", "controller.json");
     let config = config(directory.path(), &exchanged);
     let output = run(&["config", "check", "--config", &config]);
-    let told = said(&output);
-    assert!(!output.status.success() && told.contains("`keys.consensus`") && told.contains("exchanged"), "{told}");
+    let text = output_text(&output);
+    assert!(!output.status.success() && text.contains("`keys.consensus`") && text.contains("exchanged"), "{text}");
 }
 
 #[test]
@@ -124,10 +124,10 @@ fn a_key_is_imported_exported_and_gets_a_new_password() {
         &password,
         "--light",
     ]);
-    let told = good(imported);
-    assert!(told.contains("0x19E7E376E7C213B7E7e7e46cc70A5dD086DAff2A") && !told.contains(KEY), "{told}");
+    let text = good(imported);
+    assert!(text.contains("0x19E7E376E7C213B7E7e7e46cc70A5dD086DAff2A") && !text.contains(KEY), "{text}");
     let again = run(&["keys", "import", &keystore, "--kind", "ecdsa", "--from", &bare, "--password-file", &password]);
-    assert!(!again.status.success() && said(&again).contains("there already"));
+    assert!(!again.status.success() && output_text(&again).contains("there already"));
     assert!(!fs::read_to_string(&keystore).unwrap().contains(KEY));
 
     let change =
@@ -145,27 +145,31 @@ fn a_key_is_imported_exported_and_gets_a_new_password() {
     let high = private(Path::new(&at("high")), &"ee".repeat(32));
     let output =
         run(&["keys", "import", &at("c.json"), "--kind", "bls", "--from", &high, "--password-file", &password]);
-    assert!(!output.status.success() && said(&output).contains("order") && !said(&output).contains(&"ee".repeat(32)));
+    assert!(
+        !output.status.success()
+            && output_text(&output).contains("order")
+            && !output_text(&output).contains(&"ee".repeat(32))
+    );
     let short = private(Path::new(&at("short")), "short");
     let output = run(&["keys", "import", &at("s.json"), "--kind", "ecdsa", "--from", &bare, "--password-file", &short]);
-    assert!(!output.status.success() && said(&output).contains("8"), "{}", said(&output));
+    assert!(!output.status.success() && output_text(&output).contains("8"), "{}", output_text(&output));
 }
 
 #[test]
 fn no_password_prompt_appears_without_a_terminal() {
     let output = run(&["generate", "--out", "/nonexistent/keys"]);
-    let told = said(&output);
+    let text = output_text(&output);
     assert!(
-        !output.status.success() && told.contains("--password-file") && told.contains("--show-private-keys"),
-        "{told}"
+        !output.status.success() && text.contains("--password-file") && text.contains("--show-private-keys"),
+        "{text}"
     );
     let (directory, _password, keys) = generated();
     let without =
         keystores(&keys, "x").lines().filter(|line| !line.contains("password_file")).collect::<Vec<_>>().join("\n");
     let config = config(directory.path(), &without);
     let output = run(&["config", "check", "--config", &config]);
-    let told = said(&output);
-    assert!(!output.status.success() && told.contains("`keys.consensus.password_file`"), "{told}");
+    let text = output_text(&output);
+    assert!(!output.status.success() && text.contains("`keys.consensus.password_file`"), "{text}");
     // One systemd credential serves both keys.
     private(&directory.path().join("keystore-password"), PASSWORD);
     let mut check = command(&["config", "check", "--config", &config]);
@@ -175,14 +179,14 @@ fn no_password_prompt_appears_without_a_terminal() {
 /// Reads a process's output until a line contains `until`. Bounded, because the process ends by itself on a
 /// failure.
 fn wait_for(output: &mut impl Read, until: &str) -> String {
-    let (mut told, mut byte) = (Vec::new(), [0]);
+    let (mut received, mut byte) = (Vec::new(), [0]);
     while output.read(&mut byte).is_ok_and(|count| count == 1) {
-        told.push(byte[0]);
-        if byte[0] == b'\n' && String::from_utf8_lossy(&told).contains(until) {
+        received.push(byte[0]);
+        if byte[0] == b'\n' && String::from_utf8_lossy(&received).contains(until) {
             break;
         }
     }
-    String::from_utf8_lossy(&told).into_owned()
+    String::from_utf8_lossy(&received).into_owned()
 }
 
 #[test]
@@ -190,18 +194,18 @@ fn keys_of_the_environment_work_with_a_warning_and_nothing_shows_them() {
     let directory = tempfile::tempdir().unwrap();
     let config = config(directory.path(), "");
     let missing = run(&["config", "check", "--config", &config]);
-    assert!(said(&missing).contains("CONSENSUS_PRIVATE_KEY"), "{}", said(&missing));
+    assert!(output_text(&missing).contains("CONSENSUS_PRIVATE_KEY"), "{}", output_text(&missing));
     let keys = [("EXECUTOR_PRIVATE_KEY", KEY), ("CONSENSUS_PRIVATE_KEY", KEY)];
-    let told = good(command(&["journal", "--config", &config, "init"]).envs(keys).output().unwrap());
+    let text = good(command(&["journal", "--config", &config, "init"]).envs(keys).output().unwrap());
     // Commands without a log warn, too.
-    assert!(told.contains("CONSENSUS_PRIVATE_KEY") && told.contains("keystore is safer"), "{told}");
+    assert!(text.contains("CONSENSUS_PRIVATE_KEY") && text.contains("keystore is safer"), "{text}");
     let mut operator =
         command(&["run", "--config", &config]).envs(keys).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
     let mut errors = operator.stderr.take().unwrap();
     // It waits for its chain: everything before that is printed.
-    let told = wait_for(&mut errors, "127.0.0.1:1");
-    assert!(told.contains("EXECUTOR_PRIVATE_KEY") && told.contains("keystore is safer"), "{told}");
-    assert!(!told.contains(KEY), "a key was printed");
+    let text = wait_for(&mut errors, "127.0.0.1:1");
+    assert!(text.contains("EXECUTOR_PRIVATE_KEY") && text.contains("keystore is safer"), "{text}");
+    assert!(!text.contains(KEY), "a key was printed");
     let arguments = fs::read(format!("/proc/{}/cmdline", operator.id())).unwrap();
     assert!(!String::from_utf8_lossy(&arguments).contains(KEY));
     // In /proc, the files of a non-dumpable process belong to root: its memory, and this one. (The check proves
@@ -229,7 +233,7 @@ fn the_operator_leaves_no_core_dump() {
     let (directory, password, keys) = generated();
     let config = config(directory.path(), &keystores(&keys, &password));
     let made = command(&["journal", "--config", &config, "init"]).output().unwrap();
-    assert!(made.status.success(), "{}", said(&made));
+    assert!(made.status.success(), "{}", output_text(&made));
     let unlimited = |program: &str| {
         let mut shell = Command::new("/bin/sh");
         shell.arg("-c").arg(format!("ulimit -c unlimited; exec {program}")).current_dir(directory.path());

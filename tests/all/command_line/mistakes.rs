@@ -35,7 +35,7 @@ fn run(directory: &Path, line: &[&str]) -> Output {
     command(directory, line).output().unwrap()
 }
 
-fn said(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
 }
 
@@ -75,9 +75,9 @@ fn no_option_shows_a_key_that_was_typed_into_it() {
         for typed in typed.chain([vec![KEY.to_owned()]]) {
             let line: Vec<&str> = path.iter().copied().chain(typed.iter().map(String::as_str)).collect();
             let output = run(directory.path(), &line);
-            let told = said(&output);
-            assert!(!told.contains(&KEY[..16]), "{path:?} {:?}: {told}", typed[0]);
-            assert!(!output.status.success() && told.contains("treat that key as exposed"), "{path:?}: {told}");
+            let text = output_text(&output);
+            assert!(!text.contains(&KEY[..16]), "{path:?} {:?}: {text}", typed[0]);
+            assert!(!output.status.success() && text.contains("treat that key as exposed"), "{path:?}: {text}");
         }
     }
 }
@@ -96,7 +96,7 @@ fn no_message_shows_a_key_from_the_configuration() {
         let variable = format!("DITTO_{}", key.to_uppercase().replace('.', "__"));
         let output =
             command(directory.path(), &["config", "check", "--offline"]).env(&variable, form).output().unwrap();
-        assert!(!said(&output).contains(&KEY[..16]), "{variable}: {}", said(&output));
+        assert!(!output_text(&output).contains(&KEY[..16]), "{variable}: {}", output_text(&output));
     }
     for line in
         [format!("{KEY} = 1"), format!("[{KEY}]\na = 1"), format!("x = {KEY}"), format!("keys.signer.env = '{KEY}'")]
@@ -109,8 +109,8 @@ fn no_message_shows_a_key_from_the_configuration() {
         for what in
             [vec!["config", "check"], vec!["config", "show"], vec!["run"], vec!["journal", "check"], vec!["keys"]]
         {
-            let told = said(&run(directory.path(), &what));
-            assert!(!told.contains(&KEY[..16]), "{what:?} {}: {told}", &line[..5]);
+            let text = output_text(&run(directory.path(), &what));
+            assert!(!text.contains(&KEY[..16]), "{what:?} {}: {text}", &line[..5]);
         }
     }
 }
@@ -127,9 +127,9 @@ fn a_key_in_place_of_its_name_is_reported_as_exposed() {
     ] {
         fs::write(&file, good.replace("{ file = \"./signer\" }", &source)).unwrap();
         for what in [vec!["config", "check"], vec!["run", "--new-journal"], vec!["doctor"], vec!["doctor", "--json"]] {
-            let told = said(&run(directory.path(), &what)).split_whitespace().collect::<Vec<_>>().join(" ");
-            assert!(told.contains("`keys.signer`") && told.contains("treat it as exposed"), "{what:?}: {told}");
-            assert!(!told.contains(&KEY[..16]), "{what:?}: {told}");
+            let text = output_text(&run(directory.path(), &what)).split_whitespace().collect::<Vec<_>>().join(" ");
+            assert!(text.contains("`keys.signer`") && text.contains("treat it as exposed"), "{what:?}: {text}");
+            assert!(!text.contains(&KEY[..16]), "{what:?}: {text}");
         }
     }
 }
@@ -141,7 +141,7 @@ fn common_mistakes_are_accepted_or_refused_with_a_correction() {
     let good = fs::read_to_string(&file).unwrap();
     let utf16 =
         |text: &str| [0xfeff].into_iter().chain(text.encode_utf16()).flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
-    for (bytes, told) in [
+    for (bytes, expected) in [
         (utf16(&good), "the configuration is good"),
         (format!("\u{feff}{good}").into_bytes(), "the configuration is good"),
         (good.replace('\n', "\r\n").into_bytes(), "the configuration is good"),
@@ -153,10 +153,10 @@ fn common_mistakes_are_accepted_or_refused_with_a_correction() {
     ] {
         fs::write(&file, bytes).unwrap();
         let output = run(directory.path(), &["config", "check", "--offline"]);
-        assert!(said(&output).contains(told), "{told}: {}", said(&output));
+        assert!(output_text(&output).contains(expected), "{expected}: {}", output_text(&output));
     }
     fs::write(&file, &good).unwrap();
-    for (set, told) in [
+    for (set, expected) in [
         ("p2p.bootstrap=[\"192.0.2.1:9100\"]", "write /ip4/192.0.2.1/tcp/9100"),
         ("p2p.bootstrap=[\"node.example:9100\"]", "write /dns4/node.example/tcp/9100"),
         ("telemetry.listen=localhost:9400", "such as 127.0.0.1:9400"),
@@ -175,12 +175,12 @@ fn common_mistakes_are_accepted_or_refused_with_a_correction() {
         ("chains.31337.rpc=[\"https://node.example/v3/YOUR-API-KEY\"]", "an example's URL"),
     ] {
         let output = run(directory.path(), &["config", "check", "--offline", "--set", set]);
-        assert!(!output.status.success() && said(&output).contains(told), "{set}: {}", said(&output));
+        assert!(!output.status.success() && output_text(&output).contains(expected), "{set}: {}", output_text(&output));
     }
     fs::write(&file, good.replace("slot_seconds = 2", "slot_seconds = \"2\"")).unwrap();
-    assert!(said(&run(directory.path(), &["config", "check"])).contains("without quotation marks"));
+    assert!(output_text(&run(directory.path(), &["config", "check"])).contains("without quotation marks"));
     fs::write(&file, &good).unwrap();
-    for (line, told) in [
+    for (line, expected) in [
         (vec!["status"], "ditto-operator top"),
         (vec!["start"], "ditto-operator run"),
         (vec!["version"], "--version"),
@@ -189,7 +189,11 @@ fn common_mistakes_are_accepted_or_refused_with_a_correction() {
         (vec!["config", "check", "operator.toml"], "--config operator.toml"),
     ] {
         let output = run(directory.path(), &line);
-        assert!(!output.status.success() && said(&output).contains(told), "{line:?}: {}", said(&output));
+        assert!(
+            !output.status.success() && output_text(&output).contains(expected),
+            "{line:?}: {}",
+            output_text(&output)
+        );
     }
 }
 
@@ -208,7 +212,7 @@ fn configuration_options_may_precede_or_follow_every_command() {
     ] {
         let words: Vec<&str> = line.split(' ').collect();
         let output = command(directory.path(), &words).env_remove("DITTO_CONFIG").output().unwrap();
-        assert!(output.status.success(), "{line}: {}", said(&output));
+        assert!(output.status.success(), "{line}: {}", output_text(&output));
     }
 }
 
@@ -226,10 +230,10 @@ fn a_full_or_closed_output_ends_a_command_cleanly() {
     ] {
         let full = File::options().write(true).open("/dev/full").unwrap();
         let output = command(directory.path(), &line).stdout(full).output().unwrap();
-        let told = String::from_utf8_lossy(&output.stderr).into_owned();
-        assert_eq!(output.status.code(), Some(1), "{line:?}: {told}");
-        assert!(told.contains("standard output"), "{line:?}: {told}");
-        assert!(!told.contains("panicked"), "{line:?}: {told}");
+        let text = String::from_utf8_lossy(&output.stderr).into_owned();
+        assert_eq!(output.status.code(), Some(1), "{line:?}: {text}");
+        assert!(text.contains("standard output"), "{line:?}: {text}");
+        assert!(!text.contains("panicked"), "{line:?}: {text}");
         // A reader that has ended causes no error and no message.
         let (reader, writer) = std::io::pipe().unwrap();
         drop(reader);
@@ -244,27 +248,27 @@ fn a_journal_is_in_its_file_before_it_retires_and_there_is_no_way_back_by_mistak
     let journal = |line: &str| {
         let words: Vec<&str> = ["journal"].into_iter().chain(line.split(' ')).collect();
         let output = run(directory.path(), &words);
-        (output.status.success(), said(&output))
+        (output.status.success(), output_text(&output))
     };
     assert!(journal("init").0);
     let mode = fs::metadata(directory.path().join("state")).unwrap().permissions().mode() & 0o777;
     assert_eq!(mode, 0o700, "the directory holds the p2p key");
     // No directory can be created there, so there is no file, and the journal stays active.
-    let (good, told) = journal("export --retire --to /dev/null/journal.json");
-    assert!(!good && journal("check").0, "{told}");
+    let (good, printed) = journal("export --retire --to /dev/null/journal.json");
+    assert!(!good && journal("check").0, "{printed}");
     // The reader of standard output may use the journal at once. So it retires first, and can be exported again.
     let full = File::options().write(true).open("/dev/full").unwrap();
     let output = command(directory.path(), &["journal", "export", "--retire"]).stdout(full).output().unwrap();
-    assert!(said(&output).contains("run `journal export` again"), "{}", said(&output));
-    let (good, told) = journal("export --retire --to journal.json");
-    assert!(good, "{told}");
+    assert!(output_text(&output).contains("run `journal export` again"), "{}", output_text(&output));
+    let (good, printed) = journal("export --retire --to journal.json");
+    assert!(good, "{printed}");
     for (line, part) in [
         ("check", "signs elsewhere now"),
         ("init --replace", "signs elsewhere now"),
         ("import journal.json", "--signs-nowhere-else"),
     ] {
-        let (good, told) = journal(line);
-        assert!(!good && told.contains(part), "{line}: {told}");
+        let (good, printed) = journal(line);
+        assert!(!good && printed.contains(part), "{line}: {printed}");
     }
     // The encoding of Windows shells.
     let text = fs::read_to_string(directory.path().join("journal.json")).unwrap();
@@ -278,10 +282,10 @@ fn a_journal_is_in_its_file_before_it_retires_and_there_is_no_way_back_by_mistak
 fn status_needs_no_entry_point_and_reports_a_missing_endpoint() {
     let directory = prepare();
     let output = run(directory.path(), &["status"]);
-    let told = said(&output);
-    assert_eq!(output.status.code(), Some(1), "{told}");
-    assert!(told.contains("none answers at") && told.contains("no endpoint of chain 31337"), "{told}");
-    assert!(told.contains("`ditto-operator top` shows a running operator"), "{told}");
+    let text = output_text(&output);
+    assert_eq!(output.status.code(), Some(1), "{text}");
+    assert!(text.contains("none answers at") && text.contains("no endpoint of chain 31337"), "{text}");
+    assert!(text.contains("`ditto-operator top` shows a running operator"), "{text}");
     let output = run(directory.path(), &["status", "--config", "nowhere.toml"]);
-    assert!(!output.status.success() && said(&output).contains("nowhere.toml"), "{}", said(&output));
+    assert!(!output.status.success() && output_text(&output).contains("nowhere.toml"), "{}", output_text(&output));
 }

@@ -89,7 +89,7 @@ impl Chain {
 
     async fn printed(&self, arguments: &[&str]) -> Value {
         let output = self.operator(arguments).await;
-        serde_json::from_slice(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", said(&output)))
+        serde_json::from_slice(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", output_text(&output)))
     }
 
     async fn balance(&self, address: Address) -> U256 {
@@ -97,7 +97,7 @@ impl Chain {
     }
 }
 
-fn said(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
 }
 
@@ -129,7 +129,7 @@ async fn send<C: SolCall>(anvil: &Anvil, from: Address, to: Address, call: C) {
 async fn an_operator_sees_and_claims_its_earnings() {
     let chain = Chain::start().await;
     let nobody = chain.operator(&["rewards"]).await;
-    assert!(!nobody.status.success() && said(&nobody).contains("--rewards ADDRESS"), "{}", said(&nobody));
+    assert!(!nobody.status.success() && output_text(&nobody).contains("--rewards ADDRESS"), "{}", output_text(&nobody));
 
     let other = Earned { account: Address::repeat_byte(0xa9), as_aggregator: 5, ..Earned::default() };
     let own = Earned { account: CONTROLLER, as_performer: 300, as_attester: 20, as_aggregator: 1 };
@@ -147,7 +147,7 @@ async fn an_operator_sees_and_claims_its_earnings() {
     ] {
         assert_eq!(shown[key], value, "{key} of {shown}");
     }
-    let table = said(&chain.operator(&["rewards"]).await);
+    let table = output_text(&chain.operator(&["rewards"]).await);
     for part in ["as performer", "0.0000000000000003", "claimable", "certified up to epoch 1", "rewards claim"] {
         assert!(table.contains(part), "{part}: {table}");
     }
@@ -156,7 +156,7 @@ async fn an_operator_sees_and_claims_its_earnings() {
 
     // Without `--send`, the transaction is only shown.
     let before = chain.balance(CONTROLLER).await;
-    let seen = said(&chain.operator(&["rewards", "claim"]).await);
+    let seen = output_text(&chain.operator(&["rewards", "claim"]).await);
     assert!(seen.contains("nothing was sent") && seen.contains(&rewards.to_string()), "{seen}");
     assert_eq!(chain.balance(CONTROLLER).await, before);
     let sent = chain.printed(&["rewards", "claim", "--send", "--yes", "--json"]).await;

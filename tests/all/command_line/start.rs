@@ -48,8 +48,8 @@ fn an_error_names_its_field() {
     ] {
         let (_directory, config) = prepare(|good| good.replace(from, to));
         let output = check(&config);
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert!(!output.status.success() && said.contains(named), "{to}: {said}");
+        let text = String::from_utf8_lossy(&output.stderr);
+        assert!(!output.status.success() && text.contains(named), "{to}: {text}");
     }
 }
 
@@ -62,25 +62,29 @@ fn an_unusable_value_is_refused_by_the_check_and_reported_at_the_start() {
     });
     let checked = check(&config);
     let started = Command::new(BINARY).args(["run", "--config"]).arg(&config).output().unwrap();
-    let told = [&checked, &started].map(|output| String::from_utf8_lossy(&output.stderr).into_owned());
-    for told in &told {
+    let errors = [&checked, &started].map(|output| String::from_utf8_lossy(&output.stderr).into_owned());
+    for errors in &errors {
         for part in [
             "`chains.31337.timeout_ms` (set in",
             "For 3 s, write 3000",
             "`standby.submission.max_fee_wei`",
             "(200 gwei)",
         ] {
-            assert!(told.contains(part), "{part}: {told}");
+            assert!(errors.contains(part), "{part}: {errors}");
         }
     }
-    assert!(!checked.status.success() && told[1].contains("journal init"), "it goes on to the journal: {}", told[1]);
+    assert!(
+        !checked.status.success() && errors[1].contains("journal init"),
+        "it goes on to the journal: {}",
+        errors[1]
+    );
 }
 
 #[test]
 fn a_cause_is_printed_once() {
     let output = check(&PathBuf::from("/nonexistent/operator.toml"));
-    let told = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert_eq!(told.matches("No such file").count(), 1, "{told}");
+    let text = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert_eq!(text.matches("No such file").count(), 1, "{text}");
 }
 
 #[test]
@@ -91,9 +95,9 @@ fn a_rule_that_nothing_confirms_is_named_and_the_file_is_not_called_good() {
         for more in [&[][..], &["--offline"]] {
             let output =
                 Command::new(BINARY).args(["config", "check", "--config"]).arg(&config).args(more).output().unwrap();
-            let (told, warned) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+            let (text, warned) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
             let key = rule.split(' ').next().unwrap();
-            assert!(output.status.success() && !told.contains("is good"), "{told}");
+            assert!(output.status.success() && !text.contains("is good"), "{text}");
             assert!(warned.contains(&format!("`network.{key}`")) && warned.contains("by default"), "{warned}");
         }
     }
@@ -105,23 +109,23 @@ fn a_wrong_key_is_named_and_never_printed() {
     let key = "ff".repeat(32);
     fs::write(directory.path().join("consensus"), &key).unwrap();
     let output = check(&config);
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(!output.status.success() && said.contains("keys.consensus"), "{said}");
-    assert!(!said.contains(&key), "a key was printed");
+    let text = String::from_utf8_lossy(&output.stderr);
+    assert!(!output.status.success() && text.contains("keys.consensus"), "{text}");
+    assert!(!text.contains(&key), "a key was printed");
     fs::set_permissions(directory.path().join("signer"), fs::Permissions::from_mode(0o644)).unwrap();
     fs::write(directory.path().join("consensus"), "11".repeat(32)).unwrap();
-    let said = String::from_utf8_lossy(&check(&config).stderr).into_owned();
-    assert!(said.contains("keys.signer") && said.contains("chmod"), "{said}");
+    let text = String::from_utf8_lossy(&check(&config).stderr).into_owned();
+    assert!(text.contains("keys.signer") && text.contains("chmod"), "{text}");
 }
 
 #[test]
 fn a_node_that_is_down_at_start_is_reported_and_tried_again() {
     let (_directory, config) = prepare(|good| good);
     let without = Command::new(BINARY).args(["run", "--config"]).arg(&config).output().unwrap();
-    let said = String::from_utf8_lossy(&without.stderr).into_owned();
+    let text = String::from_utf8_lossy(&without.stderr).into_owned();
     assert!(
-        !without.status.success() && said.contains("journal init"),
-        "without a journal the operator signs nothing: {said}"
+        !without.status.success() && text.contains("journal init"),
+        "without a journal the operator signs nothing: {text}"
     );
     let made = Command::new(BINARY).args(["journal", "--config"]).arg(&config).arg("init").output().unwrap();
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
@@ -133,8 +137,8 @@ fn a_node_that_is_down_at_start_is_reported_and_tried_again() {
         .spawn()
         .unwrap();
     let mut lines = BufReader::new(operator.stderr.take().unwrap()).lines();
-    let said = lines.by_ref().map_while(Result::ok).find(|line| line.contains("127.0.0.1:1"));
-    assert!(said.is_some_and(|line| line.contains("31337")), "the message names the chain and the endpoint");
+    let text = lines.by_ref().map_while(Result::ok).find(|line| line.contains("127.0.0.1:1"));
+    assert!(text.is_some_and(|line| line.contains("31337")), "the message names the chain and the endpoint");
     assert!(operator.try_wait().unwrap().is_none(), "the operator keeps trying");
     let pid = operator.id();
     assert!(Command::new("kill").args(["-TERM", &pid.to_string()]).status().unwrap().success());
@@ -174,7 +178,7 @@ fn sighup_reloads_filter_and_endpoints_and_names_keys_that_need_a_restart() {
     assert!(lines.any(|line| line.contains("127.0.0.1:1")));
     let good = fs::read_to_string(&config).unwrap();
     let moved = good.replace("http://127.0.0.1:1/v2/OLD", &format!("{}/v2/NEW", node(&runtime)));
-    for (file, told) in [
+    for (file, expected) in [
         (format!("{good}\n[telemetry.log]\nfilter = \"info,ditto_operator=debug\""), "log filter updated"),
         (good.replace("slot_seconds = 2", "slot_seconds = 3"), "network.slot_seconds"),
         // A new key of the provider, with no server that accepts it.
@@ -186,7 +190,7 @@ fn sighup_reloads_filter_and_endpoints_and_names_keys_that_need_a_restart() {
         fs::write(&config, file).unwrap();
         assert!(Command::new("kill").args(["-HUP", &pid]).status().unwrap().success());
         // The log ends with the process, so this cannot wait forever for an operator that SIGHUP ended.
-        assert!(lines.any(|line| line.contains(told)), "{told}");
+        assert!(lines.any(|line| line.contains(expected)), "{expected}");
     }
     assert!(Command::new("kill").args(["-TERM", &pid]).status().unwrap().success());
     assert!(operator.wait().unwrap().success());

@@ -16,7 +16,7 @@ fn top(url: &str, more: &[&str]) -> Output {
     Command::new(BINARY).args(["top", "--url", url]).args(more).env_clear().stdin(Stdio::null()).output().unwrap()
 }
 
-fn said(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
 }
 
@@ -45,9 +45,9 @@ fn ok(body: &str) -> String {
 fn a_closed_port_and_a_foreign_server_are_distinguished_without_credentials() {
     // Nothing listens on port 1 of a loopback address.
     let output = top("http://user:SECRET@127.0.0.1:1/?SECRET", &["--once"]);
-    let told = said(&output);
-    assert!(!output.status.success() && told.contains("nothing answers at http://…@127.0.0.1:1"), "{told}");
-    assert!(told.contains("--url") && told.contains("telemetry.listen") && !told.contains("SECRET"), "{told}");
+    let text = output_text(&output);
+    assert!(!output.status.success() && text.contains("nothing answers at http://…@127.0.0.1:1"), "{text}");
+    assert!(text.contains("--url") && text.contains("telemetry.listen") && !text.contains("SECRET"), "{text}");
     for (answer, named) in [
         (ok("{}"), "names no binary of ours"),
         (ok("<html>"), "neither ditto-operator nor ditto-aggregator"),
@@ -55,12 +55,12 @@ fn a_closed_port_and_a_foreign_server_are_distinguished_without_credentials() {
         (ok(&format!("\"{}\"", "x".repeat(5 << 20))), "more than 4194304 bytes"),
     ] {
         let output = top(&answering(answer), &["--once"]);
-        assert!(!output.status.success() && said(&output).contains(named), "{}", said(&output));
+        assert!(!output.status.success() && output_text(&output).contains(named), "{}", output_text(&output));
     }
-    assert!(said(&top("nowhere", &["--once"])).contains("not an http URL"));
+    assert!(output_text(&top("nowhere", &["--once"])).contains("not an http URL"));
     let status = json!({ "binary": "ditto-operator", "version": "1" }).to_string();
     let output = top(&answering(ok(&status)), &[]);
-    assert!(!output.status.success() && said(&output).contains("--once"), "{}", said(&output));
+    assert!(!output.status.success() && output_text(&output).contains("--once"), "{}", output_text(&output));
 }
 
 #[test]
@@ -120,7 +120,7 @@ fn an_operator_reports_waiting_for_its_chain_and_shows_no_secret() {
     let config = at("operator.toml");
     support::private(&config, &text);
     let made = Command::new(BINARY).args(["journal", "--config"]).arg(&config).arg("init").output().unwrap();
-    assert!(made.status.success(), "{}", said(&made));
+    assert!(made.status.success(), "{}", output_text(&made));
     let child = Command::new(BINARY)
         .args(["run", "--set", "telemetry.log.filter=trace", "--config"])
         .arg(&config)
@@ -169,7 +169,7 @@ fn an_operator_reports_waiting_for_its_chain_and_shows_no_secret() {
     // The check has the reason a moment after the log.
     let frame = || {
         let frame = top(&format!("http://{address}"), &["--once"]);
-        (frame.status.success(), said(&frame))
+        (frame.status.success(), output_text(&frame))
     };
     let frames = (0..600).map(|_| {
         std::thread::sleep(Duration::from_millis(50));
@@ -215,13 +215,13 @@ fn top_uses_the_configured_address_without_a_url() {
     fs::write(&file, text).unwrap();
     let shown = || Command::new(BINARY).args(["top", "--once", "--config"]).arg(&file).env_clear().output().unwrap();
     let output = shown();
-    assert!(output.status.success() && said(&output).contains("of the file"), "{}", said(&output));
+    assert!(output.status.success() && output_text(&output).contains("of the file"), "{}", output_text(&output));
     // Other keys may be invalid: a user who is fixing them still wants to see the running operator.
     let text = fs::read_to_string(&file).unwrap();
     fs::write(&file, text.replace("slot_seconds", "slot_second")).unwrap();
-    assert!(said(&shown()).contains("of the file"), "{}", said(&shown()));
+    assert!(output_text(&shown()).contains("of the file"), "{}", output_text(&shown()));
     // Another operator may run at the default address. If none does, the file's error is reported.
     fs::write(&file, text.replace("telemetry.listen = ", "telemetry.listen = = ")).unwrap();
     let output = shown();
-    assert!(output.status.success() || said(&output).contains("operator.toml"), "{}", said(&output));
+    assert!(output.status.success() || output_text(&output).contains("operator.toml"), "{}", output_text(&output));
 }

@@ -15,7 +15,7 @@ fn workflow(arguments: &[&str]) -> Output {
     Command::new(BINARY).arg("workflow").args(arguments).env_clear().output().unwrap()
 }
 
-fn said(output: &Output) -> String {
+fn output_text(output: &Output) -> String {
     format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
 }
 
@@ -24,7 +24,7 @@ fn fresh(code: Option<&str>) -> (TempDir, PathBuf) {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("top-up");
     let made = workflow(&["new", path.to_str().unwrap()]);
-    assert!(made.status.success(), "{}", said(&made));
+    assert!(made.status.success(), "{}", output_text(&made));
     if let Some(code) = code {
         fs::write(path.join("workflow.ts"), code).unwrap();
     }
@@ -33,7 +33,8 @@ fn fresh(code: Option<&str>) -> (TempDir, PathBuf) {
 
 fn check(path: &Path) -> (bool, Value) {
     let output = workflow(&["check", path.to_str().unwrap(), "--json"]);
-    let json = serde_json::from_slice(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", said(&output)));
+    let json =
+        serde_json::from_slice(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", output_text(&output)));
     (output.status.success(), json)
 }
 
@@ -63,7 +64,10 @@ fn a_new_workflow_passes_the_check() {
         assert!(path.join(file).is_file(), "{file}");
     }
     let again = workflow(&["new", path.to_str().unwrap()]);
-    assert!(!again.status.success() && said(&again).contains("there already"), "existing files are not overwritten");
+    assert!(
+        !again.status.success() && output_text(&again).contains("there already"),
+        "existing files are not overwritten"
+    );
 }
 
 #[test]
@@ -91,7 +95,7 @@ fn a_network_is_taken_over_from_a_node_s_configuration() {
     let account = "0x00000000000000000000000000000000000000Aa";
     let arguments = ["new", path.to_str().unwrap(), "--network", config.to_str().unwrap(), "--account", account];
     let made = workflow(&arguments);
-    assert!(made.status.success(), "{}", said(&made));
+    assert!(made.status.success(), "{}", output_text(&made));
     // The template pays somebody who has no key: not on a chain where ether is worth something.
     let (good, report) = check(&path);
     assert!(
@@ -161,15 +165,15 @@ fn check_names_the_location_and_fix_of_code_errors() {
 fn check_shows_the_line_with_a_caret() {
     let (_directory, path) = fresh(Some("export default {\n  run() {\n    throw new Error(\"oh no\");\n  },\n};\n"));
     let output = workflow(&["check", path.to_str().unwrap()]);
-    let said = said(&output);
-    assert!(said.contains("3 |     throw new Error(\"oh no\");\n"), "{said}");
-    assert!(said.contains("|     ^^^^^^^^^^^^^^^^^^^^^^^^^\n"), "{said}");
-    assert!(said.contains("workflow.ts:3:5\n"), "{said}");
+    let printed = output_text(&output);
+    assert!(printed.contains("3 |     throw new Error(\"oh no\");\n"), "{printed}");
+    assert!(printed.contains("|     ^^^^^^^^^^^^^^^^^^^^^^^^^\n"), "{printed}");
+    assert!(printed.contains("workflow.ts:3:5\n"), "{printed}");
     // Only the faulty expression is underlined.
     fs::write(path.join("workflow.ts"), "export default { async run() { return await fetch(\"x\"); } };\n").unwrap();
-    let told = self::said(&workflow(&["check", path.to_str().unwrap()]));
-    assert!(told.contains(&format!("| {:44}^^^^^\n", "")), "{told}");
-    assert!(!said.contains('\u{1b}'), "without a terminal the output has no colours");
+    let text = self::output_text(&workflow(&["check", path.to_str().unwrap()]));
+    assert!(text.contains(&format!("| {:44}^^^^^\n", "")), "{text}");
+    assert!(!printed.contains('\u{1b}'), "without a terminal the output has no colours");
 }
 
 #[test]
@@ -191,8 +195,8 @@ fn check_names_the_key_of_manifest_errors() {
         let (_directory, path) = fresh(None);
         change(&path, from, to);
         let output = workflow(&["check", path.to_str().unwrap()]);
-        let said = said(&output).replace("\n                  ", " ");
-        assert!(!output.status.success() && said.contains(words), "{to}: {said}");
+        let text = output_text(&output).replace("\n                  ", " ");
+        assert!(!output.status.success() && text.contains(words), "{to}: {text}");
     }
 }
 
@@ -231,7 +235,8 @@ fn build_writes_the_published_code_and_its_hash() {
     let (_directory, path) = fresh(None);
     let build = |extra: &[&str]| {
         let output = workflow(&[&["build", path.to_str().unwrap(), "--json"], extra].concat());
-        serde_json::from_slice::<Value>(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", said(&output)))
+        serde_json::from_slice::<Value>(&output.stdout)
+            .unwrap_or_else(|error| panic!("{error}: {}", output_text(&output)))
     };
     let source = build(&[]);
     assert_eq!(fs::read(source["file"].as_str().unwrap()).unwrap(), fs::read(path.join("workflow.ts")).unwrap());
@@ -248,8 +253,8 @@ fn build_writes_the_published_code_and_its_hash() {
 fn run_names_the_missing_node_and_needs_none_for_code_that_does_not_compile() {
     let (_directory, path) = fresh(None);
     let output = workflow(&["run", path.to_str().unwrap(), "--rpc", "http://127.0.0.1:1"]);
-    let told = said(&output);
-    assert!(!output.status.success() && told.contains("127.0.0.1:1") && told.contains("--rpc"), "{told}");
+    let text = output_text(&output);
+    assert!(!output.status.success() && text.contains("127.0.0.1:1") && text.contains("--rpc"), "{text}");
     fs::write(path.join("workflow.ts"), "export default {\n").unwrap();
     let output = workflow(&["run", path.to_str().unwrap(), "--rpc", "http://127.0.0.1:1", "--json"]);
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -264,7 +269,7 @@ fn publish_reports_missing_settings_before_it_acts() {
     let publish = |extra: &[&str]| {
         let output = workflow(&[&["publish", path.to_str().unwrap()], extra].concat());
         assert!(!output.status.success());
-        said(&output)
+        output_text(&output)
     };
     assert!(publish(&[]).contains("[chains.31337.contracts]"));
     change(
@@ -275,20 +280,20 @@ fn publish_reports_missing_settings_before_it_acts() {
          obls = \"0x0000000000000000000000000000000000000003\"\nhook = \"0x0000000000000000000000000000000000000004\"\n\
          validator_module = \"0x0000000000000000000000000000000000000005\"",
     );
-    let told = publish(&[]);
-    assert!(told.contains("--key FILE") && told.contains("OWNER_PRIVATE_KEY"), "{told}");
+    let text = publish(&[]);
+    assert!(text.contains("--key FILE") && text.contains("OWNER_PRIVATE_KEY"), "{text}");
     let key = directory.path().join("key");
     fs::write(&key, "11".repeat(32)).unwrap();
     fs::set_permissions(&key, fs::Permissions::from_mode(0o644)).unwrap();
-    let told = publish(&["--key", key.to_str().unwrap()]);
-    assert!(told.contains("chmod 600"), "{told}");
+    let text = publish(&["--key", key.to_str().unwrap()]);
+    assert!(text.contains("chmod 600"), "{text}");
     fs::set_permissions(&key, fs::Permissions::from_mode(0o600)).unwrap();
     let node = no_node();
-    let told = publish(&["--key", key.to_str().unwrap(), "--rpc", &node]);
-    assert!(told.contains(&node[7..]) && !told.contains(&"11".repeat(32)), "{told}");
+    let text = publish(&["--key", key.to_str().unwrap(), "--rpc", &node]);
+    assert!(text.contains(&node[7..]) && !text.contains(&"11".repeat(32)), "{text}");
     // A dry run goes on to the chain without a key.
-    let told = publish(&["--dry-run", "--rpc", &node]);
-    assert!(told.contains(&node[7..]) && !told.contains("--key"), "{told}");
+    let text = publish(&["--dry-run", "--rpc", &node]);
+    assert!(text.contains(&node[7..]) && !text.contains("--key"), "{text}");
 }
 
 /// The URL of a server that closes every connection.
@@ -339,7 +344,8 @@ fn document() -> Value {
 fn import(from: &Path, out: &Path, more: &[&str]) -> (bool, Value) {
     let output =
         workflow(&[&["import", from.to_str().unwrap(), "--out", out.to_str().unwrap(), "--json"], more].concat());
-    let json = serde_json::from_slice(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", said(&output)));
+    let json =
+        serde_json::from_slice(&output.stdout).unwrap_or_else(|error| panic!("{error}: {}", output_text(&output)));
     (output.status.success(), json)
 }
 
@@ -384,15 +390,15 @@ fn a_document_s_jobs_become_workflows_that_check_and_build() {
         assert_eq!((&built["code_hash"], &built["form"]), (&made["code_hash"], &Value::from("calls")));
         let bytes = fs::read(built["file"].as_str().unwrap()).unwrap();
         assert_eq!(made["code_hash"], alloy::primitives::keccak256(&bytes).to_string());
-        let ran = said(&workflow(&["run", path.to_str().unwrap()]));
+        let ran = output_text(&workflow(&["run", path.to_str().unwrap()]));
         assert!(ran.contains("rpc"), "the message names the missing endpoint: {ran}");
-        let published = said(&workflow(&["publish", path.to_str().unwrap()]));
+        let published = output_text(&workflow(&["publish", path.to_str().unwrap()]));
         assert!(published.contains("contracts] is missing"), "{published}");
     }
 
     // Existing files are not overwritten.
     let again = workflow(&["import", file.to_str().unwrap(), "--out", out.to_str().unwrap()]);
-    assert!(!again.status.success() && said(&again).contains("--out"), "{}", said(&again));
+    assert!(!again.status.success() && output_text(&again).contains("--out"), "{}", output_text(&again));
 }
 
 #[test]
@@ -414,7 +420,7 @@ fn a_directory_of_documents_is_imported_and_refusals_name_their_path() {
     let out = directory.path().join("out");
     let (good, report) = import(&from, &out, &["--account", "0x00000000000000000000000000000000000000dd"]);
     assert!(!good);
-    let refused: Vec<_> = report["documents"].as_array().unwrap().iter().map(|told| &told["refused"]).collect();
+    let refused: Vec<_> = report["documents"].as_array().unwrap().iter().map(|item| &item["refused"]).collect();
     assert!(refused[0].is_null(), "{report:#}");
     for (at, path, problem) in [
         (1, "workflow.jobs[1].steps[0].type", "TypeScript"),
@@ -429,11 +435,11 @@ fn a_directory_of_documents_is_imported_and_refusals_name_their_path() {
     let mut names: Vec<_> = names.collect();
     names.sort();
     assert_eq!(names, ["a----bri-dge", "a-pay"], "refused documents leave no files");
-    let told = workflow(&["import", from.to_str().unwrap(), "--out", directory.path().join("again").to_str().unwrap()]);
-    let told = said(&told);
+    let item = workflow(&["import", from.to_str().unwrap(), "--out", directory.path().join("again").to_str().unwrap()]);
+    let item = output_text(&item);
     assert!(
-        told.contains("refused") && told.contains("`workflow.jobs[1].steps[0].type`: only contract calls"),
-        "{told}"
+        item.contains("refused") && item.contains("`workflow.jobs[1].steps[0].type`: only contract calls"),
+        "{item}"
     );
 }
 
@@ -456,10 +462,10 @@ fn with_a_network_its_chain_s_jobs_are_imported_and_the_others_named() {
     fs::write(&config, format!("{text}[chains.31337]\nrpc = [\"http://127.0.0.1:1\"]\n")).unwrap();
     let (good, report) = import(&file, &out, &network);
     assert!(good, "{report:#}");
-    let told = &report["documents"][0];
-    assert_eq!(told["left_out"][0]["path"], "workflow.jobs[0].chainId", "{report:#}");
-    assert!(told["left_out"][0]["advice"].as_str().unwrap().contains("--network"));
-    let path = PathBuf::from(told["workflows"][0]["directory"].as_str().unwrap());
+    let entry = &report["documents"][0];
+    assert_eq!(entry["left_out"][0]["path"], "workflow.jobs[0].chainId", "{report:#}");
+    assert!(entry["left_out"][0]["advice"].as_str().unwrap().contains("--network"));
+    let path = PathBuf::from(entry["workflows"][0]["directory"].as_str().unwrap());
     assert!(fs::read_to_string(path.join("workflow.toml")).unwrap().contains("registry_first_block = 77"));
     assert!(check(&path).0);
 }
@@ -479,7 +485,7 @@ fn steps_are_checked_like_a_script_is() {
         assert!(text.contains(from), "{from}: {text}");
         fs::write(path.join("workflow.toml"), text.replacen(from, to, 1)).unwrap();
         let output = workflow(&["check", path.to_str().unwrap()]);
-        (output.status.success(), said(&output).replace("\n                  ", " "))
+        (output.status.success(), output_text(&output).replace("\n                  ", " "))
     };
     assert!(try_with("18446744073709551616", "5").0, "an amount may be changed");
     for (from, to, words) in [
@@ -497,8 +503,8 @@ fn steps_are_checked_like_a_script_is() {
         ("cron = \"*/5", "cron = \"99", "`triggers[0].cron`"),
         ("event.chainId = 31337", "event.chainId = 5", "`triggers[1].event.chainId`"),
     ] {
-        let (good, told) = try_with(from, to);
-        assert!(!good && told.contains(words), "{to}: {told}");
+        let (good, printed) = try_with(from, to);
+        assert!(!good && printed.contains(words), "{to}: {printed}");
     }
 }
 
@@ -511,8 +517,8 @@ fn mistakes_are_reported_with_their_locations_and_not_published() {
         "// Who is paid.\nexport const pay = [{ to: \"0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046\", value: 1n }];\n";
     fs::write(path.join("lib.ts"), lib).unwrap();
     let output = workflow(&["check", path.to_str().unwrap()]);
-    let told = said(&output);
-    assert!(!output.status.success() && told.contains("lib.ts:2") && told.contains("EIP-55"), "{told}");
+    let text = output_text(&output);
+    assert!(!output.status.success() && text.contains("lib.ts:2") && text.contains("EIP-55"), "{text}");
     // The published code contains both files, and compiles.
     fs::write(path.join("lib.ts"), lib.replace("96046", "96045")).unwrap();
     let (good, report) = check(&path);
@@ -535,7 +541,7 @@ fn schedules_are_shown_with_their_dates_and_warnings() {
     let dates = finding(&report, "triggers")["detail"].as_str().unwrap();
     assert_eq!(dates.matches(':').count(), 6, "three dates: {dates}");
     let output = workflow(&["check", path.to_str().unwrap(), "--set", "triggers=[{cron=\"*/90 * * * *\"}]"]);
-    assert!(output.status.success() && said(&output).contains("first minute"), "{}", said(&output));
+    assert!(output.status.success() && output_text(&output).contains("first minute"), "{}", output_text(&output));
 }
 
 #[test]
@@ -594,12 +600,12 @@ fn published_workflows_are_looked_up_at_the_given_location() {
         let mut command = Command::new(BINARY);
         let output = command.arg("workflow").args(words).env_clear().current_dir(directory.path()).output().unwrap();
         assert!(!output.status.success());
-        said(&output)
+        output_text(&output)
     };
     for words in [&["list"][..], &["status", "5"], &["cancel", "5"], &["revoke"]] {
-        let told = look(words);
-        assert!(told.contains("--node-url URL --contract-addr ADDRESS") && told.contains("--network FILE"), "{told}");
+        let text = look(words);
+        assert!(text.contains("--node-url URL --contract-addr ADDRESS") && text.contains("--network FILE"), "{text}");
     }
-    let told = look(&["status", "5", "--node-url", "http://127.0.0.1:1", "--contract-addr", TOKEN]);
-    assert!(told.contains("127.0.0.1:1"), "{told}");
+    let text = look(&["status", "5", "--node-url", "http://127.0.0.1:1", "--contract-addr", TOKEN]);
+    assert!(text.contains("127.0.0.1:1"), "{text}");
 }

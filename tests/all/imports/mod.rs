@@ -48,7 +48,7 @@ fn no_stage_imports_another() {
     let found = imports(&files);
     for stage in STAGES {
         let others = found[stage].iter().filter(|import| STAGES.contains(&import.to.as_str()));
-        assert_eq!(others.map(|import| import.place.as_str()).collect::<Vec<_>>(), [""; 0], "in the stage {stage}");
+        assert_eq!(others.map(|import| import.location.as_str()).collect::<Vec<_>>(), [""; 0], "in the stage {stage}");
     }
 }
 
@@ -63,7 +63,7 @@ struct Source {
 /// An import of another top-level module.
 struct Import {
     to: String,
-    place: String,
+    location: String,
 }
 
 /// The operator's directories that only group modules. Each of their modules counts as a top-level one.
@@ -132,25 +132,25 @@ fn imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
             let Some(first) = top_level(&path) else { continue };
             let to = exported.get(first).unwrap_or(first);
             if to != top && modules.contains(to.as_str()) {
-                let place = format!("{}:{line}: {}", file.name, path.join("::"));
-                imports.entry(top.clone()).or_default().push(Import { to: to.clone(), place });
+                let location = format!("{}:{line}: {}", file.name, path.join("::"));
+                imports.entry(top.clone()).or_default().push(Import { to: to.clone(), location });
             }
         }
     }
     imports
 }
 
-/// The shortest cycle through every module that is in one, with the places of its imports.
+/// The shortest cycle through every module that is in one, with the locations of its imports.
 fn cycles(files: &[Source]) -> Vec<String> {
     let imports = imports(files);
-    let mut told = BTreeSet::new();
+    let mut reports = BTreeSet::new();
     let mut cycles = Vec::new();
     for top in imports.keys() {
         let Some(cycle) = cycle(top, &imports) else { continue };
-        if told.insert(cycle.iter().map(|import| &import.to).collect::<BTreeSet<_>>()) {
-            let places = cycle.iter().map(|import| format!("    {}\n", import.place));
+        if reports.insert(cycle.iter().map(|import| &import.to).collect::<BTreeSet<_>>()) {
+            let locations = cycle.iter().map(|import| format!("    {}\n", import.location));
             let names: String = cycle.iter().map(|import| format!(" → {}", import.to)).collect();
-            cycles.push(format!("  {top}{names}\n{}", places.collect::<String>()));
+            cycles.push(format!("  {top}{names}\n{}", locations.collect::<String>()));
         }
     }
     cycles
@@ -229,7 +229,7 @@ fn paths(text: &str, module: &[String], from: &str) -> Vec<Found> {
     found
 }
 
-/// Reads a path, with its groups in braces, and returns the place after it.
+/// Reads a path, with its groups in braces, and returns the index after it.
 fn tree(tokens: &[Token<'_>], mut at: usize, base: &[String], found: &mut Vec<Found>) -> usize {
     let word = |at: usize| tokens.get(at).map_or("", |token| token.0);
     let mut path = base.to_vec();
@@ -259,7 +259,7 @@ fn tree(tokens: &[Token<'_>], mut at: usize, base: &[String], found: &mut Vec<Fo
     }
 }
 
-/// The place of the bracket that closes the one at `at`.
+/// The index of the bracket that closes the one at `at`.
 fn closing(tokens: &[Token<'_>], mut at: usize) -> usize {
     let mut depth = 0;
     while let Some((word, _)) = tokens.get(at) {
@@ -276,7 +276,7 @@ fn closing(tokens: &[Token<'_>], mut at: usize) -> usize {
     at
 }
 
-/// The place after the item that begins at `at`.
+/// The index after the item that begins at `at`.
 fn item_end(tokens: &[Token<'_>], mut at: usize) -> usize {
     while let Some((word, _)) = tokens.get(at) {
         match *word {
@@ -357,10 +357,10 @@ fn a_cycle_is_named_with_its_lines() {
         module: module.split("::").filter(|part| !part.is_empty()).map(str::to_owned).collect(),
         text: text.to_owned(),
     };
-    let told = |files: &[(&str, &str)]| {
+    let cycles_in = |files: &[(&str, &str)]| {
         cycles(&files.iter().map(|(module, text)| file(module, text)).collect::<Vec<_>>()).join("")
     };
-    let found = told(&[
+    let found = cycles_in(&[
         ("", "pub use c::Name;"),
         ("a", "// crate::c\nuse std::fmt;\nuse crate::{b::{X, Y}, a::Z};"),
         ("b::inner", "fn f<'a>(x: &'a str) -> char { let _ = \"crate::a \\\" \"; super::super::c::g('\"'); '\\'' }"),
@@ -370,7 +370,7 @@ fn a_cycle_is_named_with_its_lines() {
     assert!(found.contains("a → b → c → a\n    a.rs:3: b::X\n    b::inner.rs:1: c::g\n    c.rs:2: a\n"), "{found}");
     assert!(found.contains("c → d → c"), "the root leads on to its modules: {found}");
 
-    let allowed = told(&[
+    let allowed = cycles_in(&[
         ("a", "use crate::b::X;\nuse super::a::Z;\n#[cfg(test)]\nfn f() { crate::probe::g() }"),
         (
             "b",

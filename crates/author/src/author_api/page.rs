@@ -275,14 +275,14 @@ fn of_account(account: Address, lines: &[Line]) -> String {
         let due = Text(line.triggers.join(", and "));
         let next = line.next.map_or_else(String::new, |next| format!("<br>next {}", date(next.unsigned_abs())));
         let class = style_of(*state, line.failing);
-        let hindrances: String =
+        let blockers: String =
             line.hindrances.iter().map(|why| format!("<br><span class=bad>{}</span>", Text(why))).collect();
-        let hindrances = if state.is_over() { String::new() } else { hindrances };
+        let blockers = if state.is_over() { String::new() } else { blockers };
         // Writing to a string cannot fail.
         let _written = write!(
             body,
             "<li><a href=\"/workflow/{workflow}\"><b>{workflow}{name}</b></a> <span class={class}>{}</span><br>{due}{next}<br>\
-             <small>executed {}</small>{hindrances}</li>",
+             <small>executed {}</small>{blockers}</li>",
             state.label(line.failing),
             list::executed(*executed, *executed_earlier)
         );
@@ -295,9 +295,9 @@ fn of_workflow(status: &Status, runs: &[Run]) -> String {
     let (id, class, word) =
         (status.workflow, style_of(status.state, status.is_failing()), status.state.label(status.is_failing()));
     let mut body = format!("{FORM}<h1>{id}{name} <span class={class}>{word}</span></h1>");
-    for hindrance in &status.hindrances {
+    for blocker in &status.hindrances {
         let class = if status.state == WorkflowState::Done { "quiet" } else { "bad" };
-        let _written = write!(body, "<p class={class}>{}</p>", Text(hindrance));
+        let _written = write!(body, "<p class={class}>{}</p>", Text(blocker));
     }
     let next: Vec<String> = status.next.iter().map(|next| date(next.at.unsigned_abs())).collect();
     let next = match status.state.goes_on() {

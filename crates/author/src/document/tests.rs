@@ -414,7 +414,7 @@ proptest! {
         match read(&document) {
             Ok(import) => {
                 let published = import.jobs[0].triggers.iter().map(|trigger| (trigger.kind, trigger.data.as_slice()));
-                prop_assert!(Trigger::parse_all(published).is_ok(), "what is imported can be due");
+                prop_assert!(Trigger::parse_all(published).is_ok(), "imported triggers are valid");
                 prop_assert!(declared_calls(&import.jobs[0].code).unwrap().is_ok());
             }
             Err(error) => prop_assert!(!error.problem.is_empty() && error.to_string().len() < 1_000, "{}", error),

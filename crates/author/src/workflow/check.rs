@@ -89,7 +89,7 @@ pub fn run(options: &CheckOptions) -> anyhow::Result<bool> {
         };
         println!("  {style}{word:<4}{style:#}  {DIM}{:<9}{DIM:#} {}", finding.what, hanging(&finding.detail, 18));
         if let Some(line) = finding.line {
-            print_place(&project, line, finding.columns.clone());
+            print_location(&project, line, finding.columns.clone());
         }
     }
     match good {
@@ -102,7 +102,7 @@ pub fn run(options: &CheckOptions) -> anyhow::Result<bool> {
     Ok(good)
 }
 
-fn print_place(project: &Project, line: u32, columns: Option<Range<usize>>) {
+fn print_location(project: &Project, line: u32, columns: Option<Range<usize>>) {
     for line in project.excerpt(line, columns).lines() {
         println!("        {line}");
     }
@@ -115,7 +115,7 @@ fn check(project: &Project) -> Vec<Finding> {
         schedule::doubts(&project.manifest)
             .into_iter()
             .chain(interval)
-            .map(|doubt| Finding::new("triggers", Status::Warning, doubt)),
+            .map(|message| Finding::new("triggers", Status::Warning, message)),
     );
     findings.extend(hazards::of(project).into_iter().map(|hazard| Finding {
         what: "mistakes",

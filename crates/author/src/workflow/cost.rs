@@ -287,8 +287,8 @@ mod tests {
     #[test]
     fn a_rollup_s_data_costs_too() {
         let rules = Rules::usual(8_453);
-        let dearer = Rules { terms: Terms { data_wei: 1_000_000_000_000, ..rules.terms }, ..rules };
-        assert!(of_run(&block(dearer), 0, &[], None) > of_run(&block(rules), 0, &[], None));
+        let with_data_fee = Rules { terms: Terms { data_wei: 1_000_000_000_000, ..rules.terms }, ..rules };
+        assert!(of_run(&block(with_data_fee), 0, &[], None) > of_run(&block(rules), 0, &[], None));
     }
 
     #[test]

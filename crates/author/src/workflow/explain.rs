@@ -382,11 +382,11 @@ mod tests {
     #[test]
     fn a_failed_read_reports_the_request_and_the_node_error() {
         let reads = [read(Some(ReadAnswer::Failed), 1)];
-        let told_down = explanation_of(&Outcome::ReadFailed, &reads, &["no endpoint of chain 7 answered".into()]);
-        assert!(told_down.headline.contains("chain 7") && told_down.headline.contains("eth_getCode"), "{told_down:?}");
-        assert!(told_down.advice.contains("no endpoint of chain 7"), "{told_down:?}");
-        let told_pruned =
+        let when_down = explanation_of(&Outcome::ReadFailed, &reads, &["no endpoint of chain 7 answered".into()]);
+        assert!(when_down.headline.contains("chain 7") && when_down.headline.contains("eth_getCode"), "{when_down:?}");
+        assert!(when_down.advice.contains("no endpoint of chain 7"), "{when_down:?}");
+        let when_pruned =
             explanation_of(&Outcome::ReadFailed, &reads, &["node answered -32000: missing trie node".into()]);
-        assert!(told_pruned.advice.contains("archive"), "{told_pruned:?}");
+        assert!(when_pruned.advice.contains("archive"), "{when_pruned:?}");
     }
 }

@@ -91,10 +91,14 @@ mod tests {
 
     #[test]
     fn a_reason_belongs_to_the_call_that_gave_it() {
-        let says = |reason| End::Reverted(Revert::from(reason).abi_encode().into());
+        let reverted_with = |reason| End::Reverted(Revert::from(reason).abi_encode().into());
         let (silent, halted) = (|| End::Reverted(Vec::new().into()), || End::Halted("out of gas"));
         for (steps, own, outermost) in [
-            ([(1, 1, says("a")), (2, 2, says("a")), (3, 3, says("b"))], &[2, 3][..], Some("\"a\"")),
+            (
+                [(1, 1, reverted_with("a")), (2, 2, reverted_with("a")), (3, 3, reverted_with("b"))],
+                &[2, 3][..],
+                Some("\"a\""),
+            ),
             ([(1, 1, silent()), (2, 2, silent()), (3, 3, halted())], &[3], Some("out of gas")),
             ([(1, 1, silent()), (2, 2, silent()), (2, 3, halted())], &[2], Some("out of gas")),
             ([(1, 1, silent()), (2, 2, silent()), (3, 3, silent())], &[], None),

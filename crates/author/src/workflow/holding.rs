@@ -127,7 +127,7 @@ pub(super) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Resul
     logs(rpc, &filter, (from, block.number), 1).await.map(|found| found.logs)
 }
 
-/// An event triggers a workflow only in the slot that contains it, so this reports when the last one occurred. `said`
+/// An event triggers a workflow only in the slot that contains it, so this reports when the last one occurred. `declared`
 /// is the number of indexed parameters in the manifest's signature.
 async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option<usize>) -> (Option<bool>, String) {
     match last(rpc, block, event).await {

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use futures::future::join_all;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 use crate::{Batcher, LogEntry, LogFilter, RpcError};
@@ -39,7 +39,7 @@ impl Searches {
     pub(crate) async fn find(&self, node: &Batcher, anchor: BlockNumHash, filter: LogFilter) -> Found {
         let (asker, found) = oneshot::channel();
         let is_first = {
-            let mut waiting = self.lock();
+            let mut waiting = self.0.lock();
             waiting.push(Search { anchor, filter, asker });
             waiting.len() == 1
         };
@@ -57,18 +57,14 @@ impl Searches {
     async fn gather(&self) -> Vec<Search> {
         let mut known = 0;
         for _ in 0..MOST_WAITS {
-            let waiting = self.lock().len();
+            let waiting = self.0.lock().len();
             if waiting == known {
                 break;
             }
             known = waiting;
             tokio::time::sleep(WAIT).await;
         }
-        std::mem::take(&mut *self.lock())
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Vec<Search>> {
-        self.0.lock()
+        std::mem::take(&mut *self.0.lock())
     }
 }
 

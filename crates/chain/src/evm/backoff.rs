@@ -24,12 +24,12 @@ struct Loads {
 
 impl Backoff {
     pub(crate) fn is_active(&self, now: Instant) -> bool {
-        self.lock().until.is_some_and(|until| until > now)
+        self.0.lock().until.is_some_and(|until| until > now)
     }
 
     /// Records whether a load succeeded. Returns the length of the back-off, if one begins.
     pub(crate) fn note(&self, succeeded: bool, now: Instant) -> Option<Duration> {
-        let mut loads = self.lock();
+        let mut loads = self.0.lock();
         if succeeded {
             *loads = Loads::default();
             return None;
@@ -42,10 +42,6 @@ impl Backoff {
         let backoff = Duration::from_secs(SECONDS.delay(loads.failures.checked_sub(FAILURES)?));
         loads.until = Some(now + backoff);
         Some(backoff)
-    }
-
-    fn lock(&self) -> parking_lot::MutexGuard<'_, Loads> {
-        self.0.lock()
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use alloy::primitives::B256;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 use super::pinned::Pinned;
 use super::recent::Recent;
@@ -25,7 +25,7 @@ impl Blocks {
 
     /// Adds a block; `None` if it is known.
     pub(crate) fn add(&self, hash: B256) -> Option<Arc<Pinned>> {
-        let mut last = self.lock();
+        let mut last = self.last.lock();
         if last.1.iter().any(|pinned| pinned.hash == hash) {
             return None;
         }
@@ -39,7 +39,7 @@ impl Blocks {
     }
 
     pub(crate) fn get(&self, hash: B256) -> Option<Arc<Pinned>> {
-        self.lock().1.iter().find(|pinned| pinned.hash == hash).cloned()
+        self.last.lock().1.iter().find(|pinned| pinned.hash == hash).cloned()
     }
 
     /// Whether the block is of this kind.
@@ -49,10 +49,6 @@ impl Blocks {
 
     /// Discards the state of these blocks, because the node returned false state.
     pub(crate) fn forget(&self) {
-        self.lock().1.iter().for_each(|pinned| pinned.forget());
-    }
-
-    fn lock(&self) -> MutexGuard<'_, (u64, VecDeque<Arc<Pinned>>)> {
-        self.last.lock()
+        self.last.lock().1.iter().for_each(|pinned| pinned.forget());
     }
 }

@@ -43,7 +43,7 @@ impl Kind {
 pub(super) struct Checks {
     one_in: u32,
     known: Mutex<HashSet<Kind>>,
-    places: Semaphore,
+    permits: Semaphore,
     same: Counter,
     different: Counter,
 }
@@ -59,7 +59,7 @@ impl Checks {
         Self {
             one_in,
             known: Mutex::default(),
-            places: Semaphore::new(AT_ONCE),
+            permits: Semaphore::new(AT_ONCE),
             same: counter("same"),
             different: counter("different"),
         }
@@ -67,7 +67,7 @@ impl Checks {
 
     /// Whether to compare the answer to a call of this kind.
     pub(crate) fn are_due(&self, kind: Kind) -> bool {
-        if self.places.available_permits() == 0 {
+        if self.permits.available_permits() == 0 {
             return false;
         }
         let mut known = self.known.lock();
@@ -83,7 +83,7 @@ impl Evm {
     /// Sends the request to a node, and compares its answer with ours. The caller does not wait for it.
     pub(super) fn compare(self: Arc<Self>, source: Source, request: Arc<Request>, ours: Returned) {
         tokio::spawn(async move {
-            let Ok(_place) = self.checks.places.try_acquire() else { return };
+            let Ok(_permit) = self.checks.permits.try_acquire() else { return };
             let Some((endpoint, _)) = next(&source.endpoints, request.anchor.hash(), &[]) else { return };
             let reply = endpoint.send(&[&request], false).await.ok().and_then(|replies| replies.into_iter().next());
             let Some(theirs) = reply.and_then(|reply| ran(self.chain, reply)) else { return };

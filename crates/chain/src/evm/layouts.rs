@@ -12,7 +12,7 @@ use alloy::primitives::map::HashMap;
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_evm::StateKey;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 /// Most slots that are guessed for an account. Enough for its session, its own storage and some tokens.
 pub(super) const SLOTS: usize = 24;
@@ -122,7 +122,7 @@ impl Layout {
         Some((Self { contract, slot }, sender.account))
     }
 
-    fn place(&self, sender: Sender) -> StateKey {
+    fn state_key(&self, sender: Sender) -> StateKey {
         StateKey::Slot(self.contract.unwrap_or(sender.account), self.slot.of(sender))
     }
 }
@@ -160,15 +160,15 @@ impl Senders {
         // So that changing layouts cannot make every load a large one.
         new.truncate((2 * SLOTS).saturating_sub(self.layouts.len()));
         self.layouts.extend(new);
-        let mut places = Vec::new();
+        let mut keys = Vec::new();
         for (sender, asked) in &mut self.order {
-            if places.len() + self.layouts.len() > AT_ONCE {
+            if keys.len() + self.layouts.len() > AT_ONCE {
                 break;
             }
-            places.extend(self.layouts.iter().skip(*asked).map(|layout| layout.place(*sender)));
+            keys.extend(self.layouts.iter().skip(*asked).map(|layout| layout.state_key(*sender)));
             *asked = self.layouts.len();
         }
-        places
+        keys
     }
 }
 
@@ -188,7 +188,7 @@ impl Layouts {
     pub(crate) fn learn(&self, slots: impl Iterator<Item = (Address, U256)>, hashes: &Hashes, senders: &Senders) {
         let layout = |(contract, slot)| Layout::of(contract, hashes.origin(slot, 0), senders);
         let found: Vec<_> = slots.take(MAX_EXAMINED).filter_map(layout).collect();
-        let mut known = self.lock();
+        let mut known = self.0.lock();
         for (layout, account) in found {
             while known.len() >= COUNTED {
                 known.retain(|_, seen| {
@@ -204,16 +204,12 @@ impl Layouts {
 
     /// The most frequent ones.
     fn common(&self) -> Vec<Arc<Layout>> {
-        let known = self.lock();
+        let known = self.0.lock();
         let least = COMMON.max(known.values().map(|seen| seen.count).max().unwrap_or_default() / PART);
         let common = known.iter().filter(|(_, seen)| seen.count >= least);
         let mut common: Vec<_> = common.map(|(layout, seen)| (Reverse(seen.count), layout)).collect();
         common.sort_unstable();
         common.into_iter().take(SLOTS).map(|(_, layout)| layout.clone()).collect()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashMap<Arc<Layout>, Seen>> {
-        self.0.lock()
     }
 }
 
@@ -306,7 +302,7 @@ mod tests {
         for first in (0..100_u64).map(|round| round * 1_000) {
             read_own(&layouts, first..first + 1_000, 3);
             guessed += senders.guess(&layouts).len();
-            assert!(layouts.lock().len() <= COUNTED);
+            assert!(layouts.0.lock().len() <= COUNTED);
         }
         assert!((3 * SLOTS..=3 * 2 * SLOTS).contains(&guessed), "{guessed}");
     }

@@ -119,18 +119,18 @@ pub(super) async fn load(
     requests.extend(accounts.chunks(TOGETHER).map(|some| of_accounts(READER, READ_ACCOUNTS, some, block)));
     requests.extend(slots.chunks(TOGETHER).map(|some| of_slots(READER, some, block)));
     let (endpoint, mut others) = source.ask_one(block, &requests).await?;
-    let mut told = others.split_off(count).into_iter();
+    let mut answers = others.split_off(count).into_iter();
 
     let mut facts = Vec::with_capacity(accounts.len());
     for some in accounts.chunks(TOGETHER) {
-        let words = words(&told.next()?, 2 * some.len())?;
+        let words = words(&answers.next()?, 2 * some.len())?;
         facts.extend(
             some.iter().zip(words.chunks_exact(2)).map(|(address, two)| (*address, two[0], B256::from(two[1]))),
         );
     }
     let mut layer = Layer::default();
     for some in slots.chunks(TOGETHER) {
-        layer.slots.extend(some.iter().copied().zip(words(&told.next()?, some.len())?));
+        layer.slots.extend(some.iter().copied().zip(words(&answers.next()?, some.len())?));
     }
 
     let mut unknown: HashMap<B256, Address> = HashMap::default();
@@ -152,9 +152,13 @@ pub(super) async fn load(
         let addresses: Vec<Address> = unknown.values().copied().collect();
         let requests: Vec<_> =
             addresses.chunks(CODES_TOGETHER).map(|some| of_accounts(READER, READ_CODES, some, block)).collect();
-        let (_, told) = source.ask_one(block, &requests).await?;
-        for code in
-            told.iter().map(|told| split_codes(&returned(told)?)).collect::<Option<Vec<_>>>()?.into_iter().flatten()
+        let (_, answers) = source.ask_one(block, &requests).await?;
+        for code in answers
+            .iter()
+            .map(|answers| split_codes(&returned(answers)?))
+            .collect::<Option<Vec<_>>>()?
+            .into_iter()
+            .flatten()
         {
             codes.keep(&code);
             layer.codes.insert(code.hash(), code);

@@ -220,9 +220,9 @@ impl Evm {
     }
 
     /// Adds these state entries to the pin's next load.
-    pub(crate) fn expect(&self, pin: B256, places: impl Iterator<Item = StateKey>) {
+    pub(crate) fn expect(&self, pin: B256, keys: impl Iterator<Item = StateKey>) {
         if let Some(pinned) = self.pins.get(pin).filter(|_| !self.off.load(Ordering::Relaxed)) {
-            pinned.expect(places);
+            pinned.expect(keys);
         }
     }
 
@@ -296,7 +296,7 @@ impl Evm {
         }
         let (evm, source) = (self.clone(), source.clone());
         tokio::spawn(async move {
-            if let Ok(_place) = evm.learning.try_acquire() {
+            if let Ok(_permit) = evm.learning.try_acquire() {
                 // The node has answered the call. This only loads what it reads.
                 evm.rounds(&source, &pinned, &[call], Rounds::of(LEARNING_ROUNDS)).await;
             }
@@ -424,23 +424,23 @@ impl Evm {
         let by_hash = header.is_none().then(|| by_hash.anchored(Anchor::Hash(pinned.hash)));
         let shown = self.fork.ask(pinned.hash, time, self.pins.has(pinned));
         let shows = shown.is_some();
-        let places = pinned.recent.at(pinned.number);
+        let keys = pinned.recent.at(pinned.number);
         let others = by_hash.into_iter().chain(shown).collect();
-        let loaded = load(source, pinned.hash, &places, others, &self.codes).await;
+        let loaded = load(source, pinned.hash, &keys, others, &self.codes).await;
         // A node that ignores state overrides shows nothing.
         let loaded = loaded.and_then(|mut loaded| {
-            let told = if shows { Some(loaded.others.pop()?) } else { None };
-            let shown = told.map(|told| serde_json::from_str::<B256>(told.get())).transpose().ok()?;
+            let answer = if shows { Some(loaded.others.pop()?) } else { None };
+            let shown = answer.map(|answer| serde_json::from_str::<B256>(answer.get())).transpose().ok()?;
             Some((loaded, shown))
         });
         self.note_load(loaded.is_some());
         let (loaded, shown) = loaded.ok_or(AtNode::State)?;
-        if let Some(told) = loaded.others.first() {
-            self.headers.note(told);
+        if let Some(answer) = loaded.others.first() {
+            self.headers.note(answer);
             header = self.headers.get(pinned.hash);
         }
-        let told = header.as_ref().map(|header| &header.json).or(loaded.others.first()).ok_or(AtNode::State)?;
-        let block = Block::read(told.get()).ok_or(AtNode::State)?;
+        let answer = header.as_ref().map(|header| &header.json).or(loaded.others.first()).ok_or(AtNode::State)?;
+        let block = Block::read(answer.get()).ok_or(AtNode::State)?;
         let rules = match client {
             Client::Anvil(fork) => Ok(Rules::anvil(self.chain, fork)),
             Client::Other => Rules::of(self.chain, &block),
@@ -482,8 +482,8 @@ impl Evm {
     /// Verifies an endpoint's state with a Merkle proof. If the proof contradicts it, all its state is discarded.
     async fn prove(&self, source: &Source, endpoint: usize, claim: Claim, (block, pin, root): (B256, u64, B256)) {
         let Some(endpoint) = source.endpoints.get(endpoint) else { return };
-        let told = source.ask(endpoint, &[claim.request(block)]).await.and_then(|results| results.into_iter().next());
-        let Some(proof) = told.and_then(|told| serde_json::from_str::<Proof>(told.get()).ok()) else {
+        let answer = source.ask(endpoint, &[claim.request(block)]).await.and_then(|results| results.into_iter().next());
+        let Some(proof) = answer.and_then(|answer| serde_json::from_str::<Proof>(answer.get()).ok()) else {
             self.proof_at.store(pin + UNPROVED, Ordering::Relaxed);
             return;
         };
@@ -509,15 +509,15 @@ async fn client(source: &Source, block: B256) -> Result<Client, ()> {
         let (endpoint, _) = next(&source.endpoints, Some(block), &[]).ok_or(())?;
         source.asked.increment(1);
         match endpoint.send(&[&Request::new(method, &json!([]))], false).await.map_err(drop)?.pop() {
-            Some(Reply::Result(told)) => Ok(Some(told)),
+            Some(Reply::Result(answer)) => Ok(Some(answer)),
             Some(Reply::Error(error)) if !is_rate_limit(&error) => Ok(None),
             _ => Err(()),
         }
     };
-    let version = ask("web3_clientVersion").await?.and_then(|told| serde_json::from_str::<String>(told.get()).ok());
+    let version = ask("web3_clientVersion").await?.and_then(|answer| serde_json::from_str::<String>(answer.get()).ok());
     if !version.is_some_and(|version| version.to_lowercase().starts_with("anvil")) {
         return Ok(Client::Other);
     }
-    let info: Option<Info> = ask("anvil_nodeInfo").await?.and_then(|told| serde_json::from_str(told.get()).ok());
+    let info: Option<Info> = ask("anvil_nodeInfo").await?.and_then(|answer| serde_json::from_str(answer.get()).ok());
     Ok(info.and_then(|info| Fork::named(&info.hard_fork)).map_or(Client::Other, Client::Anvil))
 }

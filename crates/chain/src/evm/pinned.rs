@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, B256, U256};
 use ditto_evm::{Account, Block, Code, Rules, State, StateKey};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 use tokio::time::Instant;
 
@@ -111,7 +111,7 @@ impl Pinned {
     /// Adds a loaded layer. Calls search all layers, so layers of similar size are merged: a thousand loads leave ten
     /// layers.
     pub(crate) fn add(&self, mut layer: Layer) {
-        let mut layers = lock(&self.layers);
+        let mut layers = self.layers.lock();
         while let Some(before) = layers.pop_if(|before| before.len() <= 2 * layer.len()) {
             layer = Arc::unwrap_or_clone(before).with(layer);
         }
@@ -120,12 +120,12 @@ impl Pinned {
 
     /// The state for one call.
     pub(crate) fn view(&self, base: &Base) -> View {
-        View { layers: lock(&self.layers).clone(), block: base.block, read: RefCell::default(), hashes: None }
+        View { layers: self.layers.lock().clone(), block: base.block, read: RefCell::default(), hashes: None }
     }
 
     /// The state for a repeated call. While there are rare senders, it also records hashes to learn storage layouts.
     pub(crate) fn view_again(&self, base: &Base) -> View {
-        View { hashes: (!lock(&self.senders).is_empty()).then(RefCell::default), ..self.view(base) }
+        View { hashes: (!self.senders.lock().is_empty()).then(RefCell::default), ..self.view(base) }
     }
 
     /// Records a call's reads.
@@ -139,14 +139,14 @@ impl Pinned {
                 StateKey::Slot(address, slot) => Some((*address, *slot)).filter(has_value),
                 _ => None,
             });
-            self.recent.layouts.learn(slots, &hashes.into_inner(), &lock(&self.senders));
+            self.recent.layouts.learn(slots, &hashes.into_inner(), &self.senders.lock());
         }
         self.recent.note(read, self.number, is_dry_run);
     }
 
     /// Whether all these state entries are empty. An entry that was not loaded counts as non-empty.
     pub(crate) fn are_empty(&self, keys: &[StateKey]) -> bool {
-        let layers = lock(&self.layers).clone();
+        let layers = self.layers.lock().clone();
         keys.iter().all(|key| match key {
             StateKey::Account(address) => {
                 layers.iter().find_map(|layer| layer.accounts.get(address)) == Some(&Account::default())
@@ -160,12 +160,12 @@ impl Pinned {
 
     /// Adds these entries to the next load.
     pub(crate) fn expect(&self, keys: impl Iterator<Item = StateKey>) {
-        lock(&self.missing).keys.extend(keys);
+        self.missing.lock().keys.extend(keys);
     }
 
     /// Adds the predicted reads of the rarely seen senders to the next loads.
     pub(crate) fn expect_senders(&self, senders: impl Iterator<Item = Sender>) {
-        lock(&self.senders).add(self.recent.worth_a_guess(senders, self.number).into_iter());
+        self.senders.lock().add(self.recent.worth_a_guess(senders, self.number).into_iter());
     }
 
     /// Loads a call's missing state, together with that of other calls. One load runs at a time, and the next one
@@ -175,10 +175,10 @@ impl Pinned {
         keys: Vec<StateKey>,
         load: impl FnOnce(BTreeSet<StateKey>) -> F,
     ) -> bool {
-        let taken = lock(&self.missing).add(keys);
+        let taken = self.missing.lock().add(keys);
         let mut not_before = self.loading.lock().await;
         // A call that began the next load now would hold up all others that the last one has served.
-        if lock(&self.missing).taken != taken {
+        if self.missing.lock().taken != taken {
             return true;
         }
         if *not_before > Instant::now() {
@@ -187,22 +187,22 @@ impl Pinned {
         // Calls that are running now will miss state, too.
         let mut known = 0;
         for _ in 0..MOST_WAITS {
-            let missing = lock(&self.missing).keys.len();
+            let missing = self.missing.lock().keys.len();
             if missing == known {
                 break;
             }
             known = missing;
             tokio::time::sleep(WAIT).await;
         }
-        let (missing, pause) = lock(&self.missing).take();
+        let (missing, pause) = self.missing.lock().take();
         // Some calls began before the last load ended.
-        let layers = lock(&self.layers).clone();
+        let layers = self.layers.lock().clone();
         let is_known = |key: &StateKey| layers.iter().any(|layer| layer.has(key));
         let mut missing = self.recent.with_groups(missing, is_known);
         if missing.is_empty() {
             return true;
         }
-        let guessed = lock(&self.senders).guess(&self.recent.layouts);
+        let guessed = self.senders.lock().guess(&self.recent.layouts);
         missing.extend(guessed.into_iter().filter(|key| !is_known(key)));
         if self.loads.fetch_add(1, Ordering::Relaxed) >= MOST_LOADS {
             return false;
@@ -213,11 +213,6 @@ impl Pinned {
         loaded.into_iter().for_each(|layer| self.add(layer));
         brought
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Each update is one operation on a collection, so a panic cannot leave a partial state.
-    mutex.lock()
 }
 
 /// The state as one call sees it. Records what the call reads.
@@ -282,7 +277,7 @@ mod tests {
         };
         assert!(join_all((0..50).map(load_missing)).await.into_iter().all(|brought| brought));
         assert_eq!(loads.load(Ordering::Relaxed), 1);
-        let known: usize = lock(&pinned.layers).iter().map(|layer| layer.accounts.len()).sum();
+        let known: usize = pinned.layers.lock().iter().map(|layer| layer.accounts.len()).sum();
         assert_eq!(known, 50);
     }
 
@@ -321,7 +316,7 @@ mod tests {
         for number in 0..1_000 {
             pinned.add(Layer { slots: HashMap::from_iter([slot(number)]), ..Layer::default() });
         }
-        let layers = lock(&pinned.layers);
+        let layers = pinned.layers.lock();
         assert!(layers.len() <= 10, "{}", layers.len());
         let mut all: Vec<U256> = layers.iter().flat_map(|layer| layer.slots.values().copied()).collect();
         all.sort();

@@ -62,9 +62,9 @@ impl Claim {
         let account = TrieAccount::new(proof.nonce, balance, proof.storage_hash, code_hash);
         let key = |preimage: &[u8]| Nibbles::unpack(keccak256(preimage));
         verify_proof(root, key(self.address.as_slice()), Some(encode(account)), &proof.account_proof)?;
-        for (place, (slot, value)) in self.slots.iter().enumerate() {
+        for (index, (slot, value)) in self.slots.iter().enumerate() {
             let value = (!value.is_zero()).then(|| encode(value));
-            let nodes = proof.storage_proof.get(place).map_or(&[][..], |one| &one.proof);
+            let nodes = proof.storage_proof.get(index).map_or(&[][..], |one| &one.proof);
             verify_proof(proof.storage_hash, key(&slot.to_be_bytes::<32>()), value, nodes)?;
         }
         Ok(())

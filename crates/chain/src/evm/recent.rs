@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use alloy::primitives::map::{AddressSet, HashMap};
 use ditto_evm::StateKey;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 use super::layouts::{Layouts, SLOTS, Sender};
 
@@ -69,14 +69,14 @@ impl Recent {
     pub(crate) fn note(&self, read: impl IntoIterator<Item = StateKey>, pin: u64, is_dry_run: bool) {
         let group: Arc<[StateKey]> = read.into_iter().collect();
         if is_dry_run {
-            let mut idle = lock(&self.idle);
+            let mut idle = self.idle.lock();
             for key in group.iter() {
                 if let StateKey::Account(account) = key {
                     idle.remove(account);
                 }
             }
         }
-        let mut keys = self.lock();
+        let mut keys = self.keys.lock();
         let mut room = (2 * self.most).saturating_sub(keys.len());
         for key in group.iter() {
             match keys.get_mut(key) {
@@ -102,7 +102,7 @@ impl Recent {
 
     /// The entries to prefetch at this pin: the latest of those that were read at the last pin, or at several.
     pub(crate) fn at(&self, pin: u64) -> BTreeSet<StateKey> {
-        let mut keys = self.lock();
+        let mut keys = self.keys.lock();
         let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);
         let guesses = keys.values().filter(|read| likely(read) && !read.is_regular(pin)).nth(GUESSED).is_none();
         let mut fetched: Vec<(u64, StateKey)> = keys
@@ -131,7 +131,7 @@ impl Recent {
         known: impl Fn(&StateKey) -> bool,
     ) -> BTreeSet<StateKey> {
         let group: Vec<Arc<[StateKey]>> = {
-            let keys = self.lock();
+            let keys = self.keys.lock();
             missing.iter().filter_map(|key| keys.get(key)).map(|read| read.group.clone()).collect()
         };
         missing.retain(|key| !known(key));
@@ -150,7 +150,7 @@ impl Recent {
     /// The first of these senders whose slots are not fetched anyway, and for which the last guess was not in vain: most runs of a
     /// workflow that watches a price make no operation.
     pub(crate) fn worth_a_guess(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
-        let (mut idle, keys) = (lock(&self.idle), self.lock());
+        let (mut idle, keys) = (self.idle.lock(), self.keys.lock());
         if idle.len() >= self.most {
             let mut keep = ditto_runtime::eviction::keep_most();
             idle.retain(|_| keep());
@@ -159,15 +159,6 @@ impl Recent {
         let rare = senders.filter(|sender| !keys.get(&StateKey::Account(sender.account)).is_some_and(is_regular));
         rare.filter(|sender| idle.insert(sender.account)).take(self.most / SLOTS).collect()
     }
-
-    fn lock(&self) -> MutexGuard<'_, Entries> {
-        lock(&self.keys)
-    }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Each update is one insertion or removal, so a panic cannot leave a partial state.
-    mutex.lock()
 }
 
 /// Removes and returns the least recently read entries, until at most `most` are left.

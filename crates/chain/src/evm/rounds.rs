@@ -85,27 +85,27 @@ impl Evm {
                     Outcome::Reverted(data) => end(&mut ended, index, Ok(answered(Err(data)))),
                     Outcome::Elsewhere(reason) => end(&mut ended, index, Err(AtNode::Engine(reason))),
                     // Headers are not loaded: hardly any contract reads hashes of blocks before the last.
-                    Outcome::Lacks { places, .. }
-                        if places.iter().any(|place| matches!(place, StateKey::BlockHash(_))) => {}
-                    Outcome::Lacks { places, if_empty } => {
-                        missing.push((index, call, places, if_empty.map(answered)));
+                    Outcome::Lacks { places: keys, .. }
+                        if keys.iter().any(|key| matches!(key, StateKey::BlockHash(_))) => {}
+                    Outcome::Lacks { places: keys, if_empty } => {
+                        missing.push((index, call, keys, if_empty.map(answered)));
                     }
                 }
             }
             if missing.is_empty() {
                 return ended;
             }
-            let places = missing.iter().flat_map(|(_, _, places, _)| places).copied().collect();
-            let load = |places| async move {
-                let loaded = load(source, pinned.hash, &places, Vec::new(), &self.codes).await;
+            let keys = missing.iter().flat_map(|(_, _, keys, _)| keys).copied().collect();
+            let load = |keys| async move {
+                let loaded = load(source, pinned.hash, &keys, Vec::new(), &self.codes).await;
                 self.note_load(loaded.is_some());
                 loaded.map(|loaded| loaded.layer)
             };
-            if !pinned.load_missing(places, load).await || pinned.is_false() {
+            if !pinned.load_missing(keys, load).await || pinned.is_false() {
                 return ended;
             }
-            for (index, call, places, if_empty) in missing {
-                match if_empty.filter(|_| pinned.are_empty(&places)) {
+            for (index, call, keys, if_empty) in missing {
+                match if_empty.filter(|_| pinned.are_empty(&keys)) {
                     Some(result) => end(&mut ended, index, Ok(result)),
                     None => open.push((index, call)),
                 }

@@ -39,17 +39,17 @@ pub(super) enum BlockAt {
 /// in the order of the configuration.
 pub(super) fn count(answers: &[Option<BlockAt>]) -> Option<(B256, Vec<(usize, Aside)>)> {
     let mut votes: HashMap<B256, usize> = HashMap::new();
-    let said = || {
+    let reported = || {
         answers.iter().filter_map(|answer| match answer {
             Some(BlockAt::Has(hash)) => Some(*hash),
             _ => None,
         })
     };
-    for hash in said() {
+    for hash in reported() {
         *votes.entry(hash).or_default() += 1;
     }
     let most = votes.values().copied().max()?;
-    let winner = said().find(|hash| votes.get(hash) == Some(&most))?;
+    let winner = reported().find(|hash| votes.get(hash) == Some(&most))?;
     let aside = answers.iter().enumerate().filter_map(|(at, answer)| match answer {
         Some(BlockAt::Has(hash)) if *hash != winner => Some((at, Aside::Contradicts)),
         Some(BlockAt::Lacks) => Some((at, Aside::Unknown)),
@@ -122,8 +122,8 @@ impl Rpc {
         let wait = Duration::from_millis(self.limits.agree_ms).min(self.timeout());
         let end = tokio::time::Instant::now() + wait;
         while let Ok(Some((at, answer))) = tokio::time::timeout_at(end, asked.next()).await {
-            if let Some(place) = answers.get_mut(at) {
-                *place = answer;
+            if let Some(entry) = answers.get_mut(at) {
+                *entry = answer;
             }
         }
         answers

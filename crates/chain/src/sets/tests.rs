@@ -37,7 +37,7 @@ impl Chain {
         let data: Bytes = serde_json::from_value(request["params"][0]["data"].clone()).unwrap();
         let newest = self.newest.load(Ordering::Relaxed);
         let word = |at: usize| U256::from_be_slice(&data[4 + 32 * at..36 + 32 * at]);
-        let said = match *data.first_chunk::<4>().unwrap() {
+        let encoded = match *data.first_chunk::<4>().unwrap() {
             OBLS::currentSetIdCall::SELECTOR => OBLS::currentSetIdCall::abi_encode_returns(&newest),
             OBLS::isAcceptedCall::SELECTOR => {
                 OBLS::isAcceptedCall::abi_encode_returns(&(word(0).to::<u32>() + 1 >= newest))
@@ -65,7 +65,7 @@ impl Chain {
                 key: SecretKey::derive(&[1; 32]).unwrap().public().to_eip2537().to_vec().into(),
             }]),
         };
-        json!(Bytes::from(said))
+        json!(Bytes::from(encoded))
     }
 }
 
@@ -75,8 +75,8 @@ impl MockTransport for Chain {
         let asked: Vec<Value> = serde_json::from_str(&body).unwrap();
         let answers =
             asked.iter().map(|asked| json!({ "jsonrpc": "2.0", "id": asked["id"], "result": self.answer(asked) }));
-        let said = serde_json::to_vec(&answers.collect::<Vec<_>>()).unwrap();
-        Box::pin(std::future::ready(Ok(said)))
+        let encoded = serde_json::to_vec(&answers.collect::<Vec<_>>()).unwrap();
+        Box::pin(std::future::ready(Ok(encoded)))
     }
 }
 

@@ -93,7 +93,7 @@ async fn a_smaller_batch_limit_is_learned_from_every_client_and_all_requests_are
     let each = |status, code, message: &'static str| {
         move |asked: &[Value]| json_with(status, &asked.iter().map(|one| error(&one["id"], code, message)).collect())
     };
-    let told = |_: &[Value]| {
+    let refuse = |_: &[Value]| {
         let mut error = error(&Value::Null, -32_010, "The batch request was too large");
         error["error"]["data"] = json!("Exceeded max limit of 20");
         json_with(200, &error)
@@ -113,7 +113,7 @@ async fn a_smaller_batch_limit_is_learned_from_every_client_and_all_requests_are
             ),
         ),
         ("Erigon 3.0, which closes the connection", 60, limited(60, |_| std::panic::resume_unwind(Box::new(())))),
-        ("reth", 20, limited(20, told)),
+        ("reth", 20, limited(20, refuse)),
         ("Nethermind", 25, limited(25, whole(503, -32_005, "Batch size limit exceeded"))),
         ("Besu", 50, limited(50, whole(200, -32_005, "Number of requests exceeds max batch size"))),
         (
@@ -238,10 +238,13 @@ async fn a_failing_endpoint_is_reported_with_the_reason() {
         config.limits.retries = 0;
         let rpc = rpc(&config);
         assert_eq!(rpc.trouble(), None, "the endpoint has not been asked yet");
-        let told = rpc.ask(balance(1)).await.unwrap_err().to_string();
+        let message = rpc.ask(balance(1)).await.unwrap_err().to_string();
         let host = node.url.trim_start_matches("http://");
-        for told in [told, rpc.trouble().unwrap()] {
-            assert!(told.contains(host) && told.contains(named) && told.contains("31337"), "{named}: {told}");
+        for message in [message, rpc.trouble().unwrap()] {
+            assert!(
+                message.contains(host) && message.contains(named) && message.contains("31337"),
+                "{named}: {message}"
+            );
         }
     }
     // One that does not answer, and one that does not exist.
@@ -253,7 +256,7 @@ async fn a_failing_endpoint_is_reported_with_the_reason() {
         config.timeout_ms = 50;
         let rpc = Rpc::new(CHAIN, &config).unwrap();
         assert!(rpc.ask(balance(1)).await.is_err());
-        let told = rpc.trouble().unwrap().to_lowercase();
-        assert!(told.contains(named), "{told}");
+        let message = rpc.trouble().unwrap().to_lowercase();
+        assert!(message.contains(named), "{message}");
     }
 }

@@ -137,8 +137,12 @@ async fn calls_at_new_heads_and_reads_of_state_need_no_requests_of_their_own() {
             ("eth_getStorageAt", json!([CONTRACT, "0x777", at(head.hash)])),
         ];
         for (method, params) in of_state {
-            let told = rpc.ask(Request::new(method, &params).anchored(Anchor::Hash(head.hash))).await.unwrap();
-            assert_eq!(serde_json::from_str::<Value>(told.get()).unwrap(), anvil.ask(method, params).await, "{method}");
+            let answer = rpc.ask(Request::new(method, &params).anchored(Anchor::Hash(head.hash))).await.unwrap();
+            assert_eq!(
+                serde_json::from_str::<Value>(answer.get()).unwrap(),
+                anvil.ask(method, params).await,
+                "{method}"
+            );
         }
     }
     let asked = proxy.asked("eth_call") - asked;

@@ -40,8 +40,8 @@ async fn batches_are_cut_by_number_by_bytes_and_by_rate() {
     assert_eq!(rpc.throttle(), None);
     rpc.ask_all((1..=100).map(balance).collect()).await;
     let heads = Heads::follow(rpc, LONG, CancellationToken::new());
-    let told = heads.lacking(0);
-    assert!(told.starts_with("requests wait for `chains.31337.limits.requests_per_second = 20`"), "{told}");
+    let missing = heads.lacking(0);
+    assert!(missing.starts_with("requests wait for `chains.31337.limits.requests_per_second = 20`"), "{missing}");
 }
 
 #[tokio::test]
@@ -120,8 +120,8 @@ async fn a_long_pause_is_reported_instead_of_awaited() {
     (config.limits.backoff_ms, config.limits.backoff_max_ms) = (60_000, 60_000);
     let rpc = rpc(&config);
     for _ in 0..2 {
-        let told = rpc.ask(balance(1)).await.unwrap_err().to_string();
-        assert!(told.contains("rate limit"), "{told}");
+        let message = rpc.ask(balance(1)).await.unwrap_err().to_string();
+        assert!(message.contains("rate limit"), "{message}");
     }
     assert_eq!(proxy.asked("eth_getBalance"), 1, "the endpoint is left alone during its pause");
 }

@@ -140,10 +140,10 @@ fn is_later(key: &str) -> bool {
 pub fn rules(chain: u64, text: &str) -> Option<NetworkConfig> {
     let mut layers = Layers::new();
     layers.announced(Address::ZERO, text).ok()?;
-    let told = layers.get("network").cloned().unwrap_or_default();
+    let announced_value = layers.get("network").cloned().unwrap_or_default();
     let mut rules = json!({ "name": "", "genesis_seconds": 0, "slot_seconds": 1, "aggregator": Address::ZERO });
     let all = rules.as_object_mut()?;
-    all.extend(told.as_object().cloned().unwrap_or_default());
+    all.extend(announced_value.as_object().cloned().unwrap_or_default());
     all.insert("target_chain".to_owned(), json!(chain));
     serde_json::from_value(rules).ok()
 }
@@ -151,9 +151,9 @@ pub fn rules(chain: u64, text: &str) -> Option<NetworkConfig> {
 impl Layers {
     /// The announced rules that are newer than the first release.
     pub(crate) fn later(&self) -> Later {
-        let told = self.get("network").cloned().unwrap_or_default();
+        let announced = self.get("network").cloned().unwrap_or_default();
         // A value that is not a number was refused, or belongs to a newer release.
-        serde_json::from_value(told).unwrap_or_default()
+        serde_json::from_value(announced).unwrap_or_default()
     }
 
     pub(crate) fn has(&self, key: &str) -> bool {
@@ -163,9 +163,13 @@ impl Layers {
     /// Every value that this source sets differently from a configuration. `config` is a whole one, as JSON,
     /// including defaults.
     pub(crate) fn differing(&self, config: &Value) -> Vec<Difference> {
-        let differs = self.values().filter_map(|(key, told)| {
+        let differs = self.values().filter_map(|(key, announced)| {
             let found = key.split('.').try_fold(config, |value, level| value.get(level)).unwrap_or(&Value::Null);
-            (!same(found, told)).then(|| Difference { key: key.clone(), found: found.clone(), told: told.clone() })
+            (!same(found, announced)).then(|| Difference {
+                key: key.clone(),
+                found: found.clone(),
+                told: announced.clone(),
+            })
         });
         differs.collect()
     }

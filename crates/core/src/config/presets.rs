@@ -170,7 +170,7 @@ impl Layers {
             Value::Array(names) => names,
             name => vec![name],
         };
-        for (place, name) in names.iter().enumerate() {
+        for (index, name) in names.iter().enumerate() {
             let wrong = |cause: String| ConfigError::Wrong {
                 key: "preset".to_owned(),
                 origin: origin.clone(),
@@ -183,7 +183,7 @@ impl Layers {
                 let near = near.map(|near| format!("; did you mean `{near}`?")).unwrap_or_default();
                 wrong(format!("there is no preset {:?}{near}; there are: {}", super::redacted(name), all()))
             })?;
-            for (key, value) in preset.values((place == 0).then_some(submission)) {
+            for (key, value) in preset.values((index == 0).then_some(submission)) {
                 self.under(&key, value, &Origin::Preset(preset.name))?;
             }
         }

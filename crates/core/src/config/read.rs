@@ -111,8 +111,8 @@ impl Layers {
 /// which have better messages of their own, and endpoint headers, which may hold a token that looks like a key.
 fn key_itself(tree: &Value, origins: &BTreeMap<String, Origin>) -> Option<String> {
     let is_checked_elsewhere = |key: &str| {
-        let names_place = key.ends_with(".env") || key.ends_with(".file");
-        names_place || key.starts_with("chains.") || (key.starts_with("keys") && !key.ends_with(".password_file"))
+        let names_source = key.ends_with(".env") || key.ends_with(".file");
+        names_source || key.starts_with("chains.") || (key.starts_with("keys") && !key.ends_with(".password_file"))
     };
     let is_secret = |key: &&String| {
         let text = get(tree, key).and_then(Value::as_str).unwrap_or_default();
@@ -130,8 +130,8 @@ fn touches(key: &str, leaf: &str) -> bool {
 }
 
 fn put(tree: &mut Value, key: &str, value: Value) {
-    if let Some(place) = key.split('.').try_fold(tree, |value, level| value.get_mut(level)) {
-        *place = value;
+    if let Some(target) = key.split('.').try_fold(tree, |value, level| value.get_mut(level)) {
+        *target = value;
     }
 }
 
@@ -199,11 +199,11 @@ fn explain(
 /// The value of a key, which may lead through lists: `p2p.bootstrap[0]`, `triggers[0].every`.
 fn entry<'a>(tree: &'a Value, key: &str) -> Option<&'a Value> {
     let named = |level: &str| {
-        let (list, place) = level.strip_suffix(']')?.split_once('[')?;
-        Some((list.to_owned(), place.parse::<usize>().ok()?))
+        let (list, index) = level.strip_suffix(']')?.split_once('[')?;
+        Some((list.to_owned(), index.parse::<usize>().ok()?))
     };
     key.split('.').try_fold(tree, |value, level| match named(level) {
-        Some((list, place)) => value.get(list)?.get(place),
+        Some((list, index)) => value.get(list)?.get(index),
         None => value.get(level),
     })
 }

@@ -76,8 +76,10 @@ pub async fn compare(own: Shared<'_>) -> Compared {
     let mut silent = "there is no node to ask".to_owned();
     for node in &chain.rpc {
         match Announcement::read(node, contracts.attestation_center).await {
-            Ok(told) if told.chain != target => silent = format!("{node} is on chain {}, not {target}", told.chain),
-            Ok(told) => return own.against(&told),
+            Ok(announced) if announced.chain != target => {
+                silent = format!("{node} is on chain {}, not {target}", announced.chain)
+            }
+            Ok(announced) => return own.against(&announced),
             // Another chain has no such contract, or another one at its address.
             Err(AnnouncementError::Contract { chain, .. }) if chain != target => {
                 silent = format!("{node} is on chain {chain}, not {target}");
@@ -92,8 +94,8 @@ pub async fn compare(own: Shared<'_>) -> Compared {
 impl<'a> Shared<'a> {
     /// Compares with an announcement.
     #[must_use]
-    pub fn against(self, told: &Announcement) -> Compared {
-        self.compared(told).unwrap_or_else(|error| self.without_contract(Contract::Stranger(error.to_string())))
+    pub fn against(self, announced: &Announcement) -> Compared {
+        self.compared(announced).unwrap_or_else(|error| self.without_contract(Contract::Stranger(error.to_string())))
     }
 
     /// The result if the address has another contract.
@@ -114,22 +116,22 @@ impl<'a> Shared<'a> {
         self.without_contract(Contract::Silent("it was not asked".to_owned()))
     }
 
-    fn compared(self, told: &Announcement) -> Result<Compared, ConfigError> {
+    fn compared(self, announced: &Announcement) -> Result<Compared, ConfigError> {
         let all = serde_json::json!({ "network": self.network, "chains": self.chains, FIRST_BLOCK: self.first_block });
-        let mut differing = told.differing(&all)?;
+        let mut differing = announced.differing(&all)?;
         differing.retain(|one| one.key != FIRST_BLOCK || self.begins_too_late(&one.told));
         let (adopted, differing) = differing.into_iter().partition(Difference::is_adopted);
         let unconfirmed = match self.target() {
-            Some(target) => told.unannounced(self.network, target)?,
+            Some(target) => announced.unannounced(self.network, target)?,
             None => Vec::new(),
         };
-        let broken = told.broken().map(str::to_owned);
+        let broken = announced.broken().map(str::to_owned);
         Ok(Compared { differing, unconfirmed, adopted, contract: Contract::Read, nodes: OthersRules::Unknown, broken })
     }
 
     /// An earlier block is as good: it only takes longer to read.
-    fn begins_too_late(self, told: &Value) -> bool {
-        self.first_block.zip(told.as_u64()).is_some_and(|(own, told)| own > told)
+    fn begins_too_late(self, announced: &Value) -> bool {
+        self.first_block.zip(announced.as_u64()).is_some_and(|(own, announced)| own > announced)
     }
 
     fn without_contract(self, contract: Contract) -> Compared {
@@ -166,8 +168,8 @@ impl Compared {
                 suspects.retain(Difference::keeps_apart);
                 let mut found = explain(own.network, target, &suspects, realm);
                 if found.is_empty() {
-                    let (found_here, told) = (own.realm().into(), realm.clone().into());
-                    found.push(Difference { key: ALL_RULES.to_owned(), found: found_here, told });
+                    let (found_here, announced) = (own.realm().into(), realm.clone().into());
+                    found.push(Difference { key: ALL_RULES.to_owned(), found: found_here, told: announced });
                 } else {
                     self.unconfirmed.retain(|one| !one.keeps_apart());
                 }
@@ -258,14 +260,14 @@ impl Compared {
     /// The comparison for `config check`. `origin` returns the source of a key.
     #[must_use]
     pub fn checked(&self, own: Shared<'_>, origin: impl Fn(&str) -> Origin) -> Checked {
-        let told = |one: &Difference, what: String| match one.key.as_str() {
+        let describe = |one: &Difference, what: String| match one.key.as_str() {
             ALL_RULES => format!("`[network]`: {what}"),
             key => format!("`{key}` ({}): {what}", origin(key)),
         };
-        let wrong = |one| told(one, format!("{}; {}. {}", in_words(one), consequence(one), remedy(one)));
+        let wrong = |one| describe(one, format!("{}; {}. {}", in_words(one), consequence(one), remedy(one)));
         let mut checked = Checked {
             wrong: self.differing.iter().map(wrong).collect(),
-            doubtful: self.unconfirmed.iter().map(|one| told(one, describe_unconfirmed(one))).collect(),
+            doubtful: self.unconfirmed.iter().map(|one| describe(one, describe_unconfirmed(one))).collect(),
             asked: "as in the network's contract".to_owned(),
         };
         match (&self.contract, &self.nodes) {
@@ -389,8 +391,8 @@ mod tests {
     fn a_later_rule_is_not_reported_as_preventing_connections() {
         assert!(consequence(&one("network.ranks")).contains("cannot connect"));
         for key in ["network.edition_2_from", "registry_first_block"] {
-            let told = consequence(&one(key));
-            assert!(!told.contains("connect") && told.contains("votes"), "{key}: {told}");
+            let text = consequence(&one(key));
+            assert!(!text.contains("connect") && text.contains("votes"), "{key}: {text}");
         }
     }
 

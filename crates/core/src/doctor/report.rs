@@ -12,8 +12,8 @@ pub fn show(findings: &[Finding], as_json: bool) -> bool {
     let count = |status| findings.iter().filter(|finding| finding.status == status).count();
     let (failed, warned) = (count(Status::Fail), count(Status::Warn));
     if as_json {
-        let told = json!({ "ok": failed == 0, "failed": failed, "warnings": warned, "findings": findings });
-        println!("{told:#}");
+        let output = json!({ "ok": failed == 0, "failed": failed, "warnings": warned, "findings": findings });
+        println!("{output:#}");
         return failed == 0;
     }
     let mut section = "";

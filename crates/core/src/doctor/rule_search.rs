@@ -51,10 +51,10 @@ pub fn explain(network: &NetworkConfig, target: &ChainConfig, suspects: &[Differ
         }
     }
     let all = serde_json::to_value(network).unwrap_or_default();
-    for told in usual() {
+    for candidate in usual() {
         for name in NUMBERS {
             let found = all.get(name).cloned().unwrap_or_default();
-            let one = Difference { key: format!("network.{name}"), found, told: json!(told) };
+            let one = Difference { key: format!("network.{name}"), found, told: json!(candidate) };
             if own.has_with(std::slice::from_ref(&one), realm) {
                 return vec![one];
             }
@@ -79,10 +79,10 @@ impl Own<'_> {
     fn has_with(&self, differences: &[Difference], realm: &str) -> bool {
         let mut target = self.target;
         let Ok(Value::Object(mut rules)) = serde_json::to_value(self.network) else { return false };
-        for Difference { key, told, .. } in differences {
+        for Difference { key, told: announced, .. } in differences {
             match key.strip_prefix("network.") {
-                Some(name) => drop(rules.insert(name.to_owned(), told.clone())),
-                None => target.pin_lag_seconds = told.as_u64().unwrap_or(target.pin_lag_seconds),
+                Some(name) => drop(rules.insert(name.to_owned(), announced.clone())),
+                None => target.pin_lag_seconds = announced.as_u64().unwrap_or(target.pin_lag_seconds),
             }
         }
         // A number that is invalid for its rule cannot be the other nodes' value.
@@ -116,12 +116,15 @@ mod tests {
 
     #[test]
     fn an_extra_or_missing_rule_is_found() {
-        let suspect =
-            |name: &str, found: u64, told: u64| Difference { key: name.into(), found: json!(found), told: json!(told) };
+        let suspect = |name: &str, found: u64, announced: u64| Difference {
+            key: name.into(),
+            found: json!(found),
+            told: json!(announced),
+        };
         let suspects =
             [suspect("network.attempts", 5, 3), suspect("network.ranks", 4, 3), suspect("network.batch_tasks", 64, 32)];
         let ours = [("attempts", 5), ("ranks", 4), ("batch_tasks", 64)];
-        let one = |name: &str, found: u64, told: u64| (format!("network.{name}"), json!(found), json!(told));
+        let one = |name: &str, found: u64, announced: u64| (format!("network.{name}"), json!(found), json!(announced));
         assert_eq!(found(&ours, &[("ranks", 4)], &suspects), [one("attempts", 5, 3), one("batch_tasks", 64, 32)]);
         assert_eq!(found(&[], &[("attempts", 7)], &[]), [one("attempts", 3, 7)], "the file omits it");
         assert_eq!(found(&[], &[("verification_gas", 150_000)], &[]), [one("verification_gas", 100_000, 150_000)]);

@@ -33,8 +33,8 @@ struct Module {
 
 pub(super) fn describe(json: &str) -> Result<Described, KeystoreError> {
     let stored: Stored = parse(json)?;
-    let said = stored.pubkey.filter(|key| !key.is_empty());
-    let public = said.map(|key| format!("0x{}", key.trim_start_matches("0x")));
+    let declared = stored.pubkey.filter(|key| !key.is_empty());
+    let public = declared.map(|key| format!("0x{}", key.trim_start_matches("0x")));
     Ok(Described { kind: KeyKind::Bls, public })
 }
 
@@ -58,9 +58,9 @@ pub(super) fn open(json: &str, password: &Password) -> Result<Secret, KeystoreEr
     // A key of the other group, as Ethereum validators have, is a valid key here too, but with another public key.
     let found = public(&secret)?;
     match pubkey.as_deref().map(|key| key.trim_start_matches("0x")).filter(|key| !key.is_empty()) {
-        Some(said) if said.len() == found.len() && !said.eq_ignore_ascii_case(&found) => {
-            let said = said.chars().take(64).collect();
-            Err(KeystoreError::OtherKey { found: found.chars().take(64).collect(), said })
+        Some(declared) if declared.len() == found.len() && !declared.eq_ignore_ascii_case(&found) => {
+            let declared = declared.chars().take(64).collect();
+            Err(KeystoreError::OtherKey { found: found.chars().take(64).collect(), said: declared })
         }
         _ => Ok(secret),
     }

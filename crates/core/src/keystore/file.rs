@@ -57,7 +57,7 @@ pub fn replace(path: &Path, content: &[u8]) -> Result<(), FileError> {
     aside(path, content, |aside| fs::rename(aside, path))
 }
 
-fn aside(path: &Path, content: &[u8], place: impl FnOnce(&Path) -> io::Result<()>) -> Result<(), FileError> {
+fn aside(path: &Path, content: &[u8], install: impl FnOnce(&Path) -> io::Result<()>) -> Result<(), FileError> {
     let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let aside = directory.join(format!(".{name}.{}.new", std::process::id()));
@@ -68,7 +68,7 @@ fn aside(path: &Path, content: &[u8], place: impl FnOnce(&Path) -> io::Result<()
         let mut file = owner::create(OpenOptions::new().write(true).mode(0o600), &aside)?;
         file.write_all(content)?;
         file.sync_all()?;
-        place(&aside)?;
+        install(&aside)?;
         File::open(directory)?.sync_all()
     })();
     // After linking or a failure the temporary name is useless; after renaming it is gone.

@@ -191,7 +191,7 @@ impl SecretSource {
     /// # Errors
     /// Names the field, the location and the fix.
     pub fn load(&self, field: &str) -> Result<Secret, SecretError> {
-        self.open(field).map(|(_place, _kind, secret)| secret)
+        self.open(field).map(|(_origin, _kind, secret)| secret)
     }
 
     /// Reads a key of this curve, and checks that it is valid.
@@ -199,22 +199,22 @@ impl SecretSource {
     /// # Errors
     /// As [`Self::load`], or when it is a key of another curve.
     pub fn load_key(&self, field: &str, expected: KeyKind) -> Result<Secret, SecretError> {
-        let (place, kind, secret) = self.open(field)?;
+        let (origin, kind, secret) = self.open(field)?;
         let field = || field.to_owned();
         if let Some(found) = kind.filter(|found| *found != expected) {
-            return Err(SecretError::OtherKind { field: field(), place, found, expected });
+            return Err(SecretError::OtherKind { field: field(), place: origin, found, expected });
         }
         match public_of(expected, &secret) {
             Ok(_) => Ok(secret),
-            Err(cause) => Err(SecretError::Curve { field: field(), place, cause }),
+            Err(cause) => Err(SecretError::Curve { field: field(), place: origin, cause }),
         }
     }
 
     /// Returns the location of the secret, the curve that a keystore states, and the secret.
     fn open(&self, field: &str) -> Result<(String, Option<KeyKind>, Secret), SecretError> {
-        let (place, text) = self.read(field)?;
+        let (origin, text) = self.read(field)?;
         if !is_keystore(&text) {
-            return bare(field, &place, &text).map(|secret| (place, None, secret));
+            return bare(field, &origin, &text).map(|secret| (origin, None, secret));
         }
         let named = match field {
             // The usual flag names the password of the new keystore.
@@ -226,10 +226,10 @@ impl SecretSource {
         let given = source.is_given();
         let known = if given { None } else { password::remembered() };
         if let Some(Ok((kind, secret))) = known.map(|password| open(&text, &password)) {
-            return Ok((place, Some(kind), secret));
+            return Ok((origin, Some(kind), secret));
         }
         let password = source
-            .existing(&place)
+            .existing(&origin)
             .map_err(|cause| SecretError::Password { field: field.to_owned(), cause: Box::new(cause) })?;
         match open(&text, &password) {
             Ok((kind, secret)) => {
@@ -237,9 +237,9 @@ impl SecretSource {
                 if !given || field.starts_with("--") {
                     password::remember(&password);
                 }
-                Ok((place, Some(kind), secret))
+                Ok((origin, Some(kind), secret))
             }
-            Err(cause) => Err(SecretError::Keystore { field: field.to_owned(), place, cause }),
+            Err(cause) => Err(SecretError::Keystore { field: field.to_owned(), place: origin, cause }),
         }
     }
 
@@ -258,26 +258,26 @@ impl SecretSource {
     /// # Errors
     /// Names the field, the location and the fix.
     pub fn load_text(&self, field: &str) -> Result<Zeroizing<String>, SecretError> {
-        self.read(field).map(|(_place, text)| text)
+        self.read(field).map(|(_origin, text)| text)
     }
 
     fn read(&self, field: &str) -> Result<(String, Zeroizing<String>), SecretError> {
         let field = || field.to_owned();
         self.env.iter().for_each(|name| typed(name));
         if let Some(value) = self.env.as_ref().and_then(std::env::var_os) {
-            let place = format!("environment variable {}", self.env.as_deref().unwrap_or_default());
+            let origin = format!("environment variable {}", self.env.as_deref().unwrap_or_default());
             let field = field();
             warn(&format!(
-                "`{field}` comes from {place}: every process started from there has it, too. A keystore is safer; \
+                "`{field}` comes from {origin}: every process started from there has it, too. A keystore is safer; \
                  `keys import` makes one"
             ));
             let text = match value.into_string() {
                 Ok(text) => Zeroizing::new(text),
-                Err(_content) => return Err(SecretError::NotText { field, place }),
+                Err(_content) => return Err(SecretError::NotText { field, place: origin }),
             };
-            return Ok((place, trimmed(&text)));
+            return Ok((origin, trimmed(&text)));
         }
-        let itself = |place| Err(SecretError::KeyItself { field: field(), place });
+        let itself = |origin| Err(SecretError::KeyItself { field: field(), place: origin });
         if self.env.as_deref().is_some_and(is_key) {
             return itself("an environment variable");
         }
@@ -291,9 +291,9 @@ impl SecretSource {
                 Err(SecretError::Neither { field: field(), env: env.clone(), path: path.clone() })
             }
             (Some(path), _) => {
-                let place = shown(path);
+                let origin = shown(path);
                 let text = self.read_file(field, path)?;
-                Ok((place, trimmed(&text)))
+                Ok((origin, trimmed(&text)))
             }
             (None, Some(env)) => Err(SecretError::VariableMissing { field: field(), env: env.clone() }),
             (None, None) => Err(SecretError::NoSource { field: field() }),
@@ -310,11 +310,11 @@ impl SecretSource {
         }
         let mut bytes = Zeroizing::new(Vec::with_capacity(256));
         file.take(MAX_BYTES + 1).read_to_end(&mut bytes).map_err(failed)?;
-        let place = shown(path);
+        let origin = shown(path);
         if bytes.len() as u64 > MAX_BYTES {
-            return Err(SecretError::TooLong { field: field(), place });
+            return Err(SecretError::TooLong { field: field(), place: origin });
         }
-        text::of(&bytes).map(Zeroizing::new).map_err(|_| SecretError::NotText { field: field(), place })
+        text::of(&bytes).map(Zeroizing::new).map_err(|_| SecretError::NotText { field: field(), place: origin })
     }
 }
 
@@ -345,8 +345,8 @@ fn is_missing(path: &Path) -> bool {
 }
 
 /// Decodes a bare key in hexadecimal.
-fn bare(field: &str, place: &str, text: &str) -> Result<Secret, SecretError> {
-    let not_a_key = |found| SecretError::NotAKey { field: field.to_owned(), place: place.to_owned(), found };
+fn bare(field: &str, origin: &str, text: &str) -> Result<Secret, SecretError> {
+    let not_a_key = |found| SecretError::NotAKey { field: field.to_owned(), place: origin.to_owned(), found };
     let digits = text.strip_prefix("0x").unwrap_or(text);
     match digits.len() {
         0 => return Err(not_a_key("is empty")),

@@ -164,8 +164,8 @@ fn a_key_of_another_curve_is_refused_by_the_curve_s_name() {
     // The older format of the same operators' keys has no version.
     let older = json!({ "pubKey": "E([1,2])", "crypto": { "cipher": "aes-128-ctr" } });
     for text in [stored.to_string(), older.to_string()] {
-        let told = describe(&text).unwrap_err().to_string();
-        assert!(told.contains("bn254") && told.contains("BLS12-381"), "{told}");
+        let message = describe(&text).unwrap_err().to_string();
+        assert!(message.contains("bn254") && message.contains("BLS12-381"), "{message}");
     }
     stored["curveType"] = json!("BLS12-381");
     assert!(describe(&stored.to_string()).is_ok());

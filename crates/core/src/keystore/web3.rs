@@ -40,7 +40,7 @@ pub(super) fn describe(json: &str) -> Result<Described, KeystoreError> {
 }
 
 pub(super) fn open(json: &str, password: &Password) -> Result<Secret, KeystoreError> {
-    let Stored { crypto, address: said } = parse(json)?;
+    let Stored { crypto, address: declared } = parse(json)?;
     if crypto.cipher != "aes-128-ctr" {
         return Err(KeystoreError::Unsupported(format!(
             "cipher is {:?}; only aes-128-ctr is supported",
@@ -55,9 +55,9 @@ pub(super) fn open(json: &str, password: &Password) -> Result<Secret, KeystoreEr
     let plain = kdf::cipher(&derived, &hex(&crypto.cipherparams.iv, "iv")?, &ciphertext)?;
     let secret = Secret::new(exactly(&plain, "secret")?);
     let found = address(&secret)?;
-    match said.as_deref().filter(|said| !said.is_empty()) {
-        Some(said) if parsed(said) != Some(found) => {
-            Err(KeystoreError::OtherKey { found: found.to_string(), said: said.chars().take(64).collect() })
+    match declared.as_deref().filter(|declared| !declared.is_empty()) {
+        Some(declared) if parsed(declared) != Some(found) => {
+            Err(KeystoreError::OtherKey { found: found.to_string(), said: declared.chars().take(64).collect() })
         }
         _ => Ok(secret),
     }

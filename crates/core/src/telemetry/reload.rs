@@ -234,14 +234,14 @@ mod tests {
         in_force.clients().start(1, &before.chains[&1]).unwrap();
 
         in_force.reload(|| Err::<Config, _>("`slots`\nis no number"), |config| (&config.log, &config.chains)).await;
-        let said = message().unwrap();
-        assert!(said.contains("`slots` is no number") && said.contains("in force") && readiness.is_ready(), "{said}");
+        let text = message().unwrap();
+        assert!(text.contains("`slots` is no number") && text.contains("in force") && readiness.is_ready(), "{text}");
 
         let after = || Ok::<_, String>(config(3, "http://127.0.0.1:2/"));
         in_force.reload(after, |config| (&config.log, &config.chains)).await;
-        let said = message().unwrap();
+        let text = message().unwrap();
         for part in ["`slots`: it needs a restart; 2 is in force", "`chains.1.rpc`: ", "127.0.0.1:1"] {
-            assert!(said.contains(part), "no {part:?} in {said}");
+            assert!(text.contains(part), "no {part:?} in {text}");
         }
         let same = || Ok::<_, String>(config(2, "http://127.0.0.1:1/"));
         let gone = |_: &Config| vec!["`keys.consensus`: there is no file".to_owned()];

@@ -30,7 +30,7 @@ pub fn up(readiness: Readiness, stop: CancellationToken) {
         watchdog.map_or(STATUS_INTERVAL, |limit| STATUS_INTERVAL.min(limit / 2)).max(Duration::from_millis(100));
     tokio::spawn(async move {
         let mut every = tokio::time::interval(period);
-        let mut said = String::new();
+        let mut last_status = String::new();
         loop {
             tokio::select! {
                 () = stop.cancelled() => return,
@@ -40,9 +40,9 @@ pub fn up(readiness: Readiness, stop: CancellationToken) {
                 notify(&[NotifyState::Watchdog]);
             }
             let line = readiness.line();
-            if line != said {
+            if line != last_status {
                 notify(&[NotifyState::Status(&line)]);
-                said = line;
+                last_status = line;
             }
         }
     });

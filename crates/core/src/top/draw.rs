@@ -308,8 +308,8 @@ fn slots(slots: &Value, width: usize) -> Vec<String> {
     let Some((_, example)) = rows.last_key_value() else { return Vec::new() };
     let rest = example.keys().map(String::as_str).filter(|name| *name != "slot" && !FIRST.contains(name));
     let mut names: Vec<&str> = FIRST.into_iter().filter(|name| example.contains_key(*name)).chain(rest).collect();
-    let says = |value: &Value| number(value) > Some(0) || *value == true;
-    let has = |name: &str| rows.values().rev().take(SLOTS).any(|row| row.get(name).is_some_and(says));
+    let is_set = |value: &Value| number(value) > Some(0) || *value == true;
+    let has = |name: &str| rows.values().rev().take(SLOTS).any(|row| row.get(name).is_some_and(is_set));
     names.retain(|name| !RARE.contains(name) || has(name));
     let columns = |name: &str| name.chars().count().max(4) + 2;
     let mut left = width.saturating_sub(12);

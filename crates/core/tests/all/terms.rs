@@ -120,11 +120,11 @@ fn the_first_edition_keeps_its_terms_and_an_announcement_overrides_the_defaults(
 #[test]
 fn the_price_of_a_byte_comes_from_the_rollup() {
     use alloy::sol_types::SolValue;
-    let told = U256::from(4_200_000).abi_encode();
-    assert_eq!(DataPrice::OpStack.read(&told), Some(42));
-    let told = [1u64, 3, 5, 7, 11, 13].map(U256::from).abi_encode();
-    assert_eq!(DataPrice::Arbitrum.read(&told), Some(48));
-    assert_eq!(DataPrice::Arbitrum.read(&told[..32]), None);
+    let answer = U256::from(4_200_000).abi_encode();
+    assert_eq!(DataPrice::OpStack.read(&answer), Some(42));
+    let answer = [1u64, 3, 5, 7, 11, 13].map(U256::from).abi_encode();
+    assert_eq!(DataPrice::Arbitrum.read(&answer), Some(48));
+    assert_eq!(DataPrice::Arbitrum.read(&answer[..32]), None);
     let terms = Terms { pre_verification_gas: 1_000, data_wei: 42, priority_fee_wei: 1, ..Terms::default() };
     let bytes = (NetworkConfig::OPERATION_BYTES + 10) as u64;
     assert_eq!(terms.pre_verification(&[7; 10], 20), 1_000 + 160 + bytes * 42 / 21);

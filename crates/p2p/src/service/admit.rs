@@ -82,9 +82,9 @@ impl Service {
         {
             let rules = if realm == self.realm.network { OthersRules::Same } else { OthersRules::Other(realm) };
             self.others_rules.send_if_modified(|known| {
-                let news = *known != rules;
+                let changed = *known != rules;
                 *known = rules;
-                news
+                changed
             });
         }
         let claim = match self.realm.read_claim(Ends { from: &peer, to: &self.local }, bytes) {
@@ -228,10 +228,10 @@ impl Service {
     /// Revokes a peer's admission immediately; the caller handles its connection.
     pub(super) fn demote(&mut self, peer: PeerId) {
         let Some(entry) = self.peers.get_mut(&peer) else { return };
-        let told = entry.partner();
+        let former_partner = entry.partner();
         (entry.role, entry.claim, entry.announced) = (None, None, false);
         gossip::mute(&mut self.swarm.behaviour_mut().gossip, &peer);
-        if let Some(role) = told {
+        if let Some(role) = former_partner {
             // A former partner does not get the time that a new peer gets.
             entry.deadline = Instant::now() + GRACE;
             tracing::info!(%peer, %role, "peer no longer admitted");

@@ -132,7 +132,7 @@ impl Service {
             dropped("gossip", "too_many_pending");
             return self.settle(Judged { message, verdict: Acceptance::Ignore });
         }
-        let Ok(place) = self.events.clone().try_reserve_owned() else {
+        let Ok(acquired) = self.events.clone().try_reserve_owned() else {
             dropped("gossip", "queue_full");
             return self.settle(Judged { message, verdict: Acceptance::Ignore });
         };
@@ -144,7 +144,7 @@ impl Service {
         let topic = message.topic;
         metrics::counter!("ditto_p2p_messages_total", "topic" => topic.label(), "verdict" => "delivered").increment(1);
         let from = message.source;
-        place.send(Event::Gossip { topic, bytes, from, role, token: MessageToken::new(permit, message) });
+        acquired.send(Event::Gossip { topic, bytes, from, role, token: MessageToken::new(permit, message) });
     }
 
     pub(super) fn on_verdict(&mut self, mut judged: Judged) {
@@ -196,7 +196,7 @@ impl Service {
             }
             return self.on_answered(Answered { from, channel, answer: Err(VoteRefusal::RateLimited) });
         }
-        let Ok(place) = self.events.clone().try_reserve_owned() else {
+        let Ok(acquired) = self.events.clone().try_reserve_owned() else {
             dropped("vote", "queue_full");
             return self.on_answered(Answered { from, channel, answer: Err(VoteRefusal::Busy) });
         };
@@ -204,7 +204,7 @@ impl Service {
             dropped("vote", "too_many_pending");
             return self.on_answered(Answered { from, channel, answer: Err(VoteRefusal::Busy) });
         };
-        place.send(Event::Vote { bytes, from, role, reply: VoteReply::new(permit, from, channel) });
+        acquired.send(Event::Vote { bytes, from, role, reply: VoteReply::new(permit, from, channel) });
     }
 
     pub(super) fn on_answered(&mut self, Answered { from, channel, answer }: Answered) {

@@ -37,7 +37,7 @@ async fn an_unadmitted_peer_receives_no_gossip_and_no_peer_list() {
     };
     until(&mut swarm, subscribed).await;
     swarm.behaviour_mut().peers.send_request(&id, Question::Who.encode());
-    let said = async {
+    let publishing = async {
         for number in 0..20 {
             publish(&target, number).await;
             // A message goes to all peers at the same time.
@@ -45,8 +45,8 @@ async fn an_unadmitted_peer_receives_no_gossip_and_no_peer_list() {
         }
     };
     tokio::select! {
-        () = said => {}
-        () = until(&mut swarm, |event| (is_gossip(&event) || is_list(&event)).then_some(())) => panic!("it was told"),
+        () = publishing => {}
+        () = until(&mut swarm, |event| (is_gossip(&event) || is_list(&event)).then_some(())) => panic!("the unadmitted peer received a message"),
     }
     // The answer to its vote shows that everything before it would have arrived.
     swarm.behaviour_mut().votes.send_request(&id, b"vote".to_vec());

@@ -129,19 +129,19 @@ async fn a_node_reports_its_rules_to_a_probe_and_to_an_operator_with_other_rules
         let asking = config(std::slice::from_ref(address));
         for (realm, answer) in [("test", OthersRules::Same), ("test.other", OthersRules::Other("test".into()))] {
             // A busy machine may take longer than the probe's timeout.
-            let mut told = OthersRules::Unknown;
-            while told == OthersRules::Unknown {
-                told = rules_of_bootstrap(&asking, realm, 31337).await;
+            let mut reported = OthersRules::Unknown;
+            while reported == OthersRules::Unknown {
+                reported = rules_of_bootstrap(&asking, realm, 31337).await;
             }
-            assert_eq!(told, answer);
+            assert_eq!(reported, answer);
         }
     }
     assert!(aggregator.network.peers().is_empty(), "a probe does not join");
     let keypair = Keypair::generate_ed25519();
     let operator = start_with(config(&aggregator.addresses[..1]), 1, &set, keypair, "test.other").await;
     let mut rules = operator.network.watch_others_rules();
-    let told = rules.wait_for(|rules| *rules == OthersRules::Other("test".into()));
-    assert!(tokio::time::timeout(TIMEOUT, told).await.is_ok_and(|told| told.is_ok()));
+    let reported = rules.wait_for(|rules| *rules == OthersRules::Other("test".into()));
+    assert!(tokio::time::timeout(TIMEOUT, reported).await.is_ok_and(|reported| reported.is_ok()));
     // An operator that only connects to this node reveals nothing about the network.
     assert_eq!(*aggregator.network.watch_others_rules().borrow(), OthersRules::Unknown);
 }
@@ -412,16 +412,16 @@ async fn a_bootstrap_node_that_is_down_is_found_when_it_comes_up_and_when_it_com
         aggregator.has_peers(1).await;
         aggregator.end().await;
         operator.has_peers(0).await;
-        let mut told = Vec::new();
-        while told.len() < 2 {
+        let mut reported = Vec::new();
+        while reported.len() < 2 {
             match tokio::time::timeout(TIMEOUT, operator.events.recv()).await.unwrap().unwrap() {
-                Event::PeerAdmitted { peer, .. } => told.push(("admitted", peer)),
-                Event::PeerLost { peer, .. } => told.push(("lost", peer)),
+                Event::PeerAdmitted { peer, .. } => reported.push(("admitted", peer)),
+                Event::PeerLost { peer, .. } => reported.push(("lost", peer)),
                 _ => {}
             }
         }
         let id = key.public().to_peer_id();
-        assert_eq!(told, [("admitted", id), ("lost", id)], "round {round}");
+        assert_eq!(reported, [("admitted", id), ("lost", id)], "round {round}");
     }
 }
 

@@ -232,14 +232,14 @@ fn every_message_matches_the_encoding_of_other_implementations() {
             }
             Err(error) => {
                 assert!(!sound, "{kind} {name}: {error}");
-                let told = match error {
+                let label = match error {
                     WireError::Empty => "empty",
                     WireError::Version { .. } => "version",
                     WireError::Malformed(why) if why.is_empty() => continue,
                     WireError::Malformed(_) => "malformed",
                     WireError::Range { .. } => "range",
                 };
-                assert_eq!(told, message["error"], "{kind} {name}");
+                assert_eq!(label, message["error"], "{kind} {name}");
             }
         }
     }

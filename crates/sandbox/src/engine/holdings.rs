@@ -283,9 +283,9 @@ fn members<'a>(name: &str, value: &'a Expression<'a>) -> Option<Vec<&'a str>> {
     // The key and the value of `table[key] = value`.
     let entry = |statement: &'a Expression<'a>| -> Option<(&'a Expression<'a>, &'a Expression<'a>)> {
         let Expression::AssignmentExpression(put) = statement else { return None };
-        let AssignmentTarget::ComputedMemberExpression(place) = &put.left else { return None };
-        let plain = put.operator == AssignmentOperator::Assign && is(&place.object, &table.name);
-        plain.then_some((&place.expression, &put.right))
+        let AssignmentTarget::ComputedMemberExpression(target) = &put.left else { return None };
+        let plain = put.operator == AssignmentOperator::Assign && is(&target.object, &table.name);
+        plain.then_some((&target.expression, &put.right))
     };
     let text = |value: &'a Expression<'a>| match value {
         Expression::StringLiteral(text) if text.value.as_str() != PROTOTYPE => Some(text.value.as_str()),

@@ -95,8 +95,8 @@ impl Port for Watched {
 
     fn end(&mut self, outcome: Outcome) -> ! {
         // An uncaught stack overflow is the author's mistake, and is reported as an exception.
-        let told = matches!(outcome, Outcome::Threw { .. }) || outcome.trouble();
-        let outcome = if !told && self.mark.reached() { Outcome::OutOfMemory } else { outcome };
+        let keeps_outcome = matches!(outcome, Outcome::Threw { .. }) || outcome.trouble();
+        let outcome = if !keeps_outcome && self.mark.reached() { Outcome::OutOfMemory } else { outcome };
         self.port.end(outcome)
     }
 

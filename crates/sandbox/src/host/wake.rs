@@ -63,7 +63,7 @@ impl Bell {
     }
 
     pub(crate) fn deliver(&self, delivery: Delivery) {
-        self.lock().push_back(delivery);
+        self.deliveries.lock().push_back(delivery);
         // An awake worker takes all deliveries before it sleeps: often it is the worker itself that gets an answer.
         if self.asleep.swap(false, Ordering::SeqCst) {
             self.ring();
@@ -73,7 +73,7 @@ impl Bell {
     /// Called before the worker sleeps. Returns whether it may: every later delivery wakes it.
     pub(crate) fn sleep(&self) -> bool {
         self.asleep.store(true, Ordering::SeqCst);
-        self.lock().is_empty()
+        self.deliveries.lock().is_empty()
     }
 
     pub(crate) fn awake(&self) {
@@ -81,11 +81,7 @@ impl Bell {
     }
 
     pub(crate) fn take_delivery(&self) -> Option<Delivery> {
-        self.lock().pop_front()
-    }
-
-    fn lock(&self) -> parking_lot::MutexGuard<'_, VecDeque<Delivery>> {
-        self.deliveries.lock()
+        self.deliveries.lock().pop_front()
     }
 
     pub(crate) fn stop(&self) {

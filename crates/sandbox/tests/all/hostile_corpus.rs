@@ -114,9 +114,9 @@ impl Script {
             _ => ("", None),
         };
         let kind = self.expect.iter().any(|kind| kind == outcome.kind());
-        let says = self.says.as_deref().is_none_or(|says| text.contains(says));
+        let right_text = self.says.as_deref().is_none_or(|part| text.contains(part));
         let right_line = self.line.is_none() || line == self.line;
-        (!kind || !says || !right_line).then(|| format!("{}: {}", self.name, brief(outcome)))
+        (!kind || !right_text || !right_line).then(|| format!("{}: {}", self.name, brief(outcome)))
     }
 }
 

@@ -75,14 +75,15 @@ fn chain(request: &ReadRequest) -> ReadAnswer {
 fn check(sandbox: &Sandbox, path: &Path) {
     let name = path.file_name().unwrap().to_string_lossy().into_owned();
     let source = std::fs::read_to_string(path).unwrap();
-    let said = |key: &str| source.lines().find_map(|line| line.strip_prefix("// ")?.strip_prefix(key)).unwrap().trim();
+    let directive =
+        |key: &str| source.lines().find_map(|line| line.strip_prefix("// ")?.strip_prefix(key)).unwrap().trim();
     let mut chains = vec![CHAIN, 10];
     chains.sort_unstable();
-    let input = Input { edition: Edition::Two, timestamp_ms: NOW * 1_000, chains, ..input(said("args:")) };
+    let input = Input { edition: Edition::Two, timestamp_ms: NOW * 1_000, chains, ..input(directive("args:")) };
     let report = sandbox.run_blocking(Job { input, ..job(&source) }, Arc::new(Answers(chain)));
     let Outcome::Calls(calls) = &report.outcome else { panic!("{name}: {:?}", report.outcome) };
     let made: Vec<Vec<u8>> = calls.iter().map(|call| call.data.iter().take(4).copied().collect()).collect();
-    let wanted: Vec<Vec<u8>> = said("calls:")
+    let wanted: Vec<Vec<u8>> = directive("calls:")
         .split(';')
         .map(|signature| {
             Some(signature.trim()).filter(|text| !text.is_empty()).map_or(Vec::new(), |text| selector(text).to_vec())

@@ -106,11 +106,11 @@ fn nth_job(code: &str, number: u8) -> Job {
 
 /// Runs the code repeatedly, compares each run with one in a fresh process, and counts the forks that were saved.
 fn compared(edition: Edition, reusing: &Sandbox, plain: &Sandbox, code: &str) -> u32 {
-    let told = |report: Report| (report.outcome, report.logs, report.reads);
+    let observable = |report: Report| (report.outcome, report.logs, report.reads);
     let compare = |number| {
         let mut job = nth_job(code, number);
         job.input.edition = edition;
-        assert_eq!(told(run(reusing, &job)), told(run(plain, &job)), "run {number} of {code}");
+        assert_eq!(observable(run(reusing, &job)), observable(run(plain, &job)), "run {number} of {code}");
     };
     let (before, others) = (measured(SPARED), templates());
     // The first runs compile for themselves, and the second one creates the template. Only its forks can make further runs.
@@ -154,10 +154,10 @@ fn runs_that_wait_together_leave_their_processes_to_the_next_ones() {
     (0..2).for_each(|number| drop(run(&reusing, &nth_job(code, number))));
     wait_until(|| templates().into_iter().any(|pid| !others.contains(&pid) && waits_to_fork(pid)));
     let spared_together = || {
-        let (before, held, (tell, ended)) = (measured(SPARED), Arc::new(Held::default()), mpsc::channel());
+        let (before, held, (sender, ended)) = (measured(SPARED), Arc::new(Held::default()), mpsc::channel());
         for number in 0..TOGETHER {
-            let tell = tell.clone();
-            let done = Box::new(move |report: Report| tell.send(report.outcome).unwrap());
+            let sender = sender.clone();
+            let done = Box::new(move |report: Report| sender.send(report.outcome).unwrap());
             reusing.submit(nth_job(code, number), held.clone(), done).unwrap();
         }
         wait_until(|| held.0.lock().unwrap().len() == usize::from(TOGETHER));

@@ -72,10 +72,10 @@ fn a_run_from_a_template_equals_a_run_from_the_zygote() {
     let sandbox = started(config(1));
     for probe in probes {
         let job = job(probe);
-        let told = |report: Report| (report.outcome, report.logs, report.reads);
-        let first = told(run(&sandbox, &job));
+        let observable = |report: Report| (report.outcome, report.logs, report.reads);
+        let first = observable(run(&sandbox, &job));
         for number in 2..8 {
-            assert_eq!(told(run(&sandbox, &job)), first, "run {number} of {probe}");
+            assert_eq!(observable(run(&sandbox, &job)), first, "run {number} of {probe}");
         }
     }
     // Another seed is another run, with or without a template.
@@ -117,7 +117,7 @@ fn a_run_cannot_detect_evaluation_in_the_template() {
     let _alone = alone();
     let plain = started(SandboxConfig { templates_bytes: 0, ..config(1) });
     let sandbox = started(config(1));
-    let told = |report: Report| (report.outcome, report.logs, report.reads);
+    let observable = |report: Report| (report.outcome, report.logs, report.reads);
     for probe in EVALUATED {
         let first = job(probe);
         let mut second = first.clone();
@@ -125,7 +125,7 @@ fn a_run_cannot_detect_evaluation_in_the_template() {
         second.input.timestamp_ms += 86_400_000;
         warm(&sandbox, &first);
         for (number, job) in [&first, &second, &first, &second].into_iter().enumerate() {
-            assert_eq!(told(run(&sandbox, job)), told(run(&plain, job)), "run {number} of {probe}");
+            assert_eq!(observable(run(&sandbox, job)), observable(run(&plain, job)), "run {number} of {probe}");
         }
     }
 }

@@ -71,12 +71,12 @@ impl Confirm {
     async fn end(&mut self, left: &Unfinished, deep: Head) -> Result<(), PollError> {
         let mut outcomes = self.search(left, deep).await?;
         outcomes.notes.extend(left.notes.clone());
-        for (place, state) in self.ledger.states(left.id())? {
-            let verdict = left.certified.as_ref().and_then(|c| c.verdicts.0.get(usize::from(place))).copied();
-            let note = outcomes.notes.get(&place);
-            let tally = self.vote_pool.tally(&left.batch, place, &self.governance);
+        for (index, state) in self.ledger.states(left.id())? {
+            let verdict = left.certified.as_ref().and_then(|c| c.verdicts.0.get(usize::from(index))).copied();
+            let note = outcomes.notes.get(&index);
+            let tally = self.vote_pool.tally(&left.batch, index, &self.governance);
             let end = written_off(&state, verdict, note, tally);
-            outcomes.ends.entry(place).or_insert(end);
+            outcomes.ends.entry(index).or_insert(end);
         }
         self.settle(left.id(), &left.batch, outcomes).await?;
         // Certificates that waited for it may be valid for longer.
@@ -135,9 +135,9 @@ impl Confirm {
             let call = AttestationCenter::doneCall { proposal: batch.proposal, index: batch.index }.abi_encode();
             let asked = json!([{ "to": self.contracts.attestation_center, "data": Bytes::from(call) }, "latest"]);
             let done: U256 = self.rpc.ask_for(Request::new("eth_call", &asked).anchored(Anchor::Chain(anchor))).await?;
-            for (place, end) in &mut outcomes.ends {
+            for (task_index, end) in &mut outcomes.ends {
                 if let TaskState::Executed { tx } = end
-                    && !done.bit(usize::from(*place))
+                    && !done.bit(usize::from(*task_index))
                 {
                     *end = TaskState::Superseded { tx: *tx };
                 }
@@ -145,7 +145,7 @@ impl Confirm {
         }
         // Each part ends only its own tasks.
         let own = self.ledger.states(left.id())?;
-        outcomes.ends.retain(|place, _| own.contains_key(place));
+        outcomes.ends.retain(|task_index, _| own.contains_key(task_index));
         Ok(outcomes)
     }
 

@@ -37,7 +37,7 @@ pub struct Outcomes {
 /// Reads the logs that concern the batch.
 #[must_use]
 pub fn read(batch: &Batch, domain: &SigningDomain, contracts: &ContractsConfig, logs: &[Log]) -> Outcomes {
-    let places: BTreeMap<B256, u16> = batch.hashes.iter().copied().zip(0u16..).collect();
+    let indices: BTreeMap<B256, u16> = batch.hashes.iter().copied().zip(0u16..).collect();
     let consents: BTreeMap<B256, u16> =
         batch.proposed.tasks.iter().map(|task| domain.consent(task).eip712_hash_struct()).zip(0u16..).collect();
     let mut outcomes = Outcomes::default();
@@ -48,38 +48,38 @@ pub fn read(batch: &Batch, domain: &SigningDomain, contracts: &ContractsConfig, 
         if log.address == contracts.entry_point {
             let Some(outcome) = decoder.decode(&log.topics, &log.data) else { continue };
             let tx = log.transaction_hash;
-            if let Some(place) = places.get(&outcome.operation) {
+            if let Some(index) = indices.get(&outcome.operation) {
                 let end = match outcome.failure {
                     None => TaskState::Executed { tx },
                     Some(OperationFailure::Calls(data)) => TaskState::FailedOnChain { reason: call::reason(&data) },
                     Some(_) => TaskState::FailedOnChain { reason: "the call reverted".to_owned() },
                 };
-                outcomes.ends.insert(*place, end);
-            } else if let Some(place) = nonces.get(&AccountNonce { account: outcome.sender, nonce: outcome.nonce }) {
-                outcomes.ends.insert(*place, TaskState::Superseded { tx });
+                outcomes.ends.insert(*index, end);
+            } else if let Some(index) = nonces.get(&AccountNonce { account: outcome.sender, nonce: outcome.nonce }) {
+                outcomes.ends.insert(*index, TaskState::Superseded { tx });
             }
         } else if log.address == contracts.attestation_center {
             if let Some(Rejection { proposal, operation, reason }) = Rejection::decode(&log.topics, &log.data)
                 && proposal == batch.id.proposal
-                && let Some(place) = places.get(&operation)
+                && let Some(index) = indices.get(&operation)
             {
-                outcomes.ends.insert(*place, TaskState::Rejected { reason });
+                outcomes.ends.insert(*index, TaskState::Rejected { reason });
             }
         } else if log.address == contracts.hook
             && let Ok(event) = DittoHook::OperationSuperseded::decode_log_data(&data)
-            && let Some(place) = consents.get(&event.consent)
+            && let Some(index) = consents.get(&event.consent)
         {
             // A later hook reports this itself; the EntryPoint's events name the other operation.
-            outcomes.notes.insert(*place, format!("{}: another operation took its nonce", call::NONCE_TAKEN));
+            outcomes.notes.insert(*index, format!("{}: another operation took its nonce", call::NONCE_TAKEN));
         } else if log.address == contracts.hook
             && let Ok(event) = DittoHook::OperationFailed::decode_log_data(&data)
-            && let Some(place) = consents.get(&event.consent)
+            && let Some(index) = consents.get(&event.consent)
         {
             outcomes.starved |= DittoHook::NotEnoughGas::abi_decode(&event.reason).is_ok();
-            outcomes.notes.insert(*place, call::handover_reason(&event.reason));
+            outcomes.notes.insert(*index, call::handover_reason(&event.reason));
         }
     }
-    outcomes.notes.retain(|place, _| !outcomes.ends.contains_key(place));
+    outcomes.notes.retain(|index, _| !outcomes.ends.contains_key(index));
     outcomes
 }
 
@@ -153,7 +153,7 @@ mod tests {
     #[test]
     fn every_outcome_is_read_by_its_operations_hash() {
         let (batch, contracts) = (batch(0, 5), contracts());
-        let consent = |place: usize| domain().consent(&batch.proposed.tasks[place]).eip712_hash_struct();
+        let consent = |index: usize| domain().consent(&batch.proposed.tasks[index]).eip712_hash_struct();
         let failed_op = EntryPoint::FailedOp { opIndex: U256::ZERO, reason: "AA21 didn't pay prefund".into() };
         let starving = DittoHook::NotEnoughGas { available: U256::from(1), required: U256::from(2) };
         let rejected = AttestationCenter::TaskRejected {
@@ -162,7 +162,7 @@ mod tests {
             reason: Reason::Policy as u8,
         };
         let failed =
-            |place, reason: Vec<u8>| DittoHook::OperationFailed { consent: consent(place), reason: reason.into() };
+            |index, reason: Vec<u8>| DittoHook::OperationFailed { consent: consent(index), reason: reason.into() };
         let logs = [
             log(contracts.entry_point, &executed(batch.hashes[0], true)),
             log(contracts.entry_point, &executed(batch.hashes[1], false)),
@@ -172,7 +172,7 @@ mod tests {
             log(Address::repeat_byte(66), &executed(batch.hashes[4], true)),
         ];
         let outcomes = read(&batch, &domain(), &contracts, &logs);
-        let ends: Vec<_> = outcomes.ends.iter().map(|(place, end)| (*place, end.label())).collect();
+        let ends: Vec<_> = outcomes.ends.iter().map(|(index, end)| (*index, end.label())).collect();
         assert_eq!(ends, [(0, "executed"), (1, "failed"), (2, "rejected")], "a log of another contract does not count");
         assert_eq!(outcomes.notes, BTreeMap::from([(3, "AA21 didn't pay prefund".to_owned())]));
         assert!(!outcomes.starved);
@@ -183,8 +183,8 @@ mod tests {
     #[test]
     fn another_operation_on_the_same_nonce_supersedes_it() {
         let (batch, contracts) = (batch(0, 3), contracts());
-        let other = |place: usize, nonce: U256| EntryPoint::UserOperationEvent {
-            sender: batch.proposed.tasks[place].op.sender,
+        let other = |index: usize, nonce: U256| EntryPoint::UserOperationEvent {
+            sender: batch.proposed.tasks[index].op.sender,
             nonce,
             ..executed(B256::repeat_byte(9), false)
         };
@@ -195,7 +195,7 @@ mod tests {
             log(contracts.entry_point, &executed(batch.hashes[2], true)),
         ];
         let ends = read(&batch, &domain(), &contracts, &logs).ends;
-        let ends: Vec<_> = ends.iter().map(|(place, end)| (*place, end.label())).collect();
+        let ends: Vec<_> = ends.iter().map(|(index, end)| (*index, end.label())).collect();
         assert_eq!(ends, [(1, "superseded"), (2, "executed")], "the first operation belongs to another account");
     }
 

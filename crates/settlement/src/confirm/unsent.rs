@@ -103,7 +103,7 @@ impl Confirm {
             self.watched.waiting.schedule(certified.clone(), attempt, cause, &self.config, head);
         }
         let notes = notes(&certified, cause);
-        if notes.iter().any(|(place, note)| left.notes.get(place) != Some(note)) {
+        if notes.iter().any(|(index, note)| left.notes.get(index) != Some(note)) {
             // Accounts without funds and revoked sessions are no fault of this node.
             if cause.reverts() && !matches!(cause, SubmitError::SettlesNothing(_)) {
                 count("dropped");
@@ -144,12 +144,12 @@ impl Confirm {
     /// Whether an operation that the certificate approves is still open.
     fn has_open_approvals(&self, certified: &Certified) -> Result<bool, LedgerError> {
         let states = self.ledger.states(certified.id())?;
-        let approves = |place: &u16| certified.verdicts.0.get(usize::from(*place)) == Some(&Verdict::Approve);
-        Ok(states.iter().any(|(place, state)| approves(place) && !state.is_end()))
+        let approves = |index: &u16| certified.verdicts.0.get(usize::from(*index)) == Some(&Verdict::Approve);
+        Ok(states.iter().any(|(index, state)| approves(index) && !state.is_end()))
     }
 
     pub(super) async fn note(&self, certified: &Certified, reason: &str) -> Result<(), LedgerError> {
-        let notes = decided(certified).into_iter().map(|place| (place, reason.to_owned())).collect();
+        let notes = decided(certified).into_iter().map(|index| (index, reason.to_owned())).collect();
         self.ledger.note(certified.id(), notes).await
     }
 }
@@ -163,13 +163,13 @@ fn notes(certified: &Certified, cause: &SubmitError) -> BTreeMap<u16, String> {
         SubmitError::SettlesNothing(reasons) if !reasons.is_empty() => reasons.clone(),
         cause => {
             let reason = if cause.reverts() { cause.to_string() } else { format!("{NOT_SUBMITTED}: {cause}") };
-            decided(certified).into_iter().map(|place| (place, reason.clone())).collect()
+            decided(certified).into_iter().map(|index| (index, reason.clone())).collect()
         }
     }
 }
 
 /// The indices of the tasks that a certificate decides.
 fn decided(certified: &Certified) -> Vec<u16> {
-    let places = (0u16..).zip(&certified.verdicts.0);
-    places.filter(|(_, verdict)| **verdict != Verdict::Abstain).map(|(place, _)| place).collect()
+    let indices = (0u16..).zip(&certified.verdicts.0);
+    indices.filter(|(_, verdict)| **verdict != Verdict::Abstain).map(|(index, _)| index).collect()
 }

@@ -18,19 +18,19 @@ pub(super) struct Index {
 }
 
 impl Index {
-    pub fn add(&mut self, id: PartId, end: u64, place: u16, nonce: AccountNonce) {
-        if self.by_nonce.entry(nonce).or_default().insert((id.batch, place)) {
-            self.nonces.insert((id.batch, place), nonce);
+    pub fn add(&mut self, id: PartId, end: u64, index: u16, nonce: AccountNonce) {
+        if self.by_nonce.entry(nonce).or_default().insert((id.batch, index)) {
+            self.nonces.insert((id.batch, index), nonce);
             self.by_end.insert((end, id));
             self.open.entry(id).or_insert((end, 0)).1 += 1;
         }
     }
 
-    pub fn remove(&mut self, id: PartId, place: u16) {
-        let Some(nonce) = self.nonces.remove(&(id.batch, place)) else { return };
-        if let Some(places) = self.by_nonce.get_mut(&nonce) {
-            places.remove(&(id.batch, place));
-            if places.is_empty() {
+    pub fn remove(&mut self, id: PartId, index: u16) {
+        let Some(nonce) = self.nonces.remove(&(id.batch, index)) else { return };
+        if let Some(holders) = self.by_nonce.get_mut(&nonce) {
+            holders.remove(&(id.batch, index));
+            if holders.is_empty() {
                 self.by_nonce.remove(&nonce);
             }
         }

@@ -135,9 +135,9 @@ impl Ledger {
         for left in ledger.unfinished()? {
             let (id, end) = (left.id(), left.batch.valid_until());
             let open = ledger.states(id)?.into_iter().filter(|(_, state)| !state.is_end());
-            for (place, _) in open {
-                if let Some(nonce) = left.batch.nonces().nth(usize::from(place)) {
-                    ledger.index().add(id, end, place, nonce);
+            for (task_index, _) in open {
+                if let Some(nonce) = left.batch.nonces().nth(usize::from(task_index)) {
+                    ledger.index().add(id, end, task_index, nonce);
                 }
             }
         }
@@ -167,10 +167,10 @@ impl Ledger {
         };
         let (id, slot) = (batch.id, slot_key(batch.slot(), batch.id));
         let mut tasks = Vec::with_capacity(batch.hashes.len());
-        for ((place, task), hash) in (0u16..).zip(&batch.proposed.tasks).zip(&batch.hashes) {
+        for ((task_index, task), hash) in (0u16..).zip(&batch.proposed.tasks).zip(&batch.hashes) {
             let record = TaskRecord {
                 batch: id,
-                place,
+                place: task_index,
                 part: 0,
                 slot: batch.slot(),
                 occurrence: task.occurrence,
@@ -179,7 +179,7 @@ impl Ledger {
                 ended_ms: 0,
                 state: TaskState::Proposed,
             };
-            tasks.push((task_key(id, place), record));
+            tasks.push((task_key(id, task_index), record));
         }
         let new = self
             .writer
@@ -198,8 +198,8 @@ impl Ledger {
             .await?;
         if new {
             let mut index = self.index();
-            for (place, nonce) in (0u16..).zip(batch.nonces()) {
-                index.add(id.into(), batch.valid_until(), place, nonce);
+            for (task_index, nonce) in (0u16..).zip(batch.nonces()) {
+                index.add(id.into(), batch.valid_until(), task_index, nonce);
             }
         }
         Ok(new)
@@ -224,8 +224,8 @@ impl Ledger {
             record.submission = Some(submission.clone());
             record.powerless = false;
             put_batch(tx, id, &record)?;
-            let places = (0u16..).take(certificate.verdicts.len()).filter(|place| certificate.decides(*place));
-            move_tasks(tx, places.map(|place| (id.batch, place, TaskState::Submitted)), 0).map(drop)
+            let indices = (0u16..).take(certificate.verdicts.len()).filter(|index| certificate.decides(*index));
+            move_tasks(tx, indices.map(|index| (id.batch, index, TaskState::Submitted)), 0).map(drop)
         };
         Ok(self.writer.write(change).await?)
     }
@@ -255,16 +255,16 @@ impl Ledger {
         now_ms: u64,
     ) -> Result<Vec<TaskTransition>, LedgerError> {
         let mut all: Vec<(BatchId, u16, TaskState)> =
-            ends.iter().map(|(place, state)| (batch.id, *place, state.clone())).collect();
+            ends.iter().map(|(task_index, state)| (batch.id, *task_index, state.clone())).collect();
         {
             let index = self.index();
-            for (place, state) in &ends {
-                let nonce = batch.nonces().nth(usize::from(*place));
+            for (task_index, state) in &ends {
+                let nonce = batch.nonces().nth(usize::from(*task_index));
                 if let (TaskState::Executed { tx }, Some(others)) =
                     (state, nonce.and_then(|nonce| index.by_nonce.get(&nonce)))
                 {
-                    let others = others.iter().filter(|other| **other != (batch.id, *place));
-                    all.extend(others.map(|(id, place)| (*id, *place, TaskState::Superseded { tx: *tx })));
+                    let others = others.iter().filter(|other| **other != (batch.id, *task_index));
+                    all.extend(others.map(|(id, task_index)| (*id, *task_index, TaskState::Superseded { tx: *tx })));
                 }
             }
         }

@@ -55,8 +55,8 @@ pub struct CertificateRecord {
 impl CertificateRecord {
     /// Whether it approves or rejects the task at this index.
     #[must_use]
-    pub fn decides(&self, place: u16) -> bool {
-        self.verdicts.get(usize::from(place)).is_some_and(|byte| *byte != Verdict::Abstain.byte())
+    pub fn decides(&self, index: u16) -> bool {
+        self.verdicts.get(usize::from(index)).is_some_and(|byte| *byte != Verdict::Abstain.byte())
     }
 }
 

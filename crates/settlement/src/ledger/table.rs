@@ -24,8 +24,8 @@ pub(super) fn move_tasks(
 ) -> Result<Vec<(TaskRecord, TaskTransition)>, redb::Error> {
     let mut table = tx.open_table(TASKS)?;
     let mut moved = Vec::new();
-    for (id, place, state) in moves {
-        let key = task_key(id, place);
+    for (id, index, state) in moves {
+        let key = task_key(id, index);
         let line = table.get(key.as_slice())?.map(|line| line.value().to_vec());
         let Some(mut task) = line.as_deref().map(stored::<TaskRecord>).transpose()? else { continue };
         if !task.state.may_become(&state) {
@@ -90,11 +90,11 @@ pub(super) fn read_batch_key(key: &[u8]) -> Result<PartId, LedgerError> {
     }
 }
 
-pub(super) fn task_key(id: BatchId, place: u16) -> [u8; 36] {
+pub(super) fn task_key(id: BatchId, task_index: u16) -> [u8; 36] {
     let mut key = [0; 36];
     key[..32].copy_from_slice(id.proposal.as_slice());
     key[32..34].copy_from_slice(&id.index.to_be_bytes());
-    key[34..].copy_from_slice(&place.to_be_bytes());
+    key[34..].copy_from_slice(&task_index.to_be_bytes());
     key
 }
 

@@ -83,7 +83,7 @@ async fn every_task_ends_exactly_once_across_restarts() {
     assert_eq!(open_now.notes[&1], "later");
     assert!(ledger.overdue(batch.valid_until()).is_empty());
     assert_eq!(ledger.overdue(batch.valid_until() + 1), [batch.id.into()]);
-    let rest = (0..3).map(|place| (place, expired())).collect();
+    let rest = (0..3).map(|index| (index, expired())).collect();
     assert_eq!(labels(&ledger.end(&batch, rest, 10).await.unwrap()), ["expired", "expired"]);
     assert_eq!((ledger.open_batches(), ledger.unfinished().unwrap().len()), (0, 0));
     drop(ledger);
@@ -141,7 +141,7 @@ async fn an_executed_operation_supersedes_others_on_its_nonce() {
 
 async fn proposed_and_ended(ledger: &Ledger, batch: &Batch) {
     ledger.propose(batch, 1).await.unwrap();
-    let ends = (0u16..).zip(&batch.hashes).map(|(place, _)| (place, expired())).collect();
+    let ends = (0u16..).zip(&batch.hashes).map(|(index, _)| (index, expired())).collect();
     ledger.end(batch, ends, 1).await.unwrap();
 }
 
@@ -321,7 +321,7 @@ async fn recertification_in_parts_gives_no_task_two_certificates() {
 
     let ledger = open(dir.path());
     assert_eq!(ledger.overdue(u64::MAX), [less.id(), some.id(), last.id()]);
-    let ends = (0..5).map(|place| (place, executed())).collect();
+    let ends = (0..5).map(|index| (index, executed())).collect();
     assert_eq!(ledger.end(&batch, ends, 9).await.unwrap().len(), 5, "each task ends once");
     assert_eq!((ledger.open_batches(), ledger.unfinished().unwrap().len()), (0, 0));
     assert_eq!(ledger.certify(&whole).await.unwrap(), Recorded::Repeated, "the tasks have ended");
@@ -366,10 +366,10 @@ async fn a_split_batch_has_a_certificate_per_part_and_each_task_ends_once() {
     let seen: Vec<_> = left.iter().map(|l| (l.part, l.submission.as_ref().map(|s| s.nonce))).collect();
     assert_eq!(seen, [(0, None), (1, Some(5)), (2, Some(6))]);
     assert_eq!(left[1].certified.as_ref().unwrap().id(), neighbours.id());
-    let places = |id: PartId| ledger.states(id).unwrap().into_iter().collect::<Vec<_>>();
-    assert_eq!(places(batch.id.into()), [(3, TaskState::Proposed)]);
-    assert_eq!(places(neighbours.id()), [(0, TaskState::Submitted), (2, TaskState::Submitted)]);
-    assert_eq!(places(poison.id()), [(1, TaskState::Submitted)]);
+    let states_of = |id: PartId| ledger.states(id).unwrap().into_iter().collect::<Vec<_>>();
+    assert_eq!(states_of(batch.id.into()), [(3, TaskState::Proposed)]);
+    assert_eq!(states_of(neighbours.id()), [(0, TaskState::Submitted), (2, TaskState::Submitted)]);
+    assert_eq!(states_of(poison.id()), [(1, TaskState::Submitted)]);
     assert_eq!(ledger.overdue(u64::MAX).len(), 3);
 
     ledger.end(&batch, vec![(0, executed()), (2, executed())], 9).await.unwrap();

@@ -229,7 +229,7 @@ impl Submit {
     /// Why none of these operations would execute. Each is tried as if it were certified alone.
     async fn settles_nothing(&self, certified: &Certified, open: U256) -> Result<SubmitError, SubmitError> {
         let (contracts, mut reasons) = (self.contracts, BTreeMap::new());
-        let tasks = (0u16..).zip(&certified.batch.proposed.tasks).filter(|(place, _)| open.bit(usize::from(*place)));
+        let tasks = (0u16..).zip(&certified.batch.proposed.tasks).filter(|(index, _)| open.bit(usize::from(*index)));
         let mut left: Vec<_> = tasks.collect();
         let tried = left.len();
         while !left.is_empty() {
@@ -256,9 +256,9 @@ impl Submit {
                 break;
             }
             let answered = answers.len().min(left.len());
-            for ((place, _), answer) in left.drain(..answered).zip(answers) {
+            for ((index, _), answer) in left.drain(..answered).zip(answers) {
                 if !answer.ok {
-                    reasons.insert(place, call::handover_reason(&answer.reason));
+                    reasons.insert(index, call::handover_reason(&answer.reason));
                 }
             }
         }
@@ -284,8 +284,8 @@ fn reverted(data: &[u8]) -> SubmitError {
 /// One bit for each task that a certificate approves.
 fn approved_bits(certified: &Certified) -> U256 {
     let mut approved_bits = U256::ZERO;
-    for (place, verdict) in certified.verdicts.0.iter().enumerate().take(256) {
-        approved_bits.set_bit(place, *verdict == Verdict::Approve);
+    for (index, verdict) in certified.verdicts.0.iter().enumerate().take(256) {
+        approved_bits.set_bit(index, *verdict == Verdict::Approve);
     }
     approved_bits
 }

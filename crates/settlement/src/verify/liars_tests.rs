@@ -74,11 +74,11 @@ pub fn withhold_nothing(stated: Vec<Vec<u8>>, liars: Vec<Behaviour>, seed: u64) 
     let (order, counters) = (shuffled(sim.stated.len(), &mut dice), Counters::default());
     metrics::with_local_recorder(&counters, || sim.run_restless(&order, || dice.random_bool(0.3)));
     let outcome = sim.outcome();
-    for (place, own) in sim.own_quorums(|behaviour| behaviour == Behaviour::Honest).into_iter().enumerate() {
+    for (index, own) in sim.own_quorums(|behaviour| behaviour == Behaviour::Honest).into_iter().enumerate() {
         if let Some(sure) = own.iter().find(|byte| **byte == 0) {
-            prop_assert_eq!(outcome[place], *sure, "task {} (seed {})", place, seed);
+            prop_assert_eq!(outcome[index], *sure, "task {} (seed {})", index, seed);
         } else if !own.is_empty() {
-            prop_assert!(outcome[place] != 255, "task {} has an honest quorum for {:?} (seed {})", place, own, seed);
+            prop_assert!(outcome[index] != 255, "task {} has an honest quorum for {:?} (seed {})", index, own, seed);
         }
     }
     sim.nobody_honest_is_banned();

@@ -61,9 +61,9 @@ impl SharedVotePool {
 
     /// How the votes on a task are or were divided; `None` when this run received none.
     #[must_use]
-    pub fn tally(&self, batch: &Batch, place: u16, governance: &Governance) -> Option<Tally> {
+    pub fn tally(&self, batch: &Batch, index: u16, governance: &Governance) -> Option<Tally> {
         let electorate = governance.electorate(batch.set_id(), batch.slot()).map(|(_, electorate)| electorate);
-        self.lock_without_waking().tally(batch.id, place, electorate.as_deref())
+        self.lock_without_waking().tally(batch.id, index, electorate.as_deref())
     }
 
     /// Returns the work that is due now, and forgets batches that are over.

@@ -50,8 +50,8 @@ impl From<&VerificationConfig> for Timeouts {
 impl BatchVotes {
     /// Whether there are new votes, and no group may still decide by itself.
     pub fn may_be_contested(&self) -> bool {
-        let news = self.split.changed || self.split.look_at.is_some_and(|at| at <= Instant::now());
-        news && self.groups.values().all(|group| group.state == GroupState::Collecting)
+        let needs_check = self.split.changed || self.split.look_at.is_some_and(|at| at <= Instant::now());
+        needs_check && self.groups.values().all(|group| group.state == GroupState::Collecting)
     }
 
     /// The effect of a new vote. If it has no other effect, completes the first round of votes and no group can
@@ -120,11 +120,11 @@ impl BatchVotes {
         self.split.changed = true;
         let mut vectors = Vec::with_capacity(asked.len());
         for TaskClass { verdicts, supporters } in asked {
-            let places = TaskSet::decided_by(&verdicts);
-            if places.len() == 1 || places.meets(&self.split.once) {
+            let task_set = TaskSet::decided_by(&verdicts);
+            if task_set.len() == 1 || task_set.meets(&self.split.once) {
                 self.split.last.extend(decided(&verdicts));
             }
-            self.split.once.add(&places);
+            self.split.once.add(&task_set);
             let group = self.groups.entry(verdicts.clone()).or_default();
             group.expected = Some(Expected { members: supporters, since });
             vectors.push(verdicts);
@@ -142,10 +142,10 @@ impl BatchVotes {
             let Some(asked) = group.expected.as_ref().filter(|asked| asked.since.elapsed() < patience) else {
                 continue;
             };
-            let places = TaskSet::decided_by(verdicts);
+            let task_set = TaskSet::decided_by(verdicts);
             // A group with partly certified tasks gets no certificate, whoever answers.
-            if askable.meets(&places) && !self.certified.meets(&places) && self.awaits(group, electorate) {
-                askable.remove(&places);
+            if askable.meets(&task_set) && !self.certified.meets(&task_set) && self.awaits(group, electorate) {
+                askable.remove(&task_set);
                 look_at = look_at.into_iter().chain(asked.since.checked_add(patience)).min();
             }
         }

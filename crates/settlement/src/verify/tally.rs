@@ -84,9 +84,9 @@ impl Tallies {
 
     /// A task's tally, if this run received a vote on its batch.
     #[must_use]
-    pub fn of(&self, id: BatchId, place: u16) -> Option<Tally> {
+    pub fn of(&self, id: BatchId, index: u16) -> Option<Tally> {
         let (_, tallies) = self.0.iter().rev().find(|(batch, _)| *batch == id)?;
-        tallies.get(usize::from(place)).copied()
+        tallies.get(usize::from(index)).copied()
     }
 }
 

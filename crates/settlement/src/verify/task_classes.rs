@@ -26,7 +26,7 @@ pub struct TaskClass {
 }
 
 struct Own {
-    place: usize,
+    index: usize,
     verdict: Verdict,
     supporters: BTreeSet<usize>,
     weight: u128,
@@ -44,19 +44,19 @@ pub fn classes(
     let weight = |supporters: &BTreeSet<usize>| electorate.weight_of(supporters);
     let decides = |approves: bool, weight: u128| electorate.suffices(approves, weight);
     let mut own: BTreeMap<usize, Own> = BTreeMap::new();
-    for ((place, verdict), supporters) in support.iter().filter(|((place, _), _)| open.holds(*place)) {
+    for ((index, verdict), supporters) in support.iter().filter(|((index, _), _)| open.holds(*index)) {
         let weight = weight(supporters);
         let approves = *verdict == Verdict::Approve;
         if *verdict == Verdict::Abstain || !decides(approves, weight) {
             continue;
         }
         // Two reasons for a rejection may both have their third: the heavier one is chosen.
-        if own.get(place).is_none_or(|known| known.weight < weight) {
-            own.insert(*place, Own { place: *place, verdict: *verdict, supporters: supporters.clone(), weight });
+        if own.get(index).is_none_or(|known| known.weight < weight) {
+            own.insert(*index, Own { index: *index, verdict: *verdict, supporters: supporters.clone(), weight });
         }
     }
     let mut own: Vec<Own> = own.into_values().collect();
-    own.sort_by(|a, b| b.weight.cmp(&a.weight).then(a.place.cmp(&b.place)));
+    own.sort_by(|a, b| b.weight.cmp(&a.weight).then(a.index.cmp(&b.index)));
     let mut classes: Vec<TaskClass> = Vec::new();
     for task in own {
         let approves = task.verdict == Verdict::Approve;
@@ -73,12 +73,12 @@ pub fn classes(
             .max_by(|a, b| a.0.cmp(&b.0).then(b.1.cmp(&a.1)));
         match best {
             Some((_, at, both)) => {
-                classes[at].verdicts.0[task.place] = task.verdict;
+                classes[at].verdicts.0[task.index] = task.verdict;
                 classes[at].supporters = both;
             }
             None => {
                 let mut verdicts = VerdictVector(vec![Verdict::Abstain; tasks]);
-                verdicts.0[task.place] = task.verdict;
+                verdicts.0[task.index] = task.verdict;
                 classes.push(TaskClass { verdicts, supporters: task.supporters });
             }
         }
@@ -93,14 +93,14 @@ pub fn merge_alike(alone: Vec<TaskClass>, stated: &Support) -> Vec<TaskClass> {
     let mut together: Vec<(BTreeSet<usize>, TaskClass)> = Vec::new();
     for class in alone {
         let mut decided = class.verdicts.0.iter().copied().enumerate();
-        let Some((place, verdict)) = decided.find(|(_, verdict)| *verdict != Verdict::Abstain) else { continue };
-        let behind = stated.get(&(place, verdict)).cloned().unwrap_or_default();
+        let Some((index, verdict)) = decided.find(|(_, verdict)| *verdict != Verdict::Abstain) else { continue };
+        let behind = stated.get(&(index, verdict)).cloned().unwrap_or_default();
         let approves = verdict == Verdict::Approve;
         let same =
             together.iter_mut().find(|(others, known)| *others == behind && known.verdicts.approves_any() == approves);
         match same {
             Some((_, known)) => {
-                known.verdicts.0[place] = verdict;
+                known.verdicts.0[index] = verdict;
                 known.supporters.extend(class.supporters);
             }
             None => together.push((behind, class)),
@@ -120,9 +120,9 @@ mod tests {
     fn support(stated: &[Vec<u8>]) -> Support {
         let mut support = Support::new();
         for (attester, bytes) in stated.iter().enumerate() {
-            for (place, byte) in bytes.iter().enumerate().filter(|(_, byte)| **byte != 255) {
+            for (index, byte) in bytes.iter().enumerate().filter(|(_, byte)| **byte != 255) {
                 let verdict = Verdict::from_byte(*byte).unwrap();
-                support.entry((place, verdict)).or_default().insert(attester);
+                support.entry((index, verdict)).or_default().insert(attester);
             }
         }
         support
@@ -190,8 +190,8 @@ mod tests {
                 class.verdicts.bytes().iter().zip(voice).all(|(asked, own)| *asked == 255 || asked == own)
             };
             for class in &alone {
-                let place = TaskSet::decided_by(&class.verdicts);
-                let mut holders = parts.iter().filter(|part| TaskSet::decided_by(&part.verdicts).meets(&place));
+                let decided = TaskSet::decided_by(&class.verdicts);
+                let mut holders = parts.iter().filter(|part| TaskSet::decided_by(&part.verdicts).meets(&decided));
                 let Some(part) = holders.next() else { panic!("a task is lost") };
                 prop_assert!(holders.next().is_none(), "a task in two parts");
                 prop_assert_eq!(part.verdicts.approves_any(), class.verdicts.approves_any());
@@ -218,15 +218,15 @@ mod tests {
                 let power = supporters as u128;
                 let enough = if verdicts.contains(&0) { rule.approves(power, attesters) } else { rule.rejects(power, attesters) };
                 prop_assert!(enough);
-                for (place, byte) in verdicts.iter().enumerate().filter(|(_, byte)| **byte != 255) {
-                    prop_assert_eq!(found[place], 255, "a task in two classes");
-                    found[place] = *byte;
+                for (index, byte) in verdicts.iter().enumerate().filter(|(_, byte)| **byte != 255) {
+                    prop_assert_eq!(found[index], 255, "a task in two classes");
+                    found[index] = *byte;
                 }
             }
-            for place in 0..tasks {
-                let count = |byte: u8| stated.iter().filter(|voice| voice[place] == byte).count() as u128;
+            for index in 0..tasks {
+                let count = |byte: u8| stated.iter().filter(|voice| voice[index] == byte).count() as u128;
                 let own = rule.approves(count(0), attesters) || [3, 4].iter().any(|r| rule.rejects(count(*r), attesters));
-                prop_assert_eq!(own, found[place] != 255, "task {} with a quorum of its own is left out, or the other way", place);
+                prop_assert_eq!(own, found[index] != 255, "task {} with a quorum of its own is left out, or the other way", index);
             }
         }
     }

@@ -22,21 +22,21 @@ impl TaskSet {
             .iter()
             .enumerate()
             .filter(|(_, verdict)| **verdict != Verdict::Abstain)
-            .map(|(place, _)| place)
+            .map(|(index, _)| index)
             .collect()
     }
 
     /// Adds an index; ignores one beyond the largest batch.
-    pub fn insert(&mut self, place: usize) {
-        if let Some(word) = self.0.get_mut(place / 64) {
-            *word |= 1 << (place % 64);
+    pub fn insert(&mut self, index: usize) {
+        if let Some(word) = self.0.get_mut(index / 64) {
+            *word |= 1 << (index % 64);
         }
     }
 
     /// Whether this index is in the set.
     #[must_use]
-    pub fn holds(&self, place: usize) -> bool {
-        self.0.get(place / 64).is_some_and(|word| word >> (place % 64) & 1 == 1)
+    pub fn holds(&self, index: usize) -> bool {
+        self.0.get(index / 64).is_some_and(|word| word >> (index % 64) & 1 == 1)
     }
 
     /// Adds all indices of another set.
@@ -74,14 +74,14 @@ impl TaskSet {
 
     /// The indices, ascending.
     pub fn iter(&self) -> impl Iterator<Item = usize> + '_ {
-        (0..MAX_TASKS).filter(|place| self.holds(*place))
+        (0..MAX_TASKS).filter(|index| self.holds(*index))
     }
 }
 
 impl FromIterator<usize> for TaskSet {
-    fn from_iter<I: IntoIterator<Item = usize>>(places: I) -> Self {
+    fn from_iter<I: IntoIterator<Item = usize>>(indices: I) -> Self {
         let mut set = Self::default();
-        places.into_iter().for_each(|place| set.insert(place));
+        indices.into_iter().for_each(|index| set.insert(index));
         set
     }
 }
@@ -96,7 +96,7 @@ mod tests {
     proptest! {
         #[test]
         fn task_sets_behave_like_sets(a: BTreeSet<u8>, b: BTreeSet<u8>) {
-            let set = |places: &BTreeSet<u8>| places.iter().map(|place| usize::from(*place)).collect::<TaskSet>();
+            let set = |indices: &BTreeSet<u8>| indices.iter().map(|index| usize::from(*index)).collect::<TaskSet>();
             let (x, y) = (set(&a), set(&b));
             prop_assert_eq!((x.len(), x.is_empty()), (a.len(), a.is_empty()));
             prop_assert_eq!(x.iter().collect::<Vec<_>>(), a.iter().map(|p| usize::from(*p)).collect::<Vec<_>>());

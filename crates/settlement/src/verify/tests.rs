@@ -295,8 +295,8 @@ proptest! {
         const ATTESTERS: usize = 48;
         let mut dice = dice(seed);
         let mut stated = vec![(Behaviour::Honest, vec![0u8, 0]); ATTESTERS];
-        let places = shuffled(ATTESTERS, &mut dice);
-        for (at, behaviour) in places.iter().zip(&liars) {
+        let indices = shuffled(ATTESTERS, &mut dice);
+        for (at, behaviour) in indices.iter().zip(&liars) {
             stated[*at].0 = *behaviour;
         }
         let mut sim = Simulation::new(&[1; ATTESTERS], stated);
@@ -327,41 +327,41 @@ pub fn shuffled(count: usize, dice: &mut StdRng) -> Vec<usize> {
 /// were divided.
 fn certified_or_written_off(sim: &Simulation, seed: u64) -> Result<(), TestCaseError> {
     let outcome = sim.outcome();
-    for (place, own) in sim.own_quorums(|_| true).into_iter().enumerate() {
+    for (index, own) in sim.own_quorums(|_| true).into_iter().enumerate() {
         if !own.is_empty() {
-            let got = outcome[place];
+            let got = outcome[index];
             prop_assert!(
                 own.contains(&got),
                 "task {} has a quorum for {:?} and got {} (seed {})",
-                place,
+                index,
                 own,
                 got,
                 seed
             );
             continue;
         }
-        prop_assert_eq!(outcome[place], 255, "task {} has no quorum (seed {})", place, seed);
-        let tally = sim.verify.vote_pool.tally(&sim.batch, place as u16, &sim.verify.governance);
+        prop_assert_eq!(outcome[index], 255, "task {} has no quorum (seed {})", index, seed);
+        let tally = sim.verify.vote_pool.tally(&sim.batch, index as u16, &sim.verify.governance);
         let end = written_off(&TaskState::Proposed, None, None, tally);
         let stated = |wanted: fn(u8) -> bool| -> u128 {
-            let members = (0..sim.stated.len()).filter(|member| wanted(sim.stated[*member].1[place]));
+            let members = (0..sim.stated.len()).filter(|member| wanted(sim.stated[*member].1[index]));
             members.map(|member| sim.electorate.weight(member)).sum()
         };
         let reason = match tally {
             Some(tally) => {
-                prop_assert_eq!(tally.approve, stated(|byte| byte == 0), "task {} (seed {})", place, seed);
+                prop_assert_eq!(tally.approve, stated(|byte| byte == 0), "task {} (seed {})", index, seed);
                 prop_assert_eq!(
                     tally.reject,
                     stated(|byte| byte != 0 && byte != 255),
                     "task {} (seed {})",
-                    place,
+                    index,
                     seed
                 );
                 prop_assert_eq!(tally.approve + tally.reject + tally.abstain + tally.silent, sim.electorate.total());
                 format!("no_quorum: {tally}")
             }
             None => {
-                prop_assert_eq!(stated(|byte| byte != 255), 0, "somebody was heard (seed {})", seed);
+                prop_assert_eq!(stated(|byte| byte != 255), 0, "an attester stated a verdict (seed {})", seed);
                 "no_quorum".to_owned()
             }
         };

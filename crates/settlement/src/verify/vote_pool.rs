@@ -237,12 +237,12 @@ impl VotePool {
 
     /// How the votes on a task are or were divided; `None` when none was received.
     #[must_use]
-    pub fn tally(&self, id: BatchId, place: u16, electorate: Option<&Electorate>) -> Option<Tally> {
+    pub fn tally(&self, id: BatchId, index: u16, electorate: Option<&Electorate>) -> Option<Tally> {
         match (self.batches.get(&id), electorate) {
             (Some(votes), Some(electorate)) if !votes.heard.is_empty() => {
-                votes.tally(electorate).get(usize::from(place)).copied()
+                votes.tally(electorate).get(usize::from(index)).copied()
             }
-            _ => self.tallies.of(id, place),
+            _ => self.tallies.of(id, index),
         }
     }
 }

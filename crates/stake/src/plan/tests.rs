@@ -151,7 +151,7 @@ proptest! {
         for (index, operator) in operators.iter().enumerate() {
             let may = operator.power > 0 && operator.registered && operator.active && !operator.jailed && !operator.barred;
             match next.controllers.iter().position(|one| *one == controller(index)) {
-                Some(place) => prop_assert!(may && next.powers[place].to::<u128>() == operator.power),
+                Some(idx) => prop_assert!(may && next.powers[idx].to::<u128>() == operator.power),
                 None => prop_assert!(!may || next.controllers.len() == most && operator.power <= least),
             }
         }

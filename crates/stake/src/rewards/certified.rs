@@ -80,10 +80,10 @@ impl Submission {
     pub async fn read(
         chain: &Batcher,
         domain: &SigningDomain,
-        place: CertificateLocation,
+        location: CertificateLocation,
     ) -> Result<Option<Self>, RpcError> {
-        let transaction = Transaction::read(chain, place.transaction).await?;
-        Ok(Self::find(place.event, transaction, domain, None))
+        let transaction = Transaction::read(chain, location.transaction).await?;
+        Ok(Self::find(location.event, transaction, domain, None))
     }
 
     /// Takes the proposal from a `ProposalRelayed` event, or else from the transaction's data, where it may be part of

@@ -48,7 +48,7 @@ impl Reading<'_> {
         let mut earnings = Epoch::default();
         let (mut rates, mut sets) = (BTreeMap::new(), BTreeMap::new());
         // By batch, for exposures: they come after the certificate.
-        let mut places: BTreeMap<(B256, u16), Vec<CertificateLocation>> = BTreeMap::new();
+        let mut locations: BTreeMap<(B256, u16), Vec<CertificateLocation>> = BTreeMap::new();
         let mut exposed: BTreeMap<(B256, u16), Vec<Exposed>> = BTreeMap::new();
         // The contract of release eb6ccadc has no such limit.
         let max_gas = known(self.books.chain.rpc().call(self.books.rewards, &maxGasRewardedCall {}, self.now).await)?;
@@ -83,14 +83,14 @@ impl Reading<'_> {
                     Entry::Vacant(new) => new.insert(self.set(set).await?),
                 };
                 earnings.add(&certified, set, &rates.capped(max_pay));
-                places.entry((event.proposal, event.index)).or_default().push(location);
+                locations.entry((event.proposal, event.index)).or_default().push(location);
             }
             from = to + 1;
         }
         // Only exposures of this epoch's certificates count, so an attacker cannot trigger other lookups.
         for (batch, exposed) in exposed {
-            for place in places.remove(&batch).unwrap_or_default() {
-                self.expose(&mut earnings, place, &exposed).await?;
+            for position in locations.remove(&batch).unwrap_or_default() {
+                self.expose(&mut earnings, position, &exposed).await?;
             }
         }
         Ok(earnings)
@@ -99,10 +99,10 @@ impl Reading<'_> {
     async fn expose(
         &self,
         earnings: &mut Epoch,
-        place: CertificateLocation,
+        location: CertificateLocation,
         exposed: &[Exposed],
     ) -> Result<(), ReadError> {
-        let Some(submission) = Submission::read(&self.books.chain, &self.books.domain, place).await? else {
+        let Some(submission) = Submission::read(&self.books.chain, &self.books.domain, location).await? else {
             return Ok(());
         };
         let Some(proofs) = submission.approved() else { return Ok(()) };

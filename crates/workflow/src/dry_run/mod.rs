@@ -239,30 +239,30 @@ impl DryRuns {
 /// call at the node. Returns the answers to the first queries, as many as the gas allows.
 async fn answer<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
     prices: Arc<Prices>,
-    place: (Address, &'static Bytes),
+    contract: (Address, &'static Bytes),
     block: B256,
     questions: Vec<Q>,
     call: impl Fn(Vec<Q>) -> C,
 ) -> Result<Vec<Answered<A>>, RpcError> {
     let (node, gas) = (&prices.node, prices.at(block).await?.trial_gas());
-    let ((to, code), gas_limit) = (place, format!("{gas:#x}"));
+    let ((to, code), gas_limit) = (contract, format!("{gas:#x}"));
     if !node.runs_calls() {
-        let told = node.call_with(to, &call(questions), block, Some(code), &gas_limit).await?;
-        return Ok(told.into_iter().map(|told| (told, None)).collect());
+        let output = node.call_with(to, &call(questions), block, Some(code), &gas_limit).await?;
+        return Ok(output.into_iter().map(|output| (output, None)).collect());
     }
     let calls: Vec<C> = questions.iter().map(|question| call(vec![question.clone()])).collect();
-    let answers = node.call_each(place, &calls, block, gas).await;
+    let answers = node.call_each(contract, &calls, block, gas).await;
     let only = |(mut answers, gas_profile): (Vec<A>, GasProfile)| Some((answers.pop()?, Some(gas_profile)));
     let mut answers: Vec<Option<Answered<A>>> = answers.into_iter().map(|answers| only(answers?)).collect();
     let open: Vec<Q> =
         questions.iter().zip(&answers).filter(|(_, known)| known.is_none()).map(|(open, _)| open.clone()).collect();
     if !open.is_empty() {
-        let told = node.call_with(to, &call(open), block, Some(code), &gas_limit).await?;
+        let output = node.call_with(to, &call(open), block, Some(code), &gas_limit).await?;
         answers
             .iter_mut()
             .filter(|known| known.is_none())
-            .zip(told)
-            .for_each(|(open, told)| *open = Some((told, None)));
+            .zip(output)
+            .for_each(|(open, output)| *open = Some((output, None)));
     }
     Ok(answers.into_iter().map_while(|answer| answer).collect())
 }

@@ -7,7 +7,7 @@ use std::collections::{HashMap, VecDeque};
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use crate::history::{Event, Line};
@@ -45,7 +45,7 @@ impl Recent {
     /// Adds a line of the history.
     pub fn note(&self, line: &Line) {
         let Some((state, reason)) = describe(&line.event) else { return };
-        let mut workflows = self.lock();
+        let mut workflows = self.0.lock();
         if workflows.len() >= WORKFLOWS && !workflows.contains_key(&line.workflow) {
             let mut ages: Vec<_> = workflows.iter().map(|(id, runs)| (runs.back().map(|run| run.at), *id)).collect();
             for (_, oldest) in ages.select_nth_unstable(REMOVED).0 {
@@ -74,11 +74,7 @@ impl Recent {
     /// The latest runs of a workflow, newest first.
     #[must_use]
     pub fn of(&self, workflow: WorkflowId) -> Vec<Run> {
-        self.lock().get(&workflow).into_iter().flatten().rev().cloned().collect()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashMap<WorkflowId, VecDeque<Run>>> {
-        self.0.lock()
+        self.0.lock().get(&workflow).into_iter().flatten().rev().cloned().collect()
     }
 }
 

@@ -67,7 +67,7 @@ pub(super) async fn ask(node: &Batcher, read: &Read, pin: &Pin) -> Result<ReadAn
 fn request(read: &Read, pin: BlockNumHash) -> Request {
     let by_hash = Anchor::Hash(pin.hash);
     // The state to read, its parameters, and the block.
-    let (state, place, anchor) = match read {
+    let (state, block_id, anchor) = match read {
         Read::Past { number, read } if *number != pin.number => {
             (read.as_ref(), json!(format!("{number:#x}")), Anchor::Chain(pin))
         }
@@ -76,10 +76,10 @@ fn request(read: &Read, pin: BlockNumHash) -> Request {
     };
     let call = |from, to, data| json!({ "from": from, "to": to, "data": data, "gas": CALL_GAS });
     let (method, params, anchor) = match state {
-        Read::Call { to, data } => (CALL, json!([call(&FROM, to, data), place]), anchor),
-        Read::CallFrom { from, to, data } => (CALL, json!([call(from, to, data), place]), anchor),
-        Read::Balance { address } | Read::Code { address } => (read.method(), json!([address, place]), anchor),
-        Read::StorageAt { address, slot } => (read.method(), json!([address, slot, place]), anchor),
+        Read::Call { to, data } => (CALL, json!([call(&FROM, to, data), block_id]), anchor),
+        Read::CallFrom { from, to, data } => (CALL, json!([call(from, to, data), block_id]), anchor),
+        Read::Balance { address } | Read::Code { address } => (read.method(), json!([address, block_id]), anchor),
+        Read::StorageAt { address, slot } => (read.method(), json!([address, slot, block_id]), anchor),
         Read::Block { number: Some(number) } if *number != pin.number => {
             return Request::block(*number).anchored(Anchor::Chain(pin));
         }

@@ -217,8 +217,8 @@ mod tests {
             (r#"{"takes_over":null}"#, "invalid type"),
             (r#"{"takes_over":{},"overlap":true}"#, "cannot be combined"),
         ] {
-            let told = Options::read(&format!(r#"{{"$ditto":{options}}}"#)).unwrap_err().to_string();
-            assert!(told.contains(cause), "{told}");
+            let message = Options::read(&format!(r#"{{"$ditto":{options}}}"#)).unwrap_err().to_string();
+            assert!(message.contains(cause), "{message}");
         }
     }
 }

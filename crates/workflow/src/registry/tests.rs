@@ -265,9 +265,9 @@ async fn a_node_is_asked_for_no_more_blocks_than_the_configuration_says() {
 async fn a_long_sync_reports_progress() {
     let node = Node::start(5_000).await;
     let mut registry = Registry::new(Address::ZERO, 0);
-    let (pin, told) = (node.chain().pin(5_000), Mutex::new(Vec::new()));
-    registry.sync(&node.batcher, pin, |block| told.lock().unwrap().push(block)).await.unwrap();
-    assert_eq!(told.into_inner().unwrap(), [1_999], "after block 3,999 only one request is left");
+    let (pin, reports) = (node.chain().pin(5_000), Mutex::new(Vec::new()));
+    registry.sync(&node.batcher, pin, |block| reports.lock().unwrap().push(block)).await.unwrap();
+    assert_eq!(reports.into_inner().unwrap(), [1_999], "after block 3,999 only one request is left");
 }
 
 #[tokio::test]

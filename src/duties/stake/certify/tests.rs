@@ -22,7 +22,7 @@ const DOMAIN: Domain = Domain { chain_id: 1, handler: Address::ZERO };
 #[derive(Default)]
 struct Wire {
     sent: Mutex<Vec<Vec<u8>>>,
-    said: Mutex<Vec<Acceptance>>,
+    acceptances: Mutex<Vec<Acceptance>>,
 }
 
 impl Transport for Wire {
@@ -38,7 +38,7 @@ impl Transport for Wire {
         unreachable!("internal votes are gossiped")
     }
     fn report(&self, _: MessageToken, verdict: Acceptance) {
-        self.said.lock().unwrap().push(verdict);
+        self.acceptances.lock().unwrap().push(verdict);
     }
     fn ban(&self, _: PeerId, _: Duration, _: &'static str) {}
 }
@@ -104,7 +104,7 @@ impl Operator {
     async fn hears(&mut self, bytes: &[u8]) -> (Outcome, Acceptance) {
         let vote = Vote::from_bytes(bytes).unwrap();
         let outcome = self.takes(Input::Heard { vote, token: MessageToken::detached() }).await;
-        (outcome, *self.wire.said.lock().unwrap().last().unwrap())
+        (outcome, *self.wire.acceptances.lock().unwrap().last().unwrap())
     }
 
     fn sent(&self) -> Vec<Vec<u8>> {
@@ -266,7 +266,7 @@ async fn an_opinion_without_a_quorum_is_no_fault() {
     let mut operator = Operator::new(1);
     for round in 1..=3 {
         operator.takes(planned(u64::from(round), vec![idle(round)])).await;
-        assert_eq!(operator.sent().len(), 1, "it says what it thinks");
+        assert_eq!(operator.sent().len(), 1, "the operator votes for its own result");
     }
     assert_eq!(operator.stage.report.show(0).rounds_without_quorum, 0);
     for round in 4..=6 {

@@ -57,7 +57,7 @@ impl Script for Chain {
         }
         let data: Bytes = serde_json::from_value(params[0]["data"].clone()).unwrap();
         let word = data.get(4..36).map(U256::from_be_slice).unwrap_or_default();
-        let said = match *data.first_chunk::<4>().unwrap() {
+        let encoded = match *data.first_chunk::<4>().unwrap() {
             challengesCall::SELECTOR => self.manager.unwrap_or(MANAGER).abi_encode(),
             clearSlashedCall::SELECTOR => Vec::new(),
             convictionCountCall::SELECTOR => 3u64.abi_encode(),
@@ -91,14 +91,14 @@ impl Script for Chain {
             }]),
             other => panic!("{other:?}"),
         };
-        Ok(json!(Bytes::from(said)))
+        Ok(json!(Bytes::from(encoded)))
     }
 }
 
 #[tokio::test]
 async fn convictions_are_followed_until_l1_has_slashed() {
-    let told = |state| measured("ditto_operator_convictions", &[("state", state)]);
-    assert!(told("final") >= 0.0, "the recorder begins here");
+    let gauge = |state| measured("ditto_operator_convictions", &[("state", state)]);
+    assert!(gauge("final") >= 0.0, "the recorder begins here");
     let (l1, _) = node(1, Chain::default()).await;
     let (target, on_target) = node(TARGET, Chain::default()).await;
     let governance = Address::repeat_byte(6);
@@ -123,7 +123,7 @@ async fn convictions_are_followed_until_l1_has_slashed() {
 
     let shown = report.show(0);
     assert_eq!((shown.refusable_convictions, shown.unslashed_convictions, shown.convicted), (1, 1, true));
-    assert!(told("final") >= 1.0);
+    assert!(gauge("final") >= 1.0);
     assert!(measured("ditto_operator_convicted", &[]) >= 1.0);
 
     // Completed convictions are not read again.

@@ -54,7 +54,7 @@ struct Bench {
     context: Arc<SlotContext>,
     clock: Arc<ManualClock>,
     judged: Arc<Mutex<Vec<Judged>>>,
-    told: Arc<Mutex<Vec<crate::pipeline::messages::ProposeInput>>>,
+    notifications: Arc<Mutex<Vec<crate::pipeline::messages::ProposeInput>>>,
     pipeline: Pipeline,
 }
 
@@ -133,8 +133,8 @@ impl Bench {
         let (propose, to_propose) = pipeline.queue("propose", &StageConfig::waiting(16, 1));
         let judged = Arc::new(Mutex::new(Vec::new()));
         pipeline.actor(to_sign, Collector(judged.clone()));
-        let told = Arc::new(Mutex::new(Vec::new()));
-        pipeline.actor(to_propose, Collector(told.clone()));
+        let notifications = Arc::new(Mutex::new(Vec::new()));
+        pipeline.actor(to_propose, Collector(notifications.clone()));
         let transport = Arc::new(NullTransport::default());
         let judge = Judge {
             network,
@@ -152,7 +152,7 @@ impl Bench {
             last_set: None,
         };
         let context = context(SLOT, &signers);
-        let mut bench = Self { judge, transport, signers, context, clock, judged, told, pipeline };
+        let mut bench = Self { judge, transport, signers, context, clock, judged, notifications, pipeline };
         bench.plan(SLOT).await;
         bench
     }
@@ -385,12 +385,12 @@ async fn the_proposer_is_notified_of_proposed_tasks_before_they_are_judged() {
     assert_eq!(bench.hear(refused).await, "not_elected");
     let batch = bench.batch(0, vec![task(1)], |_| {});
     assert_eq!(bench.hear(batch).await, "taken");
-    let told = bench.told.clone();
+    let notifications = bench.notifications.clone();
     drop(bench.judge);
     bench.pipeline.shutdown().await;
-    let told = std::mem::take(&mut *told.lock().unwrap());
+    let notifications = std::mem::take(&mut *notifications.lock().unwrap());
     assert!(
-        matches!(&told[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if *covered == [expected])
+        matches!(&notifications[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if *covered == [expected])
     );
 }
 

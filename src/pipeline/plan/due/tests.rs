@@ -329,7 +329,7 @@ proptest! {
             oracle.sort_unstable();
             bench.chain().oracle = oracle.clone();
             bench.chain().logs = logs.iter().map(|block| (*block, 1)).collect();
-            let says = |block: u64| oracle.iter().rev().find(|(from, _)| *from <= block).map_or(0, |(_, says)| *says);
+            let oracle_value = |block: u64| oracle.iter().rev().find(|(from, _)| *from <= block).map_or(0, |(_, oracle_value)| *oracle_value);
             for slot in 45..70 {
                 if slot == 60 {
                     bench.chain().fork = (forked, 1);
@@ -344,7 +344,7 @@ proptest! {
                     let seen: Vec<_> = window(at).into_iter().filter(|block| logs.contains(block)).map(|block| (0, block)).collect();
                     let pin = window(at)[1];
                     let all = seen.iter().copied().chain([(1, pin)]).collect::<Vec<_>>();
-                    (!seen.is_empty() && says(pin) > 0 && says(window(slot)[1]) > 0).then_some((at, Ok(all)))
+                    (!seen.is_empty() && oracle_value(pin) > 0 && oracle_value(window(slot)[1]) > 0).then_some((at, Ok(all)))
                 };
                 let expected: Slots = (0..7).map(|attempt| slot - attempt * 5).filter_map(fires).collect();
                 prop_assert_eq!(due, expected);

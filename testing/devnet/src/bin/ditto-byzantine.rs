@@ -136,14 +136,14 @@ impl Liar {
             let vote = Vote::decode(&bytes).ok()?;
             let heard = self.heard.lock();
             let batch = heard.batches.get(&vote.batch)?;
-            let said = |(task, verdict): (&Task, &Verdict)| match (self.dissent, verdict) {
+            let falsify = |(task, verdict): (&Task, &Verdict)| match (self.dissent, verdict) {
                 (Some(remainder), verdict) if task.occurrence.workflow % 3 != remainder => *verdict,
                 // Abstentions outside a part must stay, or it would contradict itself.
                 (Some(_), Verdict::Abstain) => Verdict::Abstain,
                 (_, Verdict::Approve) => Verdict::Reject(Reason::OtherOperation),
                 (_, Verdict::Reject(_) | Verdict::Abstain) => Verdict::Approve,
             };
-            let verdicts = VerdictVector(batch.tasks.iter().zip(&vote.verdicts.0).map(said).collect());
+            let verdicts = VerdictVector(batch.tasks.iter().zip(&vote.verdicts.0).map(falsify).collect());
             let digest = self.domain.verdict_digest(vote.batch.proposal, &batch.tasks, &verdicts);
             let signature = self.consensus.sign(&digest, Purpose::Vote).to_bytes();
             Vote { verdicts, signature, ..vote }.encode().ok()

@@ -90,9 +90,9 @@ mod tests {
             LoadWatch { first: Some((first, CpuSnapshot::now(&Children::default()))), ..LoadWatch::default() };
         assert_eq!(watch.load(2, 200.0, 200.0), None);
         watch.last = Some((last, 0.9));
-        let told = watch
+        let measured = watch
             .load(2, 200.0, 200.0)
             .map(|load| (load.requests_per_slot, load.requests_per_occurrence, load.megabytes_per_slot));
-        assert_eq!(told, Some((40.0, 0.2, 0.5)));
+        assert_eq!(measured, Some((40.0, 0.2, 0.5)));
     }
 }

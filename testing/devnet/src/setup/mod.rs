@@ -134,12 +134,12 @@ impl Network {
     /// When the core's configuration has another format.
     pub fn chain_config(&self) -> anyhow::Result<ChainConfig> {
         // Polling the head costs nothing here, and slots are short.
-        let told = json!({
+        let settings = json!({
             "rpc": [self.pool.as_ref().map_or(&self.chain.url, |pool| &pool.url)],
             "poll_ms": 100, "pin_lag_seconds": self.pin_lag_seconds,
             "contracts": self.contracts,
         });
-        serde_json::from_value(told).context("the chain's configuration")
+        serde_json::from_value(settings).context("the chain's configuration")
     }
 }
 

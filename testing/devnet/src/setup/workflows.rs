@@ -257,10 +257,10 @@ async fn gas_price(chain: &Chain) -> anyhow::Result<u128> {
 /// When anvil refuses.
 pub async fn set_deposit(chain: &Chain, entry_point: Address, account: Address, wei: U256) -> anyhow::Result<()> {
     // The EntryPoint's first variable, `deposits`, maps accounts to structures that begin with the deposit.
-    let place = U256::from_be_bytes(keccak256((account, U256::ZERO).abi_encode()).0);
+    let slot = U256::from_be_bytes(keccak256((account, U256::ZERO).abi_encode()).0);
     let _: bool = chain
         .provider
-        .raw_request("anvil_setStorageAt".into(), (entry_point, place, B256::from(wei)))
+        .raw_request("anvil_setStorageAt".into(), (entry_point, slot, B256::from(wei)))
         .await
         .with_context(|| format!("anvil does not set the deposit of {account}"))?;
     Ok(())

@@ -34,15 +34,15 @@ impl Shell {
     /// The output of a script that must succeed.
     fn output_of(&self, script: &str) -> String {
         let Output { status, stdout, stderr } = self.run(script);
-        let (said, errors) = (String::from_utf8_lossy(&stdout).into_owned(), String::from_utf8_lossy(&stderr));
-        assert!(status.success(), "{script}\n{said}{errors}");
-        said
+        let (output, errors) = (String::from_utf8_lossy(&stdout).into_owned(), String::from_utf8_lossy(&stderr));
+        assert!(status.success(), "{script}\n{output}{errors}");
+        output
     }
 
     /// A number that a contract on L1 returns.
     fn number(&self, call: &str) -> u64 {
-        let said = self.output_of(&format!("cast call --rpc-url $L1 {call}"));
-        said.split_whitespace().next().unwrap().trim_matches(['[', ']']).parse().unwrap()
+        let output = self.output_of(&format!("cast call --rpc-url $L1 {call}"));
+        output.split_whitespace().next().unwrap().trim_matches(['[', ']']).parse().unwrap()
     }
 }
 
@@ -61,12 +61,12 @@ pub fn works_word_for_word(printed: &str) {
             "$DELEGATION 'getOperatorsShares(address[],address[])(uint256[][])' \"[$OPERATOR]\" \"[$STRATEGY]\"",
         )
     };
-    let told = shell.output_of(on_target);
-    let told: Vec<&str> = told.lines().collect();
-    assert_eq!(told, ["100000000000000000 [1e17]", "600", "2", "0"], "a tenth, for ten minutes, and never yet");
-    let told = shell.output_of(on_l1);
-    assert!(told.contains("(1000000000000000000 [1e18], 0, 0)"), "all is allocated: {told}");
-    assert!(!told.lines().next().unwrap().contains("0x0000000000000000000000000000000000000000"), "{told}");
+    let output = shell.output_of(on_target);
+    let output: Vec<&str> = output.lines().collect();
+    assert_eq!(output, ["100000000000000000 [1e17]", "600", "2", "0"], "a tenth, for ten minutes, and never yet");
+    let output = shell.output_of(on_l1);
+    assert!(output.contains("(1000000000000000000 [1e18], 0, 0)"), "all is allocated: {output}");
+    assert!(!output.lines().next().unwrap().contains("0x0000000000000000000000000000000000000000"), "{output}");
 
     let own = delegated();
     shell.output_of(delegating);

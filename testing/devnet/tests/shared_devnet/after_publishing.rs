@@ -58,13 +58,13 @@ pub fn a_published_workflow_is_paused_explained_and_watched(shared: &SharedDevne
     let (id, _) = shared.publish("pay");
 
     let status = shared.sh("pay", &format!("ditto-operator workflow status {id}"));
-    let told = super::said(&status);
-    assert!(!status.status.success() && told.contains("no rule allows transfer(address,uint256)"), "{told}");
+    let output = super::said(&status);
+    assert!(!status.status.success() && output.contains("no rule allows transfer(address,uint256)"), "{output}");
     // The operator reports the reason within a slot or two.
     let asked = format!("ditto-operator workflow status {id} --json --operator {}", shared.page);
     shared.eventually("why nothing came of it", || {
-        let told = shared.json("pay", &asked);
-        let reason = told["runs"][0]["reason"].as_str()?.to_owned();
+        let output = shared.json("pay", &asked);
+        let reason = output["runs"][0]["reason"].as_str()?.to_owned();
         reason.contains("no rule allows").then_some(())
     });
 
@@ -86,8 +86,8 @@ pub fn a_published_workflow_is_paused_explained_and_watched(shared: &SharedDevne
     let paused = shared.done("pay", &format!("ditto-operator workflow pause {id} --key {key} --yes"));
     assert!(paused.contains(&format!("workflow resume {id}")), "{paused}");
     shared.edit("pay", "approve(address,uint256)", "transfer(address,uint256)");
-    let told = shared.done("pay", &format!("ditto-operator workflow publish --key {key} --yes"));
-    assert!(told.contains("is paused"), "{told}");
+    let output = shared.done("pay", &format!("ditto-operator workflow publish --key {key} --yes"));
+    assert!(output.contains("is paused"), "{output}");
     let listed = shared.json("pay", "ditto-operator workflow list --json");
     let of =
         |id: u64| listed["workflows"].as_array().unwrap().iter().find(|one| one["workflow"] == id).cloned().unwrap();
@@ -131,20 +131,20 @@ pub fn an_edit_reports_its_due_time_and_operations_in_flight(shared: &SharedDevn
     let before = shared.eventually("a payment", || Some(status(old)).filter(|status| status["executed"] != 0));
 
     shared.edit("pay", "\"7\"", "\"8\"");
-    let (new, told) = shared.publish("pay");
-    assert!(told.contains(&format!("an operation of workflow {old} is in flight")), "{told}");
+    let (new, output) = shared.publish("pay");
+    assert!(output.contains(&format!("an operation of workflow {old} is in flight")), "{output}");
     let edited = status(new);
     let due = |status: &Value| status["next"][0]["slot"].as_u64().unwrap();
-    let shown = told.split_once("(slot ").and_then(|(_, rest)| rest.split(')').next()?.parse::<u64>().ok()).unwrap();
+    let shown = output.split_once("(slot ").and_then(|(_, rest)| rest.split(')').next()?.parse::<u64>().ok()).unwrap();
     // `validity_slots` is 3 by default, and two slots more are between two attempts.
-    assert!(shown >= due(&before) + 5 && due(&edited) >= shown, "{told}\n{edited:#}");
+    assert!(shown >= due(&before) + 5 && due(&edited) >= shown, "{output}\n{edited:#}");
     let done =
         shared.eventually("a payment of the edit", || Some(status(new)).filter(|status| status["executed"] != 0));
     let of = |executions: &Value, id: u64| executions.as_array().unwrap().iter().all(|one| one["workflow"] == id);
     assert!(of(&done["executions"], new) && of(&done["earlier_executions"], old), "{done:#}");
     assert!(done["executed_earlier"].as_u64() >= before["executed"].as_u64(), "{done:#}");
     let first = done["executions"].as_array().unwrap().last().unwrap()["slot"].as_u64().unwrap();
-    assert!(first >= shown, "{told}\n{done:#}");
+    assert!(first >= shown, "{output}\n{done:#}");
 }
 
 pub fn an_automation_compatible_contract_works_unchanged(shared: &SharedDevnet) {
@@ -154,16 +154,16 @@ pub fn an_automation_compatible_contract_works_unchanged(shared: &SharedDevnet) 
     let asked = format!("ditto-operator workflow import upkeep {contract} --network {network} --account {account}");
     let made = shared.done("", &asked);
     assert!(!made.contains("mind"), "{made}");
-    let place = format!("upkeep-{}", &contract[2..10].to_lowercase());
-    let idle = shared.tried(&place, "");
+    let dir = format!("upkeep-{}", &contract[2..10].to_lowercase());
+    let idle = shared.tried(&dir, "");
     assert_eq!(idle["outcome"], "nothing_to_do", "{idle:#}");
     let ask = alloy::hex::encode(&alloy::primitives::keccak256("ask(uint256)")[..4]);
     chain::sent(rpc, json!({ "to": contract, "data": format!("0x{ask}{:0>64}", 5) }));
-    let due = shared.tried(&place, "");
+    let due = shared.tried(&dir, "");
     assert_eq!((&due["outcome"], &due["trial"]["works"]), (&json!("calls"), &json!(true)), "{due:#}");
-    let (id, _) = shared.publish(&place);
+    let (id, _) = shared.publish(&dir);
     let status = shared.eventually("its upkeep", || {
-        let status = shared.json(&place, &format!("ditto-operator workflow status {id} --json"));
+        let status = shared.json(&dir, &format!("ditto-operator workflow status {id} --json"));
         (status["executed"].as_u64()? > 0).then_some(status)
     });
     assert_eq!(

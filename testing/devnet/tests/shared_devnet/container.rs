@@ -129,9 +129,9 @@ pub fn the_documented_commands_take_an_operator_from_its_keys_to_its_leaving(sha
     let config = configuration(shared, "left.toml", &path("consensus"), &path("signer"));
     let again = with_config(shared, &config, Some(&controller), &["deregister", "--send", "--yes"]);
     refused(&again, "has deregistered already: it is counted until");
-    let told = answered(&with_config(shared, &config, None, &["status", "--json"]));
-    let told = &told["consensus"];
-    assert_eq!((&told["registered"], &told["power"]), (&false.into(), &POWER.to_string().into()), "{told:#}");
-    assert!(told["leaving"].as_str().unwrap().contains("until an operator set without it takes over"), "{told:#}");
+    let report = answered(&with_config(shared, &config, None, &["status", "--json"]));
+    let report = &report["consensus"];
+    assert_eq!((&report["registered"], &report["power"]), (&false.into(), &POWER.to_string().into()), "{report:#}");
+    assert!(report["leaving"].as_str().unwrap().contains("until an operator set without it takes over"), "{report:#}");
     commit(shared, None);
 }

@@ -37,8 +37,8 @@ pub fn an_update_reaches_followers_after_their_notice_period(shared: &SharedDevn
     let curator = first["curator"].as_str().unwrap();
     let follow = format!("[follow]\ncurator = \"{curator}\"\nname = \"vault\"\nnotice = {NOTICE}");
     workflow(shared, "follower", &follow, &[]);
-    let (id, told) = shared.publish("follower");
-    assert!(told.contains("transfer(address,uint256) of") && told.contains("version 1 of"), "{told}");
+    let (id, output) = shared.publish("follower");
+    assert!(output.contains("transfer(address,uint256) of") && output.contains("version 1 of"), "{output}");
     shared.eventually("the first payment", || paid(shared, old).first().copied());
 
     shared.edit("strategy", old, new);
@@ -52,7 +52,7 @@ pub fn an_update_reaches_followers_after_their_notice_period(shared: &SharedDevn
     let from = next["from"].as_u64().unwrap();
     workflow(shared, "newcomer", &follow, &[]);
     let newcomer = shared.json("newcomer", "ditto-operator workflow publish --dry-run --json");
-    assert_eq!(newcomer["follows"]["version"], 2, "who begins now has seen it: {newcomer:#}");
+    assert_eq!(newcomer["follows"]["version"], 2, "a new follower starts at the latest version: {newcomer:#}");
     let payments = shared.eventually("the first payment by the new version", || {
         Some(paid(shared, new)).filter(|payments| !payments.is_empty())
     });

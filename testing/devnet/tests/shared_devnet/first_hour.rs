@@ -6,51 +6,54 @@ use serde_json::json;
 
 /// `shared` must have the account for which the commands are printed.
 pub fn the_printed_commands_lead_to_an_executed_workflow(shared: &SharedDevnet) {
-    let (mut place, mut id) = ("", 0);
+    let (mut dir, mut id) = ("", 0);
     for command in &shared.commands {
         if let Some(to) = command.strip_prefix("cd ") {
-            place = to;
+            dir = to;
             // The template is due every five minutes, which is too long for this test.
-            shared.edit(place, "*/5 * * * *", "* * * * *");
+            shared.edit(dir, "*/5 * * * *", "* * * * *");
             continue;
         }
         // The terminal is not interactive.
         if command.contains(" publish ") {
-            id = published(&shared.done(place, &format!("{command} --yes")));
+            id = published(&shared.done(dir, &format!("{command} --yes")));
         } else {
-            shared.done(place, command);
+            shared.done(dir, command);
         }
     }
     let status = shared.eventually("its first execution", || {
-        let status = shared.json(place, &format!("ditto-operator workflow status {id} --json"));
+        let status = shared.json(dir, &format!("ditto-operator workflow status {id} --json"));
         (status["executed"].as_u64()? > 0 && status["executions"][0]["ended"] == "succeeded").then_some(status)
     });
     assert_eq!((&status["name"], &status["state"]), (&json!("my-workflow"), &json!("active")), "{status:#}");
     assert_eq!(status["run"]["works"], true, "{status:#}");
 
     // The operator reports the same to authors.
-    let told = shared.eventually("what the operator tells", || {
-        let told =
-            shared.json(place, &format!("ditto-operator workflow status {id} --json --operator {}", shared.page));
-        told["runs"].as_array().is_some_and(|runs| runs.iter().any(|run| run["state"] == "executed")).then_some(told)
+    let report = shared.eventually("the operator's report", || {
+        let report =
+            shared.json(dir, &format!("ditto-operator workflow status {id} --json --operator {}", shared.page));
+        report["runs"]
+            .as_array()
+            .is_some_and(|runs| runs.iter().any(|run| run["state"] == "executed"))
+            .then_some(report)
     });
-    assert!(told["runs"].as_array().unwrap().len() <= 8);
+    assert!(report["runs"].as_array().unwrap().len() <= 8);
 
     browse(shared, id);
 }
 
 /// Opens the page in a browser, if one is installed. Otherwise, checks its text.
 fn browse(shared: &SharedDevnet, id: u64) {
-    let place = "my-workflow";
+    let directory = "my-workflow";
     // A name that tries to inject HTML.
     let evil = "<img src=x onerror=document.title=1>";
     let published = format!("ditto-operator workflow publish --key {} --yes --set 'name=\"{evil}\"'", shared.key());
     // A renamed copy would pay twice, so `--yes` is not enough.
-    let refused = shared.sh(place, &published);
-    let told = super::said(&refused);
-    assert!(!refused.status.success() && told.contains("`--beside`"), "{told}");
-    let told = shared.done(place, &format!("{published} --beside"));
-    assert!(told.contains(&format!("workflow {id} (my-workflow) of this account does the same")), "{told}");
+    let refused = shared.sh(directory, &published);
+    let printed = super::said(&refused);
+    assert!(!refused.status.success() && printed.contains("`--beside`"), "{printed}");
+    let printed = shared.done(directory, &format!("{published} --beside"));
+    assert!(printed.contains(&format!("workflow {id} (my-workflow) of this account does the same")), "{printed}");
 
     let page = format!("{}/account/{}", shared.page, shared.account);
     let Some(browser) = installed(&["chromium", "chromium-browser", "google-chrome"]) else {

@@ -209,37 +209,37 @@ impl SharedDevnet {
     }
 
     /// Runs a command line in this subdirectory of the working directory.
-    pub fn sh(&self, place: &str, line: &str) -> Output {
+    pub fn sh(&self, directory: &str, line: &str) -> Output {
         let path = format!("{}:{}", bin_dir().display(), std::env::var("PATH").unwrap_or_default());
-        let dir = self.dir.path().join(place);
+        let dir = self.dir.path().join(directory);
         self.devnet.run(Command::new("sh").args(["-c", line]).current_dir(dir).env("PATH", path))
     }
 
     /// Runs a command line that must succeed, and returns its output.
-    pub fn done(&self, place: &str, line: &str) -> String {
-        let output = self.sh(place, line);
-        let told = super::said(&output);
-        assert!(output.status.success(), "{line}: {told}");
-        told
+    pub fn done(&self, dir: &str, line: &str) -> String {
+        let output = self.sh(dir, line);
+        let text = super::said(&output);
+        assert!(output.status.success(), "{line}: {text}");
+        text
     }
 
     /// Returns a command's JSON output, whatever its exit code is.
-    pub fn json(&self, place: &str, line: &str) -> Value {
-        super::printed(&self.sh(place, line))
+    pub fn json(&self, dir: &str, line: &str) -> Value {
+        super::printed(&self.sh(dir, line))
     }
 
     /// Runs `ditto-operator workflow run … --json`. Retries, because a busy machine may exceed a run's one-second limit.
-    pub fn tried(&self, place: &str, more: &str) -> Value {
+    pub fn tried(&self, dir: &str, more: &str) -> Value {
         self.eventually("a run in time", || {
-            let run = self.json(place, &format!("ditto-operator workflow run --json {more}"));
+            let run = self.json(dir, &format!("ditto-operator workflow run --json {more}"));
             (run["outcome"] != "timed_out").then_some(run)
         })
     }
 
     /// Publishes the workflow in this directory. Returns its id, and the command's output.
-    pub fn publish(&self, place: &str) -> (u64, String) {
-        let told = self.done(place, &format!("ditto-operator workflow publish --key {} --yes", self.key()));
-        (published(&told), told)
+    pub fn publish(&self, dir: &str) -> (u64, String) {
+        let output = self.done(dir, &format!("ditto-operator workflow publish --key {} --yes", self.key()));
+        (published(&output), output)
     }
 
     /// The owner's key.
@@ -253,8 +253,8 @@ impl SharedDevnet {
     }
 
     /// Changes a workflow's manifest as an editor would.
-    pub fn edit(&self, place: &str, from: &str, to: &str) {
-        let path = self.dir.path().join(place).join("workflow.toml");
+    pub fn edit(&self, directory: &str, from: &str, to: &str) {
+        let path = self.dir.path().join(directory).join("workflow.toml");
         let text = std::fs::read_to_string(&path).unwrap();
         assert!(text.contains(from), "{from} is not in {text}");
         std::fs::write(path, text.replacen(from, to, 1)).unwrap();
@@ -279,10 +279,10 @@ pub fn directory(prefix: &str) -> tempfile::TempDir {
 }
 
 /// The workflow's id in the output of `workflow publish`.
-pub fn published(told: &str) -> u64 {
+pub fn published(output: &str) -> u64 {
     let digits = |rest: &str| rest.chars().take_while(char::is_ascii_digit).collect::<String>().parse().ok();
-    let id = told.split_once(" is workflow ").and_then(|(_, rest)| digits(rest));
-    id.unwrap_or_else(|| panic!("no id in {told}"))
+    let id = output.split_once(" is workflow ").and_then(|(_, rest)| digits(rest));
+    id.unwrap_or_else(|| panic!("no id in {output}"))
 }
 
 /// Finds a program, if it is installed.

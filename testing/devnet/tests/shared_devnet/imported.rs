@@ -28,8 +28,8 @@ fn traced(shared: &SharedDevnet, operator: &str, arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-fn events(told: &str) -> Vec<Value> {
-    told.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
+fn events(output: &str) -> Vec<Value> {
+    output.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
 }
 
 pub fn a_document_executes_and_is_explained(shared: &SharedDevnet) {
@@ -83,10 +83,10 @@ fn is_explained(shared: &SharedDevnet, payment: &str) {
     let names: Vec<&str> = devnet.nodes.operators.iter().map(|node| node.name.as_str()).collect();
     // The operator that proposed it has the whole trace.
     let (name, paid) = shared.eventually("the payment's trace", || {
-        let told = names.iter().map(|name| (*name, events(&traced(shared, name, &["--json", payment]))));
+        let traces = names.iter().map(|name| (*name, events(&traced(shared, name, &["--json", payment]))));
         let whole = ["due", "found", "proposed", "judged", "certified", "executed"];
         let is_whole = |events: &[Value]| whole.iter().all(|what| events.iter().any(|event| event["what"] == *what));
-        told.into_iter().find(|(_, events)| is_whole(events))
+        traces.into_iter().find(|(_, events)| is_whole(events))
     });
     // The same event may be recorded several times, when a first attempt was too late; one of them must match.
     let of = |what: &str, field: &str| -> Vec<Value> {
@@ -99,8 +99,8 @@ fn is_explained(shared: &SharedDevnet, payment: &str) {
     assert!(of("certified", "transaction").contains(&of("executed", "transaction")[0]), "{paid:#?}");
     // When its operation is no longer valid, the history has the outcome, and no endpoint is queried.
     let ended = shared.eventually("the payment's end in the history", || {
-        let told = events(&traced(shared, name, &["--json", "--offline", payment]));
-        told.into_iter().find(|event| event["what"] == "executed")
+        let traces = events(&traced(shared, name, &["--json", "--offline", payment]));
+        traces.into_iter().find(|event| event["what"] == "executed")
     });
     assert!(of("executed", "transaction").contains(&ended["transaction"]), "{ended:#}");
 
@@ -109,9 +109,9 @@ fn is_explained(shared: &SharedDevnet, payment: &str) {
     assert_eq!(both, ("too_many_reads".to_owned(), "calls".to_owned()));
     // The latest run may still be in progress.
     shared.eventually("the other one's trace", || {
-        let told = traced(shared, name, &["1"]);
+        let traces = traced(shared, name, &["1"]);
         let whole = ["simulated   too_many_reads", "built       refused: threw", "the chain does not show it executed"];
-        whole.iter().all(|part| told.contains(part)).then_some(())
+        whole.iter().all(|part| traces.contains(part)).then_some(())
     });
     let url = format!("{}/status", devnet.nodes.operators[0].http);
     shared.eventually("a certificate in /status", || {
@@ -134,7 +134,7 @@ fn assert_lines_belong_together(operator: &str, aggregator: &str) {
     };
     assert!(operator.lines().filter_map(proposed).any(whole), "{operator}\n{aggregator}");
     for (log, of_a_slot) in [(operator, "slot ended"), (aggregator, "slot settled")] {
-        let told: Vec<&str> = log.lines().filter(|line| line.contains(" INFO ")).collect();
-        assert!(told.windows(2).any(|pair| pair.iter().all(|line| line.contains(of_a_slot))), "{log}");
+        let info_lines: Vec<&str> = log.lines().filter(|line| line.contains(" INFO ")).collect();
+        assert!(info_lines.windows(2).any(|pair| pair.iter().all(|line| line.contains(of_a_slot))), "{log}");
     }
 }

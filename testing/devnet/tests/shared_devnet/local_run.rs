@@ -77,7 +77,7 @@ pub fn a_run_reports_its_effects_without_a_policy(shared: &SharedDevnet) {
     );
     let code = ALLOWED_AND_SPENT.replace("run({ account, args: { token, nobody } }) {", &forgotten);
     std::fs::write(file("workflow.ts"), code).unwrap();
-    let told = said(&shared.sh("", &format!("ditto-operator workflow run allowance --rpc {rpc}")));
-    assert!(told.contains("allowance makes 3 calls. It has a mistake, so `publish` refuses it"), "{told}");
-    assert!(told.contains("wrong") && told.contains("`await`"), "{told}");
+    let output = said(&shared.sh("", &format!("ditto-operator workflow run allowance --rpc {rpc}")));
+    assert!(output.contains("allowance makes 3 calls. It has a mistake, so `publish` refuses it"), "{output}");
+    assert!(output.contains("wrong") && output.contains("`await`"), "{output}");
 }

@@ -87,21 +87,21 @@ fn users_share_a_network() {
     let failed: Vec<&str> = std::thread::scope(|scope| {
         let run_story = |(name, story): &'static Story| {
             let (devnet, account) = (devnet.clone(), devnet.account());
-            let told = move || {
+            let scenario = move || {
                 story(&SharedDevnet::new(devnet, &account));
                 println!("{name}: well");
             };
-            (*name, std::thread::Builder::new().name((*name).to_owned()).spawn_scoped(scope, told).unwrap())
+            (*name, std::thread::Builder::new().name((*name).to_owned()).spawn_scoped(scope, scenario).unwrap())
         };
-        let told: Vec<_> = stories.into_iter().rev().map(run_story).collect();
-        while told.iter().any(|(_, told)| !told.is_finished()) {
+        let scenario: Vec<_> = stories.into_iter().rev().map(run_story).collect();
+        while scenario.iter().any(|(_, scenario)| !scenario.is_finished()) {
             let names = devnet.nodes.all().map(|node| node.name.as_str());
             if let Err(error) = children.all_run(names.chain([ditto_devnet::anvil::NAME])) {
                 devnet.ended.set(error.to_string()).ok();
             }
             std::thread::sleep(Duration::from_millis(200));
         }
-        told.into_iter().filter_map(|(name, told)| told.join().err().map(|_| name)).collect()
+        scenario.into_iter().filter_map(|(name, scenario)| scenario.join().err().map(|_| name)).collect()
     });
     let wasted = runtime.block_on(submissions::wasted(&devnet.network));
     runtime.block_on(children.end());

@@ -64,12 +64,12 @@ pub fn an_owner_knows_what_is_signed_and_can_end_all_of_it(shared: &SharedDevnet
     assert_eq!(done["session_until"], 2_208_988_800_u64 + 3_600, "{done:#}");
     let open = || shared.json("once", "ditto-operator workflow list --json")["sessions_left_open"].clone();
     assert_eq!(open(), json!([id]));
-    let told = shared.done("once", &format!("ditto-operator workflow cancel {id} --key {key} --yes"));
-    assert!(told.contains("Its session ends by itself"), "{told}");
+    let output = shared.done("once", &format!("ditto-operator workflow cancel {id} --key {key} --yes"));
+    assert!(output.contains("Its session ends by itself"), "{output}");
     assert_eq!(open(), json!([]));
 
-    let told = shared.done("once", &format!("ditto-operator workflow revoke --key {key} --yes"));
-    assert!(told.contains("ditto-operator workflow withdraw"), "{told}");
+    let output = shared.done("once", &format!("ditto-operator workflow revoke --key {key} --yes"));
+    assert!(output.contains("ditto-operator workflow withdraw"), "{output}");
     let to = "0x00000000000000000000000000000000000000aa";
     shared.done("once", &format!("ditto-operator workflow withdraw --key {key} --yes --to {to}"));
     let again = shared.done("once", &format!("ditto-operator workflow withdraw --key {key} --yes"));
@@ -85,7 +85,7 @@ pub fn a_suspended_workflow_runs_again_when_republished(shared: &SharedDevnet) {
         shared.eventually("that it rests", || Some(status(old)).filter(|status| status["state"] == "resting"));
     assert_eq!(resting["executed"], 5, "{resting:#}");
 
-    let (new, told) = shared.publish("failing");
-    assert!(told.contains(&format!("cancel workflow {old}, which is suspended")), "{told}");
+    let (new, output) = shared.publish("failing");
+    assert!(output.contains(&format!("cancel workflow {old}, which is suspended")), "{output}");
     shared.eventually("that it runs again", || (status(new)["executed"].as_u64()? > 0).then_some(()));
 }

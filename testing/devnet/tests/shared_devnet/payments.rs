@@ -87,8 +87,8 @@ impl<'a> Person<'a> {
         if !key.exists() {
             ditto_devnet::keys::write(&key, &self.account.owner.to_bytes().0).unwrap();
         }
-        let said = shared.json(name, "ditto-operator workflow publish --key owner.key --json");
-        assert!(said["workflow"].is_u64(), "nothing was published: {said:#}");
+        let report = shared.json(name, "ditto-operator workflow publish --key owner.key --json");
+        assert!(report["workflow"].is_u64(), "nothing was published: {report:#}");
     }
 
     /// How many of the workflow's operations succeeded, and how many reverted.

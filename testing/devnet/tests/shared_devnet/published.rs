@@ -57,13 +57,13 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
         module: DittoValidatorModule::new(network.contracts.validator_module, provider),
         account: account.address,
     };
-    let (key, place) = (shared.key(), "savings");
+    let (key, directory) = (shared.key(), "savings");
     let made =
-        format!("ditto-operator workflow new {place} --network {} --account {}", shared.network(), shared.account);
+        format!("ditto-operator workflow new {directory} --network {} --account {}", shared.network(), shared.account);
     shared.done("", &made);
 
     // A transfer of the demo token, which the template's policy does not allow yet.
-    let project = shared.dir.path().join(place);
+    let project = shared.dir.path().join(directory);
     std::fs::write(project.join("workflow.ts"), include_str!("../../../../workflows/examples/recurring-transfer.ts"))
         .unwrap();
     let manifest = project.join("workflow.toml");
@@ -76,7 +76,7 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
         account.recipient
     );
     std::fs::write(&manifest, format!("{}{args}{}", &text[..from], &text[to..])).unwrap();
-    let report = shared.tried(place, "");
+    let report = shared.tried(directory, "");
     assert_eq!(report["outcome"], "calls", "{report:#}");
     assert_eq!(report["policy"]["allowed"], false);
     assert_eq!(report["trial"]["works"], true, "the account has the tokens: {report:#}");
@@ -86,13 +86,13 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
     assert!(fix.contains("transfer(address,uint256)"), "{fix}");
 
     // Adding the lines that it proposes is enough.
-    shared.edit(place, "# The chains it reads", &format!("{fix}\n\n# The chains it reads"));
-    let report = shared.tried(place, "");
+    shared.edit(directory, "# The chains it reads", &format!("{fix}\n\n# The chains it reads"));
+    let report = shared.tried(directory, "");
     assert_eq!(report["policy"]["allowed"], true, "{report:#}");
     assert!(report["trial"]["gas"].as_u64().unwrap() > 20_000);
 
     // If the calls fail, it names the contract that refuses.
-    let report = shared.tried(place, &format!("--set args.to='\"{}\"'", Address::ZERO));
+    let report = shared.tried(directory, &format!("--set args.to='\"{}\"'", Address::ZERO));
     let refused = report["trial"]["failure"].as_array().and_then(|way| way.last()).unwrap_or(&Value::Null);
     assert_eq!(refused["to"], json!(network.demo.token), "{report:#}");
     assert_eq!(refused["call"], format!("transfer(to: {}, amount: 1000)", Address::ZERO));
@@ -101,7 +101,7 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
     // A dry run sends nothing, and needs no key.
     let owner = account.owner.address();
     let before = chain.sent(owner);
-    let planned = shared.json(place, "ditto-operator workflow publish --dry-run --json");
+    let planned = shared.json(directory, "ditto-operator workflow publish --dry-run --json");
     assert_eq!(planned["steps"].as_array().unwrap().len(), 2, "the code is already published: {planned:#}");
     assert_eq!(planned["workflow"], Value::Null);
     assert_eq!(chain.sent(owner), before);
@@ -110,11 +110,11 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
     let other = shared.dir.path().join("other.key");
     keys::write(&other, &network.submitter.to_bytes().0).unwrap();
     let other = other.display();
-    let refused = shared.sh(place, &format!("ditto-operator workflow publish --key {other} --yes"));
-    let told = said(&refused);
-    assert!(!refused.status.success() && told.contains("not the key of the account's owner"), "{told}");
+    let refused = shared.sh(directory, &format!("ditto-operator workflow publish --key {other} --yes"));
+    let output = said(&refused);
+    assert!(!refused.status.success() && output.contains("not the key of the account's owner"), "{output}");
 
-    let (first, _) = shared.publish(place);
+    let (first, _) = shared.publish(directory);
     let found = chain.workflow(first);
     assert_eq!(found.account, account.address);
     let asked = async { chain.module.sessionOf(account.address, found.sessionKey).call().await.unwrap() };
@@ -123,19 +123,19 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
 
     // The second time everything is already there.
     let publish = format!("ditto-operator workflow publish --key {key}");
-    let again = shared.json(place, &format!("{publish} --json"));
+    let again = shared.json(directory, &format!("{publish} --json"));
     assert_eq!((again["steps"].as_array().unwrap().len(), again["workflow"].as_u64()), (0, Some(first)), "{again:#}");
 
     // Limits are sent to the module, and only once.
     assert!(chain.limits(found.sessionKey).is_empty());
     let transfer = "call = \"transfer(address,uint256)\"";
-    shared.edit(place, transfer, &format!("{transfer}\nwhere.1.max = 5000"));
-    let limited = shared.done(place, &format!("{publish} --yes"));
+    shared.edit(directory, transfer, &format!("{transfer}\nwhere.1.max = 5000"));
+    let limited = shared.done(directory, &format!("{publish} --yes"));
     assert!(limited.contains("give the session its new limits"), "{limited}");
     assert!(chain.limits(found.sessionKey).contains(&1));
-    let again = shared.json(place, &format!("{publish} --json"));
+    let again = shared.json(directory, &format!("{publish} --json"));
     assert_eq!(again["steps"].as_array().unwrap().len(), 0, "{again:#}");
-    let broken = shared.sh(place, "ditto-operator workflow run --set args.amount='\"5001\"'");
+    let broken = shared.sh(directory, "ditto-operator workflow run --set args.amount='\"5001\"'");
     assert!(!broken.status.success() && said(&broken).contains("session's limits"), "{}", said(&broken));
 
     // A new workflow with the same name replaces the old one. Its code is new too, so nothing could be tried in
@@ -143,16 +143,16 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
     let code = project.join("workflow.ts");
     let text = std::fs::read_to_string(&code).unwrap();
     std::fs::write(&code, text + "// Twice as much from now on.\n").unwrap();
-    let told = shared.done(place, &format!("{publish} --yes --set args.amount='\"2000\"'"));
-    let second = published(&told);
-    assert!(told.contains("publish the code") && told.contains(&format!("cancel workflow {first}")), "{told}");
-    assert!(told.contains(&format!("an operation of workflow {first} is in flight")), "{told}");
-    assert!(told.contains(&format!("workflow {first} ends, because this one has its name")), "{told}");
-    assert!(told.contains("have  the policy") && told.contains("have  the session"), "{told}");
+    let output = shared.done(directory, &format!("{publish} --yes --set args.amount='\"2000\"'"));
+    let second = published(&output);
+    assert!(output.contains("publish the code") && output.contains(&format!("cancel workflow {first}")), "{output}");
+    assert!(output.contains(&format!("an operation of workflow {first} is in flight")), "{output}");
+    assert!(output.contains(&format!("workflow {first} ends, because this one has its name")), "{output}");
+    assert!(output.contains("have  the policy") && output.contains("have  the session"), "{output}");
     assert!(chain.is_cancelled(first) && !chain.is_cancelled(second));
     assert_ne!(found.sessionKey, Address::ZERO);
     let next = [format!("workflow status {second}"), format!("workflow cancel {second}")];
-    assert!(next.iter().all(|command| told.contains(command)), "{told}");
+    assert!(next.iter().all(|command| output.contains(command)), "{output}");
     // The new version continues counting where the old one stopped.
     let args = chain.workflow(second).args;
     let options = ditto_workflow::registry::options::Options::read(std::str::from_utf8(&args).unwrap()).unwrap();
@@ -166,10 +166,10 @@ fn is_seen_and_stopped(chain: &Chain<'_>, workflow: u64, other: &str) {
     let (shared, key) = (chain.shared, chain.shared.key());
     let network = &shared.devnet.network;
     let center = network.contracts.attestation_center.to_string();
-    let place = ["--node-url", network.chain.url.as_str(), "--contract-addr", center.as_str()];
+    let network_flags = ["--node-url", network.chain.url.as_str(), "--contract-addr", center.as_str()];
     let call = |line: &str| -> Output {
         let mut command = Command::new(super::harness::bin_dir().join("ditto-operator"));
-        shared.devnet.run(command.arg("workflow").args(line.split_whitespace()).args(place))
+        shared.devnet.run(command.arg("workflow").args(line.split_whitespace()).args(network_flags))
     };
     let listed = printed(&call(&format!("list --account {} --json", shared.account)));
     assert_eq!(listed["workflows"].as_array().unwrap().len(), 1, "{listed:#}");

@@ -38,9 +38,9 @@ pub fn answered(output: &Output) -> Value {
 /// The doctor's findings about the registration.
 fn diagnosis(shared: &SharedDevnet, config: &Path) -> String {
     shared.eventually("a settled operator set", || {
-        let told: Value =
+        let report: Value =
             serde_json::from_slice(&operator(shared, config, None, &["doctor", "--json"]).stdout).unwrap();
-        let found = told["findings"].as_array().unwrap().iter().find(|found| found["what"] == "registration")?;
+        let found = report["findings"].as_array().unwrap().iter().find(|found| found["what"] == "registration")?;
         Some(format!("{}: {}", found["status"], found["detail"]))
     })
 }
@@ -75,8 +75,8 @@ pub fn a_controller_registers_once_and_changes_its_signer_on_request(shared: &Sh
     let (own, hex) = (address(controller), "33".repeat(32));
     let member = || shared.devnet.wait(async { obls.operatorOf(own).call().await.unwrap().member });
 
-    let told = diagnosis(shared, &config);
-    assert!(told.contains("fail") && told.contains("is not in operator set"), "{told}");
+    let report = diagnosis(shared, &config);
+    assert!(report.contains("fail") && report.contains("is not in operator set"), "{report}");
     // The command does not know whose registration is meant.
     refused(&operator(&config, None, &["register"]), "OPERATOR_PRIVATE_KEY");
     refused(&operator(&config, Some(&hex), &["set-signer"]), "is not registered");
@@ -87,12 +87,12 @@ pub fn a_controller_registers_once_and_changes_its_signer_on_request(shared: &Sh
 
     // Without --send nothing is sent. A warning names the source of the key without showing the key.
     let dry = operator(&config, Some(&hex), &["register"]);
-    let told = said(&dry);
-    assert!(dry.status.success() && told.contains("nothing was sent") && told.contains("safer"), "{told}");
+    let report = said(&dry);
+    assert!(dry.status.success() && report.contains("nothing was sent") && report.contains("safer"), "{report}");
     for part in ["OBLS.register", &own.to_string(), "ether at most", "gwei"] {
-        assert!(told.contains(part), "no {part:?} in {told}");
+        assert!(report.contains(part), "no {part:?} in {report}");
     }
-    assert!(!told.contains(&hex));
+    assert!(!report.contains(&hex));
     refused(&operator(&config, Some(&hex), &["register", "--send", "--yes"]), "too little");
     ask(&shared.rpc, "anvil_setBalance", &json!([own, U256::from(10_u64.pow(18))]));
     refused(&operator(&config, Some(&hex), &["register", "--send"]), "--yes");
@@ -105,8 +105,8 @@ pub fn a_controller_registers_once_and_changes_its_signer_on_request(shared: &Sh
     assert_eq!(registered.key.as_ref(), public.to_eip2537().as_slice());
     assert_eq!(registered.signer, address(signer));
     // The remaining step is not the operator's.
-    let told = diagnosis(shared, &config);
-    assert!(told.contains("warn") && told.contains("without voting power yet"), "{told}");
+    let report = diagnosis(shared, &config);
+    assert!(report.contains("warn") && report.contains("without voting power yet"), "{report}");
     refused(&operator(&config, Some(&hex), &["register", "--send", "--yes"]), "is registered already");
 
     // The same key from a file. The configured signer is already registered; another one is not.

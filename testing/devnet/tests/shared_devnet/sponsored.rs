@@ -32,8 +32,8 @@ fn paymaster(rpc: &str) -> String {
 fn drain_funds(rpc: &str, account: Address) {
     ask(rpc, "anvil_setBalance", &json!([account, "0x0"]));
     // The EntryPoint's first variable maps accounts to structures that begin with the deposit.
-    let place = keccak256((account, U256::ZERO).abi_encode());
-    ask(rpc, "anvil_setStorageAt", &json!([ENTRY_POINT, place, B256::ZERO]));
+    let slot = keccak256((account, U256::ZERO).abi_encode());
+    ask(rpc, "anvil_setStorageAt", &json!([ENTRY_POINT, slot, B256::ZERO]));
 }
 
 pub fn a_paymaster_pays_for_an_account_without_ether(shared: &SharedDevnet) {
@@ -57,8 +57,8 @@ pub fn a_paymaster_pays_for_an_account_without_ether(shared: &SharedDevnet) {
 
     // The paymaster takes tokens for gas, and the account has none yet.
     let refused = shared.sh("pay", "ditto-operator workflow run");
-    let told = super::said(&refused).split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(!refused.status.success() && told.contains("would not pay: \"TokenPaymaster: no balance\""), "{told}");
+    let output = super::said(&refused).split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(!refused.status.success() && output.contains("would not pay: \"TokenPaymaster: no balance\""), "{output}");
     let tokens = U256::from(10_u128.pow(18));
     let mint = mintTokensCall { recipient: account, amount: tokens }.abi_encode();
     sent(rpc, json!({ "to": paymaster, "data": alloy::hex::encode_prefixed(mint) }));

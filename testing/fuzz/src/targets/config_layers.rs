@@ -88,9 +88,9 @@ impl Sources {
 pub(super) fn run(data: &[u8]) {
     let Some(sources) = Sources::read(data) else { return };
     let mut layers = Layers::new();
-    let told = |text: String| assert!(!text.contains(SECRET), "{text}");
+    let assert_redacted = |text: String| assert!(!text.contains(SECRET), "{text}");
     if let Err(error) = layers.text(Path::new("fuzz.toml"), &sources.file) {
-        return told(error.to_string());
+        return assert_redacted(error.to_string());
     }
     let mut environment: Vec<(OsString, OsString)> = sources
         .environment
@@ -103,30 +103,30 @@ pub(super) fn run(data: &[u8]) {
     if sources.flags_first
         && let Err(error) = layers.overrides(&sources.flags)
     {
-        return told(error.to_string());
+        return assert_redacted(error.to_string());
     }
     if let Err(error) = layers.environment("DITTO_", environment) {
-        return told(error.to_string());
+        return assert_redacted(error.to_string());
     }
     if !sources.flags_first
         && let Err(error) = layers.overrides(&sources.flags)
     {
-        return told(error.to_string());
+        return assert_redacted(error.to_string());
     }
     if let Some(text) = sources.announced
         && let Err(error) = layers.announced(Address::ZERO, &text)
     {
-        return told(error.to_string());
+        return assert_redacted(error.to_string());
     }
     match layers.load::<Config>() {
         Ok(loaded) => {
-            told(format!("{:?}", loaded.origins));
+            assert_redacted(format!("{:?}", loaded.origins));
             // A contract never sets the values that belong to each node.
             for (key, _) in loaded.origins.iter().filter(|(_, origin)| matches!(origin, Origin::Contract(_))) {
                 assert!(["network.", "p2p.", "chains."].iter().any(|table| key.starts_with(table)), "{key}");
             }
             let _ = loaded.value.key.is_set();
         }
-        Err(error) => told(error.to_string()),
+        Err(error) => assert_redacted(error.to_string()),
     }
 }

@@ -153,8 +153,8 @@ pub(super) fn run(data: &[u8]) {
     let (job, limits) = job(&life);
     let desk = Arc::new(Desk::default());
     let reports: Arc<Mutex<Vec<Report>>> = Arc::default();
-    let told = reports.clone();
-    let done = Box::new(move |report| told.lock().expect("one thread").push(report));
+    let sink = reports.clone();
+    let done = Box::new(move |report| sink.lock().expect("one thread").push(report));
     let Ok((ours, theirs)) = socketpair(AddressFamily::UNIX, SocketType::STREAM, SocketFlags::CLOEXEC, None) else {
         return;
     };

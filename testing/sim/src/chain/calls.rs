@@ -181,8 +181,9 @@ impl Chain {
                 let call = decoded::<Module::spentWordsCall>(data)?;
                 let mut words = vec![U256::ZERO; call.count.to()];
                 for (_, occurrence) in state.spent.iter().filter(|(account, _)| *account == call.account) {
-                    let place = (*occurrence >> 8usize).checked_sub(call.first).and_then(|at| usize::try_from(at).ok());
-                    if let Some(word) = place.and_then(|place| words.get_mut(place)) {
+                    let position =
+                        (*occurrence >> 8usize).checked_sub(call.first).and_then(|at| usize::try_from(at).ok());
+                    if let Some(word) = position.and_then(|position| words.get_mut(position)) {
                         word.set_bit(occurrence.byte(0).into(), true);
                     }
                 }

@@ -326,8 +326,8 @@ impl Chain {
         self.actions = actions;
         // The first new block is empty, so that the transactions move to other blocks.
         let waiting = std::mem::take(&mut self.pool);
-        for (place, time) in times.into_iter().enumerate() {
-            if place == 1 {
+        for (index, time) in times.into_iter().enumerate() {
+            if index == 1 {
                 self.pool.extend(waiting.iter().cloned());
             }
             self.mine(time);

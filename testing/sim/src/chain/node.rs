@@ -89,17 +89,17 @@ impl Chain {
         if let Some(known) = block.and_then(|_| self.answers.get(method)?.get(params)) {
             return known.clone();
         }
-        let said = match self.one(view, method, &serde_json::from_str(params).unwrap_or_default()) {
+        let response = match self.one(view, method, &serde_json::from_str(params).unwrap_or_default()) {
             Ok(result) => format!("\"result\":{result}"),
             Err(Refusal { code, message, data }) => {
                 format!("\"error\":{}", json!({ "code": code, "message": message, "data": data }))
             }
         };
-        let said: Rc<str> = said.into();
+        let response: Rc<str> = response.into();
         if block.is_some() {
-            self.answers.entry(method.to_owned()).or_default().insert(params.to_owned(), said.clone());
+            self.answers.entry(method.to_owned()).or_default().insert(params.to_owned(), response.clone());
         }
-        said
+        response
     }
 
     /// Whether an endpoint has a block.

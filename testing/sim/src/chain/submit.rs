@@ -125,8 +125,8 @@ impl Chain {
         // Recomputes the signed content from the operations.
         let (mut approved, mut refused_ops) = (batch.approved.iter(), batch.refused.iter());
         let (mut hashes, mut operations) = (Vec::new(), Vec::new());
-        let mut said = VerdictBatch { proposal: digest, approved: Vec::new(), rejected: Vec::new() };
-        for (place, verdict) in batch.verdicts.iter().enumerate() {
+        let mut statement = VerdictBatch { proposal: digest, approved: Vec::new(), rejected: Vec::new() };
+        for (position, verdict) in batch.verdicts.iter().enumerate() {
             let hash = if *verdict == 0 {
                 let op = approved.next().ok_or_else(Bytes::new)?;
                 let hash = hash(op, domain.entry_point, domain.chain_id);
@@ -140,19 +140,23 @@ impl Chain {
                     validUntil: alloy::primitives::aliases::U48::from(until),
                     targetChainId: header.targetChainId,
                 };
-                operations.push((place, op, hash, consent.eip712_hash_struct(), occurrence));
-                said.approved.push(consent);
+                operations.push((position, op, hash, consent.eip712_hash_struct(), occurrence));
+                statement.approved.push(consent);
                 hash
             } else {
                 let refused = refused_ops.next().ok_or_else(Bytes::new)?;
                 if *verdict != 255 {
                     let (hash, account) = (refused.userOpHash, refused.smartAccount);
-                    said.rejected.push(UserOpRejection { userOpHash: hash, smartAccount: account, reason: *verdict });
+                    statement.rejected.push(UserOpRejection {
+                        userOpHash: hash,
+                        smartAccount: account,
+                        reason: *verdict,
+                    });
                 }
                 refused.userOpHash
             };
             hashes.extend_from_slice(hash.as_slice());
-            hashes.extend_from_slice(batch.proofs.get(place).ok_or_else(Bytes::new)?.as_slice());
+            hashes.extend_from_slice(batch.proofs.get(position).ok_or_else(Bytes::new)?.as_slice());
         }
         let (computed, index) = (keccak256(hashes), usize::from(batch.index));
         if batch.batchHashes.get(index) != Some(&computed) || hash_batches(&batch.batchHashes) != header.tasks {
@@ -160,7 +164,7 @@ impl Chain {
         }
 
         // Checks the signers and their power.
-        let message = said.eip712_signing_hash(&domain.eip712());
+        let message = statement.eip712_signing_hash(&domain.eip712());
         let key = keccak256([message.as_slice(), &call.certificate.signers].concat());
         let certificate = self.certificates.entry(key).or_insert_with(|| {
             let bits = &call.certificate.signers;
@@ -192,9 +196,9 @@ impl Chain {
         let before = state.done.get(&name).copied().unwrap_or_default();
         let mut settled = before;
         let already = || revert(Center::AlreadyDone { proposal: digest, index: batch.index }.abi_encode());
-        operations.retain(|(place, ..)| !before.bit(*place));
+        operations.retain(|(position, ..)| !before.bit(*position));
         let (mut written, mut failed, mut went) = (Vec::new(), None, false);
-        for (place, op, hash, consent, occurrence) in &operations {
+        for (position, op, hash, consent, occurrence) in &operations {
             let Some(reason) = refused(state, op, time) else {
                 let success = op.callData.last() != Some(&REVERTS);
                 *state.lanes.entry((op.sender, op.nonce >> 64)).or_default() += 1;
@@ -219,7 +223,7 @@ impl Chain {
                     actualGasUsed: U256::from(100_000),
                 };
                 written.push((domain.entry_point, event.encode_log_data()));
-                settled.set_bit(*place, true);
+                settled.set_bit(*position, true);
                 went = true;
                 continue;
             };
@@ -240,18 +244,18 @@ impl Chain {
             });
         }
         let others = batch.verdicts.iter().enumerate().filter(|(_, verdict)| **verdict != 0);
-        for ((place, verdict), refused) in others.zip(&batch.refused) {
-            if *verdict != 255 && !before.bit(place) {
+        for ((position, verdict), refused) in others.zip(&batch.refused) {
+            if *verdict != 255 && !before.bit(position) {
                 let event = Center::TaskRejected { proposal: digest, userOpHash: refused.userOpHash, reason: *verdict };
                 written.push((self.terms.contracts.attestation_center, event.encode_log_data()));
-                settled.set_bit(place, true);
+                settled.set_bit(position, true);
             }
         }
         if settled == before {
             return Err(already());
         }
         state.done.insert(name, settled);
-        let handed_over = operations.iter().fold(U256::ZERO, |bits, (place, ..)| bits | (U256::ONE << *place));
+        let handed_over = operations.iter().fold(U256::ZERO, |bits, (position, ..)| bits | (U256::ONE << *position));
         let event = Center::BatchCertified {
             proposal: digest,
             index: batch.index,

@@ -32,9 +32,9 @@ fn vote(batch: &ProposedBatch, verdict: Verdict) -> Vec<u8> {
 }
 
 /// The number of broken invariants after a node sent these messages.
-fn broken(node: usize, said: &[(Topic, Vec<u8>)]) -> usize {
+fn broken(node: usize, messages: &[(Topic, Vec<u8>)]) -> usize {
     let mut checker = checker();
-    said.iter().for_each(|(topic, bytes)| checker.published(node, *topic, bytes));
+    messages.iter().for_each(|(topic, bytes)| checker.published(node, *topic, bytes));
     checker.broken.len()
 }
 
@@ -42,13 +42,23 @@ fn broken(node: usize, said: &[(Topic, Vec<u8>)]) -> usize {
 fn only_an_honest_operator_must_not_equivocate() {
     let (one, other) = (proposal(1), proposal(2));
     let proposes = |batch: &ProposedBatch| (Topic::Proposals, encode_batch(batch).unwrap());
-    let says = |batch: &ProposedBatch, verdict| (Topic::Votes, vote(batch, verdict));
+    let vote_message = |batch: &ProposedBatch, verdict| (Topic::Votes, vote(batch, verdict));
     let rejects = Verdict::Reject(Reason::OtherOperation);
-    assert_eq!(broken(1, &[proposes(&one), proposes(&one), says(&one, Verdict::Approve)]), 0);
+    assert_eq!(broken(1, &[proposes(&one), proposes(&one), vote_message(&one, Verdict::Approve)]), 0);
     assert_eq!(broken(1, &[proposes(&one), proposes(&other)]), 1);
-    assert_eq!(broken(1, &[proposes(&one), says(&one, Verdict::Approve), says(&one, rejects)]), 1);
-    assert_eq!(broken(1, &[says(&one, Verdict::Approve), says(&one, rejects), proposes(&one)]), 1, "in any order");
-    assert_eq!(broken(2, &[proposes(&one), proposes(&other), says(&one, Verdict::Approve), says(&one, rejects)]), 0);
+    assert_eq!(broken(1, &[proposes(&one), vote_message(&one, Verdict::Approve), vote_message(&one, rejects)]), 1);
+    assert_eq!(
+        broken(1, &[vote_message(&one, Verdict::Approve), vote_message(&one, rejects), proposes(&one)]),
+        1,
+        "in any order"
+    );
+    assert_eq!(
+        broken(
+            2,
+            &[proposes(&one), proposes(&other), vote_message(&one, Verdict::Approve), vote_message(&one, rejects)]
+        ),
+        0
+    );
 }
 
 #[test]

@@ -9,6 +9,6 @@ fn equal_seeds_give_equal_runs_that_keep_to_the_invariants() {
         .args(["--from", "5", "--seeds", "2", "--twice", "2"])
         .output()
         .unwrap();
-    let said = String::from_utf8_lossy(&run.stdout);
-    assert!(run.status.success() && said.contains(" 0 failed"), "{said}");
+    let text = String::from_utf8_lossy(&run.stdout);
+    assert!(run.status.success() && text.contains(" 0 failed"), "{text}");
 }

@@ -69,7 +69,7 @@ enum Found {
 pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<bool> {
     let UpkeepFlags { check_data, log_of, event, rpc } = &options.upkeep;
     let network = options.network.as_deref().map(scaffold::network).transpose()?.unwrap_or_else(Network::local);
-    let mut doubts = Vec::new();
+    let mut warnings = Vec::new();
     match look(&network, rpc, contract).await {
         Ok(Found::Logs) if event.is_none() => bail!(
             "{contract} waits for logs (`checkLog`). Name them as its upkeep was registered: `--event SIGNATURE` \
@@ -79,12 +79,12 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
             bail!("{contract} has `checkUpkeep` and no `checkLog`: remove `--event`")
         }
         Ok(Found::Nothing) => bail!("there is no contract at {contract} on chain {}", network.target),
-        Ok(Found::Unknown) => doubts.push(format!(
+        Ok(Found::Unknown) => warnings.push(format!(
             "the code at {contract} does not contain `performUpkeep`. This is fine for a proxy; `workflow run` shows \
              whether it works"
         )),
         Ok(_) => {}
-        Err(error) => doubts.push(format!("the contract was not checked: {error:#}")),
+        Err(error) => warnings.push(format!("the contract was not checked: {error:#}")),
     }
     let trigger = match event {
         Some(event) => format!(
@@ -113,14 +113,15 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
         bail!("--event: {}", error.problem);
     }
     if options.json {
-        let output = json!({ "directory": directory, "contract": contract, "logs": event.is_some(), "doubts": doubts });
+        let output =
+            json!({ "directory": directory, "contract": contract, "logs": event.is_some(), "doubts": warnings });
         println!("{}", serde_json::to_string_pretty(&output)?);
         return Ok(true);
     }
     let shown = directory.display();
     println!("{GOOD}made{GOOD:#} {shown}: it asks {contract} and calls its performUpkeep when it says so");
-    for doubt in doubts {
-        println!("  {WARNING}mind{WARNING:#}  {}", hanging(&doubt, 8));
+    for warning in warnings {
+        println!("  {WARNING}mind{WARNING:#}  {}", hanging(&warning, 8));
     }
     println!("\nNext:");
     println!("  {BOLD}ditto-operator workflow run {shown}{BOLD:#}   asks it now, and tries the call as your account");

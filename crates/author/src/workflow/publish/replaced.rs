@@ -135,7 +135,7 @@ mod tests {
         let changed = arguments(&args(old), &args(new));
         assert_eq!(changed, [format!("`args.to` was {old} and is {new}")]);
         let text = differences(&of(old), &of(new), changed);
-        assert_eq!(text.len(), 1, "the argument says it already: {text:?}");
+        assert_eq!(text.len(), 1, "the changed argument already shows it: {text:?}");
         // In the code, or in declared calls.
         let text = differences(&of(old), &of(new), Vec::new());
         assert_eq!(text, [format!("another recipient or contract: {old}")]);

@@ -119,7 +119,7 @@ pub async fn attempt(
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
     }
     let triggers = found.triggers().unwrap_or_default();
-    let tells = triggers.iter().zip(&report.triggers).all(|(trigger, held)| match trigger {
+    let conclusive = triggers.iter().zip(&report.triggers).all(|(trigger, held)| match trigger {
         Trigger::Event(_) => false,
         Trigger::Condition(_) => held.holds == Some(true),
         _ => true,
@@ -130,7 +130,7 @@ pub async fn attempt(
         }
     }
     let refused = of_session(network, found, &report).await;
-    let mut attempt = summarize(report, tells, network.rpc.chain());
+    let mut attempt = summarize(report, conclusive, network.rpc.chain());
     attempt.works &= refused.is_none();
     attempt.problems.extend(refused);
     Ok(attempt)
@@ -155,7 +155,7 @@ async fn of_session(network: &Network, found: &Found, report: &RunReport) -> Opt
     )
 }
 
-fn summarize(report: RunReport, tells: bool, chain: u64) -> Attempt {
+fn summarize(report: RunReport, conclusive: bool, chain: u64) -> Attempt {
     let works = report.good();
     let failed = report.problem.map(|problem| match problem.line {
         Some(line) => format!("a run fails in line {line}: {}", problem.message),
@@ -172,7 +172,7 @@ fn summarize(report: RunReport, tells: bool, chain: u64) -> Attempt {
         calls: report.calls.iter().map(show::in_words).collect(),
         works,
         problems: failed.into_iter().chain(refused).chain(reverts).map(|problem| plain(&problem)).collect(),
-        tells,
+        tells: conclusive,
         warnings: report.warnings,
     }
 }

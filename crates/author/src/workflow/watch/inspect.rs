@@ -223,10 +223,21 @@ fn evaluate(
     executions.truncate(shown);
     earlier.truncate(shown);
     let state = found.state(past, network.block.timestamp);
-    let hindrances = found.hindrances(network, past);
+    let blockers = found.hindrances(network, past);
     let done = Done { successes: past.counted, last: past.last };
     let prefund = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref());
-    WorkflowStatus { found, state, executed, executions, executed_earlier, earlier, hindrances, done, run_wei, prefund }
+    WorkflowStatus {
+        found,
+        state,
+        executed,
+        executions,
+        executed_earlier,
+        earlier,
+        hindrances: blockers,
+        done,
+        run_wei,
+        prefund,
+    }
 }
 
 /// The executions that decide whether a workflow continues. In the second edition, only successful ones count, and an

@@ -256,8 +256,8 @@ fn show(line: &Line) {
         );
     }
     // For an ended workflow, the state is the reason.
-    for hindrance in line.hindrances.iter().filter(|_| !line.state.is_over()) {
-        println!("         {}", hanging(&format!("{BAD}{hindrance}{BAD:#}"), 9));
+    for blocker in line.hindrances.iter().filter(|_| !line.state.is_over()) {
+        println!("         {}", hanging(&format!("{BAD}{blocker}{BAD:#}"), 9));
     }
 }
 
@@ -316,7 +316,7 @@ fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -> Line {
         State::Expired => Some(status.found.window().1),
         _ => None,
     };
-    let WorkflowStatus { found, state, executed, executed_earlier, hindrances, .. } = status;
+    let WorkflowStatus { found, state, executed, executed_earlier, hindrances: blockers, .. } = status;
     let triggers = found.workflow.triggers.iter();
     Line {
         workflow: found.id,
@@ -329,8 +329,8 @@ fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -> Line {
         executed,
         executed_earlier,
         ended,
-        failing: is_failing(state, &hindrances),
-        hindrances,
+        failing: is_failing(state, &blockers),
+        hindrances: blockers,
         session_left_open: false,
     }
 }

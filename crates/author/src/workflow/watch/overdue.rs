@@ -161,11 +161,11 @@ async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64
     describe_missed(&tried, &status.hindrances, second)
 }
 
-fn describe_missed(tried: &Attempt, hindrances: &[String], second: u64) -> Option<String> {
+fn describe_missed(tried: &Attempt, blockers: &[String], second: u64) -> Option<String> {
     if tried.outcome == "nothing_to_do" {
         return None;
     }
-    let mut why: Vec<&str> = hindrances.iter().chain(&tried.problems).map(String::as_str).collect();
+    let mut why: Vec<&str> = blockers.iter().chain(&tried.problems).map(String::as_str).collect();
     if why.is_empty() {
         why.push("the chain shows no reason; an operator may know it (`workflow status --operator URL`)");
     }

@@ -25,7 +25,7 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Limit, Trigger};
 
-/// Ends the only hindrance of an active workflow that its author asked for.
+/// Ends the only blocker of an active workflow that its author asked for.
 const BY_INTERVAL: &str = "because of its `interval`";
 
 /// A workflow in the registry, with its session and funds.
@@ -305,8 +305,8 @@ pub fn times(number: u64) -> String {
 }
 
 /// Whether a workflow should run, but does not work.
-pub(crate) fn is_failing(state: State, hindrances: &[String]) -> bool {
-    state == State::Active && hindrances.iter().any(|problem| !problem.ends_with(BY_INTERVAL))
+pub(crate) fn is_failing(state: State, blockers: &[String]) -> bool {
+    state == State::Active && blockers.iter().any(|problem| !problem.ends_with(BY_INTERVAL))
 }
 
 #[cfg(test)]

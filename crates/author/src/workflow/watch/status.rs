@@ -264,14 +264,16 @@ fn assemble(
     attempt: Option<anyhow::Result<Attempt>>,
 ) -> Status {
     let (runs_left, next) = (status.runs_left(), status.next(network, 3));
-    let WorkflowStatus { found, state, executed, executions, executed_earlier, earlier, mut hindrances, .. } = status;
+    let WorkflowStatus {
+        found, state, executed, executions, executed_earlier, earlier, hindrances: mut blockers, ..
+    } = status;
     let (attempt, not_tried) = match attempt {
         Some(Ok(attempt)) => (Some(attempt), None),
         Some(Err(error)) => (None, Some(format!("{error:#}"))),
         None => (None, None),
     };
     if let Some(attempt) = attempt.as_ref().filter(|attempt| attempt.tells) {
-        hindrances.extend(attempt.problems.iter().cloned());
+        blockers.extend(attempt.problems.iter().cloned());
     }
     let (after, until) = found.window();
     let open = |session: &&Session| Opening::of(session, network.block.timestamp).goes_on();
@@ -297,7 +299,7 @@ fn assemble(
         earlier_executions: earlier,
         missed: None,
         congestion: None,
-        hindrances,
+        hindrances: blockers,
         attempt,
         not_tried,
         runs: Vec::new(),
@@ -428,9 +430,9 @@ fn show(network: &Network, status: &Status) {
         };
         entry("stands", &format!("{style}{verdict}{style:#}"));
     }
-    for hindrance in &status.hindrances {
+    for blocker in &status.hindrances {
         let style = if status.state == State::Done { DIM } else { BAD };
-        entry("stands", &format!("{style}{hindrance}{style:#}"));
+        entry("stands", &format!("{style}{blocker}{style:#}"));
     }
     let (id, flags) = (status.workflow, &network.flags);
     match status.state {

@@ -53,19 +53,19 @@ impl Open {
         now: Vec<(Kind, String)>,
     ) -> Vec<Message> {
         let key = workflow.map_or_else(String::new, |id| id.to_string());
-        let messages = self.news(key, (name, well), now).into_iter();
+        let messages = self.changes(key, (name, well), now).into_iter();
         messages.map(|(trouble, text)| Message { workflow, vault: None, trouble, text }).collect()
     }
 
     /// The same for a workflow of a vault.
     pub fn update_vault(&mut self, vault: Address, id: U256, now: Vec<(Kind, String)>) -> Vec<Message> {
         let name = format!("workflow {id} of vault {vault}");
-        let messages = self.news(format!("{vault}/{id}"), (&name, "is well again"), now).into_iter();
+        let messages = self.changes(format!("{vault}/{id}"), (&name, "is well again"), now).into_iter();
         messages.map(|(trouble, text)| Message { workflow: None, vault: Some(vault), trouble, text }).collect()
     }
 
     /// Records the problems under this key, and returns the changes.
-    fn news(
+    fn changes(
         &mut self,
         key: String,
         (name, well): (&str, &str),

@@ -176,8 +176,8 @@ impl Actor for Within {
 async fn an_item_is_handled_in_the_span_that_it_was_sent_in() {
     // For the whole process, because a CPU stage has its own threads.
     tracing::subscriber::set_global_default(tracing_subscriber::registry()).unwrap();
-    let (tell, mut told) = mpsc::unbounded_channel();
-    let within = Within(tell);
+    let (sender, mut receiver) = mpsc::unbounded_channel();
+    let within = Within(sender);
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
     let (io, to_io) = pipeline.queue("within_io", &StageConfig::waiting(8, 2));
     let (cpu, to_cpu) = pipeline.queue("within_cpu", &StageConfig::waiting(8, 2));
@@ -189,7 +189,7 @@ async fn an_item_is_handled_in_the_span_that_it_was_sent_in() {
         for span in [info_span!("one"), info_span!("two"), Span::none()] {
             let sent_in = span.id();
             stage.send((), Deadline::none()).instrument(span).await.unwrap();
-            assert_eq!(told.recv().await, Some(sent_in), "{}", stage.stage());
+            assert_eq!(receiver.recv().await, Some(sent_in), "{}", stage.stage());
         }
     }
     drop((io, cpu, actor));

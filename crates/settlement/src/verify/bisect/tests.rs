@@ -177,7 +177,7 @@ proptest! {
         if let Some((signers, signature)) = &found.certificate {
             prop_assert!(suffices(signers.len() as u128));
             let sum = Errors::summed(signers.iter().map(|signer| &all[signer][0].0), &KeySum::default());
-            prop_assert_eq!(Errors::verified(&sum, &()), Some(*signature), "what is submitted is sound as it is");
+            prop_assert_eq!(Errors::verified(&sum, &()), Some(*signature), "the submitted signature is valid");
             prop_assert!(signers.iter().all(|signer| all[signer][0].1 != Kind::Bad));
         }
         prop_assert!(found.checks <= bound(kinds.len(), found.culprits.len()), "{} checks for {} bad of {}", found.checks, found.culprits.len(), kinds.len());

@@ -53,11 +53,11 @@ fn a_block_has_the_documented_fields_and_is_the_one_asked_for() {
     };
     let [.., pinned, older] = reads();
     let form = |read: &Read, block: &Value| canonical(read, &PIN, &block.to_string());
-    let told = form(&pinned, &block(PIN.number, PIN.hash)).unwrap();
-    let positions: Vec<_> = BLOCK_FIELDS.iter().map(|field| told.find(&format!("\"{field}\":")).unwrap()).collect();
-    assert!(positions.is_sorted(), "{told}");
-    assert_eq!(told.matches("\":").count(), BLOCK_FIELDS.len());
-    assert!(told.contains(r#""gasLimit":"0x1c9c380","gasUsed":"0x0","baseFeePerGas":null,"miner":"0xc02aaa39b2"#));
+    let answer = form(&pinned, &block(PIN.number, PIN.hash)).unwrap();
+    let positions: Vec<_> = BLOCK_FIELDS.iter().map(|field| answer.find(&format!("\"{field}\":")).unwrap()).collect();
+    assert!(positions.is_sorted(), "{answer}");
+    assert_eq!(answer.matches("\":").count(), BLOCK_FIELDS.len());
+    assert!(answer.contains(r#""gasLimit":"0x1c9c380","gasUsed":"0x0","baseFeePerGas":null,"miner":"0xc02aaa39b2"#));
     assert!(form(&older, &block(7, B256::ZERO)).is_some());
     assert_eq!(form(&older, &block(8, B256::ZERO)), None);
     assert_eq!(form(&pinned, &block(PIN.number, B256::ZERO)), None);
@@ -123,8 +123,8 @@ proptest! {
         let value = U256::from_be_bytes(value);
         let [_, balance, _, storage, ..] = reads();
         let zeros = if value.leading_zeros() >= 16 { "0".repeat(zeros) } else { String::new() };
-        let said = format!("\"0x{zeros}{value:X}\"");
-        prop_assert_eq!(canonical(&balance, &PIN, &said), Some(format!("\"{value:#x}\"")));
-        prop_assert_eq!(canonical(&storage, &PIN, &said), Some(format!("\"{value:#066x}\"")));
+        let answer = format!("\"0x{zeros}{value:X}\"");
+        prop_assert_eq!(canonical(&balance, &PIN, &answer), Some(format!("\"{value:#x}\"")));
+        prop_assert_eq!(canonical(&storage, &PIN, &answer), Some(format!("\"{value:#066x}\"")));
     }
 }

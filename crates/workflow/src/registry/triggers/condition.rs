@@ -118,7 +118,7 @@ impl Condition {
     /// # Errors
     /// When the registry or the operators would refuse it.
     pub fn published(&self) -> Result<Vec<u8>, String> {
-        let number = |place: Option<usize>| place.and_then(|place| u8::try_from(place).ok()).unwrap_or(u8::MAX);
+        let number = |index: Option<usize>| index.and_then(|index| u8::try_from(index).ok()).unwrap_or(u8::MAX);
         let data = WorkflowRegistry::ConditionTrigger {
             chainId: self.chain_id,
             target: self.target,

@@ -152,7 +152,7 @@ mod tests {
     proptest! {
         #[test]
         fn a_published_trigger_round_trips(values in proptest::collection::vec(proptest::collection::vec(any::<[u8; 32]>(), 0..5), 0..4)) {
-            let topics = values.into_iter().map(|place| place.into_iter().map(B256::from).collect()).collect();
+            let topics = values.into_iter().map(|topic| topic.into_iter().map(B256::from).collect()).collect();
             let filter = filter(topics);
             prop_assert_eq!(EventFilter::parse(&filter.published().unwrap()).unwrap(), filter);
         }

@@ -76,8 +76,8 @@ async fn an_operator_notices_that_it_refuses_all_other_operators_proposals() {
         }
         bench.clock.advance(slot_ms - delay_ms);
     }
-    let told = bench.judge.stats.agreement.lacking().unwrap_or_default();
-    assert!(told.contains("other_engine"), "{told}");
+    let reason = bench.judge.stats.agreement.lacking().unwrap_or_default();
+    assert!(reason.contains("other_engine"), "{reason}");
 }
 
 /// The performer does not sign its engine's id, so every forwarder can change it.

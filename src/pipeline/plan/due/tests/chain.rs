@@ -146,8 +146,9 @@ impl Chain {
         let to: Address = serde_json::from_value(call["to"].clone()).unwrap();
         let data: Bytes = serde_json::from_value(call["data"].clone()).unwrap();
         if to == ORACLE {
-            let says = self.oracle.iter().rev().find(|(from, _)| *from <= block).map_or(0, |(_, says)| *says);
-            return json!(Bytes::from(U256::from(says).abi_encode()));
+            let oracle_value =
+                self.oracle.iter().rev().find(|(from, _)| *from <= block).map_or(0, |(_, oracle_value)| *oracle_value);
+            return json!(Bytes::from(U256::from(oracle_value).abi_encode()));
         }
         let executed = self.executed.iter().filter(|(_, executed, _)| *executed <= block).map(|(slot, ..)| slot);
         if let Ok(asked) = getNonceCall::abi_decode(&data) {

@@ -107,9 +107,9 @@ impl Executors {
                 } else {
                     // With a known gas limit, it is known that the vault has enough.
                     let sends = !sent.is_zero() && prefund.is_zero();
-                    let doubt = "Does the vault have the ether that the call sends, besides the run's cost?";
+                    let hint = "Does the vault have the ether that the call sends, besides the run's cost?";
                     let why = explained(&reason, known);
-                    if sends && reason.is_empty() { why.map(|why| format!("{why}. {doubt}")) } else { why }
+                    if sends && reason.is_empty() { why.map(|why| format!("{why}. {hint}")) } else { why }
                 }
             }
             Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error.into()),
@@ -199,8 +199,11 @@ mod tests {
         let silent = PrefundTooLow { got: U256::ZERO, needed: U256::ZERO }.abi_encode();
         assert!(missing_prefund(&silent).is_none() && result_of(silent).contains("does not say why"));
         let gwei = |number: u64| U256::from(number * 1_000_000_000);
-        let dear = GasPriceTooHigh { gasPrice: gwei(3), maxGasPrice: gwei(2) }.abi_encode();
-        assert_eq!(result_of(dear), "executors offer up to 3 gwei for a unit of gas now, and its limit is 2 gwei");
+        let too_expensive = GasPriceTooHigh { gasPrice: gwei(3), maxGasPrice: gwei(2) }.abi_encode();
+        assert_eq!(
+            result_of(too_expensive),
+            "executors offer up to 3 gwei for a unit of gas now, and its limit is 2 gwei"
+        );
         assert_eq!(result_of(Revert::from("closed").abi_encode()), "the run reverts: \"closed\"");
     }
 }

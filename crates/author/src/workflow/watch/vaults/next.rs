@@ -227,15 +227,15 @@ mod tests {
 
     #[test]
     fn a_payment_reports_its_payee_and_probable_mistakes() {
-        let doubts = |target, data, plan| Next::from(call(target, data, plan)).doubts().len();
+        let warning_count = |target, data, plan| Next::from(call(target, data, plan)).doubts().len();
         let (token, payee) = (Address::repeat_byte(7), Address::repeat_byte(8));
         let transfer = |to| erc20::transferCall { to, amount: U256::from(25) }.abi_encode();
         let paid = Next::from(call(token, transfer(payee), (60, 2)));
         assert_eq!((paid.payee, paid.pays), (Some(payee), Some(Tokens::new(token, U256::from(25)))));
-        assert_eq!(doubts(token, transfer(payee), (60, 2)), 0);
-        assert_eq!(doubts(payee, Vec::new(), (0, 1)), 0, "it happens once");
-        assert_eq!(doubts(payee, Vec::new(), (0, 2)), 1);
-        assert_eq!(doubts(Address::ZERO, Vec::new(), (0, 2)), 2);
-        assert_eq!(doubts(token, transfer(Address::ZERO), (60, 2)), 1);
+        assert_eq!(warning_count(token, transfer(payee), (60, 2)), 0);
+        assert_eq!(warning_count(payee, Vec::new(), (0, 1)), 0, "it happens once");
+        assert_eq!(warning_count(payee, Vec::new(), (0, 2)), 1);
+        assert_eq!(warning_count(Address::ZERO, Vec::new(), (0, 2)), 2);
+        assert_eq!(warning_count(token, transfer(Address::ZERO), (60, 2)), 1);
     }
 }

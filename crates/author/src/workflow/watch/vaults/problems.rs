@@ -49,12 +49,12 @@ mod tests {
     use super::super::payments::tests::payment;
     use super::*;
 
-    fn workflow(due: u64, left: u64, hindrance: Option<&str>) -> VaultWorkflow {
+    fn workflow(due: u64, left: u64, blocker: Option<&str>) -> VaultWorkflow {
         VaultWorkflow {
             runs_left: Some(U256::from(left)),
             payments_left: Some(left),
             unpaid_from: Some(9_000),
-            hindrance: hindrance.map(str::to_owned),
+            hindrance: blocker.map(str::to_owned),
             ..payment(1, 0, (due, 60, 200))
         }
     }

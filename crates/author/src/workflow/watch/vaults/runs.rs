@@ -137,18 +137,18 @@ impl History {
 }
 
 /// The indices of workflows among the registrations, which are in chain order.
-fn places(registered: &[(Key, B256)]) -> BTreeMap<Key, Registration> {
+fn registrations_by_key(registered: &[(Key, B256)]) -> BTreeMap<Key, Registration> {
     let mut counted: BTreeMap<(Address, B256), usize> = BTreeMap::new();
-    let mut places = BTreeMap::new();
+    let mut by_key = BTreeMap::new();
     for (key, transaction) in registered {
         let count = counted.entry((key.0, *transaction)).or_default();
-        places.insert(*key, Registration { transaction: *transaction, index: *count, of: 0 });
+        by_key.insert(*key, Registration { transaction: *transaction, index: *count, of: 0 });
         *count += 1;
     }
-    for ((vault, _), position) in &mut places {
+    for ((vault, _), position) in &mut by_key {
         position.of = counted.get(&(*vault, position.transaction)).copied().unwrap_or_default();
     }
-    places
+    by_key
 }
 
 /// Reads the runs of these vaults.
@@ -181,7 +181,7 @@ pub(crate) async fn read(registry: &VaultRegistry, vaults: &[Address]) -> anyhow
             paid.cost_wei = paid.cost_wei.saturating_add(event.paid);
         }
     }
-    history.registered = places(&registered);
+    history.registered = registrations_by_key(&registered);
     let shares = shares(registry, &successes).await?;
     for (key, (_, paid)) in &mut history.found {
         let own = || successes.iter().filter(|(of, _)| of == key);
@@ -280,7 +280,7 @@ mod tests {
         let [first, second] = [1, 2].map(B256::with_last_byte);
         let key = |vault, id: u64| (vault, U256::from(id));
         let other = Address::repeat_byte(0x0b);
-        let found = places(&[
+        let found = registrations_by_key(&[
             (key(VAULT, 1), first),
             (key(other, 1), first),
             (key(VAULT, 2), first),

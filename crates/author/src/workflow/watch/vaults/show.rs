@@ -91,8 +91,8 @@ fn workflow(workflow: &VaultWorkflow) {
     // A hash that is cut into lines cannot be copied.
     workflow.runs.latest_runs.iter().take(RUNS).for_each(|run| println!("           {}", one_run(run)));
     workflow.warnings.iter().for_each(|warning| line(&format!("{WARNING}{warning}{WARNING:#}")));
-    if let Some(hindrance) = &workflow.hindrance {
-        line(&format!("{BAD}{hindrance}{BAD:#}"));
+    if let Some(blocker) = &workflow.hindrance {
+        line(&format!("{BAD}{blocker}{BAD:#}"));
     }
 }
 
@@ -243,10 +243,9 @@ mod tests {
             "the ether is enough for the next 2 payments of all its workflows, and not for the one after: workflow 2 needs \
              0.2 ether at 2023-11-14 22:13:20 UTC, and the vault will have 0.05 ether"
         );
-        let told_of_tokens = result_of(Some(0), Some(without_tokens)).unwrap();
+        let token_text = result_of(Some(0), Some(without_tokens)).unwrap();
         assert!(
-            told_of_tokens
-                .starts_with("the money is not enough for the next payment: workflow 2 needs 25 of the token 0x")
+            token_text.starts_with("the money is not enough for the next payment: workflow 2 needs 25 of the token 0x")
         );
         assert_eq!(result_of(Some(1), None).unwrap(), "the ether is enough for the next payment of all its workflows");
         assert_eq!(result_of(None, None), None);
