@@ -114,6 +114,8 @@ fn an_event_is_answered_once() {
             parent: B256::ZERO,
             time: 0,
             base_fee: 0,
+            gas_limit: 0,
+            demand: Vec::new(),
             actions: Vec::new(),
             receipts: Vec::new(),
             logs: Vec::new(),

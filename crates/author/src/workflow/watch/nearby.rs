@@ -104,7 +104,7 @@ mod tests {
         let mut found = twice();
         found.workflow.sessionKey = manifest.session_key(manifest.account.unwrap());
         for candidate in [directory.path().to_owned(), directory.path().join("rent")] {
-            assert_eq!(Nearby::around(&candidate).name(&found).as_deref(), Some("savings"), "{}", position.display());
+            assert_eq!(Nearby::around(&candidate).name(&found).as_deref(), Some("savings"), "{}", candidate.display());
         }
         assert_eq!(Nearby::nothing().name(&found), None);
         found.workflow.args = br#"{"$ditto":{"name":"holiday\u001b[2J"}}"#.to_vec().into();
