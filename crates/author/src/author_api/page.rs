@@ -7,6 +7,8 @@ use std::collections::HashMap;
 use std::fmt::Write;
 use std::str::FromStr;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U256};
@@ -59,7 +61,8 @@ pub struct Pages {
     network: NetworkConfig,
     rpc: Arc<Rpc>,
     contracts: ContractsConfig,
-    first_block: u64,
+    /// 0 until it is found, unless it is configured.
+    first_block: AtomicU64,
     /// Seconds between the target chain's pin and its slot.
     pin_lag: u64,
     at_once: Semaphore,
@@ -86,7 +89,16 @@ impl Pages {
         pin_lag: u64,
     ) -> Self {
         let (at_once, made) = (Semaphore::new(MAX_CONCURRENT), Mutex::default());
-        Self { network, rpc, contracts, first_block, pin_lag, at_once, made, storage: Mutex::default() }
+        Self {
+            network,
+            rpc,
+            contracts,
+            first_block: first_block.into(),
+            pin_lag,
+            at_once,
+            made,
+            storage: Mutex::default(),
+        }
     }
 
     async fn now(&self) -> anyhow::Result<Network> {
@@ -96,11 +108,14 @@ impl Pages {
         let slot = schedule.slot_at_ms(block.timestamp.saturating_mul(1_000)).unwrap_or_default();
         block.rules = Rules::at(&self.network, Some(slot), self.pin_lag).with_data_fee(&rpc, block.hash).await;
         block.rules.storage = self.storage_price(block.hash).await;
+        let (known, head) = (self.first_block.load(Relaxed), (block.number, block.hash).into());
+        let first_block = ditto_chain::first_block(&rpc, &self.contracts, known, head).await.unwrap_or(known);
+        self.first_block.store(first_block, Relaxed);
         Ok(Network {
             rpc,
             contracts: self.contracts,
             schedule: Some(schedule),
-            first_block: self.first_block,
+            first_block,
             block,
             chains: [].into(),
             account: None,

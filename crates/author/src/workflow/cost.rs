@@ -5,6 +5,7 @@ use ditto_chain::bindings::EntryPoint;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{ChainConfig, Request, Rpc, RpcError, StoragePrice, at};
 use ditto_core::config;
+use ditto_core::onchain_config::Announcement;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::paymaster::Paymaster;
@@ -94,7 +95,7 @@ impl Rules {
         Self {
             edition,
             starts: announced.map(|(edition, from)| Some((edition, start(from?)))),
-            terms: network.terms(edition),
+            terms: network.at(slot.unwrap_or(Slot::MAX)).terms(edition),
             attempt_every: network.attempt_every(),
             pin_lag,
             storage: StoragePrice::CHEAP,
@@ -106,21 +107,29 @@ impl Rules {
         let Some(contracts) = chain.contracts else {
             return Self::usual(rpc.chain()).with_prices(rpc, block.hash).await;
         };
-        let request = AttestationCenter::announcementCall {};
-        let text: Result<String, RpcError> = rpc.call(contracts.attestation_center, &request, block.hash).await;
+        let announcement = Announcement::at(rpc, contracts.attestation_center, block.hash).await;
         let slots = if table.is_null() { slots(rpc, contracts.attestation_center, block.hash).await } else { None };
         let table = slots.as_ref().unwrap_or(table);
         let rules = Self::from_announcement(
             rpc.chain(),
-            &text.unwrap_or_default(),
+            announcement.as_ref().map_or("", Announcement::text),
             table,
             chain.pin_lag_seconds,
             block.timestamp,
+            |network| announcement.iter().for_each(|announcement| announcement.adopt(network)),
         );
         rules.with_prices(rpc, block.hash).await
     }
 
-    fn from_announcement(chain: u64, text: &str, table: &Value, pin_lag: u64, now: u64) -> Self {
+    /// `adopt` adds the announced changes of rules.
+    fn from_announcement(
+        chain: u64,
+        text: &str,
+        table: &Value,
+        pin_lag: u64,
+        now: u64,
+        adopt: impl Fn(&NetworkConfig),
+    ) -> Self {
         let Some(announced) = config::rules(chain, text).or_else(|| config::rules(chain, "")) else {
             return Self::usual(chain);
         };
@@ -133,6 +142,7 @@ impl Rules {
             serde_json::from_value::<NetworkConfig>(both).ok()
         };
         let network = both().unwrap_or(announced);
+        adopt(&network);
         let slot = schedule.map(|schedule| schedule.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default());
         // All nodes have the announced lag, and a file may leave it out.
         let announced_lag = || {
@@ -295,22 +305,22 @@ mod tests {
     fn the_terms_are_those_of_the_edition_that_applies() {
         let network = json!({ "genesis_seconds": 1_000, "slot_seconds": 10 });
         let announced = "[network]\nname = \"n\"\npriority_fee_wei = 1000000000\n[chains.1]\npin_lag_seconds = 16\n";
-        let first = Rules::from_announcement(1, announced, &network, 1, 2_000);
+        let first = Rules::from_announcement(1, announced, &network, 1, 2_000, |_| ());
         assert_eq!((first.edition, first.terms.priority_fee_wei, first.pin_lag), (Edition::One, 1_000_000_000, 16));
         let later = format!("#: network.edition_2_from = 100\n{announced}");
-        let at = |now| Rules::from_announcement(1, &later, &network, 1, now);
+        let at = |now| Rules::from_announcement(1, &later, &network, 1, now, |_| ());
         assert_eq!(at(1_999).terms, first.terms, "announced, and not in force yet");
         assert_eq!(at(2_000).edition, Edition::Two);
         assert_eq!([1_999, 2_000].map(|time| at(9_000).edition_at(time)), [Edition::One, Edition::Two]);
         assert!(at(2_000).terms.verification_gas > first.terms.verification_gas);
         assert_eq!(
-            Rules::from_announcement(1, &later, &Value::Null, 1, 0).terms,
+            Rules::from_announcement(1, &later, &Value::Null, 1, 0, |_| ()).terms,
             at(2_000).terms,
             "it is unknown when slots begin"
         );
         // A node's configuration file takes precedence.
         let own = json!({ "genesis_seconds": 1_000, "slot_seconds": 10, "edition_2_from": 50, "validity_slots": 7 });
-        let rules = Rules::from_announcement(1, announced, &own, 1, 1_500);
+        let rules = Rules::from_announcement(1, announced, &own, 1, 1_500, |_| ());
         assert_eq!((rules.edition, rules.attempt_every), (Edition::Two, 9));
     }
 }

@@ -117,7 +117,9 @@ pub(crate) async fn look(
     };
     let deposit = rpc.call(contracts.entry_point, &EntryPoint::balanceOfCall { account }, block.hash).await?;
     let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block.hash)]))).await?;
-    let earlier = published(rpc, contracts.registry, block, wanted.first_block, account).await?;
+    let first_block =
+        ditto_chain::first_block(rpc, contracts, wanted.first_block, (block.number, block.hash).into()).await;
+    let earlier = published(rpc, contracts.registry, block, first_block.unwrap_or(wanted.first_block), account).await?;
     let (of_session, mut others): (Vec<_>, Vec<_>) =
         earlier.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);
     others.retain(|publication| !publication.cancelled);

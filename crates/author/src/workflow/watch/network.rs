@@ -152,6 +152,9 @@ impl NetworkFlags {
         let others = others.filter_map(|(id, table)| Some((id, serde_json::from_value::<ChainConfig>(table).ok()?)));
         let chains = others.chain([(chain, table)]).collect();
         let (first_block, account) = (settings.registry_first_block, settings.account);
+        let first_block = ditto_chain::first_block(&rpc, &contracts, first_block, (block.number, block.hash).into())
+            .await
+            .unwrap_or(first_block);
         Ok(Network { rpc, contracts, schedule, first_block, block, chains, account, flags })
     }
 

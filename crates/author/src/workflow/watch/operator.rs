@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use alloy::transports::http::reqwest::{self, redirect};
+use alloy::transports::http::reqwest;
 use anyhow::{Context, bail};
 use ditto_protocol::task::WorkflowId;
 use serde::Deserialize;
@@ -66,7 +66,7 @@ pub async fn runs(url: &str, workflow: WorkflowId) -> anyhow::Result<Vec<Run>> {
 pub(super) async fn report(url: &str, workflow: WorkflowId) -> anyhow::Result<Report> {
     let base: reqwest::Url = url.parse().ok().context("--operator: write an http(s) URL")?;
     let whole = format!("{}/workflows/{workflow}/runs", base.as_str().trim_end_matches('/'));
-    let client = reqwest::Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).build()?;
+    let client = ditto_chain::http::client(&base, TIMEOUT)?;
     let answer = client.get(whole).send().await.map_err(|error| anyhow::anyhow!("{}", error.without_url()));
     let answer = answer.with_context(|| format!("--operator: {base} does not answer"))?;
     if !answer.status().is_success() {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use alloy::transports::http::reqwest::{self, StatusCode, redirect};
+use alloy::transports::http::reqwest::{self, StatusCode};
 use anyhow::{Context, bail};
 use ditto_chain::RpcUrl;
 use serde_json::{Value, json};
@@ -36,7 +36,7 @@ impl Webhook {
         if !matches!(parsed.scheme(), "http" | "https") {
             bail!("--webhook: write an http(s) URL");
         }
-        let client = reqwest::Client::builder().timeout(TIMEOUT).redirect(redirect::Policy::none()).build()?;
+        let client = ditto_chain::http::client(&parsed, TIMEOUT)?;
         Ok(Self { url: parsed, client })
     }
 
