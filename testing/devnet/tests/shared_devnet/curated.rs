@@ -31,7 +31,7 @@ pub fn an_update_reaches_followers_after_their_notice_period(shared: &SharedDevn
     shared.edit("strategy", "100 gwei", "101 gwei");
     let curate = format!("ditto-operator workflow curate --name vault --key {key} --json");
     let first = shared.json("strategy", &curate);
-    assert_eq!(first["steps"].as_array().unwrap().len(), 4, "code, policy, contract, version: {first:#}");
+    assert_eq!(first["steps"].as_array().unwrap().len(), 3, "code, policy, version: {first:#}");
     assert_eq!(shared.json("strategy", &curate)["steps"], json!([]), "it is the last version already");
 
     let curator = first["curator"].as_str().unwrap();

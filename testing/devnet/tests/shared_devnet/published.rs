@@ -127,7 +127,7 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
     assert_eq!((again["steps"].as_array().unwrap().len(), again["workflow"].as_u64()), (0, Some(first)), "{again:#}");
 
     // Limits are sent to the module, and only once.
-    assert!(chain.limits(found.sessionKey).is_empty());
+    assert_eq!(chain.limits(found.sessionKey).into_iter().max(), Some(0), "default rules bound no argument");
     let transfer = "call = \"transfer(address,uint256)\"";
     shared.edit(directory, transfer, &format!("{transfer}\nwhere.1.max = 5000"));
     let limited = shared.done(directory, &format!("{publish} --yes"));

@@ -31,7 +31,9 @@ use ditto_tx::sender::{Intent, Payer, TRANSACTION_GAS};
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
-/// Validation gas that is kept in reserve for a Safe or a Nexus, which take more than a DittoAccount.
+/// Validation gas that the default limits leave for an account that pays from its balance.
+const PREFUND_GAS: u64 = 35_000;
+/// The same for a Safe or a Nexus, which take more than a DittoAccount.
 const WALLET_VALIDATION_GAS: u64 = 60_000;
 
 /// The wanted state on the chain.
@@ -272,7 +274,7 @@ impl Plan {
     /// When something is impossible.
     pub(crate) async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
         let Inputs { network, manifest, options, found, payer, .. } = inputs;
-        let reserve = if wanted.wallet.signs_here() { 0 } else { WALLET_VALIDATION_GAS };
+        let reserve = if wanted.wallet.signs_here() { PREFUND_GAS } else { WALLET_VALIDATION_GAS };
         let verification_gas = network.block.rules.terms.verification_gas.saturating_sub(reserve);
         let mut plan = Self {
             enforced: Enforced::of(manifest, found.limits.as_ref(), verification_gas)?,
