@@ -123,7 +123,7 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
     shell.set("BOOTSTRAP", bootstrap);
     shell.run(deploy);
     for shell in aggregators.iter_mut().chain([&mut shell]) {
-        shell.set("NETWORK", founder.contract("AttestationCenter"));
+        shell.set("DITTO_CONTRACT_ADDR", founder.contract("AttestationCenter"));
     }
 
     let mut nodes = Vec::new();
