@@ -149,7 +149,8 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
     let account = serde_json::from_value(created["account"].take()).unwrap();
     chain.fund(account);
     shell.set("ACCOUNT", account);
-    // The example is due every five minutes, and pays until its recipient has enough.
+    shell.set("RECIPIENT", founder.address);
+    // Pays one wei in every slot.
     let edit = "sed -i 's/^cron = .*/every = 1/; s/^amount = .*/amount = \"1\"/' *.toml";
     shell.run(&publish.replace("cd hello", &format!("cd hello; {edit}")));
 
