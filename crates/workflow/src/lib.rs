@@ -7,6 +7,7 @@
 //! - [`history`]: the recorded results of runs.
 //!
 //! It links no JavaScript engine.
+#![warn(unreachable_pub)]
 
 pub mod curated;
 pub mod dry_run;

@@ -103,7 +103,7 @@ pub fn generate(options: &GenerateOptions) -> anyhow::Result<()> {
     println!("  3. Send about 0.05 ether on the target chain to the signer, and 0.01 to the controller.");
     println!("  4. `ditto-operator register --keystore {}` shows the transaction that registers", shown("controller"));
     println!("     the operator; with `--send` it sends it. A Safe sends what `--controller ADDRESS` shows.");
-    println!("  5. {WARNING}Move {} off this machine{WARNING:#}: registering is all it does.", shown("controller"));
+    println!("  5. {WARNING}Move {} off this machine{WARNING:#}: the service does not need it.", shown("controller"));
     println!("  6. `ditto-operator journal init`, once; `ditto-operator doctor` says what is missing; then");
     println!("     `ditto-operator run`. With the packages: `ditto-operator-as-service journal init`, and the guide's");
     println!("     way: /usr/share/doc/ditto-operator.");

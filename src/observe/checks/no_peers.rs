@@ -1,5 +1,5 @@
 //! Finds out why this node has no peers: one of its rules differs from the network's. Peers compare only a hash of
-//! their rules, so they cannot name the rule. The network's contract has most rules, and the peers' hash shows the rest.
+//! their rules, so they cannot name the rule. The network's announcement can.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -52,14 +52,7 @@ async fn poll(config: Arc<OperatorConfig>, mut others: RuleSources, reason_sende
         tokio::time::sleep(GRACE_PERIOD).await;
         let connected = others.peers.borrow_and_update().iter().any(|peer| peer.role.is_aggregator());
         let (contract, nodes) = (others.contract.borrow_and_update().clone(), others.nodes.borrow_and_update().clone());
-        let why = if connected {
-            None
-        } else {
-            let config = config.clone();
-            let compared = move || reason(&Compared::clone(&contract).with_nodes(config.shared(), nodes));
-            // A panic is already logged, and gives no reason.
-            tokio::task::spawn_blocking(compared).await.unwrap_or_default()
-        };
+        let why = if connected { None } else { reason(&Compared::clone(&contract).with_nodes(config.shared(), nodes)) };
         reason_sender.send_replace(why);
         let changed = tokio::select! {
             changed = others.peers.changed() => changed,

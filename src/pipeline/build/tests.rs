@@ -31,11 +31,12 @@ fn simulated() -> Simulated {
         evidence: Arc::from([]),
         events: Events::default(),
     };
-    Simulated { due, outcome: Ok(ditto_sandbox::Outcome::Calls(Vec::new())), reads: B256::ZERO, permit: None }
+    let call = Call { to: [1; 20], value: [0; 32], data: Vec::new() };
+    Simulated { due, outcome: Ok(ditto_sandbox::Outcome::Calls(vec![call])), reads: B256::ZERO, permit: None }
 }
 
 #[tokio::test]
-async fn a_node_that_never_answers_keeps_no_place_from_the_next_slot() {
+async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
     // A server that accepts connections and never answers.
     let mute = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let mut config = ChainConfig::new(vec![format!("http://{}", mute.local_addr().unwrap()).into()]);

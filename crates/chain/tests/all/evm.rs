@@ -317,6 +317,14 @@ async fn cheap_calls_have_a_result_only_if_more_gas_would_not_change_it() {
     let block = pin(&heads, GENESIS + 15).await;
     let encoded = |number: u64| Bytes::from(U256::from(number).to_be_bytes::<32>());
     let calls = [CONTRACT].into_iter().chain(others).map(|to| (to, encoded(7))).collect();
-    let returned = Batcher::start(rpc, 10).call_cheap(calls, block, 100_000).await;
+    let node = Batcher::start(rpc, 10);
+    // Calls are left to the node until the pin's first state is loaded.
+    let loaded = async {
+        while node.call_cheap(vec![(CONTRACT, encoded(0))], block, 100_000).await == [None] {
+            tokio::task::yield_now().await;
+        }
+    };
+    tokio::time::timeout(LONG, loaded).await.unwrap();
+    let returned = node.call_cheap(calls, block, 100_000).await;
     assert_eq!(returned, [Some(encoded(107)), None, None, None]);
 }

@@ -13,7 +13,6 @@ pub mod pace;
 pub mod ports;
 mod report;
 pub mod resolver;
-mod rule_search;
 pub mod storage;
 
 pub use finding::{Finding, Findings, Status};

@@ -7,7 +7,6 @@ use serde_json::Value;
 
 use super::chain::Chains;
 use super::finding::Findings;
-use super::rule_search::explain;
 use crate::config::presets::Preset;
 use crate::config::{ConfigError, Difference, Origin};
 use crate::onchain_config::{Announcement, AnnouncementError, beyond_defaults};
@@ -157,23 +156,15 @@ impl<'a> Shared<'a> {
 }
 
 impl Compared {
-    /// Adds the rules that other nodes reported. Finding the rule that differs takes up to a second of CPU time.
+    /// Adds the rules that other nodes reported. Their id shows whether any rule differs, not which.
     #[must_use]
     pub fn with_nodes(mut self, own: Shared<'_>, nodes: OthersRules) -> Self {
         match (&nodes, own.target()) {
             // Their id covers all rules that prevent nodes from connecting.
             (OthersRules::Same, _) => self.unconfirmed.retain(|one| !one.keeps_apart()),
-            (OthersRules::Other(realm), Some(target)) if !self.differing.iter().any(Difference::keeps_apart) => {
-                let mut suspects = own.beyond_defaults();
-                suspects.retain(Difference::keeps_apart);
-                let mut found = explain(own.network, target, &suspects, realm);
-                if found.is_empty() {
-                    let (found_here, announced) = (own.realm().into(), realm.clone().into());
-                    found.push(Difference { key: ALL_RULES.to_owned(), found: found_here, told: announced });
-                } else {
-                    self.unconfirmed.retain(|one| !one.keeps_apart());
-                }
-                self.differing.extend(found);
+            (OthersRules::Other(realm), Some(_)) if !self.differing.iter().any(Difference::keeps_apart) => {
+                let (found, announced) = (own.realm().into(), realm.clone().into());
+                self.differing.push(Difference { key: ALL_RULES.to_owned(), found, told: announced });
             }
             _ => {}
         }
@@ -407,9 +398,7 @@ mod tests {
         let confirmed = asked(OthersRules::Same);
         assert!(confirmed.wrong.is_empty() && confirmed.doubtful.is_empty(), "{confirmed:?}");
         let wrong = asked(OthersRules::Other(rules(&[]).realm(&chains[&1])));
-        assert!(wrong.wrong[0].contains("5 here, and 3 in the network") && wrong.doubtful.is_empty(), "{wrong:?}");
-        // No common value explains the difference.
-        let unknown = asked(OthersRules::Other(rules(&[("batch_gas", 15_123_457)]).realm(&chains[&1])));
-        assert!(unknown.wrong[0].contains("config show") && unknown.doubtful.len() == 1, "{unknown:?}");
+        assert!(wrong.wrong[0].starts_with("`[network]`") && wrong.doubtful == doubted.doubtful, "{wrong:?}");
+        assert!(wrong.wrong[0].contains("config show"), "{wrong:?}");
     }
 }

@@ -21,7 +21,7 @@ const AT_ONCE: usize = 2;
 
 /// How questions become one request.
 #[derive(Clone, Copy, Debug)]
-pub struct Together {
+pub(super) struct Together {
     /// Most questions in one request.
     pub most: usize,
     /// How they are collected,
@@ -35,7 +35,7 @@ pub struct Together {
 type Answer<Q, A> = dyn Fn(B256, Vec<Q>) -> BoxFuture<'static, Result<Vec<A>, RpcError>> + Send + Sync;
 
 /// The size of a question.
-pub trait Weigh {
+pub(super) trait Weigh {
     /// The length of its variable part, in bytes.
     fn bytes(&self) -> usize;
 }
@@ -55,14 +55,14 @@ impl<Q, A> PendingQuery<Q, A> {
 
 /// Sends questions that are answered together with others. Dropping it ends the task.
 #[derive(Debug)]
-pub struct Coalescer<Q, A> {
+pub(super) struct Coalescer<Q, A> {
     chain: u64,
     queue: mpsc::Sender<PendingQuery<Q, A>>,
 }
 
 impl<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static> Coalescer<Q, A> {
     /// Begins to combine questions. Needs a tokio runtime.
-    pub fn start(
+    pub(super) fn start(
         chain: u64,
         together: Together,
         answer: impl Fn(B256, Vec<Q>) -> BoxFuture<'static, Result<Vec<A>, RpcError>> + Send + Sync + 'static,
@@ -76,7 +76,7 @@ impl<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static> Coalescer<Q, A
     ///
     /// # Errors
     /// The error of the request that contained it.
-    pub async fn ask(&self, block: B256, question: Q) -> Result<A, RpcError> {
+    pub(super) async fn ask(&self, block: B256, question: Q) -> Result<A, RpcError> {
         let (asker, answer) = oneshot::channel();
         let ended = || RpcError::shape(self.chain, "the task that combines questions has ended");
         self.queue.send(PendingQuery { block, question, asker }).await.map_err(|_| ended())?;

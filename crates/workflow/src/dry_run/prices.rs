@@ -17,12 +17,12 @@ pub(super) struct Prices {
 }
 
 impl Prices {
-    pub fn new(node: Batcher) -> Self {
+    pub(super) fn new(node: Batcher) -> Self {
         Self { node, last: Mutex::default() }
     }
 
     /// The price at a block. After a failure, the next caller asks again.
-    pub async fn at(&self, block: B256) -> Result<StoragePrice, RpcError> {
+    pub(super) async fn at(&self, block: B256) -> Result<StoragePrice, RpcError> {
         let asked = {
             let mut last = self.last.lock();
             let known = last.as_ref().filter(|(of, asked)| *of == block && !matches!(asked.peek(), Some(Err(_))));

@@ -265,7 +265,7 @@ impl Workflow {
 
 /// A change in an event of the registry.
 #[derive(Clone, Debug)]
-pub enum Change {
+pub(super) enum Change {
     /// A workflow was published.
     Published(Arc<Workflow>),
     /// A workflow was cancelled.
@@ -275,7 +275,7 @@ pub enum Change {
 impl Change {
     /// The change in a log, given its block's time; `None` for irrelevant events.
     #[must_use]
-    pub fn read(log: &Log, block_time: u64) -> Option<Self> {
+    pub(super) fn read(log: &Log, block_time: u64) -> Option<Self> {
         if let Ok(cancelled) = WorkflowRegistry::WorkflowCancelled::decode_log(&log.inner) {
             return Some(Self::Cancelled(cancelled.id));
         }
@@ -292,7 +292,7 @@ struct Entry {
 }
 
 #[derive(Debug, Default)]
-pub struct Published {
+pub(super) struct Published {
     /// Cancelled workflows stay until no rewind can reach a time before their cancellation.
     entries: BTreeMap<WorkflowId, Entry>,
     /// The checkpoints: the last one at least [`DEPTH`] below the newest, and all above it.
@@ -308,7 +308,7 @@ pub struct Published {
 impl Published {
     /// Number and hash of the last block whose events are applied.
     #[must_use]
-    pub fn synced(&self) -> Option<(u64, B256)> {
+    pub(super) fn synced(&self) -> Option<(u64, B256)> {
         self.checkpoints.last_key_value().map(|(number, hash)| (*number, *hash))
     }
 
@@ -323,30 +323,30 @@ impl Published {
     }
 
     /// The workflows that are published and not cancelled.
-    pub fn workflows(&self) -> impl Iterator<Item = &Arc<Workflow>> {
+    pub(super) fn workflows(&self) -> impl Iterator<Item = &Arc<Workflow>> {
         self.entries.values().filter(|entry| entry.cancelled_in.is_none()).map(|entry| &entry.workflow)
     }
 
     /// The ids of [`Self::workflows`] in a rotation that begins after this id.
-    pub fn ids_after(&self, id: WorkflowId) -> impl Iterator<Item = WorkflowId> {
+    pub(super) fn ids_after(&self, id: WorkflowId) -> impl Iterator<Item = WorkflowId> {
         let entries = self.entries.range(id.saturating_add(1)..).chain(self.entries.range(..=id));
         entries.filter(|(_, entry)| entry.cancelled_in.is_none()).map(|(id, _)| *id)
     }
 
     /// The number of publications, including cancelled ones.
     #[must_use]
-    pub fn count(&self) -> u64 {
+    pub(super) fn count(&self) -> u64 {
         self.count
     }
 
     /// A block that is not after the next publication.
     #[must_use]
-    pub fn last_published_in(&self) -> u64 {
+    pub(super) fn last_published_in(&self) -> u64 {
         self.last_published_in
     }
 
     /// Applies an event. Repeating an event changes nothing.
-    pub fn apply(&mut self, block: u64, change: Change) {
+    pub(super) fn apply(&mut self, block: u64, change: Change) {
         match change {
             Change::Published(mut workflow) => {
                 if workflow
@@ -375,7 +375,7 @@ impl Published {
     }
 
     /// Records that all events up to this block are applied.
-    pub fn reached(&mut self, number: u64, hash: B256) {
+    pub(super) fn reached(&mut self, number: u64, hash: B256) {
         self.checkpoints.insert(number, hash);
         let deep = self.checkpoints.range(..=number.saturating_sub(DEPTH)).next_back().map(|(number, _)| *number);
         if let Some(oldest) = deep {
@@ -386,7 +386,7 @@ impl Published {
 
     /// Returns to the oldest checkpoint, and returns its block number. `None` when there is none below the newest,
     /// or it is above `highest`: then the state becomes empty.
-    pub fn rewind(&mut self, highest: u64) -> Option<u64> {
+    pub(super) fn rewind(&mut self, highest: u64) -> Option<u64> {
         let synced = self.synced()?.0;
         let oldest = self.checkpoints.keys().next().copied().filter(|oldest| *oldest < synced && *oldest <= highest);
         let Some(oldest) = oldest else {
