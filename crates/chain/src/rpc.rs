@@ -255,6 +255,8 @@ impl Rpc {
                 // All endpoints were tried. A rate-limited one is tried again later.
                 let spared = endpoints.iter().filter_map(|endpoint| endpoint.health().paused(Instant::now()));
                 let until = spared.filter(|(why, _)| *why == PauseReason::Limited).map(|(_, until)| until).min();
+                // On a busy machine, a short pause may be over already.
+                let until = until.or_else(|| matches!(last, Some(Fault::Limited(_))).then(Instant::now));
                 if until.is_some() && last.is_none() {
                     last = Some(Fault::Limited(None));
                 }

@@ -65,9 +65,10 @@ impl Network {
         let own = ["state_dir=state", "keys.consensus.file=consensus", "keys.signer.file=signer", "sandbox.workers=1"];
         let ports = ["telemetry.listen=127.0.0.1:0", "p2p.listen=['/ip4/127.0.0.1/tcp/0']"];
         let mut command = Command::new(BINARY);
-        command.args(arguments.split(' ')).args(["--node-url", &self.chain.anvil.url, "--contract-addr", &center]);
+        command.args(arguments.split(' ')).args(["--contract-addr", &center]);
+        command.env_clear().env("DITTO_NODE_URL", &self.chain.anvil.url);
         command.args(own.into_iter().chain(ports).flat_map(|setting| ["--set", setting]));
-        let output = command.current_dir(&self.directory).env_clear().stdin(Stdio::null()).output().unwrap();
+        let output = command.current_dir(&self.directory).stdin(Stdio::null()).output().unwrap();
         let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         assert!(text.contains(expected), "`{arguments}` does not print {expected:?}:\n{text}");
     }

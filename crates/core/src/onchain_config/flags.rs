@@ -14,11 +14,11 @@ use crate::config::ConfigError;
 pub struct ContractFlags {
     /// JSON-RPC node of the target chain. With `--contract-addr`, no configuration file is needed. Put a URL with a
     /// password into the variable, because everybody on the machine can see flags.
-    #[arg(long, global = true, env = "DITTO_NODE_URL", hide_env_values = true, value_name = "URL", requires = "contract_addr", value_parser = url)]
+    #[arg(long, global = true, env = "DITTO_NODE_URL", hide_env_values = true, value_name = "URL", value_parser = url)]
     pub node_url: Option<RpcUrl>,
     /// The network's AttestationCenter, which provides the rest of the network's configuration. With `ditto-operator
     /// run`, also a DittoEntryPoint.
-    #[arg(long, global = true, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS", requires = "node_url")]
+    #[arg(long, global = true, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS")]
     pub contract_addr: Option<Address>,
     /// Read once: a reload does not need a node.
     #[arg(skip)]
@@ -40,7 +40,13 @@ impl ContractFlags {
     /// # Errors
     /// Names the flag to correct.
     pub fn read(&self, overrides: &mut Vec<(String, String)>) -> Result<Option<&Announcement>, ConfigError> {
-        let (Some(node), Some(contract)) = (&self.node_url, self.contract_addr) else { return Ok(None) };
+        // clap's `requires` fails if one value is a variable and the other follows a nested subcommand.
+        let (node, contract) = match (&self.node_url, self.contract_addr) {
+            (Some(node), Some(contract)) => (node, contract),
+            (None, None) => return Ok(None),
+            (Some(_), None) => return Err(unread("`--node-url` (or DITTO_NODE_URL) needs `--contract-addr ADDRESS`")),
+            (None, Some(_)) => return Err(unread("`--contract-addr` (or DITTO_CONTRACT_ADDR) needs `--node-url URL`")),
+        };
         let announcement = match self.announcement.get() {
             Some(announcement) => announcement,
             None => {
