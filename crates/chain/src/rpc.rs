@@ -282,7 +282,9 @@ impl Rpc {
                         {
                             self.headers.note(block);
                         }
-                        lags |= block.is_some() && is_behind(&reply);
+                        // Without an anchor, `null` may be the answer, but an unknown block still shows a lagging backend.
+                        let is_lagging = (block.is_some() || matches!(reply, Reply::Error(_))) && is_behind(&reply);
+                        lags |= is_lagging;
                         let answer = match reply {
                             // At an existing block, every request has a value.
                             Reply::Result(result) if block.is_some() && result.get() == "null" => None,
@@ -292,7 +294,7 @@ impl Rpc {
                         };
                         let settled = match &answer {
                             Some(Ok(_) | Err(RpcError::Reverted(_))) => true,
-                            Some(Err(_)) => block.is_none(),
+                            Some(Err(_)) => block.is_none() && !is_lagging,
                             None => false,
                         };
                         if !settled {

@@ -84,6 +84,15 @@ async fn unreachable_and_lagging_endpoints_do_not_decide() {
 }
 
 #[tokio::test]
+async fn a_request_without_an_anchor_also_gets_past_a_lagging_endpoint() {
+    let ([ours, _], lagging) = (forks().await, Anvil::start(0).await);
+    let (first, second) = (Proxy::start(&lagging).await, Proxy::start(&ours).await);
+    let mut request = number_at(CONTRACT, ours.block("0x2").await.hash);
+    request.anchor = ditto_chain::Anchor::None;
+    assert_eq!(number(&rpc(&config(&[&first, &second])).ask(request).await), 10);
+}
+
+#[tokio::test]
 async fn a_slow_endpoint_does_not_delay_agreement() {
     let [ours, theirs] = forks().await;
     let (first, second) = (Proxy::start(&ours).await, Proxy::start(&theirs).await);

@@ -169,7 +169,7 @@ pub(super) mod tests {
     const DAY: u32 = 86_400;
 
     /// A workflow that pays so many wei, `left` times. Its runs cost 1 wei, and need 3 at the beginning.
-    pub fn payment(id: u64, wei: u64, (due, every, left): (u64, u32, u32)) -> VaultWorkflow {
+    pub(crate) fn payment(id: u64, wei: u64, (due, every, left): (u64, u32, u32)) -> VaultWorkflow {
         let next = Next {
             call: String::new(),
             target: Address::ZERO,
