@@ -46,8 +46,9 @@ pub fn render(spec: &Spec) -> Result<(String, Announced)> {
     let mut chains = json!(spec.chains);
     chains[chain.to_string()]["contracts"] = json!({ "registry": layout.address(Kind::Registry) });
     let mut tables = json!({ "registry_first_block": spec.registry_first_block, "network": rules, "chains": chains });
-    if !spec.p2p.is_empty() {
-        tables["p2p"] = json!(spec.p2p);
+    let p2p = toml::Table::try_from(&spec.p2p).map_err(unwritable)?;
+    if !p2p.is_empty() {
+        tables["p2p"] = json!(p2p);
     }
     text += &toml::to_string(&tables).map_err(unwritable)?;
     let announced = validate(&text, chain, spec.network.schedule())?;
@@ -72,7 +73,10 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
         return Ok(current);
     };
     let slot = slots.slot_at_ms(planner.head(center.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
-    new.check_replaces(&old, slot)?;
+    new.check_replaces(&old, slot).map_err(|error| match missing_lines(&current, text).as_slice() {
+        [] => error.into(),
+        lines => Error::invalid("announcement", format!("{error}. The chain has: {}", lines.join("; "))),
+    })?;
     let first_block = old.first_block.unwrap_or(u64::MAX);
     require!(
         new.first_block.unwrap_or_default() <= first_block,
@@ -86,6 +90,12 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
         ));
     }
     Ok(current)
+}
+
+/// The lines of `text` that `other` lacks.
+fn missing_lines(text: &str, other: &str) -> Vec<String> {
+    let missing = text.lines().filter(|line| !other.lines().any(|same| same == *line));
+    missing.map(|line| line.replace(char::is_control, " ")).collect()
 }
 
 pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
@@ -102,8 +112,8 @@ pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     }
     if !current.is_empty() {
         for (verb, one, other) in [("loses", &current, &text), ("gains", &text, &current)] {
-            for line in one.lines().filter(|line| !other.lines().any(|same| same == *line)) {
-                planner.note(format!("the announcement {verb}: {}", line.replace(char::is_control, " ")));
+            for line in missing_lines(one, other) {
+                planner.note(format!("the announcement {verb}: {line}"));
             }
         }
     }

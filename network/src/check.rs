@@ -132,6 +132,9 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
     } else {
         findings.fail(SECTION, "quorum", format!("task definition {} is not active", network.task_definition), FIX);
     }
+    if let Some(warning) = crate::spec::small_committee(rule.maxAttesters) {
+        findings.warn(SECTION, "committee", warning, FIX);
+    }
     // The contract accepts certificates under any active definition, not only the one that honest nodes use.
     let events =
         crate::logs::events::<AttestationCenter::TaskDefinitionSet>(planner, center, deployment.first_block())?;

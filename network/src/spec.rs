@@ -27,7 +27,7 @@ tables! {
         pub network: NetworkConfig,
         pub chains: BTreeMap<u64, Chain>,
         #[serde(default)]
-        pub p2p: toml::Table,
+        pub p2p: P2p,
         #[serde(default, skip_serializing_if = "Changes::is_empty")]
         pub changes: Changes,
         pub sets: Sets,
@@ -42,6 +42,13 @@ tables! {
 
     pub struct Chain {
         pub pin_lag_seconds: u64,
+    }
+
+    #[derive(Default)]
+    pub struct P2p {
+        pub bootstrap: Option<Vec<String>>,
+        pub whitelist: Option<Vec<Address>>,
+        pub max_message_bytes: Option<u32>,
     }
 
     pub struct Sets {
@@ -138,6 +145,13 @@ tables! {
         pub payer: Address,
         pub units_per_ether: U96,
     }
+}
+
+/// Warns of a committee so small that a minority of the power often holds a quorum of its seats.
+pub(crate) fn small_committee(seats: u16) -> Option<String> {
+    (1..32)
+        .contains(&seats)
+        .then(|| format!("with `max_attesters = {seats}`, a minority can draw enough seats to approve alone"))
 }
 
 impl Spec {

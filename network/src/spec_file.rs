@@ -77,8 +77,9 @@ fn template(founding: &Founding, first_block: u64, genesis: u64) -> String {
     })
 }
 
+/// Reads the file. Planning validates the values, after it has compared the basic ones with the chain.
 pub fn load(path: &Path) -> Result<Spec> {
-    parse(path, &read(path)?)
+    decode(path, &read(path)?)
 }
 
 fn read(path: &Path) -> Result<String> {
@@ -92,6 +93,12 @@ fn read(path: &Path) -> Result<String> {
 }
 
 fn parse(path: &Path, text: &str) -> Result<Spec> {
+    let spec = decode(path, text)?;
+    validate(&spec)?;
+    Ok(spec)
+}
+
+fn decode(path: &Path, text: &str) -> Result<Spec> {
     let layers = || {
         let mut layers = Layers::new();
         layers.text(path, text)?;
@@ -99,7 +106,6 @@ fn parse(path: &Path, text: &str) -> Result<Spec> {
     };
     let spec = layers()?.load::<Spec>()?.value;
     check_checksums("", &layers()?.load::<Value>()?.value)?;
-    validate(&spec)?;
     Ok(spec)
 }
 
@@ -260,6 +266,8 @@ mod tests {
             ("deadline_seconds = 18", "deadline_seconds = 12", "aggregator_deadline_seconds"),
             ("79C8", "79C9", "`founder`: the address has a wrong checksum"),
             ("\"example\"", "\"my/net\"", "network.name"),
+            ("deadline_seconds = 18", "deadline_seconds = 18000", "use at most 35"),
+            ("bootstrap =", "bootstap =", "did you mean"),
             ("bootstrap =", "listen =", "p2p.listen"),
             ("/ip4/192.0.2.1/tcp/9100", "192.0.2.1", "p2p.bootstrap"),
             ("[task_definitions.1]", "[task_definitions.2]", "[task_definitions.1]"),

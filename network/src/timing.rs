@@ -38,6 +38,12 @@ impl Timing<'_> {
             "aggregator_deadline_seconds",
             "use at least {least}, or operators race the aggregator"
         );
+        let most = network.validity_slots.saturating_mul(slot).saturating_sub(1).max(least);
+        require!(
+            self.deadline <= most,
+            "aggregator_deadline_seconds",
+            "use at most {most}, or operations expire before operators can replace the aggregator"
+        );
         for (&id, &lag) in &self.announced.pin_lags {
             let key = format!("chains.{id}.pin_lag_seconds");
             let least = Preset::of(id).map_or(0, |preset| preset.block_ms / 1_000 + 1);

@@ -28,7 +28,8 @@ pub struct Common {
     /// An endpoint of the chain that has the stake, if that is another one
     #[arg(long, global = true, value_name = "URL", env = "L1_NODE_URL", hide_env_values = true)]
     pub l1_url: Option<String>,
-    /// The network's AttestationCenter. Replaces the file, except for `plan`, `apply` and `schedule`
+    /// The network's AttestationCenter. Replaces the file, except for `plan`, `apply` and `schedule`. Default for
+    /// `check`, and without a file: DITTO_CONTRACT_ADDR
     #[arg(long, global = true, value_name = "ADDRESS", value_parser = parse_address)]
     pub contract_addr: Option<Address>,
     /// Print the result as JSON

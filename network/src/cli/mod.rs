@@ -9,14 +9,21 @@ use std::process::ExitCode;
 use anyhow::{Context, anyhow, ensure};
 use clap::CommandFactory;
 use ditto_network::spec_file::{self, Founding};
-use ditto_network::units::date;
+use ditto_network::units::{date, parse_address};
 use ditto_network::{Error, Kind, check, govern, operators, pending, setup, sources};
 use serde_json::json;
 
 pub use args::Cli;
 use args::{Command, Common, Delivery, Fund, Sending};
 
-pub async fn run(Cli { command, common }: Cli) -> anyhow::Result<ExitCode> {
+pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
+    // A variable that was exported for a node must not redirect the transactions for a file's network.
+    if let Ok(text) = std::env::var("DITTO_CONTRACT_ADDR")
+        && common.contract_addr.is_none()
+        && (matches!(command, Command::Check) || !common.file.exists())
+    {
+        common.contract_addr = Some(parse_address(&text).map_err(|problem| anyhow!("DITTO_CONTRACT_ADDR: {problem}"))?);
+    }
     match command {
         Command::Init(arguments) => init(&common, arguments).await?,
         Command::Plan(arguments) => {

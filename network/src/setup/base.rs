@@ -61,7 +61,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
 pub fn settling(setup: &mut Setup) -> Result<()> {
     let (planner, obls) = (&mut *setup.planner, setup.layout.contract(Kind::Obls));
     if planner.read(obls, OBLS::currentSetIdCall {})? == 0 {
-        planner.note("there is no operator set yet; once operators have registered, run `ditto-network power`");
+        planner.note("there is no operator set yet; once operators have registered, run `ditto-network power`, which also sets `sets.settle_seconds`");
         return Ok(());
     }
     let (owner, seconds) = (planner.owner(obls)?, u64::from(setup.spec.sets.settle_seconds));
@@ -81,6 +81,9 @@ fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Resul
         maxAttesters: wanted.max_attesters,
         minimumAttesterPower: wanted.minimum_attester_power,
     };
+    if let Some(warning) = crate::spec::small_committee(wanted.max_attesters).filter(|_| wanted.active) {
+        planner.note(format!("`task_definitions.{id}`: {warning}"));
+    }
     let is_current = planner.read(center, AttestationCenter::taskDefinitionCall { id })? == definition;
     let key = format!("`task_definitions.{id}`");
     let apply = AttestationCenter::applyTaskDefinitionCall { id, definition: definition.clone() };

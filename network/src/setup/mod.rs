@@ -13,10 +13,10 @@ use std::path::Path;
 use alloy::primitives::Address;
 use alloy::primitives::aliases::U96;
 
-use crate::bindings::OBLS;
+use crate::bindings::{AttestationCenter, OBLS};
 use crate::contracts::Kind;
 use crate::deployment::Deployment;
-use crate::error::Result;
+use crate::error::{Result, require};
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::units::DAY;
@@ -25,8 +25,18 @@ use deploy::Setup;
 
 /// Plans everything that is missing. `entry_point` is the EntryPoint's artifact, read only if the chain lacks it.
 pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()> {
-    spec_file::validate(spec)?;
+    // Other keys are validated against the chain and the slot length, so these two come first.
     spec_file::check_chain(planner, spec)?;
+    match planner.try_read(spec.layout().contract(Kind::Center), AttestationCenter::slotSecondsCall {})? {
+        Some(seconds) => require!(
+            spec.network.slot_seconds == u64::from(seconds),
+            "network.slot_seconds",
+            "it cannot change; restore {seconds}"
+        ),
+        None => planner
+            .note("this founds a new network; to change an existing one, restore its `founder` and `network.name`"),
+    }
+    spec_file::validate(spec)?;
     prerequisites::check(planner, spec)?;
     let setup = &mut Setup { planner, spec, layout: spec.layout() };
     prerequisites::entry_point(setup, entry_point)?;
@@ -44,6 +54,7 @@ pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()
 /// As [`govern::power`]. With the first operator set, also plans the settling time that later sets wait for.
 pub fn power(planner: &mut Planner, spec: &Spec, powers: &[(Address, U96)]) -> Result<()> {
     let deployment = Deployment::of(planner, spec)?;
+    spec_file::validate(spec)?;
     let obls = deployment.require(Kind::Obls)?;
     let is_first = planner.read(obls, OBLS::currentSetIdCall {})? == 0;
     // A time of zero after the first set means that this command was interrupted.

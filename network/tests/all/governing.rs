@@ -58,6 +58,7 @@ fn a_safe_takes_over_and_governs() {
     assert!(founder.pending().is_empty());
     let center = founder.contract("AttestationCenter");
     assert_eq!(chain.read(center, AttestationCenter::taskDefinitionCall { id: 1 }).maxAttesters, 16);
+    assert!(founder.run("check").to_string().contains("a minority can draw"));
 
     let next = founder.key("next");
     founder.run(&format!("schedule aggregator={next}"));

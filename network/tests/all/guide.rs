@@ -149,7 +149,7 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
     let account = serde_json::from_value(created["account"].take()).unwrap();
     chain.fund(account);
     shell.set("ACCOUNT", account);
-    shell.set("RECIPIENT", founder.address);
+    shell.set("RECIPIENT", Address::repeat_byte(0x77));
     // Pays one wei in every slot.
     let edit = "sed -i 's/^cron = .*/every = 1/; s/^amount = .*/amount = \"1\"/' *.toml";
     shell.run(&publish.replace("cd hello", &format!("cd hello; {edit}")));
