@@ -24,11 +24,14 @@ pub fn an_edit_keeps_the_open_run_and_the_spent_budget(shared: &SharedDevnet) {
     shared.edit("wages", "every = 1", &event);
     publish("");
     sent(&shared.rpc, json!({ "to": source }));
+    assert_eq!(run("list")["workflows"][0]["failing"], true);
 
     shared.edit("wages", "\"10000\"", "\"100\"");
     let corrected = publish("");
     assert!(warned(&corrected, "takes over the events"), "{corrected:#}");
     shared.eventually("the payment", || (devnet.wait(devnet.tokens(payee)) == 100).then_some(()));
+    let status = run("status wages");
+    assert!(status["hindrances"] == json!([]) && status["run"]["works"] != false, "the event is paid: {status:#}");
 
     let other = format!("[[policy.allow]]\ntarget = \"{payee}\"\nbudget = {{ per_day = 5 }}\n[[policy.allow]]");
     shared.edit("wages", "[[policy.allow]]", &other);

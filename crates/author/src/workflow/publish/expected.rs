@@ -45,7 +45,11 @@ pub(crate) async fn of(project: &Project, block: &Block) -> Expected {
             let fails = report.trial.filter(|trial| trial.works == Some(false)).map(|trial| trial.explanation);
             let problem = report.problem.map(|problem| problem.message).or(breach).or(fails);
             warnings.extend(problem.map(|problem| {
-                format!("operators would execute nothing now: {problem}\n`ditto-operator workflow run` shows more")
+                let lead = match project.manifest.triggers.iter().any(|trigger| trigger.event.is_some()) {
+                    true => "a dry run with the last event, which may be handled already, fails",
+                    false => "operators would execute nothing now",
+                };
+                format!("{lead}: {problem}\n`ditto-operator workflow run` shows more")
             }));
             (report.cost, report.changes, warnings)
         }

@@ -1,9 +1,12 @@
 //! Signs that an active workflow does not work, although its session, policy and funds are in order.
 
+use ditto_workflow::registry::triggers::Trigger;
+
+use super::attempt::Attempt;
 use super::executions::Ended;
 use super::inspect::WorkflowStatus;
 use super::network::Network;
-use super::overdue::{Memory, OverdueCheck, patience};
+use super::overdue::{Memory, OverdueCheck, is_due, patience};
 use super::state::State;
 use super::{attempt, recent};
 use crate::workflow::nodes::RpcFlag;
@@ -15,10 +18,32 @@ pub(crate) fn last_revert(status: &WorkflowStatus) -> Option<String> {
     Some(format!("its last execution reverted: {}", last.reason.as_deref().unwrap_or("without saying why")))
 }
 
+/// Dry-runs the workflow now. A run receives the last event, so its result counts only if that event still waits.
+pub(crate) async fn current_attempt(
+    network: &Network,
+    status: &WorkflowStatus,
+    code: &[u8],
+    nodes: &[RpcFlag],
+) -> anyhow::Result<Attempt> {
+    let mut attempt = attempt::attempt(network, &status.found, code, nodes, None).await?;
+    let mut triggers = status.found.triggers().unwrap_or_default();
+    triggers.retain(|trigger| !matches!(trigger, Trigger::Limit(_)));
+    if triggers.iter().any(|trigger| matches!(trigger, Trigger::Event(_)))
+        && let Some(published) = recent::published(network, &status.found).await
+    {
+        attempt.tells = is_due(network, status, published).await;
+        let is_only_trigger = matches!(&triggers[..], [Trigger::Event(event)] if event.chain_id == network.rpc.chain());
+        let has_succeeded = status.latest().is_some_and(|last| last.ended == Ended::Succeeded);
+        let is_replay = is_only_trigger && has_succeeded && !attempt.tells;
+        anyhow::ensure!(attempt.works || !is_replay, "no new event is due since its last execution");
+    }
+    Ok(attempt)
+}
+
 /// The problems of a run now, or else the last missed run.
 pub(crate) async fn dry_run(network: &Network, status: &WorkflowStatus) -> Vec<String> {
     if let Ok(code) = attempt::code(network, &status.found).await
-        && let Ok(attempt) = attempt::attempt(network, &status.found, &code, &[], None).await
+        && let Ok(attempt) = current_attempt(network, status, &code, &[]).await
         && attempt.tells
         && !attempt.problems.is_empty()
     {

@@ -13,7 +13,7 @@ use serde_json::json;
 use super::attempt::{self, Attempt};
 use super::inspect::WorkflowStatus;
 use super::network::Network;
-use crate::workflow::nodes::{Block, RpcFlag};
+use crate::workflow::nodes::{self, At, Block, RpcFlag};
 use crate::workflow::units::date;
 use crate::workflow::{due, holding};
 use ditto_workflow::registry::triggers::{EventFilter, Trigger};
@@ -95,7 +95,7 @@ impl Memory {
         let mut holds = true;
         for trigger in &triggers {
             match trigger {
-                Trigger::Event(event) => dates.push(emitted(look, event).await.filter(|at| *at > since)?),
+                Trigger::Event(event) => dates.push(emitted(look, event, latest).await.filter(|at| *at > since)?),
                 // Only the target chain's endpoint is always known. Events of other chains are found by the
                 // workflow's own runs.
                 Trigger::Condition(condition) if condition.chain_id == network.rpc.chain() => {
@@ -128,11 +128,18 @@ pub(crate) async fn open_run(network: &Network, status: &WorkflowStatus, publish
     would_act(&check, status, due).await.map(|_| due)
 }
 
-/// The time of the last matching event, in Unix seconds.
-async fn emitted(look: &OverdueCheck<'_>, event: &EventFilter) -> Option<u64> {
+/// Whether all triggers have fired since the last execution.
+pub(crate) async fn is_due(network: &Network, status: &WorkflowStatus, published: u64) -> bool {
+    let check = OverdueCheck { network, nodes: &[], patience: 0, published };
+    Memory::due_at(&check, status, &mut Seen::default()).await.is_some()
+}
+
+/// The time of the last matching event up to `latest`, in Unix seconds. Newer events must not hide an overdue one.
+async fn emitted(look: &OverdueCheck<'_>, event: &EventFilter, latest: u64) -> Option<u64> {
     let network = look.network;
     let rpc: &Arc<Rpc> = Some(&network.rpc).filter(|rpc| rpc.chain() == event.chain_id)?;
-    let logs = holding::last(rpc, &network.block, event).await.ok()?;
+    let block = nodes::block(rpc, At::Time(latest)).await.ok()?;
+    let logs = holding::last(rpc, &block, event).await.ok()?;
     let last = logs.last()?;
     if let Some(time) = last.block_timestamp {
         return Some(time);
@@ -151,7 +158,12 @@ async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64
     let OverdueCheck { network, nodes, .. } = look;
     let found = &status.found;
     let code = attempt::code(network, found).await.ok()?;
-    let slot = network.schedule?.slot_at_ms(second.saturating_mul(1_000));
+    let pace = network.pace()?;
+    let slot = match found.for_operators().events().next() {
+        // The first slot whose pin contains the event.
+        Some(_) => Some(pace.slot_from(second.saturating_add(pace.pin_lag))),
+        None => pace.schedule.slot_at_ms(second.saturating_mul(1_000)),
+    };
     let then = attempt::attempt(network, found, &code, nodes, slot).await;
     // The endpoint may no longer have that block's state.
     let tried = match then.ok().filter(|attempt| attempt.outcome != "read_failed") {

@@ -231,7 +231,7 @@ async fn inspect_with_names(
         }
     }
     let attempt = match (nodes, &code) {
-        (Some(nodes), Ok(code)) => Some(attempt::attempt(network, &status.found, code, nodes, None).await),
+        (Some(nodes), Ok(code)) => Some(diagnosis::current_attempt(network, &status, code, nodes).await),
         (Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
         (None, _) => None,
     };
