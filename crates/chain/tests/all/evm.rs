@@ -306,8 +306,8 @@ async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
 async fn cheap_calls_have_a_result_only_if_more_gas_would_not_change_it() {
     let anvil = Anvil::start(0).await;
     // Returns its gas; loops for ever; calls the loop and returns whether that succeeded.
-    let codes = ["0x5a5f5260205ff3", "0x5b5f56", "0x5f5f5f5f60a15afa5f5260205ff3"];
-    let others = [0xa0, 0xa1, 0xa2].map(Address::with_last_byte);
+    let codes = ["0x5a5f5260205ff3", "0x5b5f56", "0x5f5f5f5f62c0c0a15afa5f5260205ff3"];
+    let others = [0xa0, 0xa1, 0xa2].map(|last| Address::left_padding_from(&[0xc0, 0xc0, last]));
     for (address, code) in others.iter().zip(codes) {
         anvil.ask("anvil_setCode", json!([address, code])).await;
     }
