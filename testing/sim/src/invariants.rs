@@ -93,12 +93,6 @@ impl InvariantChecker {
         self.broken.push(what);
     }
 
-    /// The number of slots in which a node proposed something.
-    #[must_use]
-    pub fn turns(&self, node: usize) -> usize {
-        self.proposed.keys().filter(|(from, _)| *from == node).count()
-    }
-
     fn is_honest(&self, node: usize) -> bool {
         self.operators.get(node).is_some_and(|(_, honest)| *honest)
     }

@@ -27,9 +27,9 @@ const RECOVERY_SLOTS: u64 = 16;
 /// The operations that must execute in that time.
 const ENOUGH: usize = 2;
 
-/// The slots with wrong proposals after which a performer must have been suspended: three would do if all operators had
-/// an opinion of each.
-const NOTICED: usize = 10;
+/// The slots with wrong proposals at rank 0 after which a performer must have been suspended: three would do if all
+/// operators had an opinion of each.
+const NOTICED: usize = 7;
 /// The slots for which the other operators continue after that. All other faults have ended by then.
 const AFTER_SUSPENSION: u64 = 7;
 
@@ -139,7 +139,8 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
         world.checker.violation(what);
     }
     for (at, _) in setting.liars.iter().filter(|(at, lie)| *lie == Lie::Wrong && !world.nodes[*at].was_suspended) {
-        let turns = world.checker.turns(*at);
+        let turns = world.first_rank_turns(*at);
+        world.checker.note(format_args!("{at} was not suspended after {turns} turns at rank 0"));
         if turns >= NOTICED {
             let what =
                 format!("(5) all that operator {at} proposed in {turns} slots was wrong, and it was never suspended");
