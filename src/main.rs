@@ -8,7 +8,7 @@ use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
 use ditto_author::workflow::{self, WorkflowCommand};
 use ditto_core::config::show;
-use ditto_core::console::{self, told};
+use ditto_core::console::{self, display_error};
 use ditto_core::hardening::forbid_dumps;
 use ditto_core::telemetry::catalog::{catalog, table};
 use ditto_core::terminal::with_causes;
@@ -208,7 +208,7 @@ fn main() -> ExitCode {
         // The problem was already printed.
         Ok(false) => ExitCode::FAILURE,
         Err(error) => {
-            eprintln!("ditto-operator: {}", told(&with_causes(&error)));
+            eprintln!("ditto-operator: {}", display_error(&with_causes(&error)));
             ExitCode::FAILURE
         }
     }

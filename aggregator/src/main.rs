@@ -199,7 +199,7 @@ fn main() -> ExitCode {
         }
         Err(error) => {
             // Our errors already contain their causes.
-            eprintln!("error: {}", console::told(&error.to_string()));
+            eprintln!("error: {}", console::display_error(&error.to_string()));
             ExitCode::FAILURE
         }
     }

@@ -21,7 +21,7 @@ pub fn parse<C: Parser>() -> C {
 }
 
 fn refuse(error: &clap::Error, of_workflow: bool) -> ! {
-    let mut text = console::told(&error.render().ansi().to_string());
+    let mut text = console::display_error(&error.render().ansi().to_string());
     if let Some(hint) = hint(error, of_workflow) {
         text = format!("{}\n\n{hint}\n", text.trim_end());
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::bail;
 use clap::Args;
-use ditto_core::console::told;
+use ditto_core::console::display_error;
 use ditto_core::top::{self, TopError, TopOptions};
 
 use ditto_core::terminal::with_causes;
@@ -45,7 +45,7 @@ pub fn run(flags: &TopFlags, listens: impl FnOnce() -> anyhow::Result<SocketAddr
         (shown, unread) => {
             shown?;
             if let Some(unread) = unread {
-                eprintln!("That was the operator at the usual address: {}", told(&unread));
+                eprintln!("That was the operator at the usual address: {}", display_error(&unread));
             }
             Ok(())
         }
