@@ -30,15 +30,17 @@ impl World {
 
     /// The number of slots in which a node proposed as the first one drawn. Later ranks do not count towards a suspension.
     pub fn first_rank_turns(&self, at: usize) -> usize {
-        let first_drawn = |proposal: &Proposal| {
-            let set = self.chain.latest().state.set(proposal.setId)?;
-            let seed = self.chain.blocks.iter().find(|block| block.number == set.created.0 + 2)?.hash;
-            let members = set.members.iter().cloned().map(|crate::chain::Member { controller, signer, power, key }| {
-                Member { controller, signer, power: power.into(), key }
-            });
-            let drawn = performers(&OperatorSet::new(proposal.setId, members.collect(), seed), proposal.slot, 1);
-            set.members.get(*drawn.first()?).map(|member| (member.controller, member.signer))
-        };
+        let first_drawn =
+            |proposal: &Proposal| {
+                let set = self.chain.latest().state.set(proposal.setId)?;
+                let seed = self.chain.blocks.iter().find(|block| block.number == set.created.0 + 2)?.hash;
+                let members =
+                    set.members.clone().into_iter().map(|crate::chain::Member { controller, signer, power, key }| {
+                        Member { controller, signer, power: power.into(), key }
+                    });
+                let drawn = performers(&OperatorSet::new(proposal.setId, members.collect(), seed), proposal.slot, 1);
+                set.members.get(*drawn.first()?).map(|member| (member.controller, member.signer))
+            };
         let proposals = self.checker.batches.values().map(|batch| &batch.proposal);
         let own = proposals.filter(|proposal| first_drawn(proposal) == Some((self.controller(at), proposal.performer)));
         own.map(|proposal| proposal.slot).collect::<BTreeSet<_>>().len()
