@@ -7,14 +7,12 @@ use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_chain::{Batcher, Clients, Head, Heads, Rpc, RpcConfigError, SetReader, first_block};
-use ditto_core::doctor::ports::NOT_IN_THE_SET;
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{Metrics, Readiness, Serving, disk, reload, serve, supervisor};
 use ditto_executor::service::{Executor, Shared};
 use ditto_executor::turn::Turn as ExecutorTurn;
 use ditto_p2p::admission::{AcceptedSets, ConsensusIdentity, SetAdmission};
 use ditto_p2p::{self as p2p, Event, Keypair, Network, Topic, Transport};
-use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Clock, SlotClock};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::operators::OperatorSet;
@@ -38,7 +36,7 @@ pub use crate::keyring::Keys;
 use crate::observe::agreement;
 use crate::observe::checks::neighbour::{self, Neighbour};
 use crate::observe::checks::rules::Rules;
-use crate::observe::checks::{doppelganger, no_peers, signer, suspension};
+use crate::observe::checks::{doppelganger, no_peers, peers, signer, suspension};
 use crate::observe::history::ends::Endings;
 use crate::observe::history::{History, Recent};
 use crate::observe::income::{self, Income};
@@ -260,7 +258,13 @@ impl Node {
         let others =
             no_peers::RuleSources { peers: network.watch_peers(), contract, nodes: network.watch_others_rules() };
         let apart = no_peers::watch(config.clone(), others, stop.clone());
-        follow_peers(network.clone(), (admitted.clone(), key), (set_changed.clone(), apart), peers_ready, stop.clone());
+        peers::follow(
+            network.clone(),
+            (admitted.clone(), key),
+            (set_changed.clone(), apart),
+            peers_ready,
+            stop.clone(),
+        );
         tokio::spawn(agreement::watch(stats.agreement.clone(), agreement_ready, stop.clone()));
         tokio::spawn(signer::watch(admitted.clone(), key, keys.signer.address(), signer_ready, stop.clone()));
         tokio::spawn(suspension::watch(admitted.clone(), key, turns_ready, stop.clone()));
@@ -572,34 +576,4 @@ async fn first_set(sets: &SetReader, heads: &Heads, checks: &Checks, clock: &Slo
             }
         }
     }
-}
-
-/// Keeps the readiness check for peers up to date, and checks peers again when the set changes.
-fn follow_peers(
-    network: Network,
-    (sets, key): (AcceptedSets, PublicKey),
-    (set_changed, mut apart): (Arc<Notify>, watch::Receiver<Option<String>>),
-    ready: ditto_core::telemetry::Check,
-    stop: CancellationToken,
-) {
-    tokio::spawn(async move {
-        let mut peers = network.watch_peers();
-        loop {
-            let aggregator = peers.borrow_and_update().iter().any(|peer| peer.role.is_aggregator());
-            ready.set((!aggregator).then(|| {
-                let member = sets.get().current().is_some_and(|set| set.by_key(&key).is_some());
-                let why = apart.borrow_and_update().as_ref().map(|why| format!(": {why}")).unwrap_or_default();
-                if member || !why.is_empty() {
-                    return format!("not connected to the aggregator{why}");
-                }
-                format!("{NOT_IN_THE_SET}: peers admit only its members, and this operator watches until it is one. `ditto-operator doctor` shows what is missing, or that it was convicted")
-            }));
-            tokio::select! {
-                () = stop.cancelled() => return,
-                () = set_changed.notified() => network.recheck(),
-                changed = peers.changed() => if changed.is_err() { return },
-                Ok(()) = apart.changed() => {}
-            }
-        }
-    });
 }

@@ -3,6 +3,7 @@
 pub mod doppelganger;
 pub mod neighbour;
 pub mod no_peers;
+pub(crate) mod peers;
 pub mod rules;
 pub mod signer;
 pub mod suspension;
