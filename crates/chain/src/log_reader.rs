@@ -260,6 +260,18 @@ impl Rpc {
         Ok(BlockNumHash { number, hash })
     }
 
+    /// Whether a block is on the chain that ends in `anchor`. The endpoint is asked only if the cached headers do not
+    /// show it.
+    ///
+    /// # Errors
+    /// As [`Self::ask`].
+    pub async fn is_ancestor(&self, block: BlockNumHash, anchor: BlockNumHash) -> Result<bool, RpcError> {
+        match self.descends(anchor, block) {
+            Some(known) => Ok(known),
+            None => Ok(self.ancestor(anchor, block.number).await? == block),
+        }
+    }
+
     /// Whether the cached headers prove that the filter matches no log.
     #[must_use]
     pub fn headers_exclude(&self, anchor: BlockNumHash, filter: &LogFilter) -> bool {

@@ -56,12 +56,7 @@ impl Registry {
     async fn rewind_to_ancestor(&mut self, rpc: &Rpc, pin: BlockNumHash) -> Result<(), RpcError> {
         for _ in 0..REWINDS {
             let Some((number, hash)) = self.published.synced() else { break };
-            let synced = BlockNumHash { number, hash };
-            let is_ancestor = match rpc.descends(pin, synced) {
-                Some(known) => known,
-                None => rpc.ancestor(pin, number).await? == synced,
-            };
-            if is_ancestor {
+            if rpc.is_ancestor(BlockNumHash { number, hash }, pin).await? {
                 break;
             }
             self.audit.schedule();

@@ -7,10 +7,8 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use alloy::serde::quantity;
-use ditto_chain::{Rpc, RpcError};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
 use parking_lot::Mutex;
@@ -26,14 +24,6 @@ pub(super) const REORG_DEPTH: u64 = 64;
 const FINAL_DEPTH: u64 = 8 * REORG_DEPTH;
 /// Most remembered positions, in some 15 MB: a day's slots of two chains.
 const MAX_CACHED_BLOCKS: usize = 100_000;
-
-/// Whether a block is on the chain that ends in a pin.
-pub(super) async fn is_ancestor(rpc: &Rpc, block: BlockNumHash, pin: BlockNumHash) -> Result<bool, RpcError> {
-    match rpc.descends(pin, block) {
-        Some(known) => Ok(known),
-        None => Ok(rpc.ancestor(pin, block.number).await? == block),
-    }
-}
 
 #[derive(Clone, Copy, Deserialize)]
 struct Block {

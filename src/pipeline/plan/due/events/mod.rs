@@ -18,7 +18,7 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::{Mutex, MutexGuard};
 
-use super::blocks::{REORG_DEPTH, is_ancestor};
+use super::blocks::REORG_DEPTH;
 use watches::{Known, Watches};
 
 /// Blocks between two rereads of all recent blocks. Groups that are too large for a filter are left out, because their
@@ -51,7 +51,7 @@ impl EventIndex {
         // Nothing changes before the last request is answered, so this may be cancelled.
         let pin = anchor(pin);
         let tip = self.watches.lock().tip.unwrap_or(pin);
-        let is_reorganised = !is_ancestor(self.node.rpc(), tip, pin).await?;
+        let is_reorganised = !self.node.rpc().is_ancestor(tip, pin).await?;
         let after = if is_reorganised { tip.number.min(pin.number).saturating_sub(REORG_DEPTH) } else { tip.number };
         let oldest = after.saturating_sub(REORG_DEPTH);
         let again = previous.unwrap_or(after).clamp(oldest, after);

@@ -23,7 +23,7 @@ use super::bitmap::{SPENT, spent};
 use super::index::{Change, Index};
 use super::records::{Execution, Key, Records, Source};
 use crate::observe::failures::Failures;
-use crate::pipeline::plan::due::blocks::{REORG_DEPTH, is_ancestor};
+use crate::pipeline::plan::due::blocks::REORG_DEPTH;
 
 /// Lanes below this number are workflow ids in every account's layout. Other operations have random lanes.
 pub(super) const LANES: u64 = 1 << 24;
@@ -91,7 +91,7 @@ impl Follower {
         let rpc = self.node.rpc();
         let from = loop {
             let Some(tip) = self.index.borrow().tip() else { break self.first_block };
-            if is_ancestor(rpc, tip, pin).await? {
+            if rpc.is_ancestor(tip, pin).await? {
                 break tip.number + 1;
             }
             self.index.send_modify(Index::rewind);
