@@ -1,4 +1,4 @@
-//! Prepares the Rust sources of the published `v8x` for `include!`, and compiles its QuickJS with our two C files.
+//! Prepares the Rust sources of the published `v8x` for `include!`, and compiles its QuickJS with our C files.
 
 use std::{
     env,
@@ -44,7 +44,7 @@ fn build() -> Result<(), Box<dyn Error>> {
     fs::write(out.join("bc_embed.rs"), "pub static EMBEDDED_BC: &[u8] = &[];")?;
 
     compile_c(&sources.join(QUICKJS));
-    for path in ["build.rs", "no_wasm.c", "unchanged.c"] {
+    for path in ["build.rs", "accessed.c", "no_wasm.c", "unchanged.c"] {
         println!("cargo:rerun-if-changed={path}");
     }
     Ok(())

@@ -268,3 +268,5 @@ bool ditto_idle(const JSValue *context)
     JSContext *ctx = JS_VALUE_GET_PTR(*context);
     return !JS_IsJobPending(JS_GetRuntime(ctx));
 }
+
+#include "accessed.c"

@@ -23,15 +23,26 @@ const LONGEST_CHUNK: usize = 64 << 10;
 /// Unsent reads are sent when a run waits for one, or when they reach this many bytes.
 const UNSENT: usize = 16 << 10;
 
-/// Makes a run that compiles its code.
+/// Makes a run that compiles its code, unless the host sends the JavaScript from an earlier run.
 pub(crate) fn run(mut engine: Engine, socket: OwnedFd) -> ! {
     let mut wire = Wire::new(socket);
-    let Some((tag, payload)) = wire.receive() else { exit() };
+    let mut frame = wire.receive();
+    let cached =
+        frame.take_if(|(tag, _)| *tag == message::JAVASCRIPT).and_then(|(_, text)| String::from_utf8(text).ok());
+    let Some((tag, payload)) = frame.or_else(|| wire.receive()) else { exit() };
     let Some((head, code)) = message::read_job(tag, &payload) else { exit() };
     wire.limits = head.limits.clone();
     match String::from_utf8(code.to_vec()) {
         Ok(source) => {
-            let compiled = engine.compile(source, head.limits.code_nesting, false);
+            let javascript = cached.map(Ok).unwrap_or_else(|| {
+                let javascript = engine.transpile(&source, head.limits.code_nesting)?;
+                // Sent before any of it runs, so that it cannot depend on the run's input.
+                let fits = javascript.len() < message::javascript_bound(source.len());
+                message::write_javascript(&mut wire.unsent, if fits { &javascript } else { "" });
+                wire.flush();
+                Ok(javascript)
+            });
+            let compiled = engine.load(source, javascript.map(|javascript| (javascript, false)));
             engine.run(compiled, head, Box::new(wire))
         }
         Err(_) => wire.end(Outcome::Threw { message: "the published code is not UTF-8".into(), line: None }),
@@ -157,6 +168,10 @@ impl Port for Wire {
             // A workflow must not be able to catch this, because a failed read says nothing about the chain.
             ReadAnswer::Failed => self.end(Outcome::ReadFailed),
         })
+    }
+
+    fn reads_only(&mut self) {
+        message::write_reads_only(&mut self.unsent);
     }
 
     fn end(&mut self, outcome: Outcome) -> ! {

@@ -67,8 +67,9 @@ pub struct SandboxConfig {
     /// 5 s.
     pub zygote_backoff_ms: u64,
     /// Most private memory of all workers' templates together, in bytes. A template is a process that has compiled
-    /// a workflow, so that its runs need not; the least recently used ones are dropped first. Each takes about 1
-    /// MiB per worker. With less than 4 MiB per worker, there are none.
+    /// a workflow, so that its runs need not; the least used ones are dropped first. Each takes about 1
+    /// MiB per worker. With less than 4 MiB per worker, there are none. Another quarter of this caches the
+    /// compiled JavaScript of workflows without a template.
     pub templates_bytes: u64,
     /// Maximum limits of one run.
     pub limits: Limits,

@@ -3,7 +3,9 @@
 
 pub use crate::engine::fuzz_api::{sdk, too_deep};
 pub use crate::host::fuzz_api::HostRun;
-pub use crate::message::{FromChild, frame_bound, write_again, write_end, write_log, write_read};
+pub use crate::message::{
+    FromChild, frame_bound, write_again, write_end, write_javascript, write_log, write_read, write_reads_only,
+};
 use crate::{Limits, frame, message};
 
 /// The datagrams between a worker and its zygote.

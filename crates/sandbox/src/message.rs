@@ -22,6 +22,9 @@ const LOG: u8 = 2;
 const END: u8 = 3;
 const PAUSE: u8 = 4;
 const AGAIN: u8 = 5;
+const READS_ONLY: u8 = 6;
+/// In both directions: from a child that compiled its source, and to later ones before their job.
+pub(crate) const JAVASCRIPT: u8 = 16;
 
 /// Output bytes of a call besides its data: recipient and value count, the length does not.
 const CALL_HEAD: usize = 52;
@@ -54,6 +57,15 @@ pub enum FromChild {
     },
     /// The last run left no state behind: the process can make another one of the same code.
     Again,
+    /// The outcome that follows depends only on the workflow and the answers to its reads.
+    ReadsOnly,
+    /// The compiled source; empty if it is too long to send.
+    JavaScript(String),
+}
+
+/// Longest frame with the JavaScript of a source of this length. Indentation makes minified code grow.
+pub(crate) fn javascript_bound(source_bytes: usize) -> usize {
+    2 * source_bytes + 4_096
 }
 
 /// Longest frame of an honest child with these limits.
@@ -247,6 +259,14 @@ pub fn write_again(out: &mut Vec<u8>) {
     frame::write(out, AGAIN, &[]);
 }
 
+pub fn write_reads_only(out: &mut Vec<u8>) {
+    frame::write(out, READS_ONLY, &[]);
+}
+
+pub fn write_javascript(out: &mut Vec<u8>, javascript: &str) {
+    frame::write(out, JAVASCRIPT, &[javascript.as_bytes()]);
+}
+
 /// Parses one frame of a child.
 pub(crate) fn from_child(tag: u8, payload: &[u8], limits: &Limits) -> Result<FromChild, MessageError> {
     match tag {
@@ -267,6 +287,11 @@ pub(crate) fn from_child(tag: u8, payload: &[u8], limits: &Limits) -> Result<Fro
         LOG => Ok(FromChild::Log(String::from_utf8_lossy(payload).into_owned())),
         AGAIN if payload.is_empty() => Ok(FromChild::Again),
         AGAIN => Err(MessageError::Malformed("again")),
+        READS_ONLY if payload.is_empty() => Ok(FromChild::ReadsOnly),
+        READS_ONLY => Err(MessageError::Malformed("reads only")),
+        JAVASCRIPT => String::from_utf8(payload.to_vec())
+            .map(FromChild::JavaScript)
+            .map_err(|_| MessageError::Malformed("javascript")),
         END | PAUSE => {
             let (code, rest) = payload.split_first().ok_or(MessageError::Malformed("end"))?;
             let (consumed, body) = rest.split_first_chunk::<4>().ok_or(MessageError::Malformed("end"))?;

@@ -18,6 +18,7 @@ use crate::{
     host::{Busy, Pool, Queued},
     job::{Job, Reads},
     limits::Limits,
+    observed::Observed,
     outcome::{Outcome, Report},
 };
 
@@ -84,6 +85,16 @@ impl Sandbox {
 
     /// Queues a job. `done` is called once, on a worker's thread: it must return quickly, like [`Reads::read`].
     pub fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
+        self.submit_observed(job, reads, Box::new(|report, _| done(report)))
+    }
+
+    /// Like [`Sandbox::submit`]; `done` also learns whether the outcome depended on the run's slot.
+    pub fn submit_observed(
+        &self,
+        job: Job,
+        reads: Arc<dyn Reads>,
+        done: Box<dyn FnOnce(Report, Observed) + Send>,
+    ) -> Result<(), Busy> {
         let pool = self.shared.pool(job.input.edition).ok_or(Busy)?;
         pool.submit(Queued { job, reads, done, lost: 0 })
     }

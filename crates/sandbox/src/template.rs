@@ -47,7 +47,7 @@ pub(crate) fn serve(mut engine: Engine, socket: OwnedFd, zygote: i32, filters: &
         Err(_) => exit(),
     };
     let Some(Code { nesting, evaluates, source }) = receive_code(&control) else { exit() };
-    let mut compiled = engine.compile(source, nesting, true);
+    let mut compiled = engine.compile(source, nesting);
     if !compiled.repeatable() {
         exit()
     }

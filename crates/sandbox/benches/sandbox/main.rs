@@ -4,7 +4,7 @@
 //! ```text
 //! cargo bench -p ditto-sandbox --bench sandbox                      everything but the soak; about a minute
 //! cargo bench -p ditto-sandbox --bench sandbox -- --soak [RUNS]     100,000 runs of all kinds; fails when memory grows
-//! cargo bench -p ditto-sandbox --bench sandbox -- --only seen       one part: seen, examples, first, scaling, memory, deadline, deno
+//! cargo bench -p ditto-sandbox --bench sandbox -- --only seen       one part: seen, examples, different, first, scaling, memory, deadline, deno
 //! ```
 //! The workload is `dense.ts`: 10 KB of TypeScript, three reads answered from memory, one ABI encoding. `examples` runs
 //! two examples of workflows instead.
@@ -54,6 +54,10 @@ fn main() {
     if wanted("examples") {
         let speed = measure::examples(&[0], time);
         rows.push(row("sandbox.example_run_cpu_us", 1e6 / speed.cpu, "us", None, &speed.note()));
+    }
+    if wanted("different") {
+        let speed = measure::different(&[0], time);
+        rows.push(row("sandbox.one_of_10000_scripts_cpu_us", 1e6 / speed.cpu, "us", None, &speed.note()));
     }
     if wanted("first") {
         let speed = measure::first(&[0], time);

@@ -56,19 +56,31 @@ impl Speed {
 /// Runs the workload repeatedly.
 pub fn seen(workers: usize, cores: &[usize], time: Duration) -> Speed {
     let code: Arc<[u8]> = workload::DENSE.as_bytes().into();
-    speed(workers, cores, time, workload::Cache::new(), || workload::job(code.clone()))
+    speed(workers, cores, (WARM, time), workload::Cache::new(), || workload::job(code.clone()))
 }
 
 /// Runs the examples in turn.
 pub fn examples(cores: &[usize], time: Duration) -> Speed {
     let mut examples = workload::examples().into_iter().cycle();
-    speed(1, cores, time, Arc::new(workload::Word), || examples.next().unwrap())
+    speed(1, cores, (WARM, time), Arc::new(workload::Word), || examples.next().unwrap())
+}
+
+/// Runs 10,000 different variants of the examples in turn. Each has run before.
+pub fn different(cores: &[usize], time: Duration) -> Speed {
+    const SCRIPTS: usize = 10_000;
+    let variant = |(job, number): (Job, usize)| Job {
+        code: [&job.code, format!("// {number}").as_bytes()].concat().into(),
+        ..job
+    };
+    let jobs: Vec<Job> = workload::examples().into_iter().cycle().zip(0..SCRIPTS).map(variant).collect();
+    let mut jobs = jobs.iter().cycle();
+    speed(1, cores, (2 * SCRIPTS, time), Arc::new(workload::Word), || jobs.next().unwrap().clone())
 }
 
 /// Runs the workload in a module that is new every time.
 pub fn first(cores: &[usize], time: Duration) -> Speed {
     let mut number = 0;
-    speed(1, cores, time, workload::Cache::new(), || {
+    speed(1, cores, (WARM, time), workload::Cache::new(), || {
         number += 1;
         workload::job(workload::unseen(number))
     })
@@ -77,7 +89,7 @@ pub fn first(cores: &[usize], time: Duration) -> Speed {
 fn speed(
     workers: usize,
     cores: &[usize],
-    time: Duration,
+    (warm, time): (usize, Duration),
     reads: Arc<dyn Reads>,
     mut job: impl FnMut() -> Job,
 ) -> Speed {
@@ -95,7 +107,7 @@ fn speed(
         report.cpu
     };
     (0..AHEAD * workers).for_each(|_| submit());
-    for _ in 0..WARM * workers {
+    for _ in 0..warm * workers {
         one();
         submit();
     }

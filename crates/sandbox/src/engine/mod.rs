@@ -17,6 +17,7 @@ mod imports;
 mod large_pages;
 mod lines;
 mod nesting;
+mod observed;
 mod ops;
 mod program_text;
 mod runtime;

@@ -6,7 +6,7 @@ use std::cell::{Cell, RefCell};
 
 use deno_core::{op2, v8};
 
-use super::{abi, compile, ens, lines, runtime::Port, state};
+use super::{abi, compile, ens, lines, observed, runtime::Port, state};
 use crate::{
     edition::Edition,
     limits::Limits,
@@ -302,6 +302,7 @@ fn op_chain_read(#[string] chain: String, #[string] method: String, #[string] pa
 #[op2(fast)]
 fn op_of_the_run() {
     end_if_ahead();
+    observed::report();
 }
 
 #[op2(fast)]
@@ -327,6 +328,9 @@ fn op_end(scope: &mut v8::PinScope<'_, '_>, #[string] kind: String, #[string] de
     let plain = matches!(outcome, Outcome::Calls(_) | Outcome::NothingToDo);
     let over = state::idle(scope);
     with(|running| {
+        if outcome == Outcome::NothingToDo && !observed::slot() {
+            running.port.reads_only();
+        }
         if !plain || !running.repeats {
             running.port.end(outcome);
         }

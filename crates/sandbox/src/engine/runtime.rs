@@ -8,7 +8,7 @@ use super::sdk::Sdk;
 use super::{
     WORKFLOW_FILE, abi, compile, floats, holes,
     large_pages::LargePages,
-    lines, ops, program_text,
+    lines, observed, ops, program_text,
     stack::{Watched, Watermark},
     state,
 };
@@ -36,6 +36,8 @@ pub(crate) trait Port {
     fn log(&mut self, line: &str);
     /// Blocks until the oldest unanswered read has its answer; `None` when every read is answered.
     fn next_answer(&mut self) -> Option<Answer>;
+    /// Reports that the outcome which follows depends only on the workflow and the answers to its reads.
+    fn reads_only(&mut self);
     /// Ends the process.
     fn end(&mut self, outcome: Outcome) -> !;
     /// Reports how the run ended, without ending the process. Ends the process instead if a read is pending that
@@ -83,6 +85,8 @@ const AHEAD_BYTES: usize = 10 << 20;
 
 thread_local! {
     static MODULES: std::cell::RefCell<Vec<(&'static str, v8::Global<v8::Module>)>> = const { std::cell::RefCell::new(Vec::new()) };
+    /// The identity hashes of `MODULES`.
+    static IDENTITIES: std::cell::RefCell<Vec<std::num::NonZeroI32>> = const { std::cell::RefCell::new(Vec::new()) };
     /// Set when the SDK is loaded: every later import comes from a workflow.
     static LOADED: std::cell::Cell<bool> = const { std::cell::Cell::new(false) };
 }
@@ -144,12 +148,21 @@ impl Engine {
         holes::fill(scope);
     }
 
-    /// Compiles and links a module without evaluating it. So a run cannot tell whether this happened in its own
-    /// process or in a template. Only a template `opens` the module, so that its runs can be followed by others.
-    pub(crate) fn compile(&mut self, source: String, nesting: u32, opens: bool) -> Compiled {
-        let linked = compile::compile(self.edition, &source, nesting)
-            .map(|compiled| if opens { compiled.opened() } else { (compiled.javascript, false) })
-            .and_then(|(javascript, open)| Ok((self.link(&source, &javascript)?, open)));
+    /// Compiles and links a module for a template, without evaluating it. So a run cannot tell whether this happened
+    /// in its own process. The module is opened, so that its runs can be followed by others.
+    pub(crate) fn compile(&mut self, source: String, nesting: u32) -> Compiled {
+        let javascript = compile::compile(self.edition, &source, nesting).map(compile::Compiled::opened);
+        self.load(source, javascript)
+    }
+
+    /// The JavaScript of a source, for a single run.
+    pub(crate) fn transpile(&self, source: &str, nesting: u32) -> Result<String, Outcome> {
+        compile::compile(self.edition, source, nesting).map(|compiled| compiled.javascript)
+    }
+
+    /// Links a source's JavaScript, which comes with whether it is opened.
+    pub(crate) fn load(&mut self, source: String, javascript: Result<(String, bool), Outcome>) -> Compiled {
+        let linked = javascript.and_then(|(javascript, open)| Ok((self.link(&source, &javascript)?, open)));
         let (module, open) = match linked {
             Ok((module, open)) => (Ok(module), open),
             Err(outcome) => (Err(self.with_regex_line(outcome, &source)), false),
@@ -296,7 +309,9 @@ impl Engine {
         let undefined: v8::Local<v8::Value> = v8::undefined(scope).into();
         let operands = operands(scope, *edition, job)?;
         let prepare = v8::Local::new(scope, &*prepare);
-        if prepare.call(scope, undefined, &operands).is_none() {
+        if let Some(ctx) = prepare.call(scope, undefined, &operands) {
+            observed::watch(scope, ctx);
+        } else {
             if scope.is_execution_terminating() {
                 return None;
             }
@@ -403,6 +418,7 @@ fn load<'s>(
         return Err(EngineError::Load(name, message));
     };
     MODULES.with_borrow_mut(|modules| modules.push((name, v8::Global::new(scope, module))));
+    IDENTITIES.with_borrow_mut(|identities| identities.push(module.get_identity_hash()));
     module.get_module_namespace().try_into().map_err(|_| EngineError::Load(name, "no namespace".into()))
 }
 
@@ -427,12 +443,7 @@ fn resolve<'s>(
     v8::callback_scope!(unsafe scope, context);
     let specifier = specifier.to_rust_string_lossy(scope);
     // The engine resolves the SDK's own imports again with every module that imports the SDK.
-    let own = !LOADED.get()
-        || MODULES.with_borrow(|modules| {
-            modules
-                .iter()
-                .any(|(_, module)| v8::Local::new(scope, module).get_identity_hash() == referrer.get_identity_hash())
-        });
+    let own = !LOADED.get() || IDENTITIES.with_borrow(|own| own.contains(&referrer.get_identity_hash()));
     if !own && specifier.starts_with("ditto:") {
         return None;
     }

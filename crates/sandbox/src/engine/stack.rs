@@ -93,6 +93,10 @@ impl Port for Watched {
         self.port.next_answer()
     }
 
+    fn reads_only(&mut self) {
+        self.port.reads_only();
+    }
+
     fn end(&mut self, outcome: Outcome) -> ! {
         // An uncaught stack overflow is the author's mistake, and is reported as an exception.
         let keeps_outcome = matches!(outcome, Outcome::Threw { .. }) || outcome.trouble();

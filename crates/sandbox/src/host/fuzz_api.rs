@@ -28,7 +28,7 @@ impl HostRun {
     ) -> std::io::Result<Self> {
         let bell = Arc::new(Bell::new()?);
         let limits = job.limits.clone();
-        let queued = Queued { job, reads, done, lost: 0 };
+        let queued = Queued { job, reads, done: Box::new(|report, _| done(report)), lost: 0 };
         let mut run = Run::new(queued, Origin::Zygote, 0, limits, socket, Duration::from_secs(1));
         run.write();
         Ok(Self { run, bell, chunk: run::chunk() })

@@ -13,7 +13,7 @@ use crossbeam_channel::{Receiver, Sender, TrySendError, bounded};
 use parking_lot::Mutex;
 use thiserror::Error;
 
-use super::{run::Queued, wake::Bell, worker::Booted, worker::Worker};
+use super::{code_cache::CodeCache, run::Queued, wake::Bell, worker::Booted, worker::Worker};
 use crate::{config::SandboxConfig, edition::Edition};
 
 /// Workers without a job for this long end if another edition has jobs: a network changes its edition only once.
@@ -41,9 +41,11 @@ impl Pool {
         let (booted, ready) = bounded(config.workers);
         let mut bells = Vec::new();
         let mut threads = Vec::new();
+        let cache = CodeCache::new(config.templates_bytes / 4);
         for index in 0..config.workers {
             let bell = Arc::new(Bell::new().map_err(std::io::Error::from)?);
-            let worker = Worker::new(edition, config.clone(), queue.clone(), bell.clone(), booted.clone());
+            let worker =
+                Worker::new(edition, config.clone(), cache.clone(), queue.clone(), bell.clone(), booted.clone());
             bells.push(bell);
             threads.push(std::thread::Builder::new().name(format!("sandbox-{index}")).spawn(move || worker.work())?);
         }

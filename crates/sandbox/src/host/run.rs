@@ -16,6 +16,7 @@ use rustix::{
 };
 
 use super::{
+    code_cache::{Cached, Vacancy},
     greeting,
     spare::{Counters, Process, Spares},
     wake::{Bell, Delivery},
@@ -25,6 +26,7 @@ use crate::{
     job::{Job, ReadAnswer, ReadReply, ReadRequest, Reads},
     limits::Limits,
     message::{self, FromChild},
+    observed::Observed,
     outcome::{Outcome, Report},
 };
 
@@ -38,16 +40,21 @@ const UNANSWERED: u8 = 3;
 pub(crate) struct Queued {
     pub(crate) job: Job,
     pub(crate) reads: Arc<dyn Reads>,
-    pub(crate) done: Box<dyn FnOnce(Report) + Send>,
+    pub(crate) done: Box<dyn FnOnce(Report, Observed) + Send>,
     /// Number of zygotes that died during it.
     pub(crate) lost: u32,
 }
 
 impl Queued {
     pub(crate) fn report(self, report: Report) {
+        self.report_observed(report, Observed::Slot);
+    }
+
+    fn report_observed(self, report: Report, observed: Observed) {
+        let observed = if report.outcome == Outcome::NothingToDo { observed } else { Observed::Slot };
         let done = self.done;
         // A caller's panic must not end the worker and its other runs.
-        if catch_unwind(AssertUnwindSafe(|| done(report))).is_err() {
+        if catch_unwind(AssertUnwindSafe(|| done(report, observed))).is_err() {
             tracing::error!("a caller of the sandbox panicked on its report");
         }
     }
@@ -95,6 +102,9 @@ pub(crate) struct Run {
     /// Zero for a run that the host ended, because its progress depended on time.
     consumed: usize,
     logs: Vec<String>,
+    observed: Observed,
+    /// Where to store the JavaScript that the child compiles. Only its first message may have that.
+    vacancy: Option<Vacancy>,
     started: Option<Instant>,
     /// Timeout for the zygote to fork and to reap.
     patience: Duration,
@@ -137,6 +147,8 @@ impl Run {
             answered: 0,
             consumed: 0,
             logs: Vec::new(),
+            observed: Observed::Slot,
+            vacancy: None,
             started: None,
             before: (0, Duration::ZERO),
             stays: false,
@@ -162,6 +174,22 @@ impl Run {
         run.before = (runs, time);
         run.start(Some(pidfd));
         run
+    }
+
+    /// Sends the cached JavaScript before the job, or expects it from the child. Call this before the first `write`.
+    pub(crate) fn use_cache(&mut self, cached: Cached) {
+        match cached {
+            Cached::Hit(javascript) => {
+                let job = std::mem::take(&mut self.out);
+                message::write_javascript(&mut self.out, &javascript);
+                self.out.extend(job);
+            }
+            Cached::Miss(vacancy) => {
+                let bound = message::javascript_bound(self.queued.job.code.len());
+                self.decoder = Decoder::new(bound.max(message::frame_bound(&self.limits)));
+                self.vacancy = Some(vacancy);
+            }
+        }
     }
 
     pub(crate) fn started(&self) -> bool {
@@ -262,7 +290,14 @@ impl Run {
                 Ok(None) => return true,
                 Err(error) => Err(error.to_string()),
             };
+            let vacancy = self.vacancy.take();
             match message {
+                Ok(FromChild::JavaScript(javascript)) => match vacancy {
+                    Some(vacancy) => vacancy.fill(&javascript),
+                    None => self.broke_protocol("JavaScript that was not expected"),
+                },
+                Ok(FromChild::ReadsOnly) if self.observed == Observed::Slot => self.observed = Observed::ReadsOnly,
+                Ok(FromChild::ReadsOnly) => self.broke_protocol("a repeated message"),
                 Ok(FromChild::Read { chain_id, method, params }) => {
                     self.ask(ReadRequest { chain_id, method, params }, bell)
                 }
@@ -394,6 +429,7 @@ impl Run {
             reads,
             consumed,
             logs,
+            observed,
             socket,
             pidfd,
             counters,
@@ -408,7 +444,7 @@ impl Run {
             let process = Process { pid, pidfd, counters, socket, runs: runs + 1, time };
             spares.keep(template, process, memory, decoder, limits);
         }
-        report_run(queued, ended, reads, consumed, logs, time.saturating_sub(earlier), memory);
+        queued.report_observed(report_of(ended, reads, consumed, logs, time.saturating_sub(earlier), memory), observed);
     }
 
     /// The run has ended, and its process is gone; `cpu` is the process's total.
@@ -420,25 +456,25 @@ impl Run {
         {
             *outcome = Outcome::OutOfMemory;
         }
-        report_run(self.queued, self.ended, self.reads, self.consumed, self.logs, cpu, peak_memory_bytes);
+        let report = report_of(self.ended, self.reads, self.consumed, self.logs, cpu, peak_memory_bytes);
+        self.queued.report_observed(report, self.observed);
     }
 }
 
-fn report_run(
-    queued: Queued,
+fn report_of(
     ended: Option<(Outcome, Duration)>,
     mut reads: Vec<Read>,
     consumed: usize,
     logs: Vec<String>,
     cpu: Duration,
     peak_memory_bytes: u64,
-) {
+) -> Report {
     let (outcome, wall) = ended.unwrap_or((Outcome::Crashed, Duration::ZERO));
     for read in reads.iter_mut().skip(consumed) {
         read.digest = digest(UNANSWERED, &[]);
     }
     let reads = reads.into_iter().map(|read| (read.request, read.digest)).collect();
-    queued.report(Report { outcome, reads, logs, wall, cpu, peak_memory_bytes });
+    Report { outcome, reads, logs, wall, cpu, peak_memory_bytes }
 }
 
 /// An answer's kind, as sent and hashed, and its bytes.

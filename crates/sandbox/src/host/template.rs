@@ -40,6 +40,8 @@ pub(crate) struct Template {
     /// Its private memory, in bytes.
     pub(crate) bytes: u64,
     pub(crate) last_use: u64,
+    /// Recent runs of its code.
+    pub(crate) uses: u32,
 }
 
 /// A violation of the protocol by a template, or its death.
@@ -66,6 +68,7 @@ impl Template {
             deadline: Some(Instant::now() + patience),
             bytes: 0,
             last_use: 0,
+            uses: 0,
         }
     }
 

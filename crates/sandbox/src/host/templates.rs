@@ -8,8 +8,14 @@ use std::{
 
 use super::template::{ASSUMED_BYTES, Template};
 
-/// Most remembered codes that were seen once, and most that get no further template.
+/// Most remembered codes that get no further template.
 const REMEMBERED: usize = 4_096;
+/// Most codes without a template whose runs are counted.
+const COUNTED: usize = 65_536;
+/// Counts are halved after this many runs per code: enough that equally busy codes have similar counts.
+const RUNS_PER_HALVING: usize = 16;
+/// A code displaces a template only if it runs this many times as often, because a template costs several runs.
+const DISPLACEMENT_FACTOR: u32 = 4;
 
 /// Identifies a template: the code, and its nesting limit.
 type Key = (Arc<[u8]>, u32);
@@ -17,7 +23,7 @@ type Key = (Arc<[u8]>, u32);
 pub(crate) enum Lookup {
     /// There is a template with this token, and it can fork.
     Ready(u64),
-    /// The code ran a second time: create a template, which evaluates the module unless that failed before.
+    /// The code runs often enough: create a template, which evaluates the module unless that failed before.
     Wanted { evaluates: bool },
     /// Compile the code in the run.
     None,
@@ -40,14 +46,16 @@ pub(crate) struct Templates {
     /// Finds an allocation that was probably seen before by its address, without comparing bytes.
     by_address: HashMap<(usize, usize, u32), u64>,
     hasher: RandomState,
-    seen: Recent,
+    /// Recent runs of codes without a template, by hash.
+    uses: HashMap<u64, u32>,
+    runs_since_halving: usize,
     /// Code whose evaluation depends on the run: its templates leave the evaluation to the runs.
     unevaluated: Recent,
     refused: Recent,
     clock: u64,
 }
 
-/// The most recent hashes. On a collision, a code gets its template one run early, or none.
+/// The most recent hashes. On a collision, a code may get no template.
 #[derive(Default)]
 struct Recent {
     order: VecDeque<u64>,
@@ -78,7 +86,8 @@ impl Templates {
             by_code: HashMap::new(),
             by_address: HashMap::new(),
             hasher: RandomState::new(),
-            seen: Recent::default(),
+            uses: HashMap::new(),
+            runs_since_halving: 0,
             unevaluated: Recent::default(),
             refused: Recent::default(),
             clock: 0,
@@ -90,6 +99,7 @@ impl Templates {
         if self.budget < ASSUMED_BYTES {
             return Lookup::None;
         }
+        self.age();
         let address = (code.as_ptr() as usize, code.len(), nesting);
         // A template keeps its code allocated, so no other code can have the same address.
         let known = self.by_address.get(&address).or_else(|| self.by_code.get(&(code.clone(), nesting))).copied();
@@ -97,18 +107,46 @@ impl Templates {
             self.clock += 1;
             let Some(template) = self.by_token.get_mut(&token) else { return Lookup::None };
             template.last_use = self.clock;
+            template.uses += 1;
             return if template.compiled() { Lookup::Ready(token) } else { Lookup::None };
         }
         let hash = self.hasher.hash_one((code, nesting));
-        if !self.seen.insert(hash) || self.refused.known.contains(&hash) {
+        let uses = *self.uses.entry(hash).and_modify(|uses| *uses += 1).or_insert(1);
+        if uses < 2 || self.refused.known.contains(&hash) || !self.admits(uses) {
             return Lookup::None;
         }
         Lookup::Wanted { evaluates: !self.unevaluated.known.contains(&hash) }
     }
 
+    /// Whether there is room for the template of a code with this many runs, or one that it may displace.
+    fn admits(&self, uses: u32) -> bool {
+        self.bytes() + ASSUMED_BYTES <= self.budget
+            || self.by_token.values().any(|template| template.uses + 1 < uses / DISPLACEMENT_FACTOR)
+    }
+
+    /// Halves all counts from time to time, so that they follow the current load.
+    fn age(&mut self) {
+        self.runs_since_halving += 1;
+        let codes = self.uses.len() + self.by_token.len();
+        if self.runs_since_halving <= RUNS_PER_HALVING * codes && self.uses.len() < COUNTED {
+            return;
+        }
+        self.runs_since_halving = 0;
+        self.by_token.values_mut().for_each(|template| template.uses /= 2);
+        self.uses.retain(|_, uses| {
+            *uses /= 2;
+            *uses > 0
+        });
+    }
+
+    fn bytes(&self) -> u64 {
+        self.by_token.values().map(|template| template.bytes).sum()
+    }
+
     pub(crate) fn insert(&mut self, token: u64, mut template: Template) {
         self.clock += 1;
         template.last_use = self.clock;
+        template.uses = self.uses.remove(&self.hasher.hash_one((&template.code, template.nesting))).unwrap_or(0);
         template.bytes = ASSUMED_BYTES;
         self.by_code.insert((template.code.clone(), template.nesting), token);
         self.by_address.insert((template.code.as_ptr() as usize, template.code.len(), template.nesting), token);
@@ -116,12 +154,14 @@ impl Templates {
         self.evict(token);
     }
 
-    /// Drops the least recently used templates until the rest fits; never `keep`, nor one with pending runs.
+    /// Drops the least used templates until the rest fits; never `keep`, nor one with pending runs.
     pub(crate) fn evict(&mut self, keep: u64) {
-        let mut bytes: u64 = self.by_token.values().map(|template| template.bytes).sum();
+        let mut bytes = self.bytes();
         while bytes > self.budget {
             let candidates = self.by_token.iter().filter(|(token, template)| **token != keep && template.idle());
-            let Some((token, _)) = candidates.min_by_key(|(_, template)| template.last_use) else { return };
+            let Some((token, _)) = candidates.min_by_key(|(_, template)| (template.uses, template.last_use)) else {
+                return;
+            };
             let token = *token;
             bytes -= self.remove(token).map_or(0, |template| template.bytes);
         }
@@ -139,6 +179,7 @@ impl Templates {
         let template = self.by_token.remove(&token)?;
         self.by_code.remove(&(template.code.clone(), template.nesting));
         self.by_address.remove(&(template.code.as_ptr() as usize, template.code.len(), template.nesting));
+        self.uses.insert(self.hasher.hash_one((&template.code, template.nesting)), template.uses.max(1));
         Some(template)
     }
 
@@ -157,9 +198,9 @@ impl Templates {
 
     /// Drops all templates after their zygote died. The history of codes stays.
     pub(crate) fn clear(&mut self) {
-        self.by_token.clear();
-        self.by_code.clear();
-        self.by_address.clear();
+        for token in self.by_token.keys().copied().collect::<Vec<_>>() {
+            self.remove(token);
+        }
     }
 }
 
@@ -213,6 +254,23 @@ mod tests {
         templates.evict(4);
         assert_eq!(templates.iter().map(|(token, _)| token).collect::<Vec<_>>(), [4]);
         assert!(matches!(Templates::new(0).lookup(&code("a"), 256), Lookup::None));
+    }
+
+    #[test]
+    fn only_a_much_busier_code_displaces_a_template() {
+        let mut templates = Templates::new(10 * ASSUMED_BYTES);
+        let mut made = 0;
+        let mut run = |text: &str| {
+            if matches!(templates.lookup(&code(text), 256), Lookup::Wanted { .. }) {
+                made += 1;
+                insert(&mut templates, made, text);
+            }
+            made
+        };
+        // Each round has another order, because 211 is prime.
+        let rounds = (1..100).flat_map(|round| (0..211).map(move |place| place * round % 211));
+        assert_eq!(rounds.map(|number| run(&number.to_string())).max(), Some(10));
+        assert_eq!((0..200).map(|_| run("busy")).max(), Some(11));
     }
 
     #[test]

@@ -13,6 +13,7 @@ use crossbeam_channel::{Receiver, Sender};
 use rustix::net::{AddressFamily, SocketFlags, SocketType, socketpair};
 
 use super::{
+    code_cache::CodeCache,
     greeting,
     link::Link,
     meter::Meter,
@@ -67,6 +68,7 @@ pub(crate) struct Worker {
     failures: u32,
     runs: HashMap<u64, Run>,
     templates: Templates,
+    cache: Arc<CodeCache>,
     spares: Spares,
     /// Jobs to repeat because their zygote died before they ran. At most `children_per_worker`.
     again: VecDeque<Queued>,
@@ -79,6 +81,7 @@ impl Worker {
     pub(crate) fn new(
         edition: Edition,
         config: SandboxConfig,
+        cache: Arc<CodeCache>,
         jobs: Receiver<Queued>,
         bell: Arc<Bell>,
         booted: Sender<Booted>,
@@ -89,6 +92,7 @@ impl Worker {
             edition,
             config,
             templates,
+            cache,
             jobs,
             bell,
             booted: Some(booted),
@@ -210,7 +214,11 @@ impl Worker {
         let cpu_seconds = limits.wall_ms.div_ceil(1_000) + 1;
         let fork = Fork { token, memory_bytes: limits.memory_bytes, cpu_seconds };
         let patience = self.patience();
+        let nesting = limits.code_nesting;
         let mut run = Run::new(queued, origin, token, limits, ours, patience);
+        if origin == Origin::Zygote {
+            run.use_cache(self.cache.lookup(&run.queued.job.code, nesting));
+        }
         // Sends the job before the child exists, as far as the socket accepts it.
         run.write();
         if let Origin::Template { template, .. } = origin {

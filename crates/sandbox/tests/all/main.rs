@@ -4,6 +4,7 @@
 mod determinism;
 mod hostile;
 mod hostile_corpus;
+mod observed;
 mod reads;
 mod runs;
 mod scripts;

@@ -46,6 +46,8 @@ fn lies() -> Vec<Lie> {
         lie("a chain that the job does not have", read(1)),
         lie("reads without end", read(CHAIN).repeat(1_000)),
         lie("lines without end", frame(2, b"x").repeat(1_000)),
+        lie("JavaScript after the run began", [frame(2, b"x"), frame(16, b"1")].concat()),
+        lie("claims without end", frame(6, b"").repeat(1_000)),
         lie("an answer before it came", [read(CHAIN), end(1, 2)].concat()),
         ("a failed read that it survives", read(CHAIN), Some(end(1, 1))),
         ("a failed read that it did not consume", read(CHAIN), Some(end(10, 0))),

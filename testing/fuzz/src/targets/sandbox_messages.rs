@@ -57,6 +57,8 @@ fn check(tag: u8, payload: &[u8], limits: &Limits) {
             fuzz_api::write_end(&mut again, outcome, *consumed, *stays);
         }
         FromChild::Again => fuzz_api::write_again(&mut again),
+        FromChild::ReadsOnly => fuzz_api::write_reads_only(&mut again),
+        FromChild::JavaScript(text) => fuzz_api::write_javascript(&mut again, text),
     }
     // A decoded message has the same meaning when it is encoded and decoded again.
     let (tag, payload) = fuzz_api::frames([&again[..]], usize::MAX).pop().unwrap_or_default();
