@@ -25,6 +25,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::stake::StakeConfig;
 use crate::duties::standby::StandbyConfig;
+use crate::feeds::FeedsConfig;
 use crate::observe::history::HistoryConfig;
 use ditto_workflow::reads::ReadsConfig;
 
@@ -57,6 +58,9 @@ pub struct OperatorConfig {
     /// Cache of the runs' chain reads.
     #[serde(default)]
     pub reads: ReadsConfig,
+    /// Limits on signed values from outside the chain.
+    #[serde(default)]
+    pub feeds: FeedsConfig,
     /// The journal's writer.
     #[serde(default)]
     pub journal: WriterConfig,
@@ -115,7 +119,8 @@ pub enum Activation {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct AuthorsConfig {
-    /// Address and port at which authors can ask why a run of theirs was not executed. Default: none.
+    /// Address and port at which authors can ask why a run of theirs was not executed, and deliver signed values.
+    /// Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub listen: Option<SocketAddr>,
     /// Also serve a web page there. It uses this operator's endpoint of the target chain.
@@ -140,6 +145,8 @@ pub struct StagesConfig {
     pub sign: StageConfig,
     /// Votes to be sent.
     pub cast: StageConfig,
+    /// Signed values to be verified.
+    pub feeds: StageConfig,
 }
 
 impl Default for StagesConfig {
@@ -153,6 +160,7 @@ impl Default for StagesConfig {
             judge: StageConfig::waiting(4_096, 1),
             sign: StageConfig::waiting(256, 2),
             cast: StageConfig::waiting(256, 32),
+            feeds: StageConfig::waiting(1_024, 1),
         }
     }
 }

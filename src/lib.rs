@@ -15,6 +15,7 @@
 pub mod commands;
 pub mod config;
 pub mod duties;
+pub mod feeds;
 pub mod keyring;
 pub mod load;
 pub mod membership;

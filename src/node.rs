@@ -44,6 +44,7 @@ use crate::observe::slot_stats::{self, SlotStats};
 use crate::observe::status::StatusSource;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::plan::Checks;
+use crate::pipeline::values::Deliveries;
 use crate::pipeline::{self, Deps};
 use crate::slashing_protection::{Journal, rollback_guard};
 use ditto_author::author_api::page::Pages;
@@ -158,12 +159,20 @@ impl Node {
         let target = chains[&config.network.target_chain].rpc().clone();
         status.follow_balance(target.clone(), stop.clone());
         crate::observe::governance::follow(target.clone(), contracts, stop.clone());
+        let deliveries = Arc::<Deliveries>::default();
         if let Some(listen) = config.authors.listen {
             let (network, first_block) = (config.network.clone(), config.registry_first_block);
             let lag = config.chains[&network.target_chain].pin_lag_seconds;
             let page = || Pages::new(network, target.clone(), contracts, first_block, lag);
             let shown = Shown { recent, pages: config.authors.page.then(|| Arc::new(page())) };
-            let served = server::serve_with_readiness(listen, shown, readiness.clone(), stop.clone()).await;
+            let served = server::serve_with_readiness(
+                listen,
+                shown,
+                readiness.clone(),
+                deliveries.clone().routes(),
+                stop.clone(),
+            )
+            .await;
             served.map_err(|error| anyhow::anyhow!("`authors.listen`: cannot listen on {listen}: {error}"))?;
         }
         // The zygotes start while the operator waits for its chains.
@@ -335,6 +344,7 @@ impl Node {
             network.subscribe(Topic::Internal);
         }
         network.subscribe(Topic::Offers);
+        network.subscribe(Topic::Feeds);
         let evidence = Store::open(&config.state_dir, config.standby.evidence);
         // Not fatal: voting is more important.
         let evidence = evidence
@@ -406,6 +416,7 @@ impl Node {
             turns: in_flight,
             transport,
             events,
+            deliveries,
             attention,
             stats,
             evidence,

@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 use crate::duties::stake;
 use crate::duties::standby::Feed;
 use crate::load::offers::Offers;
-use crate::pipeline::messages::JudgeInput;
+use crate::pipeline::messages::{JudgeInput, ValueInput};
 
 #[allow(clippy::too_many_arguments)] // called once, by the pipeline
 /// Reads the network's events until it ends. Proposals are decoded and sent to the judge. Gossiped votes are for
@@ -26,6 +26,7 @@ pub async fn listen(
     standby: Feed,
     internal: stake::Feed,
     offers: Arc<Offers>,
+    values: Outbox<ValueInput>,
     stopping: CancellationToken,
 ) {
     loop {
@@ -80,6 +81,9 @@ pub async fn listen(
             }
             Some(Event::Gossip { topic: Topic::Offers, bytes, role, token, .. }) => {
                 transport.report(token, offers.hear(&bytes, role));
+            }
+            Some(Event::Gossip { topic: Topic::Feeds, bytes, token, .. }) => {
+                values.offer_now(ValueInput::Gossiped { bytes, token }, Deadline::none());
             }
             Some(Event::Vote { bytes, from, role, reply }) => standby.direct(bytes, from, role, reply),
             // The network logs both events itself.
@@ -174,6 +178,7 @@ mod tests {
             Feed::none(),
             stake::Feed::new(certify),
             Offers::new(nowhere.clone(), AcceptedSets::new(), clock),
+            pipeline.queue("feeds", &StageConfig::waiting(2, 1)).0,
             CancellationToken::new(),
         )
         .await;

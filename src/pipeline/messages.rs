@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
-use alloy::primitives::{B256, U256};
+use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Head;
 use ditto_p2p::{MessageToken, PeerId};
 use ditto_protocol::clock::Slot;
@@ -20,8 +20,10 @@ use ditto_protocol::terms::Terms;
 use ditto_protocol::verdict::{Reason, VerdictVector};
 use ditto_protocol::wire::Split;
 use ditto_runtime::stage::{Deadline, Outbox};
+use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 
+use crate::feeds::{Added, Inputs, Refusal};
 use crate::load::control::{DEFERRED, Permit};
 use crate::load::room::Room;
 use crate::observe::history::Event;
@@ -145,9 +147,11 @@ pub struct Due {
     pub events: Events,
 }
 
-/// The logs that triggered an occurrence.
+/// The logs that triggered an occurrence, and its signed values.
 #[derive(Clone, Debug, Default)]
 pub struct Events {
+    /// The values of its feeds.
+    pub inputs: Inputs,
     /// Ordered by chain, block and index.
     pub logs: Arc<[ditto_sandbox::Event]>,
     /// Whether more events wait than a run can get.
@@ -220,6 +224,8 @@ pub enum Trouble {
     InFlight,
     /// A trigger could not be evaluated.
     Trigger,
+    /// A feed has no value for the slot, or several.
+    NoValue,
     /// The workflow's code could not be fetched.
     Code,
     /// The sandbox's queue was full.
@@ -242,6 +248,7 @@ impl Trouble {
             Self::Deferred => DEFERRED,
             Self::InFlight => "under_way",
             Self::Trigger => "trigger",
+            Self::NoValue => "no_value",
             Self::Code => "code",
             Self::Busy => "busy",
             Self::Crashed => "crashed",
@@ -330,6 +337,23 @@ pub enum JudgeInput {
         /// The pending gossip verdict.
         token: Option<MessageToken>,
     },
+    /// An occurrence that may have to run again with a proposal's values. It precedes the first result.
+    UsesFeeds(Box<Due>),
+    /// An occurrence does not run with a proposal's values, and keeps its result.
+    NoRerun { slot: Slot, occurrence: Occurrence },
+}
+
+/// Input of the feeds stage: signed values that are not verified yet.
+#[derive(Debug)]
+pub enum ValueInput {
+    /// From a client of the server for authors.
+    Delivered { feed: B256, bytes: Vec<u8>, reply: oneshot::Sender<Result<Added, Refusal>> },
+    /// From another operator, after the feed's id.
+    Gossiped { bytes: Vec<u8>, token: MessageToken },
+    /// From a proposal, for an occurrence that is to run with them.
+    Proposed { due: Box<Due>, inputs: Vec<Bytes> },
+    /// From a proposal, for a workflow that this operator did not run.
+    Unplanned { workflow: WorkflowId, inputs: Vec<Bytes> },
 }
 
 impl From<Note> for JudgeInput {

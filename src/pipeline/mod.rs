@@ -25,6 +25,9 @@
 //! - **sign** journals the verdicts, then signs them;
 //! - **cast** sends the vote to the aggregator.
 //!
+//! Beside them, **feeds** verifies signed [values] from outside the chain. Plan takes them from its store. If a proposal has
+//! others, the judge sends the occurrence through feeds to simulate again.
+//!
 //! Feedback goes through shared state. [`InFlight`](in_flight::InFlight) keeps plan from repeating a workflow whose operation
 //! the judge has approved, or whose run returned nothing. [`LoadControl`] sets the quota and the number of permits from the
 //! time that occurrences take, and keeps a proposed occurrence from being deferred. The judge also records each performer's
@@ -59,6 +62,7 @@ pub mod messages;
 pub mod plan;
 pub mod propose;
 pub mod simulate;
+pub mod values;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -87,9 +91,11 @@ use self::plan::due::{IndexOptions, Occurrences, open_index};
 use self::plan::{Admission, Ahead, Checks, Finder, Opener, Plan};
 use self::propose::Propose;
 use self::simulate::{Runs, Simulate};
+use self::values::{Deliveries, Verify};
 use crate::config::OperatorConfig;
 use crate::duties::attention::Attention;
 use crate::duties::{stake, standby};
+use crate::feeds::Feeds;
 use crate::load::control::LoadControl;
 use crate::load::costs::Costs;
 use crate::load::offers::Offers;
@@ -140,6 +146,8 @@ pub struct Deps {
     pub transport: Arc<dyn Transport>,
     /// Messages from the others.
     pub events: mpsc::Receiver<Event>,
+    /// Signed values from the server for authors.
+    pub deliveries: Arc<Deliveries>,
     /// The attention test.
     pub attention: Arc<Attention>,
     /// Statistics of recent slots.
@@ -193,6 +201,19 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let (judge, to_judge) = pipeline.queue("judge", &sizes.judge);
     let (sign, to_sign) = pipeline.queue("sign", &sizes.sign);
     let (cast, to_cast) = pipeline.queue("cast", &sizes.cast);
+    let (values, to_verify) = pipeline.queue("feeds", &sizes.feeds);
+
+    let feeds = Arc::new(Feeds::new(network.target_chain, config.feeds));
+    deps.deliveries.connect(feeds.clone(), &values);
+    pipeline.io(
+        to_verify,
+        Verify {
+            feeds: feeds.clone(),
+            transport: transport.clone(),
+            simulate: simulate.feedback(),
+            judge: judge.feedback(),
+        },
+    );
 
     pipeline.source("slots", |stopping| plan::slots(clock.clone(), plan, stopping));
     pipeline.source("slot_log", |stopping| slot_stats::log_slots(stats.clone(), clock.clone(), stopping));
@@ -249,7 +270,8 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
                 contracts,
                 in_flight.clone(),
                 IndexOptions { first_block, store, failures: stats.failures.clone() },
-            ),
+            )
+            .with_feeds(feeds),
             stats: stats.clone(),
         },
         opener: Opener {
@@ -340,6 +362,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             evidence,
             sign,
             propose,
+            values: values.feedback(),
             open: BTreeMap::new(),
             last_set: None,
         },
@@ -358,7 +381,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         None => stake::Feed::none(),
     };
     pipeline.source("gossip", |stopping| {
-        gossip::listen(events, transport, admitted, judge, arrived, feed, internal, offers, stopping)
+        gossip::listen(events, transport, admitted, judge, arrived, feed, internal, offers, values, stopping)
     });
     Ok(pipeline)
 }

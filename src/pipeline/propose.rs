@@ -347,7 +347,8 @@ fn covered(mut tasks: Vec<OwnTask>, context: &SlotContext) -> Vec<OwnTask> {
 }
 
 fn task_bytes(task: &Task) -> usize {
-    TASK_BYTES + task.op.call_data.len() + OBSERVATION_BYTES * task.evidence.len()
+    let inputs: usize = task.inputs.iter().map(|input| input.len()).sum();
+    TASK_BYTES + task.op.call_data.len() + inputs + OBSERVATION_BYTES * task.evidence.len()
 }
 
 #[cfg(test)]

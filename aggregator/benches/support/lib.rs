@@ -202,7 +202,7 @@ pub fn batch(slot: u64, performer: u64, tasks: u64) -> Arc<Batch> {
             valid_until: network.valid_until(slot),
             share: Default::default(),
         },
-        evidence: Vec::new(),
+        evidence: Vec::new(), inputs: Vec::new(),
         run: B256::with_last_byte(3),
     };
     let tasks: Vec<Task> = (0..tasks).map(task).collect();

@@ -12,7 +12,7 @@ use std::collections::{HashSet, VecDeque};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
-use alloy::primitives::Keccak256;
+use alloy::primitives::{B256, Keccak256};
 use libp2p::PeerId;
 use libp2p::gossipsub::{
     self, ConfigBuilder, IdentTopic, IdentityTransform, Message, MessageAuthenticity, MessageId, PeerScoreParams,
@@ -23,6 +23,7 @@ use tokio::sync::mpsc;
 
 use super::auth::Realm;
 use super::config::P2pConfig;
+use ditto_protocol::task::MAX_INPUT_BYTES;
 use ditto_protocol::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES, OFFER_BYTES};
 
 pub(super) type Gossip = gossipsub::Behaviour<IdentityTransform, WhitelistSubscriptionFilter>;
@@ -60,13 +61,15 @@ pub enum Topic {
     Internal,
     /// Overloaded operators' offers for the next slot. Only operators subscribe to it, and they forward nothing.
     Offers,
+    /// Signed values from outside the chain, each after the id of its feed. Only operators subscribe to it.
+    Feeds,
 }
 
 /// An upper bound on the size of a vote on an internal message.
 const MAX_INTERNAL_BYTES: usize = 256;
 
 impl Topic {
-    pub const ALL: [Self; 5] = [Self::Proposals, Self::Votes, Self::Splits, Self::Internal, Self::Offers];
+    pub const ALL: [Self; 6] = [Self::Proposals, Self::Votes, Self::Splits, Self::Internal, Self::Offers, Self::Feeds];
     /// The topics to which every node subscribes.
     const BASIC: [Self; 3] = [Self::Proposals, Self::Votes, Self::Splits];
 
@@ -79,6 +82,7 @@ impl Topic {
             Self::Splits => "splits",
             Self::Internal => "internal",
             Self::Offers => "offers",
+            Self::Feeds => "feeds",
         }
     }
 
@@ -90,6 +94,7 @@ impl Topic {
             Self::Splits => MAX_SPLIT_BYTES.min(max_message_bytes),
             Self::Internal => MAX_INTERNAL_BYTES.min(max_message_bytes),
             Self::Offers => OFFER_BYTES.min(max_message_bytes),
+            Self::Feeds => (B256::len_bytes() + MAX_INPUT_BYTES).min(max_message_bytes),
         }
     }
 

@@ -45,6 +45,8 @@ pub struct Rules {
     pub interval_from_due_time: bool,
     /// A script can discard its events with an operation that makes no call.
     pub discards: bool,
+    /// A workflow can use signed values from outside the chain.
+    pub feeds: bool,
     /// The common work order takes payers in turn.
     pub fair_order: bool,
     /// A missed due time is retried in every period at first, in a slot that depends on its workflow.
@@ -75,6 +77,7 @@ impl Edition {
             takeovers: third,
             interval_from_due_time: third,
             discards: third,
+            feeds: third,
             fair_order: third,
             staggered_retries: third,
         }

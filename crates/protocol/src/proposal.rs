@@ -9,6 +9,7 @@ use alloy_core::primitives::{B256, U256, keccak256};
 use serde::{Deserialize, Serialize};
 
 use crate::consent::{Proposal, SigningDomain};
+use crate::edition::Edition;
 use crate::signers::has_signed;
 pub use crate::signers::recover;
 use crate::task::{Task, TaskHashes};
@@ -130,6 +131,12 @@ impl ProposedBatch {
     #[must_use]
     pub fn id(&self, domain: &SigningDomain) -> BatchId {
         BatchId { proposal: domain.proposal_digest(&self.proposal), index: self.index }
+    }
+
+    /// Whether nodes of this edition can decode it. They would penalise a peer that forwards another batch.
+    #[must_use]
+    pub fn is_known_in(&self, edition: Edition) -> bool {
+        edition.rules().feeds || self.tasks.iter().all(|task| task.inputs.is_empty())
     }
 
     /// Checks everything that needs no further knowledge: counts, hashes, chain and signature. Cheap checks come

@@ -3,7 +3,7 @@
 //! A [`Task`] is the ERC-4337 operation for an [`Occurrence`], with the terms of its consent, the evidence that
 //! triggered it, and the proof of the computation.
 
-use alloy_core::primitives::{B256, keccak256};
+use alloy_core::primitives::{B256, Bytes, keccak256};
 use serde::{Deserialize, Serialize};
 
 use crate::evidence::{Observation, hash_evidence};
@@ -12,6 +12,11 @@ use crate::userop::{PackedUserOperation, UserOperation};
 
 pub use crate::occurrence::{Occurrence, Region, Share, WorkflowId};
 pub use crate::userop::ConsentTerms;
+
+/// Most signed values of a task, and so most feeds of a workflow.
+pub const MAX_INPUTS: usize = 4;
+/// Most bytes of a signed value. A Pyth update with 19 signatures has about 1,700.
+pub const MAX_INPUT_BYTES: usize = 4_096;
 
 /// The proposed operation of one occurrence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,6 +29,9 @@ pub struct Task {
     pub terms: ConsentTerms,
     /// The observations on the chains that triggered it.
     pub evidence: Vec<Observation>,
+    /// The signed values that its run used, ordered by the names of their feeds.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub inputs: Vec<Bytes>,
     /// Hash over all other inputs and results of the simulation; see [`ProofOfTask`].
     pub run: B256,
 }
@@ -62,7 +70,18 @@ impl Task {
     #[must_use]
     pub fn proof(&self) -> B256 {
         let terms = self.terms.encode(self.occurrence);
-        keccak256([self.run.as_slice(), hash_evidence(&self.evidence).as_slice(), &terms].concat())
+        keccak256([self.run.as_slice(), self.evidence_hash().as_slice(), &terms].concat())
+    }
+
+    /// The hash of the evidence, followed by the hashes of the signed values if there are any.
+    #[must_use]
+    pub fn evidence_hash(&self) -> B256 {
+        let observed = hash_evidence(&self.evidence);
+        if self.inputs.is_empty() {
+            return observed;
+        }
+        let words: Vec<B256> = std::iter::once(observed).chain(self.inputs.iter().map(keccak256)).collect();
+        keccak256(words.concat())
     }
 }
 

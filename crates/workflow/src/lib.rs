@@ -3,6 +3,7 @@
 //! - [`registry`], [`curated`]: published workflows with their triggers and options, and the versions that curators announce;
 //! - [`policy`]: the calls that a session allows;
 //! - [`slot`], [`reads`]: the inputs of a run, and its cached chain reads;
+//! - [`feeds`]: signed values from outside the chain;
 //! - [`operation`], [`dry_run`]: an operation's gas and fees, and executing it at the pin without sending it;
 //! - [`history`]: the recorded results of runs.
 //!
@@ -11,6 +12,7 @@
 
 pub mod curated;
 pub mod dry_run;
+pub mod feeds;
 pub mod governance;
 pub mod history;
 pub mod operation;

@@ -15,7 +15,6 @@ mod rule;
 use std::collections::{HashMap, VecDeque};
 
 use alloy::primitives::{Address, B256};
-use ditto_protocol::evidence::hash_evidence;
 use ditto_protocol::task::{ProofOfTask, Task};
 use ditto_protocol::verdict::{Verdict, VerdictVector};
 use ditto_stake::rewards::attention::{is_silent, secret_of};
@@ -51,7 +50,7 @@ impl Attention {
     /// Remembers a run that gave this task.
     pub fn note(&self, task: &Task, run: &ProofOfTask) {
         let terms = task.terms.encode(task.occurrence);
-        let bytes = [&run.words()[..], hash_evidence(&task.evidence).as_slice(), &terms].concat();
+        let bytes = [&run.words()[..], task.evidence_hash().as_slice(), &terms].concat();
         let proof = task.proof();
         let mut runs = self.runs.lock();
         if runs.known.insert(proof, bytes).is_none() {

@@ -16,6 +16,15 @@ pub fn verdict(task: &Task, hash: B256, result: Option<&LocalResult>, planned: b
     if !task.is_of_its_occurrence() {
         return Verdict::Abstain;
     }
+    // Which signed values an operator has does not follow from the pins. Without an operation from the same values, the
+    // performer may be honest, and rejections would count towards its suspension.
+    let own_inputs = match result {
+        Some(LocalResult::Operation { task: own, .. }) => &own.inputs[..],
+        _ => &[],
+    };
+    if task.inputs != own_inputs {
+        return Verdict::Abstain;
+    }
     match result {
         None if !planned => Verdict::Reject(Reason::NotDue),
         // Due, but not simulated in time. Slow hardware is no reason for a verdict.

@@ -28,12 +28,13 @@ use tracing::Instrument;
 use super::cast::missed;
 use super::compare;
 use super::partial_votes::{AGGREGATOR, Voted};
+use super::reruns::Reruns;
 use crate::load::control::LoadControl;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{
-    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble,
+    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, ValueInput,
 };
 
 /// Open slots besides those with valid operations: one that other clocks reach earlier, and some in case a clock is
@@ -70,6 +71,8 @@ pub struct Judge {
     pub sign: Outbox<Judged>,
     /// Is notified of the tasks that are already proposed.
     pub propose: Outbox<ProposeInput>,
+    /// Verifies the signed values in proposals.
+    pub values: Outbox<ValueInput>,
     /// The open slots.
     pub open: BTreeMap<Slot, OpenSlot>,
     /// The operator set of the last planned slot.
@@ -84,6 +87,7 @@ pub struct OpenSlot {
     results: HashMap<Occurrence, Arc<LocalResult>>,
     /// Occurrences without a result, or whose operation this operator has not approved yet.
     unfinished: HashSet<Occurrence>,
+    reruns: Reruns,
     unplanned: Vec<(Checked, Option<MessageToken>)>,
     waiting: Vec<Checked>,
     voted: HashMap<BatchId, Voted>,
@@ -178,6 +182,15 @@ impl Actor for Judge {
                 outcome
             }
             JudgeInput::Asked { split, token } => self.asked(*split, token).await,
+            JudgeInput::UsesFeeds(due) => {
+                self.open.entry(due.context.slot).and_modify(|open| open.reruns.add(due));
+                "noted"
+            }
+            JudgeInput::NoRerun { slot, occurrence } => {
+                self.open.entry(slot).and_modify(|open| open.reruns.ended(occurrence));
+                self.settle().await;
+                "noted"
+            }
         }
     }
 
@@ -218,6 +231,7 @@ impl Judge {
                     if !matches!(*result, LocalResult::Operation { .. }) {
                         open.unfinished.remove(&occurrence);
                     }
+                    open.reruns.ended(occurrence);
                     open.results.insert(occurrence, result);
                 }
             }
@@ -331,7 +345,7 @@ impl Judge {
             self.answer(token, Acceptance::Ignore);
             return outcome;
         }
-        if !self.network.at(slot).fits(&batch.tasks) {
+        if !self.network.at(slot).fits(&batch.tasks) || !batch.is_known_in(context.edition) {
             tracing::info!(performer = %batch.proposal.performer, "refused a batch that exceeds the network's limits");
             self.answer(token, Acceptance::Reject);
             return "too_large";
@@ -433,15 +447,16 @@ impl Judge {
             // After that time, no more results arrive.
             let over = context.results_until.expired();
             let (ready, waiting) = std::mem::take(&mut open.waiting).into_iter().partition(|checked| {
-                over || checked
-                    .batch
-                    .tasks
-                    .iter()
-                    .all(|task| open.results.contains_key(&task.occurrence) || !open.due.contains(&task.occurrence))
+                open.reruns.request(&checked.batch, &self.values);
+                over || checked.batch.tasks.iter().all(|Task { occurrence, .. }| {
+                    (open.results.contains_key(occurrence) || !open.due.contains(occurrence))
+                        && !open.reruns.is_running(*occurrence)
+                })
             });
             open.waiting = waiting;
             let ready: Vec<_> = ready;
             for Checked { batch, id, hashes } in ready {
+                open.reruns.learn(&batch, &self.values);
                 let hashes: Arc<[B256]> = hashes.iter().map(|task| task.operation).collect();
                 let verdict = |(task, hash): (&Task, &B256)| {
                     let result = open.results.get(&task.occurrence).map(AsRef::as_ref);
@@ -453,6 +468,7 @@ impl Judge {
                     if verdict == Verdict::Approve && !elsewhere {
                         self.in_flight.approved(task.occurrence.workflow, context.slot);
                         open.unfinished.remove(&task.occurrence);
+                        open.reruns.approved(task.occurrence);
                     }
                     if elsewhere { Verdict::Abstain } else { verdict }
                 };

@@ -10,6 +10,7 @@ mod compare;
 mod judge;
 pub mod late_gossip;
 mod partial_votes;
+mod reruns;
 pub mod resend;
 mod sign;
 

@@ -231,8 +231,8 @@ impl Build {
         if workflow.is_serial(context.edition) {
             op.verification_gas = due.occurrence.marked_gas(op.verification_gas);
         }
-        let evidence = due.evidence.to_vec();
-        let mut task = Task { occurrence: due.occurrence, op, terms, evidence, run: B256::ZERO };
+        let (evidence, inputs) = (due.evidence.to_vec(), due.events.inputs.bytes());
+        let mut task = Task { occurrence: due.occurrence, op, terms, evidence, inputs, run: B256::ZERO };
         if !self.network.at(context.slot).fits(std::slice::from_ref(&task)) {
             return Ok(self.refuse(due, Reason::Policy, &"the operation does not fit into one transaction"));
         }

@@ -128,7 +128,7 @@ impl Admission {
         mut due: Vec<Candidate>,
         context: &SlotContext,
     ) -> Vec<Candidate> {
-        let runs = |due: &Candidate| !due.in_flight && due.evidence.is_ok();
+        let runs = |due: &Candidate| !due.in_flight && due.evidence.is_ok() && due.events.inputs.missing.is_none();
         let admitted = self.load.quota.admit(context.slot, due.iter().filter(|due| runs(due)).count());
         let mut count = 0;
         let beyond = due.extract_if(.., |due| {
@@ -180,9 +180,12 @@ impl Admission {
                 (Ok(evidence), Some(Ok(code))) => {
                     let (context, code) = (context.clone(), code.bytes.clone());
                     let due = Due { context, occurrence, due_slot, workflow, code, evidence, events };
-                    // From here on, log lines name the task.
-                    self.simulate.offer(due, until).instrument(spans::task(slot, occurrence)).await;
-                    continue;
+                    if self.has_values(&due).await {
+                        // From here on, log lines name the task.
+                        self.simulate.offer(due, until).instrument(spans::task(slot, occurrence)).await;
+                        continue;
+                    }
+                    Trouble::NoValue
                 }
                 (Err(_), _) => Trouble::Trigger,
                 (Ok(_), _) => Trouble::Code,
@@ -191,6 +194,20 @@ impl Admission {
             self.stats.record(occurrence, slot, || result.event());
             self.report(context, [occurrence], result).await;
         }
+    }
+
+    /// Whether all feeds of an occurrence have a value. The judge gets the occurrence, because a proposal may carry others.
+    async fn has_values(&self, due: &Due) -> bool {
+        if due.workflow.uses_feeds() {
+            let (judge, until) = (self.judge.clone(), due.context.votes_until);
+            let item = JudgeInput::UsesFeeds(Box::new(due.clone()));
+            due.context.gate.pass(async move { judge.offer(item, until).await }).await;
+        }
+        let Some(why) = &due.events.inputs.missing else { return true };
+        let (outcome, detail) = (Trouble::NoValue.label().to_owned(), why.clone());
+        let event = || Event::Simulated { outcome, detail, wall_ms: 0, reads: 0, memory_bytes: 0 };
+        self.stats.record(due.occurrence, due.context.slot, event);
+        false
     }
 
     /// Sends the slot's plan to the judge and propose stages. Occurrences with pending checks count as due.

@@ -139,6 +139,7 @@ impl Plan {
         let Opened { context, rule } = opener.open(slot, pins, deadline).await?;
         let context = Arc::new(SlotContext { early_until: self.early_until(slot), gate, ..context });
         let mut registry = finder.registry_at(&context, &self.checks.chain).await?;
+        finder.occurrences.follow_feeds(registry.workflows(), slot);
         opener.record_role(&context);
 
         let planning = self.load.quota.planning();

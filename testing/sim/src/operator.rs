@@ -178,6 +178,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
         turns,
         transport: line,
         events,
+        deliveries: Arc::default(),
         attention: Arc::default(),
         stats,
         evidence: None,

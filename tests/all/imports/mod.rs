@@ -39,7 +39,7 @@ fn imports_form_no_cycle() {
 }
 
 /// The operator's stages. They know the items that they hand to each other, and not each other.
-const STAGES: [&str; 6] = ["plan", "simulate", "build", "propose", "attest", "stake"];
+const STAGES: [&str; 7] = ["values", "plan", "simulate", "build", "propose", "attest", "stake"];
 
 #[test]
 fn no_stage_imports_another() {

@@ -112,6 +112,7 @@ impl Pages {
         let first_block = ditto_chain::first_block(&rpc, &self.contracts, known, head).await.unwrap_or(known);
         self.first_block.store(first_block, Relaxed);
         Ok(Network {
+            operator: None,
             rpc,
             contracts: self.contracts,
             schedule: Some(schedule),

@@ -31,7 +31,7 @@ pub struct Shown {
 /// # Errors
 /// When it cannot listen on the address.
 pub async fn serve(listen: SocketAddr, shown: Shown, stop: CancellationToken) -> std::io::Result<SocketAddr> {
-    serve_with_readiness(listen, shown, Readiness::new(), stop).await
+    serve_with_readiness(listen, shown, Readiness::new(), Router::new(), stop).await
 }
 
 /// As [`serve`], and reports the names of the operator's failing readiness checks.
@@ -42,6 +42,7 @@ pub async fn serve_with_readiness(
     listen: SocketAddr,
     shown: Shown,
     readiness: Readiness,
+    more_routes: Router,
     stop: CancellationToken,
 ) -> std::io::Result<SocketAddr> {
     let listener = TcpListener::bind(listen).await?;
@@ -54,7 +55,7 @@ pub async fn serve_with_readiness(
             .route("/account/{address}", get(page::account))
             .route("/style.css", get(page::style));
     }
-    let router = router.layer(Extension(readiness)).with_state(shown);
+    let router = router.layer(Extension(readiness)).with_state(shown).merge(more_routes);
     tracing::info!(%address, "serving reports for authors");
     tokio::spawn(async move {
         if let Err(error) = axum::serve(listener, router).with_graceful_shutdown(stop.cancelled_owned()).await {

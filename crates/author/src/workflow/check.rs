@@ -172,7 +172,10 @@ fn triggers(project: &Project) -> Finding {
     match due::next(manifest, &triggers, now, 3).filter(|_| !is_over) {
         None => {
             let text = describe::triggers(manifest).join("\nand ");
-            let by_chain = manifest.triggers.iter().any(|table| table.event.is_some() || table.onchain.is_some());
+            let by_chain = manifest
+                .triggers
+                .iter()
+                .any(|table| table.event.is_some() || table.onchain.is_some() || table.feed.is_some());
             let why = match (by_chain, manifest.network) {
                 (false, None) if !is_over => {
                     "\n(the times are unknown without `[network]`: an interval counts the network's slots)"
@@ -282,6 +285,13 @@ impl Reads for NoChain {
 /// Runs the code up to its first read, in the real sandbox.
 fn start(project: &Project) -> Finding {
     let manifest = &project.manifest;
+    if let Some(name) = manifest.feeds.keys().next() {
+        return Finding::new(
+            "start",
+            Status::Skipped,
+            format!("it needs values: try `workflow run --feed {name}=VALUE`"),
+        );
+    }
     let config = SandboxConfig { workers: 1, ..SandboxConfig::default() };
     let limits = config.limits.clone();
     let sandbox = match Sandbox::start_with(EDITION, config) {

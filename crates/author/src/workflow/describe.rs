@@ -9,7 +9,10 @@ use super::publication;
 use super::rehearsal::Unit;
 use super::tokens::counts_token;
 use super::units::{counted, date};
+use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Comparison, Condition, PublishedTrigger, Reading, Trigger};
+
+const EVERY_SLOT: &str = "in every slot";
 
 /// Maximum number of characters of a value that are shown.
 const SHOWN: usize = 80;
@@ -50,10 +53,11 @@ fn trigger(table: &TriggerTable, published: &PublishedTrigger) -> String {
         (TriggerTable { published: Some(one), .. }, _) => self::published(one.kind, &one.data, &Decoder::standard()),
         (TriggerTable { cron: Some(schedule), .. }, _) => format!("by the clock: {schedule} (UTC)"),
         (TriggerTable { every: Some(every), phase, .. }, _) => match phase {
-            None | Some(0) if *every == 1 => "in every slot".to_owned(),
+            None | Some(0) if *every == 1 => EVERY_SLOT.to_owned(),
             None | Some(0) => format!("every {every} slots"),
             Some(phase) => format!("every {every} slots, phase {phase}"),
         },
+        (TriggerTable { feed: Some(name), .. }, _) => new_value(name),
         (TriggerTable { event: Some(params), .. }, _) => event(params),
         (TriggerTable { onchain: Some(params), .. }, Ok(Trigger::Condition(condition))) => {
             format!("while {} {}", called(params), wanted(params, condition.comparison))
@@ -62,12 +66,22 @@ fn trigger(table: &TriggerTable, published: &PublishedTrigger) -> String {
     }
 }
 
+fn new_value(feed: &str) -> String {
+    format!("when feed `{feed}` has a new value")
+}
+
+/// Replaces the intervals that stand for feed triggers, in the descriptions of published triggers.
+pub(crate) fn with_feeds(triggers: impl Iterator<Item = String>, options: &Options) -> Vec<String> {
+    let others = triggers.filter(|text| options.feed_triggers.is_empty() || text != EVERY_SLOT);
+    options.feed_triggers.iter().map(|name| new_value(name)).chain(others).collect()
+}
+
 /// Describes a published trigger, in hexadecimal if its signature is unknown.
 #[must_use]
 pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
     match Trigger::parse(kind, data) {
         Ok(Trigger::Cron(_)) => format!("by the clock: {} (UTC)", String::from_utf8_lossy(data)),
-        Ok(Trigger::Interval { every: 1, .. }) => "in every slot".to_owned(),
+        Ok(Trigger::Interval { every: 1, .. }) => EVERY_SLOT.to_owned(),
         Ok(Trigger::Interval { every, phase: 0 }) => format!("every {every} slots"),
         Ok(Trigger::Interval { every, phase }) => format!("every {every} slots, phase {phase}"),
         Ok(Trigger::Event(event)) => {

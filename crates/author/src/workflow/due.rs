@@ -36,6 +36,9 @@ pub(crate) fn now() -> u64 {
 /// counts slots whose times are unknown.
 #[must_use]
 pub(crate) fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64, count: usize) -> Option<Vec<DueSlot>> {
+    if manifest.triggers.iter().any(|table| table.feed.is_some()) {
+        return None;
+    }
     let (after, until) = (manifest.valid_after, manifest.valid_until);
     let window = (after.map_or(0, |instant| instant.0), until.map_or(0, |instant| instant.0));
     named(triggers, window, manifest.network, now, count)

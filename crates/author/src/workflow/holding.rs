@@ -55,7 +55,7 @@ pub(crate) async fn triggers(
     // A published trigger has no signature text that could be wrong.
     let declared = |signature| written.event(signature).map(|_| written.indexed(signature).len());
     let mut messages = Vec::new();
-    for (mut words, one) in describe::triggers(manifest).into_iter().zip(&published) {
+    for ((mut words, one), table) in describe::triggers(manifest).into_iter().zip(&published).zip(&manifest.triggers) {
         let Ok(trigger) = Trigger::parse(one.kind, &one.data) else { continue };
         let unit = match &trigger {
             Trigger::Condition(condition) => describe::unit(condition, known),
@@ -66,6 +66,7 @@ pub(crate) async fn triggers(
         }
         let at = |chain: u64| chains.get(&chain).zip(blocks.get(&chain));
         let (holds, detail) = match &trigger {
+            _ if table.feed.is_some() => (None, "this run treats its value as new".into()),
             Trigger::Event(event) => match at(event.chain_id) {
                 Some((rpc, block)) => emitted(rpc, block, event, declared(event.signature)).await,
                 None => (None, format!("chain {} is not connected", event.chain_id)),

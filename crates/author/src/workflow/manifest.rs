@@ -12,6 +12,7 @@ use ditto_protocol::paymaster::Paymaster;
 use serde::{Deserialize, Serialize};
 
 use super::amount::Amount;
+use ditto_workflow::feeds::Source;
 use ditto_workflow::registry::triggers::PublishedTrigger;
 
 /// Variables with this prefix override the file. RPC URLs with passwords belong there.
@@ -71,6 +72,9 @@ pub struct Manifest {
     /// The value of `ctx.args`.
     #[serde(default)]
     pub args: serde_json::Map<String, serde_json::Value>,
+    /// Its sources of signed values from outside the chain, by name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub feeds: BTreeMap<String, Source>,
     /// The workflow's permissions. Needed to publish; `run` reports the required rules.
     #[serde(default)]
     pub policy: PolicyTable,
@@ -139,6 +143,9 @@ pub struct TriggerTable {
     pub every: Option<u64>,
     /// Only with `every`: runs in the slots whose number has this remainder.
     pub phase: Option<u64>,
+    /// The name of a feed that must have a new value.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub feed: Option<String>,
     /// A log of a contract: `signature`, `contractAddress`, `chainId`, `filter`, as in Ditto's workflow documents.
     pub event: Option<serde_json::Value>,
     /// A condition on the result of a view function: `target`, `abi`, `args`, `chainId`, `onchainCondition`, as in

@@ -21,6 +21,7 @@ mod excerpt;
 mod explain;
 pub mod export;
 mod failure;
+pub mod feeds;
 mod foreign_packages;
 mod hazards;
 mod holding;
@@ -78,6 +79,8 @@ pub enum WorkflowCommand {
     Curate(curators::announce::CurateOptions),
     /// Show the versions that a curator has announced, and what they do
     Curated(curators::show::CuratedOptions),
+    /// Sign values from an API or a webhook, or fetch Pyth's prices, and deliver them to operators
+    Feed(feeds::command::FeedOptions),
     /// List an account's published workflows
     List(watch::list::ListOptions),
     /// Show when a workflow is due, how its last executions ended, and what prevents it from running
@@ -112,6 +115,7 @@ pub fn act(command: WorkflowCommand) -> anyhow::Result<bool> {
         WorkflowCommand::Publish(options) => runtime()?.block_on(publish::run(options)).map(|()| true),
         WorkflowCommand::Curate(options) => runtime()?.block_on(curators::announce::run(options)).map(|()| true),
         WorkflowCommand::Curated(options) => runtime()?.block_on(curators::show::run(&options)).map(|()| true),
+        WorkflowCommand::Feed(options) => runtime()?.block_on(feeds::command::run(&options)).map(|()| true),
         WorkflowCommand::List(options) => runtime()?.block_on(watch::list::run(&options)).map(|()| true),
         WorkflowCommand::Status(options) => runtime()?.block_on(watch::status::run(&options)),
         WorkflowCommand::Watch(options) => runtime()?.block_on(watch::follow::run(options)),

@@ -1,5 +1,7 @@
 //! Converts the manifest into the bytes that are published.
 
+use std::collections::BTreeSet;
+
 use alloy::json_abi::Function;
 use alloy::primitives::{Address, FixedBytes};
 use alloy::sol_types::SolValue;
@@ -103,6 +105,11 @@ fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<Publ
     };
     match table {
         TriggerTable { published: Some(published), .. } => Ok(published.clone()),
+        // Operators look for a new value in every slot. The options name the feed.
+        TriggerTable { feed: Some(_), cron: None, every: None, phase: None, event: None, onchain: None, .. } => {
+            Ok(PublishedTrigger { kind: KIND_INTERVAL, data: (1u64, 0u64).abi_encode() })
+        }
+        TriggerTable { feed: Some(_), .. } => Err(wrong("`feed` needs a [[triggers]] table of its own".into())),
         TriggerTable { cron: Some(schedule), every: None, phase: None, event: None, onchain: None, .. } => {
             if schedule.split_whitespace().nth(2).is_some_and(|days| days.split(',').any(|day| day.eq_ignore_ascii_case("L"))) {
 let problem = "`L` is not supported. To run as a month ends, write `0 0 1 * *`: midnight after its last day";
@@ -126,7 +133,7 @@ documented(TriggerKind::Cron, "cron", &serde_json::json!({ "schedule": schedule 
         TriggerTable { cron: None, every: None, phase: None, event: None, onchain: Some(params), .. } => {
             documented(TriggerKind::Onchain, "onchain", params)
         }
-        _ => Err(wrong("write one of `cron`, `every` (with `phase`, if you like), `event` and `onchain`".into())),
+        _ => Err(wrong("write one of `cron`, `every` (with `phase`, if you like), `feed`, `event` and `onchain`".into())),
     }
 }
 
@@ -277,6 +284,13 @@ pub fn args(manifest: &Manifest) -> Result<String, ManifestError> {
     within(manifest.args_json())
 }
 
+/// Checks a manifest's feeds, and returns those that are triggers.
+pub(super) fn feed_triggers(manifest: &Manifest) -> Result<BTreeSet<String>, ManifestError> {
+    let names = manifest.triggers.iter().filter_map(|table| table.feed.clone()).collect();
+    let checked = ditto_workflow::feeds::check(&manifest.feeds, &names, manifest.overlap);
+    checked.map(|()| names).map_err(|error| ManifestError::new("feeds", error.to_string()))
+}
+
 /// Values of a publication that the manifest does not contain.
 #[derive(Clone, Debug, Default)]
 pub struct Beside {
@@ -322,6 +336,8 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
         Some(late_hours) => options::Options { late_hours, ..options_wanted },
         None => options_wanted,
     };
+    let (feeds, feed_triggers) = (manifest.feeds.clone(), feed_triggers(manifest)?);
+    let options_wanted = options::Options { feeds, feed_triggers, ..options_wanted };
     let with_name = options::Options { name: manifest.name.clone(), ..options_wanted.clone() };
     // Leaves the name out if there is no room for it.
     if let Some(written) = with_name.write(&args).filter(|written| named && written.len() <= MAX_ARGS) {

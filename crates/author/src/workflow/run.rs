@@ -24,6 +24,7 @@ use super::build::EDITION;
 use super::curators::following;
 use super::decoder::Decoder;
 use super::explain::{Facts, explain};
+use super::feeds::{self, FeedFlags};
 use super::hazards::Severity;
 use super::manifest::Manifest;
 use super::nodes::{self, At, Block, BlockFlag, RpcFlag};
@@ -64,6 +65,8 @@ pub struct RunOptions {
     /// The workflow's id in the registry, for `ctx.workflow`, `ctx.occurrence` and the seed of `Math.random`
     #[arg(long, default_value_t = 1)]
     pub id: WorkflowId,
+    #[command(flatten)]
+    pub feeds: FeedFlags,
     /// Print everything as JSON
     #[arg(long)]
     pub json: bool,
@@ -139,6 +142,7 @@ pub(super) async fn simulate_with(
     let pins: Vec<Pin> =
         blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
     let edition = blocks[&manifest.target_chain].rules.edition;
+    feeds::check_edition(manifest, edition)?;
     let sdk = published_sdk.unwrap_or_else(|| sdk::of(edition));
     let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
 
@@ -363,7 +367,7 @@ async fn sandboxed(
         true => (publication::args(manifest)?, events),
         false => (publication::published_args(manifest, publication::Beside::default())?, (Vec::new(), false)),
     };
-    let job = Job {
+    let mut job = Job {
         code: project.code.as_bytes().into(),
         input: Input {
             workflow: options.id.to_string(),
@@ -382,6 +386,7 @@ async fn sandboxed(
         limits: config.limits.clone(),
         until: None,
     };
+    job.input.additions.extend(options.feeds.for_script(manifest, pinned.seconds).await?);
     let recorder = Arc::new(Recorder::new(Arc::new(Reader { reads, runtime: Handle::current(), span: Span::none() })));
     let answers = recorder.clone();
     let report = tokio::task::spawn_blocking(move || -> anyhow::Result<Report> {

@@ -4,14 +4,14 @@ use alloy_core::primitives::{Address, B256, U256};
 use ssz::Decode;
 use ssz_derive::{Decode, Encode};
 use ssz_types::VariableList;
-use ssz_types::typenum::{U32, U64, U256 as N256, U1024, U65536, Unsigned};
+use ssz_types::typenum::{U4, U32, U64, U256 as N256, U1024, U4096, U65536, Unsigned};
 
 use super::{WireError, unversioned, versioned};
 use crate::consent::Proposal;
 use crate::evidence::{MAX_OBSERVATIONS, Observation, Observed};
 use crate::paymaster::{MAX_PAYMASTER_AND_DATA, Paymaster};
 use crate::proposal::{MAX_CALL_DATA, Pin, ProposedBatch};
-use crate::task::{ConsentTerms, Occurrence, Share, Task};
+use crate::task::{ConsentTerms, MAX_INPUT_BYTES, MAX_INPUTS, Occurrence, Share, Task};
 use crate::userop::UserOperation;
 
 #[derive(Encode, Decode)]
@@ -32,15 +32,24 @@ struct BatchMessage {
     tasks: VariableList<AnyTask, N256>,
 }
 
-/// A task; one with a paymaster is wrapped. So a batch without paymasters has the bytes of the first release.
+/// A task; one with a paymaster or signed values is wrapped. So a batch without them has the bytes of the first release.
 ///
-/// The wrapper's first four bytes are its own length, 8, and the next four an offset beyond a whole task. A bare task
+/// A wrapper's first four bytes are its own length, 8 or 12, and the next four an offset beyond a whole task. A bare task
 /// begins with the number of its workflow, which never has that form.
 #[derive(Encode, Decode)]
 #[ssz(enum_behaviour = "transparent")]
 enum AnyTask {
     Sponsored(SponsoredTask),
+    WithInputs(TaskWithInputs),
     Plain(TaskMessage),
+}
+
+#[derive(Encode, Decode)]
+struct TaskWithInputs {
+    task: TaskMessage,
+    /// Empty without a paymaster.
+    paymaster_and_data: VariableList<u8, U1024>,
+    inputs: VariableList<VariableList<u8, U4096>, U4>,
 }
 
 #[derive(Encode, Decode)]
@@ -141,20 +150,34 @@ pub fn decode_batch(bytes: &[u8]) -> Result<ProposedBatch, WireError> {
 impl AnyTask {
     fn new(task: &Task) -> Result<Self, WireError> {
         let plain = TaskMessage::new(task)?;
-        let Some(paymaster) = &task.op.paymaster else { return Ok(Self::Plain(plain)) };
-        let paymaster_and_data = list(paymaster.encode().to_vec(), "paymaster_and_data")?;
-        Ok(Self::Sponsored(SponsoredTask { task: plain, paymaster_and_data }))
+        let paymaster = task.op.paymaster.as_ref().map(|paymaster| paymaster.encode().to_vec());
+        let paymaster_and_data = list(paymaster.unwrap_or_default(), "paymaster_and_data")?;
+        if !task.inputs.is_empty() {
+            let inputs = task.inputs.iter().map(|input| list(input.to_vec(), "inputs")).collect::<Result<_, _>>()?;
+            let inputs = list(inputs, "inputs")?;
+            return Ok(Self::WithInputs(TaskWithInputs { task: plain, paymaster_and_data, inputs }));
+        }
+        Ok(match task.op.paymaster {
+            Some(_) => Self::Sponsored(SponsoredTask { task: plain, paymaster_and_data }),
+            None => Self::Plain(plain),
+        })
     }
 
     fn task(self) -> Result<Task, WireError> {
-        let sponsored = match self {
+        let (task, paymaster, inputs) = match self {
             Self::Plain(plain) => return plain.task(),
-            Self::Sponsored(sponsored) => sponsored,
+            Self::Sponsored(sponsored) => (sponsored.task, Some(sponsored.paymaster_and_data), Vec::new()),
+            // Every task has one encoding.
+            Self::WithInputs(wrapped) if wrapped.inputs.is_empty() => return Err(WireError::Range { field: "inputs" }),
+            Self::WithInputs(TaskWithInputs { task, paymaster_and_data, inputs }) => {
+                let inputs = inputs.iter().map(|input| input.to_vec().into()).collect();
+                (task, Some(paymaster_and_data).filter(|bytes| !bytes.is_empty()), inputs)
+            }
         };
         let wrong = WireError::Range { field: "paymaster_and_data" };
-        let paymaster = Some(Paymaster::decode(&sponsored.paymaster_and_data).ok_or(wrong)?);
-        let task = sponsored.task.task()?;
-        Ok(Task { op: UserOperation { paymaster, ..task.op }, ..task })
+        let paymaster = paymaster.map(|bytes| Paymaster::decode(&bytes).ok_or(wrong)).transpose()?;
+        let task = task.task()?;
+        Ok(Task { op: UserOperation { paymaster, ..task.op }, inputs, ..task })
     }
 }
 
@@ -209,6 +232,7 @@ impl TaskMessage {
                 .into_iter()
                 .map(ObservationMessage::observation)
                 .collect::<Result<_, _>>()?,
+            inputs: Vec::new(),
             run: self.run,
         })
     }
@@ -244,6 +268,7 @@ impl ObservationMessage {
 // These limits are part of the protocol.
 const _: () = assert!(MAX_CALL_DATA == 65_536 && MAX_OBSERVATIONS == U32::USIZE);
 const _: () = assert!(MAX_PAYMASTER_AND_DATA == U1024::USIZE);
+const _: () = assert!(MAX_INPUTS == U4::USIZE && MAX_INPUT_BYTES == U4096::USIZE);
 
 fn list<T, N: Unsigned>(items: Vec<T>, field: &'static str) -> Result<VariableList<T, N>, WireError> {
     VariableList::new(items).map_err(|_| WireError::Range { field })

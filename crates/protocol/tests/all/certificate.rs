@@ -30,7 +30,7 @@ pub fn main() -> Result<(), KeyError> {
     };
     let terms =
         ConsentTerms { session_key: Address::repeat_byte(2), valid_after: 0, valid_until: 90, share: Share::Whole };
-    let tasks = [Task { occurrence, op, terms, evidence: Vec::new(), run: B256::ZERO }];
+    let tasks = [Task { occurrence, op, terms, evidence: Vec::new(), inputs: Vec::new(), run: B256::ZERO }];
     let proposal = B256::repeat_byte(3);
 
     // The digest that an attester signs to approve the operation.

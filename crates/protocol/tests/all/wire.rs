@@ -71,6 +71,7 @@ fn sample_batch() -> ProposedBatch {
                 valid_until: 14,
                 share: Default::default(),
             },
+            inputs: Vec::new(),
             evidence: vec![
                 Observation {
                     trigger: 0,

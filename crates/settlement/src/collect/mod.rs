@@ -131,7 +131,7 @@ impl Actor for Collect {
                 }
             }
             // Ignore other aggregators' requests, and messages between operators.
-            Event::Gossip { topic: Topic::Splits | Topic::Internal | Topic::Offers, token, .. } => {
+            Event::Gossip { topic: Topic::Splits | Topic::Internal | Topic::Offers | Topic::Feeds, token, .. } => {
                 token.answer(Acceptance::Ignore);
                 "ignored"
             }

@@ -107,7 +107,7 @@ pub fn check(
             && task.terms.valid_until.saturating_mul(1000) > now_ms
             && network.may_attempt(task.occurrence, slot)
     });
-    if !network.fits(&proposed.tasks) || !tasks_fit {
+    if !network.fits(&proposed.tasks) || !tasks_fit || !proposed.is_known_in(network.edition(slot)) {
         return Err(ProposalRejection::Limits);
     }
     Ok(proposed.check_and_hash(domain)?)

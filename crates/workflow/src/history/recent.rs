@@ -30,7 +30,7 @@ pub struct Run {
     pub attempt: Slot,
     /// The time of its latest event, in Unix seconds.
     pub at: u64,
-    /// `running`, `nothing_to_do`, `refused`, `not_run`, `ready`, `executed`, `reverted`, or `not_included`.
+    /// `running`, `nothing_to_do`, `refused`, `not_run`, `deferred`, `ready`, `executed`, `reverted`, or `not_included`.
     pub state: String,
     /// The reason, if it is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -97,6 +97,7 @@ fn describe(event: &Event) -> Option<(&'static str, Option<String>)> {
                 Some("more was due in this slot than this operator could do; others may have run it".into()),
             ),
             "chain_full" => ("not_run", Some(format!("the chain is full: {detail}"))),
+            "no_value" => ("deferred", Some(detail.clone())),
             "out_of_memory" => ("not_run", Some("it exceeded the memory limit".into())),
             _ if detail.is_empty() => ("refused", Some(outcome.replace('_', " "))),
             _ => ("refused", Some(format!("{}: {detail}", outcome.replace('_', " ")))),

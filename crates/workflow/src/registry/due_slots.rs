@@ -164,13 +164,13 @@ impl Workflow {
     }
 
     /// The next slots from `from` on in which the clock makes it due, if each of these runs succeeds; at most `count`.
-    /// `None` if a chain decides too.
+    /// `None` if a chain or a feed decides too.
     ///
     /// Later attempts at a missed due time are left out, because they depend on how its runs end. The exception is a
     /// due time at which an edit still waited for operations of the earlier version, or that it takes over.
     #[must_use]
     pub fn due_slots(&self, pace: &Pace, edition: Edition, done: Done, from: Slot, count: usize) -> Option<Vec<Slot>> {
-        if self.chains().next().is_some() || !self.is_scheduled() {
+        if self.chains().next().is_some() || !self.is_scheduled() || self.feed_triggers().next().is_some() {
             return None;
         }
         let (schedule, period) = (&pace.schedule, pace.attempt_every);

@@ -3,10 +3,14 @@
 //! The registry has no field for them, so they are part of the published arguments, under a key that scripts do not
 //! see: `{"amount": "5", "$ditto": {"late_hours": 48}}`. The first edition does not change the arguments.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
 use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
+
+use crate::feeds::{self, Source};
 
 /// The arguments' key for operators.
 pub const KEY: &str = "$ditto";
@@ -46,6 +50,12 @@ pub struct Options {
     /// The runs that it takes over from the publications that it replaces. Invalid in the second edition.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_null")]
     pub takes_over: Option<Takeover>,
+    /// Its sources of signed values, by name. Invalid in the second edition.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "not_empty")]
+    pub feeds: BTreeMap<String, Source>,
+    /// The feeds that must have a new value for it to be due.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty", deserialize_with = "not_empty")]
+    pub feed_triggers: BTreeSet<String>,
 }
 
 /// The Unix times from which a new version's triggers count, in place of its publication.
@@ -110,6 +120,8 @@ impl Default for Options {
             late_hours: 24,
             paymaster: None,
             name,
+            feeds: BTreeMap::new(),
+            feed_triggers: BTreeSet::new(),
         }
     }
 }
@@ -136,6 +148,8 @@ impl Options {
         if options.paymaster.as_ref().is_some_and(|one| Paymaster::decode(&one.encode()).is_none()) {
             return Err(OptionsError::Paymaster);
         }
+        feeds::check(&options.feeds, &options.feed_triggers, options.overlap)
+            .map_err(|error| OptionsError::Shape(error.to_string()))?;
         Ok(options)
     }
 
@@ -156,6 +170,14 @@ impl Options {
 pub fn for_script(args: &str) -> String {
     let mut object = arguments(args).unwrap_or_default();
     if object.remove(KEY).is_some() { Value::Object(object).to_string() } else { args.to_owned() }
+}
+
+/// As [`not_null`], for a collection.
+fn not_empty<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default + PartialEq>(
+    deserializer: D,
+) -> Result<T, D::Error> {
+    let items = T::deserialize(deserializer)?;
+    if items == T::default() { Err(serde::de::Error::custom("leave out an empty list of feeds")) } else { Ok(items) }
 }
 
 fn arguments(args: &str) -> Option<Map<String, Value>> {
@@ -186,6 +208,8 @@ mod tests {
                 data: Bytes::new(),
             }),
             name: "rent".into(),
+            feeds: [("nav".into(), Source::Signer(Address::repeat_byte(8)))].into(),
+            feed_triggers: ["nav".into()].into(),
         };
         let args = options.write(r#"{"amount":"5"}"#).unwrap();
         assert_eq!(Options::read(&args).unwrap(), options);

@@ -29,6 +29,7 @@ use crate::slashing_protection::Journal;
 use ditto_workflow::reads::SlotReads;
 
 mod conflicts;
+mod feeds;
 mod gossip;
 mod questions;
 
@@ -148,6 +149,7 @@ impl Bench {
             evidence: None,
             sign,
             propose,
+            values: pipeline.queue("unused", &StageConfig::waiting(16, 1)).0,
             open: BTreeMap::new(),
             last_set: None,
         };

@@ -18,6 +18,7 @@ mod blocks;
 mod due_slots;
 mod events;
 mod executions;
+mod feeds;
 mod logs;
 mod order;
 mod past;
@@ -38,6 +39,7 @@ use ditto_protocol::task::{Occurrence, Region};
 use ditto_runtime::stage::Deadline;
 use ditto_sandbox::{Read, ReadAnswer};
 
+use crate::feeds::Feeds;
 use crate::observe::failures::{Failures, Work};
 pub use crate::pipeline::in_flight::InFlight;
 pub use crate::pipeline::messages::Events;
@@ -99,6 +101,7 @@ pub struct Occurrences {
     events: BTreeMap<u64, EventIndex>,
     failures: Arc<Failures>,
     ended: Ended,
+    feeds: Arc<Feeds>,
     in_flight: Arc<InFlight>,
 }
 
@@ -141,6 +144,7 @@ impl Occurrences {
             due_slots: DueSlots::default(),
             outcomes: Outcomes::default(),
             ended: Ended::default(),
+            feeds: Arc::default(),
             in_flight,
         }
     }

@@ -54,6 +54,9 @@ impl Occurrences {
         if !self.is_attempted(workflow, due_slot, slot) || self.ended.contains(workflow.id) {
             return None;
         }
+        if !self.has_new_values(workflow, slot, |_| false) {
+            return None;
+        }
         let occurrence = Occurrence { workflow: workflow.id, slot };
         Some(TriggerCheck { occurrence, workflow: workflow.clone(), spans: vec![Span::of(due_slot)] })
     }
@@ -86,12 +89,15 @@ impl Occurrences {
         self.count(&check, context.slot, state.is_ok());
         let TriggerCheck { occurrence, workflow, .. } = check;
         let (due_slot, evidence, events, in_flight) = match state {
-            Ok(DueState::Due(due_slot, evidence, events)) => (due_slot, Ok(evidence.into()), events, false),
+            Ok(DueState::Due(due_slot, evidence, events)) => {
+                let inputs = self.inputs(&workflow, context.slot);
+                (due_slot, Ok(evidence.into()), Events { inputs, ..events }, false)
+            }
             Ok(DueState::InFlight) => (due_slot, Err(Unknown), Events::default(), true),
             Ok(DueState::NotNow) => return (occurrence, None),
             Ok(DueState::Nothing) => {
                 // Without a schedule, the next slot is another due time.
-                if workflow.is_scheduled() {
+                if workflow.is_scheduled() && !self.follows_values(&workflow, due_slot) {
                     let in_flight = self.in_flight.clone();
                     context.gate.pass(async move { in_flight.record_empty_run(occurrence.workflow, due_slot) }).await;
                 }
@@ -122,13 +128,17 @@ impl Occurrences {
         if is_watcher && self.conditions(workflow, context).await == Ok(None) {
             return Ok(DueState::Nothing);
         }
-        if due_slot < context.slot && self.executions.has_served(workflow, due_slot, context) {
+        let is_served = |slot| slot < context.slot && self.executions.has_served(workflow, slot, context);
+        if is_served(due_slot) || !self.has_new_values(workflow, context.slot, is_served) {
             return Ok(DueState::NotNow);
         }
         let past = self.past(workflow, context).await?;
         if let Some(why) = ended(workflow, &past) {
             let last = self.network.schedule().start_seconds(past.last.unwrap_or_default());
             self.ended.note(workflow.id, why, last, context.start_seconds);
+            return Ok(DueState::NotNow);
+        }
+        if !self.has_new_values(workflow, context.slot, |first| past.whole >= Some(first)) {
             return Ok(DueState::NotNow);
         }
         // This operator's last approved operation may execute until its validity is over or the chain shows it.

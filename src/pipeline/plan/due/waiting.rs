@@ -143,7 +143,12 @@ impl Occurrences {
             while !left.is_empty() {
                 let (run, rest) = next_run(left);
                 if part == cursor.parts.len() {
-                    return Ok(Events { logs: run.into(), more: !rest.is_empty() || !logs.is_empty(), part: true });
+                    return Ok(Events {
+                        logs: run.into(),
+                        more: !rest.is_empty() || !logs.is_empty(),
+                        part: true,
+                        ..Events::default()
+                    });
                 }
                 (left, part) = (rest, part + 1);
             }
@@ -156,7 +161,7 @@ impl Occurrences {
                 "too many events wait for a workflow: the events after this run are dropped"
             );
         }
-        Ok(Events { logs: run.into(), more, part: more && !cursor.gives_up })
+        Ok(Events { logs: run.into(), more, part: more && !cursor.gives_up, ..Events::default() })
     }
 
     /// Splits events at the pins of a slot.

@@ -194,7 +194,7 @@ impl Transport for Liar {
         match topic {
             Topic::Proposals => Box::pin(self.misperform(bytes)),
             Topic::Votes => self.honest.publish(topic, self.lie(bytes)),
-            Topic::Splits | Topic::Internal | Topic::Offers => self.honest.publish(topic, bytes),
+            Topic::Splits | Topic::Internal | Topic::Offers | Topic::Feeds => self.honest.publish(topic, bytes),
         }
     }
 

@@ -378,6 +378,7 @@ impl Chain {
                 share: Default::default(),
             },
             evidence: Vec::new(),
+            inputs: Vec::new(),
             run: keccak256("run"),
         }
     }

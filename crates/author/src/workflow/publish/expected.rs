@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
 
+use crate::workflow::feeds::FeedFlags;
 use crate::workflow::nodes::Block;
 use crate::workflow::notes::Notes;
 use crate::workflow::project::Project;
@@ -33,8 +34,8 @@ pub(crate) struct Expected {
 }
 
 /// Runs the workflow as of now.
-pub(crate) async fn of(project: &Project, block: &Block) -> Expected {
-    let options = RunOptions { id: 1, ..RunOptions::default() };
+pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags) -> Expected {
+    let options = RunOptions { id: 1, feeds, ..RunOptions::default() };
     let units = BTreeMap::new();
     let mut threw = false;
     let (cost, changes, warnings) = match run::simulate(project, &options, &Notes::default()).await {

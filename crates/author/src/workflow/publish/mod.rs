@@ -45,6 +45,7 @@ use super::amount::{Amount, with_unit};
 use super::curators::following;
 use super::decoder::Decoder;
 use super::export::{self, SigningFlags};
+use super::feeds::{self, FeedFlags};
 use super::hazards::{self, Severity};
 use super::manifest::{Form, Manifest};
 use super::nodes::{self, At, Block, RpcFlag};
@@ -105,6 +106,8 @@ pub struct PublishOptions {
     /// the second edition needs this
     #[arg(long)]
     pub beside: bool,
+    #[command(flatten)]
+    pub feeds: FeedFlags,
     /// Send without asking
     #[arg(long, short)]
     pub yes: bool,
@@ -138,6 +141,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let mut block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
     let (chain, slots) = (&project.manifest.chains[&target], json!(project.manifest.network));
     block.rules = cost::Rules::of(&rpc, chain, &slots, &block).await;
+    feeds::check_edition(&project.manifest, block.rules.edition)?;
     let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
     if followed.is_some() {
         let manifest = Manifest { chains: everywhere.manifest.chains, ..project.manifest.clone() };
@@ -232,7 +236,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let permits = if plan.steps.is_empty() {
         None
     } else {
-        let mut expected = expected::of(&everywhere, &block).await;
+        let mut expected = expected::of(&everywhere, &block, options.feeds.clone()).await;
         let edition = block.rules.edition;
         if expected.threw
             && plan.publishes.is_some()
@@ -349,6 +353,7 @@ fn network(project: &Project, rpc: &Arc<Rpc>, contracts: ContractsConfig, block:
     let manifest = &project.manifest;
     let here = project.dir == Path::new(".");
     Network {
+        operator: None,
         rpc: rpc.clone(),
         contracts,
         schedule: manifest.network,

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use super::permits::Permits;
 use super::plan::{Plan, Step};
 use crate::workflow::amount::Amount;
+use crate::workflow::feeds;
 use crate::workflow::project::Project;
 use crate::workflow::units::grouped;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
@@ -22,6 +23,7 @@ pub(crate) fn show(project: &Project, plan: &Plan, permits: Option<&Permits>, pa
     entry("code", &plan.wanted.code_hash.to_string());
     entry("policy", &plan.wanted.policy_hash.to_string());
     entry("session", &plan.wanted.session_key.to_string());
+    feeds::in_words(&project.manifest.feeds).for_each(|feed| entry("feed", &feed));
     if let Some(follows) = &plan.wanted.follows {
         entry("follows", &follows.in_words());
     }

@@ -18,6 +18,7 @@ use super::network::Network;
 use super::published::Found;
 use crate::workflow::amount::Amount;
 use crate::workflow::curators::following::{self, Following};
+use crate::workflow::feeds::FeedFlags;
 use crate::workflow::limits::numbering;
 use crate::workflow::limits::onchain;
 use crate::workflow::manifest::{AllowTable, Manifest, PolicyTable, TriggerTable};
@@ -111,8 +112,9 @@ pub async fn attempt(
     nodes::apply(&mut project.manifest, nodes)?;
     let all = project.manifest.chains.len();
     project.manifest.chains.retain(|_, chain| !chain.rpc.is_empty());
+    let feeds = FeedFlags { values: Vec::new(), operator: network.operator.clone() };
     // Programs read the calls of `status --json`.
-    let options = RunOptions { id: found.id, slot, json: true, ..RunOptions::default() };
+    let options = RunOptions { id: found.id, slot, feeds, json: true, ..RunOptions::default() };
     let sdk = if project.declared.is_none() { sdk::of_workflow(network, found.id).await } else { None };
     let mut report = run::simulate_with(&project, &options, &Notes::default(), sdk).await?;
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
@@ -131,6 +133,8 @@ pub async fn attempt(
     }
     let refused = of_session(network, found, &report).await;
     let mut attempt = summarize(report, conclusive, network.rpc.chain());
+    // The current value may be handled already.
+    attempt.tells &= found.options().feed_triggers.is_empty();
     attempt.works &= refused.is_none();
     attempt.problems.extend(refused);
     Ok(attempt)
@@ -202,6 +206,7 @@ fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Proj
         TriggerTable { published: Some(published), ..TriggerTable::default() }
     };
     manifest.triggers = triggers.map(published).collect();
+    manifest.feeds = found.options().feeds;
     manifest.policy = found.policy.as_ref().map(policy).unwrap_or_default();
     manifest.paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
     let (text, declared) = text_or_calls(code)?;

@@ -323,7 +323,10 @@ fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -> Line {
         name: nearby.name(&found),
         state,
         code_hash: found.workflow.codeHash,
-        triggers: triggers.map(|one| describe::published(one.kind, &one.data, &nearby.known)).collect(),
+        triggers: describe::with_feeds(
+            triggers.map(|one| describe::published(one.kind, &one.data, &nearby.known)),
+            &found.options(),
+        ),
         next: next.first().map(|next| next.at),
         valid_until: Some(found.window().1).filter(|until| *until != 0),
         executed,

@@ -51,6 +51,8 @@ pub struct Network {
     pub first_block: u64,
     /// The block at which everything is read.
     pub block: Block,
+    /// The URL of the operator from which dry runs take signed values.
+    pub operator: Option<String>,
     /// The chains in the file, with their endpoints.
     pub chains: BTreeMap<u64, ChainConfig>,
     /// The account in the file.
@@ -155,7 +157,7 @@ impl NetworkFlags {
         let first_block = ditto_chain::first_block(&rpc, &contracts, first_block, (block.number, block.hash).into())
             .await
             .unwrap_or(first_block);
-        Ok(Network { rpc, contracts, schedule, first_block, block, chains, account, flags })
+        Ok(Network { rpc, contracts, schedule, first_block, block, chains, account, flags, operator: None })
     }
 
     /// The `DittoEntryPoint` that the network's file names, if there is such a file.

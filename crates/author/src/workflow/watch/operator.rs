@@ -34,8 +34,12 @@ impl Report {
             .map(|check| format!("the operator is not ready: its check `{check}` fails{}", meaning(check)));
         // An attempt that is still in progress does not show that the previous one's problem is over.
         let last = self.runs.iter().find(|run| !matches!(run.state.as_str(), "running" | "not_run"));
-        let refused = last.filter(|run| run.state == "refused").map(|run| {
-            format!("the operator refused its last run: {}", run.reason.as_deref().unwrap_or("no reason is recorded"))
+        let refused = last.filter(|run| matches!(run.state.as_str(), "refused" | "deferred")).map(|run| {
+            format!(
+                "the operator {} its last run: {}",
+                run.state,
+                run.reason.as_deref().unwrap_or("no reason is recorded")
+            )
         });
         // Text from the network must not control the terminal.
         checks.chain(refused).map(|text| text.replace(char::is_control, " ")).collect()

@@ -16,6 +16,7 @@ use super::network::Network;
 use crate::workflow::nodes::{self, At, Block, RpcFlag};
 use crate::workflow::units::date;
 use crate::workflow::{due, holding};
+use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::triggers::{EventFilter, Trigger};
 
 /// The default time from due to executed: this many slots, plus this many seconds.
@@ -158,6 +159,11 @@ async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64
     let OverdueCheck { network, nodes, .. } = look;
     let found = &status.found;
     let code = attempt::code(network, found).await.ok()?;
+    // Past values are not kept. Only declared calls are known to act whatever the value is.
+    let options = found.options();
+    if !options.feed_triggers.is_empty() || (!options.feeds.is_empty() && declared_calls(&code).is_none()) {
+        return None;
+    }
     let pace = network.pace()?;
     let slot = match found.for_operators().events().next() {
         // The first slot whose pin contains the event.

@@ -26,6 +26,7 @@ use crate::workflow::amount::Amount;
 use crate::workflow::curators::following::Following;
 use crate::workflow::decoder::Decoder;
 use crate::workflow::describe;
+use crate::workflow::feeds::FeedStatus;
 use crate::workflow::nodes::{Block, RpcFlag};
 use crate::workflow::notes::Notes;
 use crate::workflow::sponsor::Sponsor;
@@ -83,6 +84,9 @@ pub struct Status {
     pub session_until: Option<u64>,
     /// Its triggers and limits, as text.
     pub triggers: Vec<String>,
+    /// Its feeds, and whether they have values.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub feeds: Vec<FeedStatus>,
     /// The first and last second of its validity.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub valid_after: Option<u64>,
@@ -161,7 +165,7 @@ impl Status {
 pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     // The run's own report contains its details.
     tracing_subscriber::registry().with(Notes::default()).try_init().ok();
-    let network = options.network.open().await?;
+    let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
     let id = options.id.id(&network).await?;
     let nearby = Nearby::of(&options.network);
     let nodes = (!options.no_run).then_some(&options.rpc);
@@ -239,9 +243,11 @@ async fn inspect_with_names(
         Some(nodes) => diagnosis::missed(network, &status, nodes).await,
         None => None,
     };
+    let feeds = FeedStatus::of(&status.found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await;
+    status.hindrances.extend(feeds.iter().filter_map(FeedStatus::problem));
     let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
     let congestion = space.ok().and_then(|space| space.congestion());
-    Ok((Status { follows, missed, congestion, ..assemble(network, status, &known, nearby, attempt) }, known))
+    Ok((Status { feeds, follows, missed, congestion, ..assemble(network, status, &known, nearby, attempt) }, known))
 }
 
 /// Dry-runs the curator's version that is in force at a later time, so that the owner can preview it.
@@ -288,11 +294,16 @@ fn assemble(
         session_key: found.workflow.sessionKey,
         session_open: session.is_some(),
         session_until: session.map(|session| session.validUntil.to::<u64>()).filter(|end| *end != 0),
-        triggers: triggers.map(|trigger| describe::published(trigger.kind, &trigger.data, known)).collect(),
+        triggers: describe::with_feeds(
+            triggers.map(|trigger| describe::published(trigger.kind, &trigger.data, known)),
+            &found.options(),
+        ),
+        feeds: Vec::new(),
         valid_after: (after != 0).then_some(after),
         valid_until: (until != 0).then_some(until),
         next,
-        by_clock: found.triggers().is_ok_and(|triggers| !triggers.iter().any(Trigger::reads_a_chain)),
+        by_clock: found.options().feed_triggers.is_empty()
+            && found.triggers().is_ok_and(|triggers| !triggers.iter().any(Trigger::reads_a_chain)),
         executed,
         executions,
         executed_earlier,
@@ -332,6 +343,7 @@ fn show(network: &Network, status: &Status) {
     for (index, trigger) in status.triggers.iter().enumerate() {
         entry(if index == 0 { "due" } else { "and" }, trigger);
     }
+    status.feeds.iter().for_each(|feed| entry("feed", &feed.in_words()));
     let window = (status.valid_after.unwrap_or_default(), status.valid_until.unwrap_or_default());
     describe::window(window).into_iter().for_each(|words| entry("valid", &words));
     let dates: Vec<String> = status.next.iter().map(|next| date(next.at.unsigned_abs())).collect();
@@ -340,7 +352,8 @@ fn show(network: &Network, status: &Status) {
             entry("next", &format!("{WARNING}not once within a year{WARNING:#}"));
         }
         State::Active | State::Waiting if dates.is_empty() => {
-            entry("next", "depends on chain state: the schedule alone gives no date");
+            let cause = if status.feeds.is_empty() { "chain state" } else { "its triggers" };
+            entry("next", &format!("depends on {cause}: the schedule alone gives no date"));
         }
         State::Active | State::Waiting => entry("next", &dates.join(", ")),
         _ => {}
@@ -424,6 +437,9 @@ fn show(network: &Network, status: &Status) {
     if status.hindrances.is_empty() {
         let (style, verdict) = match tried {
             _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
+            _ if status.feeds.iter().any(|feed| feed.state != "current") => {
+                (WARNING, "it runs only with signed values: see `feed` above")
+            }
             Some(attempt) if !attempt.works => (WARNING, "if it were due now, it would fail as shown above"),
             Some(_) => (GOOD, "nothing prevents it from running"),
             None => (GOOD, "according to the chain, nothing prevents it from running"),

@@ -1,0 +1,76 @@
+use std::time::{Duration, Instant};
+
+use alloy::primitives::B256;
+use ditto_testing::{sign, signer, signer_key};
+use ditto_workflow::feeds::Source;
+use ditto_workflow::feeds::signed::FeedValue;
+use ditto_workflow::registry::options::Options;
+
+use super::*;
+
+/// Workflow `id`, whose feed `nav` has signer `id`.
+pub(crate) fn workflow(id: u8) -> Arc<Workflow> {
+    let feeds = [("nav".to_owned(), Source::Signer(signer(id.into())))].into();
+    Arc::new(Workflow { options: Ok(Options { feeds, ..Options::default() }), ..Workflow::bare(id.into()) })
+}
+
+/// A value for that workflow, on chain 1.
+pub(crate) fn signed(id: u8, from: u64, until: u64, text: &str) -> Bytes {
+    let value = FeedValue { feed: "nav".into(), validFrom: from, validUntil: until, value: text.into() };
+    value.with_signature(&sign(&signer_key(id.into()), value.digest(1)))
+}
+
+fn feed(id: u8) -> B256 {
+    workflow(id).feeds().next().unwrap().id()
+}
+
+fn store(config: FeedsConfig) -> (Feeds, Instant) {
+    let feeds = Feeds::new(1, config);
+    feeds.declare([workflow(1), workflow(2)].iter());
+    feeds.advance(100, 96);
+    (feeds, Instant::now())
+}
+
+#[test]
+fn only_current_values_of_declared_feeds_are_kept() {
+    let (feeds, now) = store(FeedsConfig::default());
+    let refusal = |id, bytes: Bytes| feeds.add(feed(id), &bytes, now).err();
+    assert_eq!(refusal(3, signed(3, 100, 110, "a")), Some(Refusal::Undeclared));
+    assert!(matches!(refusal(1, signed(2, 100, 110, "a")), Some(Refusal::Invalid(_))));
+    assert_eq!(refusal(1, signed(1, 90, 96, "a")), Some(Refusal::OutOfTime));
+    assert_eq!(refusal(1, signed(1, 900_000, 900_001, "a")), Some(Refusal::OutOfTime));
+    assert_eq!(refusal(1, signed(1, 100, 110, "a")), None);
+    assert_eq!(feeds.held(feed(1)).unwrap().current, [signed(1, 100, 110, "a")]);
+    feeds.advance(114, 110);
+    assert_eq!(feeds.held(feed(1)).unwrap().last, None);
+}
+
+#[test]
+fn conflicting_values_are_gossiped_and_neither_applies_where_they_overlap() {
+    let (feeds, now) = store(FeedsConfig::default());
+    let (first, second) = (signed(1, 100, 110, "a"), signed(1, 105, 120, "b"));
+    let add = |bytes: &Bytes, now| feeds.add(feed(1), bytes, now).map(|added| (added.conflicts, added.gossip)).unwrap();
+    assert_eq!([&first, &first, &second].map(|bytes| add(bytes, now)), [(false, true), (false, false), (true, true)]);
+    assert_eq!(add(&first, now + Duration::from_secs(30)), (true, true), "again, for restarted operators");
+    let at = |time| feeds.inputs(&workflow(1), time);
+    assert_eq!([104, 105, 110].map(|time| at(time).bytes()), [vec![first], vec![], vec![second]]);
+    assert!(at(105).missing.unwrap().contains("different values"));
+}
+
+#[test]
+fn a_feed_beyond_its_rate_does_not_limit_another() {
+    let (feeds, now) = store(FeedsConfig::default());
+    let add = |id, from, now| feeds.add(feed(id), &signed(id, from, from + 1, "a"), now).is_ok();
+    assert_eq!((100..130).filter(|from| add(1, *from, now)).count(), 16);
+    assert!(add(2, 100, now));
+    assert_eq!([130, 131].map(|from| add(1, from, now + Duration::from_secs(1))), [true, false]);
+}
+
+#[test]
+fn a_full_feed_prefers_earlier_values_and_gossip_is_limited() {
+    let (feeds, now) = store(FeedsConfig { max_values: 4, values_per_second: NonZeroU32::MIN });
+    let add = |from| feeds.add(feed(1), &signed(1, from, from + 1, "a"), now).ok().map(|added| added.gossip);
+    assert_eq!([201, 202, 203, 204, 205].map(add), [Some(true), Some(true), Some(false), Some(false), None]);
+    assert!(add(100).is_some());
+    assert_eq!([100, 203, 204].map(|time| feeds.inputs(&workflow(1), time).values.len()), [1, 1, 0]);
+}
