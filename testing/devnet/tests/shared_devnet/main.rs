@@ -11,6 +11,7 @@ mod chain;
 mod container;
 mod curated;
 mod edits;
+mod feeds;
 mod first_hour;
 mod harness;
 mod imported;
@@ -45,7 +46,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 17] = [
+static STORIES: [Story; 19] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -58,6 +59,8 @@ static STORIES: [Story; 17] = [
     ("money", money::an_owner_knows_what_is_signed_and_can_end_all_of_it),
     ("resting", money::a_suspended_workflow_runs_again_when_republished),
     ("curated", curated::an_update_reaches_followers_after_their_notice_period),
+    ("feed trigger", feeds::each_message_of_a_webhook_is_paid_once),
+    ("feed prices", feeds::a_run_waits_for_an_api_and_for_pyth),
     ("sponsored", sponsored::a_paymaster_pays_for_an_account_without_ether),
     ("new account", accounts::an_account_is_created_and_emptied_without_paying_twice),
     ("own wallet", accounts::a_wallet_publishes_and_cancels_from_files),

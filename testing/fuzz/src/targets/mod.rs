@@ -7,6 +7,7 @@ mod core_split;
 mod core_vote;
 mod document;
 mod evidence;
+mod feed_values;
 mod journal;
 mod ledger_records;
 mod node_answers;
@@ -59,6 +60,7 @@ impl Target {
         core_vote,
         document,
         evidence,
+        feed_values,
         journal,
         ledger_records,
         node_answers,

@@ -1,0 +1,121 @@
+//! Signed values from a webhook, an API and Pyth. Only the first operator receives them, and a quorum needs both.
+
+use std::io::{BufRead, BufReader};
+use std::process::{Child, Command, Stdio};
+
+use alloy::hex;
+use alloy::primitives::{Address, B256};
+use axum::extract::Path;
+use axum::routing::get;
+use axum::{Json, Router};
+use ditto_devnet::keys;
+use ditto_testing::{pyth, signer, signer_key};
+use serde_json::{Value, json};
+
+use super::harness::{SharedDevnet, bin_dir};
+
+const TOKEN: &str = "a-secret-of-the-webhook";
+const PRICE: B256 = B256::repeat_byte(0xe7);
+
+pub fn each_message_of_a_webhook_is_paid_once(shared: &SharedDevnet) {
+    let (devnet, payee) = (&shared.devnet, Address::repeat_byte(0xf1));
+    let tables = format!("[[triggers]]\nfeed = \"order\"\n[feeds.order]\nsigner = \"{}\"", signer(9));
+    project(shared, &tables, payee, "BigInt(JSON.parse(ctx.feed('order').value).amount)");
+    shared.publish("paid");
+    shared
+        .eventually("operators to know the feed", || (status(shared)["feeds"][0]["state"] == "missing").then_some(()));
+    assert_eq!(status(shared)["hindrances"], json!([]), "a trigger may wait");
+
+    let mut command = Feeder::start(shared, "order --key feed.key --period 45 --listen 127.0.0.1:0");
+    let mut line = String::new();
+    BufReader::new(command.0.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
+    let url = line.trim().strip_prefix("listening on ").unwrap();
+    let post = |token: &str, body: String| {
+        devnet.wait(async {
+            reqwest::Client::new().post(url).bearer_auth(token).body(body).send().await.unwrap().status().as_u16()
+        })
+    };
+    let order = |amount: u64| json!({ "amount": amount }).to_string();
+    assert_eq!([post("wrong", order(1)), post(TOKEN, "a".repeat(4_001))], [401, 400]);
+    assert_eq!([post(TOKEN, order(7)), post(TOKEN, order(1_000))], [202, 202]);
+    let paid = shared
+        .eventually("the second payment", || Some(devnet.wait(devnet.tokens(payee))).filter(|paid| *paid >= 1_000));
+    assert_eq!(paid, 1_007, "the first value applied for many slots");
+}
+
+pub fn a_run_waits_for_an_api_and_for_pyth(shared: &SharedDevnet) {
+    let (devnet, payee) = (&shared.devnet, Address::repeat_byte(0xf2));
+    let tables = format!(
+        "count = 1\n[[triggers]]\nevery = 1\n[feeds.units]\nsigner = \"{}\"\n[feeds.eth]\npyth = \"{PRICE}\"\nsigners = {}\nthreshold = 3",
+        signer(9),
+        json!(pyth::signers())
+    );
+    project(shared, &tables, payee, "BigInt(ctx.feed('units').value) * ctx.pyth('eth').price");
+    let run = shared.tried("paid", "--feed units=2 --feed eth=0.00000128");
+    assert!(run["calls"][0]["data"].as_str().is_some_and(|data| data.ends_with("000100")), "{run:#}");
+    shared.publish("paid");
+    let waits_for = |feed: &str| {
+        let problem = format!("deferred its last run: feed `{feed}`");
+        shared.eventually(&problem, || status(shared)["hindrances"].to_string().contains(&problem).then_some(()));
+    };
+    waits_for("eth");
+
+    let hermes = async |Path(time): Path<u64>| {
+        Json(
+            json!({ "binary": { "encoding": "hex", "data": [hex::encode(pyth::update(PRICE, 3_001, time - 1, time))] } }),
+        )
+    };
+    let apis =
+        Router::new().route("/v2/updates/price/{time}", get(hermes)).route("/stock", get(async || r#"{"units": [5]}"#));
+    let address = devnet.wait(async {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        tokio::spawn(axum::serve(listener, apis).into_future());
+        address
+    });
+    let _prices = Feeder::start(shared, &format!("eth --url http://{address}"));
+    waits_for("units");
+    let _units =
+        Feeder::start(shared, &format!("units --key feed.key --url http://{address}/stock --pointer /units/0"));
+    let paid = shared.eventually("the payment", || Some(devnet.wait(devnet.tokens(payee))).filter(|paid| *paid > 0));
+    assert_eq!(paid, 5 * 3_001);
+}
+
+fn status(shared: &SharedDevnet) -> Value {
+    shared.json("paid", &format!("ditto-operator workflow status paid --no-run --json --operator {}", shared.page))
+}
+
+/// Creates the workflow `paid`, which transfers `amount` tokens.
+fn project(shared: &SharedDevnet, tables: &str, payee: Address, amount: &str) {
+    let (token, call) = (&shared.token, "transfer(address,uint256)");
+    super::money::workflow(shared, "paid", "", &[(token, call, "")]);
+    let steps = format!("[[triggers]]\nevery = 1\n[[steps]]\ntarget = \"{token}\"\nabi = \"{call}\"\nargs = []");
+    shared.edit("paid", &steps, tables);
+    let code = format!(
+        "import {{ encodeFunctionData, erc20Abi }} from 'viem';
+        export default {{ run: (ctx) => [{{
+            to: '{token}', data: encodeFunctionData({{ abi: erc20Abi, functionName: 'transfer', args: ['{payee}', {amount}] }}),
+        }}] }};"
+    );
+    let dir = shared.dir.path().join("paid");
+    std::fs::write(dir.join("workflow.ts"), code).unwrap();
+    keys::write(&dir.join("feed.key"), &signer_key(9).0).unwrap();
+}
+
+/// `workflow feed`, until it is dropped.
+struct Feeder(Child);
+
+impl Feeder {
+    fn start(shared: &SharedDevnet, arguments: &str) -> Self {
+        let mut command = Command::new(bin_dir().join("ditto-operator"));
+        command.args(["workflow", "feed", "--operator", &shared.page]).args(arguments.split(' '));
+        command.current_dir(shared.dir.path().join("paid")).env("FEED_WEBHOOK_TOKEN", TOKEN);
+        Self(command.stdout(Stdio::piped()).spawn().unwrap())
+    }
+}
+
+impl Drop for Feeder {
+    fn drop(&mut self) {
+        self.0.kill().and_then(|()| self.0.wait()).ok();
+    }
+}
