@@ -209,7 +209,7 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
     }
     if message.contains("is not defined") {
         return "A run has JavaScript, @ditto/workflow and viem, and nothing of a browser or Node: no fetch, process, \
-                setTimeout or require."
+                setTimeout or require. Data from an API arrives as signed values (docs/feeds.md)."
             .into();
     }
     if message.contains("default export") || message.contains("defineWorkflow: expected") {

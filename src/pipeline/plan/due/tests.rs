@@ -29,6 +29,7 @@ use ditto_workflow::registry::triggers::{
 mod chain;
 mod edits;
 mod executed;
+mod feeds;
 mod indexes;
 mod serial;
 

@@ -1,0 +1,55 @@
+//! When signed values make a workflow due, or defer it.
+
+use super::*;
+use crate::feeds::Feeds;
+use crate::feeds::tests::signed;
+
+fn with_feed(is_trigger: bool) -> Arc<Workflow> {
+    let mut options = crate::feeds::tests::workflow(1).options.clone().unwrap();
+    options.feed_triggers.extend(is_trigger.then(|| "nav".to_owned()));
+    Arc::new(Workflow { options: Ok(options), ..workflow(vec![every(1)]) })
+}
+
+/// An operator with one value for the slots 302 to 304, and another for 305 and 306.
+fn operator(bench: &Bench, network: NetworkConfig) -> Operator {
+    let feeds = Arc::new(Feeds::new(1, Default::default()));
+    feeds.declare([with_feed(true)].iter());
+    let pin_time = |slot| GENESIS + slot * SLOT_SECONDS - 1;
+    for (from, until) in [(pin_time(301) + 1, pin_time(305)), (pin_time(305), pin_time(307))] {
+        assert!(feeds.learn(ID, &[signed(1, from, until, "a")], std::time::Instant::now()));
+    }
+    let mut operator = bench.operator_of(network, 1);
+    operator.occurrences.feeds = feeds;
+    operator
+}
+
+/// The slots in which it runs, and those in which it is deferred.
+async fn slots(operator: &Operator, is_trigger: bool) -> [Vec<Slot>; 2] {
+    let (workflow, mut found) = (with_feed(is_trigger), [Vec::new(), Vec::new()]);
+    for slot in 301..308 {
+        for due in operator.candidates(slot, &workflow).await {
+            found[usize::from(due.events.inputs.missing.is_some())].push(slot);
+        }
+    }
+    found
+}
+
+#[tokio::test]
+async fn a_value_triggers_until_a_run_succeeds_or_has_nothing_to_do() {
+    for (success, expected) in [(true, vec![302, 305, 306]), (false, vec![302, 303, 304, 305, 306])] {
+        let bench = Bench::new();
+        bench.chain().executed = vec![(302, 605, success)];
+        assert_eq!(slots(&operator(&bench, newest()), true).await, [expected, vec![]]);
+    }
+    let operator = operator(&Bench::new(), newest());
+    operator.occurrences.in_flight.record_empty_run(ID, 302);
+    assert_eq!(slots(&operator, true).await, [vec![305, 306], vec![]]);
+}
+
+#[tokio::test]
+async fn a_schedule_is_deferred_without_a_value_and_never_due_in_the_second_edition() {
+    let bench = Bench::new();
+    assert_eq!(slots(&operator(&bench, newest()), false).await, [vec![302, 303, 304, 305, 306], vec![301, 307]]);
+    let second = operator(&bench, NetworkConfig { edition_3_from: None, ..newest() });
+    assert!(slots(&second, false).await.concat().is_empty());
+}
