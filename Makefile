@@ -13,7 +13,7 @@ export RUSTC_WRAPPER ?= $(CURDIR)/scripts/compile.sh
 
 .PHONY: help
 help:
-	@echo "make demo     a whole network on this machine: 4 operators, 24 workflows, 8 vaults, 10 slots"
+	@echo "make demo     a whole network on this machine: 4 operators, 24 workflows, 300 watchers, 8 vaults, 10 slots"
 	@echo "make test     everything that CI checks"
 	@echo "make lint     only the linters: Rust, Python, shell, TypeScript and JavaScript"
 	@echo "make e2e      only the end-to-end tests, in a debug build"
@@ -33,7 +33,7 @@ help:
 .PHONY: demo
 demo: setup
 	cargo build --workspace --bins
-	target/debug/ditto-devnet --operators 4 --workflows 24 --vaults 8 --slots 10 --slot-seconds 2
+	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds 2
 
 .PHONY: test
 test: setup

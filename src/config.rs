@@ -1,6 +1,7 @@
 //! The operator's configuration: a TOML file, overridden by the environment (`DITTO_…`), overridden by flags.
 
 mod stake;
+mod watchers;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -24,6 +25,7 @@ use ditto_sandbox::SandboxConfig;
 use serde::{Deserialize, Serialize};
 
 pub use self::stake::StakeConfig;
+pub use self::watchers::WatchersConfig;
 use crate::duties::standby::StandbyConfig;
 use crate::feeds::FeedsConfig;
 use crate::observe::history::HistoryConfig;
@@ -58,6 +60,9 @@ pub struct OperatorConfig {
     /// Cache of the runs' chain reads.
     #[serde(default)]
     pub reads: ReadsConfig,
+    /// Watching idle workflows.
+    #[serde(default)]
+    pub watchers: WatchersConfig,
     /// Limits on signed values from outside the chain.
     #[serde(default)]
     pub feeds: FeedsConfig,

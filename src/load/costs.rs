@@ -19,7 +19,7 @@ use ditto_runtime::eviction::keep_most;
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.
 const EXPENSIVE_CPU_TIME: Duration = Duration::from_millis(100);
 /// Runs up to this CPU time have the least weight. It is far above a normal run, so that operators agree on their order.
-const CHEAP_CPU_TIME: Duration = Duration::from_millis(15);
+pub(crate) const CHEAP_CPU_TIME: Duration = Duration::from_millis(15);
 /// A longer run weighs the square of its time in this unit. So many payers with slow scripts together still use less
 /// time than they would with ordinary ones.
 const WEIGHT_UNIT: Duration = Duration::from_millis(4);

@@ -36,6 +36,18 @@ pub fn describe() {
         "ditto_operator_idle_slots_total",
         "Slots in which this operator was neither a performer nor an attester, and so simulated nothing."
     );
+    describe_gauge!(
+        "ditto_operator_workflows",
+        "Workflows in the last slot: awake, asleep, or waiting for their first search for events (starting)."
+    );
+    describe_gauge!(
+        "ditto_operator_watched_reads",
+        "Reads that sleeping workflows depend on: answered at the last pin (current), or not reached in time (stale)."
+    );
+    describe_counter!(
+        "ditto_operator_sleep_differences_total",
+        "Rechecks that contradicted a sleeping workflow's trigger or script, or the node's traces."
+    );
     describe_counter!("ditto_operator_due_total", "Due occurrences; each carry-over counts again.");
     describe_counter!(
         "ditto_operator_carried_over_total",

@@ -20,7 +20,7 @@ use ditto_protocol::terms::Terms;
 use ditto_protocol::verdict::{Reason, VerdictVector};
 use ditto_protocol::wire::Split;
 use ditto_runtime::stage::{Deadline, Outbox};
-use tokio::sync::oneshot;
+use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 
 use crate::feeds::{Added, Inputs, Refusal};
@@ -28,6 +28,7 @@ use crate::load::control::{DEFERRED, Permit};
 use crate::load::room::Room;
 use crate::observe::history::Event;
 use crate::pipeline::gate::Gate;
+use crate::pipeline::hints::Hints;
 use ditto_workflow::reads::SlotReads;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::slot::seed;
@@ -80,6 +81,10 @@ pub struct SlotContext {
     pub early_until: Option<Instant>,
     /// Holds results back until the slot has begun.
     pub gate: Arc<Gate>,
+    /// Findings for the scheduler.
+    pub hints: Arc<Hints>,
+    /// Evaluates proposed occurrences that are not in the plan. `None` if this operator has no part in the slot.
+    pub unplanned: Option<mpsc::Sender<Unplanned>>,
     /// Set when this operator has a result for every due occurrence, and has approved each of its operations. Then the next
     /// slot may be planned.
     pub finished: CancellationToken,
@@ -123,9 +128,18 @@ impl SlotContext {
             votes_until: Deadline::none(),
             early_until: None,
             gate: Arc::default(),
+            hints: Arc::default(),
+            unplanned: None,
             finished: CancellationToken::new(),
         }
     }
+}
+
+/// Proposed occurrences that are not in their slot's plan.
+#[derive(Debug)]
+pub struct Unplanned {
+    pub context: Arc<SlotContext>,
+    pub occurrences: Vec<Occurrence>,
 }
 
 /// A due workflow in its slot, for the sandbox.
@@ -158,6 +172,8 @@ pub struct Events {
     pub more: bool,
     /// Whether the chain must record that these were only some of the events, because the next run begins after them.
     pub part: bool,
+    /// Whether the last run left events. Then the workflow is due in every slot until a run succeeds.
+    pub follows_backlog: bool,
 }
 
 /// A finished run.
@@ -269,7 +285,13 @@ pub enum Note {
         due: Arc<[Occurrence]>,
         /// Occurrences that may be due, and that this operator defers to a later slot.
         deferred: Arc<[Occurrence]>,
+        /// Whether these are all. Otherwise [`Note::Listed`] follows.
+        is_listed: bool,
     },
+    /// These occurrences may be due, too.
+    Added { slot: Slot, due: Arc<[Occurrence]> },
+    /// No further occurrences are added.
+    Listed { slot: Slot },
     /// An occurrence was simulated and built, or could not be.
     Found {
         slot: Slot,

@@ -33,6 +33,9 @@
 //! time that occurrences take, and keeps a proposed occurrence from being deferred. The judge also records each performer's
 //! rejected tasks in [`SlotStats`], from which the stages below certify a suspension.
 //!
+//! Plan leaves out sleeping workflows. It learns which ones may sleep from the [`hints`] of simulate and build, and the judge
+//! sends it every proposed occurrence that it left out.
+//!
 //! The first three stages begin with the next slot as soon as this one is finished and the next pins are known. Their results wait
 //! until that slot starts ([`crate::pipeline::gate`]).
 //!
@@ -57,6 +60,7 @@ pub mod build;
 pub mod engines;
 pub mod gate;
 pub mod gossip;
+pub mod hints;
 pub mod in_flight;
 pub mod messages;
 pub mod plan;
@@ -88,7 +92,7 @@ use self::build::Build;
 use self::engines::Engines;
 use self::in_flight::InFlight;
 use self::plan::due::{IndexOptions, Occurrences, open_index};
-use self::plan::{Admission, Ahead, Checks, Finder, Opener, Plan};
+use self::plan::{Admission, Ahead, Checks, Finder, Opener, Plan, Scheduler};
 use self::propose::Propose;
 use self::simulate::{Runs, Simulate};
 use self::values::{Deliveries, Verify};
@@ -255,13 +259,16 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         Some(store) => Registry::stored(contracts.registry, first_block, store),
         None => Registry::new(contracts.registry, first_block),
     };
+    let (unplanned, proposed) = mpsc::channel(plan::PROPOSED_QUEUE);
     let planning = Arc::new(Plan {
+        unplanned,
         finder: Finder {
             costs: costs.clone(),
             network: network.clone(),
             contracts,
             target: target.clone(),
             registry: Mutex::new(registry),
+            scheduler: Scheduler::new(config.watchers, &network, contracts, &chains, stats.failures.clone()),
             occurrences: Occurrences::with_index(
                 network.clone(),
                 configs.clone(),
@@ -310,6 +317,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         stats: stats.clone(),
     });
     pipeline.io(to_plan, planning.clone());
+    pipeline.source("unplanned", |stopping| plan::evaluate_proposed(planning.clone(), proposed, stopping));
     pipeline.source("ahead", |stopping| plan::plan_ahead(planning, stopping));
     pipeline.io(
         to_simulate,

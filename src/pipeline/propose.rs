@@ -83,12 +83,24 @@ type OwnTask = (Task, TaskHashes);
 pub struct OpenSlot {
     context: Arc<SlotContext>,
     /// The due occurrences, in the order in which operators work on them.
-    due: Arc<[Occurrence]>,
+    due: Vec<Occurrence>,
+    /// Those without a result.
+    pending: HashSet<Occurrence>,
+    /// Whether no more are added.
+    is_listed: bool,
     results: HashMap<Occurrence, Arc<LocalResult>>,
     covered: HashSet<B256>,
     rank: u64,
     completed: Option<Instant>,
     done: bool,
+}
+
+impl OpenSlot {
+    fn check_completion(&mut self) {
+        if self.is_listed && self.pending.is_empty() {
+            self.completed.get_or_insert_with(Instant::now);
+        }
+    }
 }
 
 impl Actor for Propose {
@@ -97,7 +109,7 @@ impl Actor for Propose {
 
     async fn handle(&mut self, item: ProposeInput, _deadline: Deadline) -> Outcome {
         match item {
-            ProposeInput::Note(Note::Planned { context, due, .. }) => {
+            ProposeInput::Note(Note::Planned { context, due, is_listed, .. }) => {
                 let Some(rank) = context.own_rank else { return "not_performer" };
                 let slot = context.slot;
                 while self.open.len() >= SLOTS {
@@ -111,17 +123,33 @@ impl Actor for Propose {
                         covered: HashSet::new(),
                         rank: rank as u64,
                         completed: None,
-                        done: due.is_empty(),
-                        due,
+                        done: due.is_empty() && is_listed,
+                        pending: due.iter().copied().collect(),
+                        due: due.to_vec(),
+                        is_listed,
                     },
                 );
             }
             ProposeInput::Note(Note::Found { slot, occurrence, result }) => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };
-                open.results.insert(occurrence, result);
-                if open.results.len() >= open.due.len() {
-                    open.completed.get_or_insert_with(Instant::now);
+                // The plan also evaluates what other performers propose.
+                let is_new = open.results.insert(occurrence, result).is_none();
+                if !open.pending.remove(&occurrence) && is_new {
+                    open.due.push(occurrence);
                 }
+                open.check_completion();
+            }
+            ProposeInput::Note(Note::Added { slot, due }) => {
+                let Some(open) = self.open.get_mut(&slot) else { return "closed" };
+                let is_new = |occurrence: &Occurrence| {
+                    !open.results.contains_key(occurrence) && open.pending.insert(*occurrence)
+                };
+                open.due.extend(due.iter().copied().filter(is_new));
+            }
+            ProposeInput::Note(Note::Listed { slot }) => {
+                let Some(open) = self.open.get_mut(&slot) else { return "closed" };
+                open.is_listed = true;
+                open.check_completion();
             }
             ProposeInput::Seen { slot, covered } => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use alloy::primitives::{B256, keccak256};
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
-use ditto_sandbox::{Busy, Input, Job, Limits, ReadRequest, Reads, Report, Sandbox};
+use ditto_sandbox::{Busy, Input, Job, Limits, Observed, ReadRequest, Reads, Report, Sandbox};
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use tracing::Span;
@@ -34,7 +34,17 @@ pub trait Runs: Send + Sync {
     /// # Errors
     /// When it has no room for the job.
     fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy>;
+    /// As [`Sandbox::submit_observed`].
+    ///
+    /// # Errors
+    /// As [`Self::submit`].
+    fn submit_observed(&self, job: Job, reads: Arc<dyn Reads>, done: Done) -> Result<(), Busy> {
+        self.submit(job, reads, Box::new(|report| done(report, Observed::Slot)))
+    }
 }
+
+/// Receives a run's report.
+pub type Done = Box<dyn FnOnce(Report, Observed) + Send>;
 
 impl Runs for Sandbox {
     fn limits_of(&self, workflow: &str) -> Limits {
@@ -43,6 +53,10 @@ impl Runs for Sandbox {
 
     fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
         Sandbox::submit(self, job, reads, done)
+    }
+
+    fn submit_observed(&self, job: Job, reads: Arc<dyn Reads>, done: Done) -> Result<(), Busy> {
+        Sandbox::submit_observed(self, job, reads, done)
     }
 }
 
@@ -111,14 +125,14 @@ impl Handler for Simulate {
             Arc::new(Reader { reads: due.context.reads.clone(), runtime: Handle::current(), span: Span::current() });
         let (done, ended) = oneshot::channel();
         // The receiver is gone only when the stage was stopped.
-        let done = Box::new(move |report| drop(done.send(report)));
-        let ended: Result<Report, Trouble> = match self.sandbox.submit(job, reader, done) {
+        let done = Box::new(move |report, observed| drop(done.send((report, observed))));
+        let ended = match self.sandbox.submit_observed(job, reader, done) {
             Ok(()) => ended.await.map_err(|_| Trouble::Crashed),
             Err(Busy) => Err(Trouble::Busy),
         };
         drop(costly_permit);
-        let report = match ended {
-            Ok(report) => report,
+        let (report, observed) = match ended {
+            Ok(ended) => ended,
             // Nothing ran because of a problem on this machine, which is the occurrence's result.
             Err(trouble) => {
                 let kind = trouble.label();
@@ -129,6 +143,7 @@ impl Handler for Simulate {
         };
         self.costs.note(due.workflow.id, report.cpu, !report.outcome.trouble());
         self.costs.charge(due.workflow.payer(due.context.edition), due.workflow.id, report.cpu);
+        due.context.hints.ran(&due.workflow, &report, observed == Observed::ReadsOnly);
         let kind = report.outcome.kind();
         self.stats.record(due.occurrence, due.context.slot, || Event::Simulated {
             outcome: kind.to_owned(),

@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256, address};
 use alloy::sol_types::SolCall;
-use ditto_evm::{Call, GasProfile};
+use ditto_evm::GasProfile;
 use tokio::sync::{mpsc, oneshot};
 
 use self::searches::Searches;
@@ -117,16 +117,6 @@ impl Batcher {
         let decoded =
             |(returned, gas_profile): (Bytes, GasProfile)| Some((C::abi_decode_returns(&returned).ok()?, gas_profile));
         returned.into_iter().map(|returned| decoded(returned?)).collect()
-    }
-
-    /// Runs many calls in this process, each with little gas. Returns the results that are certainly those with
-    /// [`CALL_GAS`], and `None` for a call that reverts, depends on its gas, or has to run at the node.
-    pub async fn call_cheap(&self, calls: Vec<(Address, Bytes)>, block: B256, gas: u64) -> Vec<Option<Bytes>> {
-        let calls = calls.into_iter().map(|(to, data)| Call { to: Some(to), data, gas: Some(gas), ..Call::default() });
-        let alone = |call: &Call| request(call.to.unwrap_or_default(), &call.data, block, None, &format!("{gas:#x}"));
-        let returned = self.rpc.run_calls(calls.collect(), block, alone).await;
-        let certain = |(returned, profile): (Bytes, GasProfile)| profile.enough_gas(0, 0).map(|_| returned);
-        returned.into_iter().map(|returned| certain(returned?)).collect()
     }
 
     /// Measures the price of a new storage slot at a block.

@@ -50,7 +50,7 @@ pub use config::{CallsAt, ChainConfig, EvmConfig, RpcConfigError, RpcLimits};
 pub use deployment::first_block;
 pub use ditto_protocol::contracts::ContractsConfig;
 pub use ditto_protocol::operators::Settling;
-pub use evm::{OwnCalls, Sender};
+pub use evm::{OwnCalls, Sender, mirror};
 pub use gathering::Gathering;
 pub use heads::{Head, Heads, stall};
 pub use log_reader::{LogPage, LogPager};

@@ -448,19 +448,6 @@ impl Rpc {
         evm.run_each(&self.endpoints(), block, calls, |call| request(&call.data)).await
     }
 
-    /// As [`Self::run_each`], for any calls.
-    pub(super) async fn run_calls(
-        &self,
-        calls: Vec<Call>,
-        block: B256,
-        request: impl Fn(&Call) -> Request,
-    ) -> Vec<Option<(Bytes, GasProfile)>> {
-        match self.evm.as_ref().filter(|evm| evm.runs_calls()) {
-            Some(evm) => evm.run_each(&self.endpoints(), block, calls, request).await,
-            None => vec![None; calls.len()],
-        }
-    }
-
     /// Whether a block is an ancestor of another, by the cached headers; `None` if they are insufficient.
     #[must_use]
     pub fn descends(&self, block: BlockNumHash, from: BlockNumHash) -> Option<bool> {

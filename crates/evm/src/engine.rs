@@ -10,19 +10,16 @@ use revm::context::{BlockEnv, Context, ContextError, Evm, FrameStack, JournalTr,
 use revm::handler::instructions::EthInstructions;
 use revm::handler::{EthFrame, EthPrecompiles, EvmTr, FrameResult, Handler, ItemOrResult, MainnetContext, MainnetEvm};
 use revm::interpreter::instructions::system;
-use revm::interpreter::interpreter::EthInterpreter;
 use revm::interpreter::interpreter_action::FrameInit;
 use revm::interpreter::interpreter_types::Jumps;
-use revm::interpreter::{
-    CreateScheme, FrameInput, Instruction, InstructionContext, InstructionExecResult, InstructionResult,
-};
+use revm::interpreter::{CreateScheme, FrameInput, Instruction, InstructionExecResult, InstructionResult};
 
+use crate::inputs::{self, Running};
 use crate::trace::Trace;
 use crate::view::{UNKNOWN_NONCE, View};
 use crate::{Block, Call, Elsewhere, GasProfile, Limits, Outcome, Rules, State, StateKey, Step};
 
 type Machine<'call> = MainnetEvm<MainnetContext<View<'call>>>;
-type Running<'now, 'call> = InstructionContext<'now, MainnetContext<View<'call>>, EthInterpreter>;
 
 /// The price of the instruction GAS, in all forks.
 const GAS_PRICE: u16 = 2;
@@ -126,7 +123,9 @@ fn run(
     machine.instruction.insert_instruction(opcode::BLOBBASEFEE, Instruction::new(blob_base_fee), 0);
     machine.instruction.insert_instruction(opcode::GAS, Instruction::new(gas_left), GAS_PRICE);
     machine.instruction.insert_instruction(opcode::KECCAK256, Instruction::new(keccak), KECCAK_PRICE);
+    inputs::report(machine.instruction.instruction_table_mut());
     let result = Calls { trace, gas_profile, depth: 0, of: PhantomData }.run(&mut machine);
+    gas_profile.spent = result.as_ref().map_or(gas, |result| result.gas().total_gas_spent());
     if gas_profile.deepest < KEPT_FRAMES {
         FRAMES.set(Some(machine.frame_stack));
     }
@@ -219,6 +218,9 @@ impl<'call> Calls<'_, 'call> {
         self.gas_profile.deepest = self.gas_profile.deepest.max(next.depth);
         if let Some(trace) = &mut self.trace {
             trace.begin(&evm.ctx, next);
+        }
+        if !matches!(&next.frame_input, FrameInput::Call(inputs) if !inputs.transfers_value()) {
+            evm.ctx.journaled_state.db().state.read_volatile();
         }
         // The address of a contract that CREATE makes depends on its creator's nonce.
         if let FrameInput::Create(inputs) = &next.frame_input

@@ -11,9 +11,16 @@ pub struct GasProfile {
     pub(crate) deepest: usize,
     /// The greatest depth at which a contract halted, or read its gas for another purpose than to pass it on.
     pub(crate) heeds_gas: Option<usize>,
+    pub(crate) spent: u64,
 }
 
 impl GasProfile {
+    /// The gas that the call spent, before refunds.
+    #[must_use]
+    pub fn spent(&self) -> u64 {
+        self.spent
+    }
+
     pub(crate) fn record_gas_read(&mut self, depth: usize) {
         self.heeds_gas = self.heeds_gas.max(Some(depth));
     }

@@ -17,6 +17,7 @@
 mod block;
 mod engine;
 mod gas_profile;
+mod inputs;
 mod native;
 mod outcome;
 mod probe;

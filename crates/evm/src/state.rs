@@ -28,6 +28,11 @@ pub trait State {
     fn block_hash(&self, number: u64) -> Option<B256>;
     /// A contract has hashed two words, as it does to find the entry of a mapping.
     fn hashed(&self, _parts: [U256; 2], _hash: U256) {}
+    /// A contract has read this account's balance. Calling an account does not read it.
+    fn read_balance(&self, _address: Address) {}
+    /// The call has read a field of the block, or moved ether. Its result may change although the state that it read
+    /// does not.
+    fn read_volatile(&self) {}
 }
 
 /// An account without its code.

@@ -34,7 +34,7 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{
-    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, ValueInput,
+    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, Unplanned, ValueInput,
 };
 
 /// Open slots besides those with valid operations: one that other clocks reach earlier, and some in case a clock is
@@ -84,6 +84,8 @@ pub struct Judge {
 pub struct OpenSlot {
     context: Option<Arc<SlotContext>>,
     due: HashSet<Occurrence>,
+    /// Whether the plan adds no further occurrences.
+    is_listed: bool,
     results: HashMap<Occurrence, Arc<LocalResult>>,
     /// Occurrences without a result, or whose operation this operator has not approved yet.
     unfinished: HashSet<Occurrence>,
@@ -129,9 +131,18 @@ impl OpenSlot {
         // already checked.
         if heard.batches.insert(id.index) { Ok(other) } else { Err("duplicate") }
     }
-}
 
-impl OpenSlot {
+    /// Has the plan evaluate the batch's occurrences that it left out. Without a result, this operator abstains.
+    fn request_unplanned(&mut self, batch: &ProposedBatch) {
+        let Some(context) = &self.context else { return };
+        let Some(plan) = &context.unplanned else { return };
+        let proposed = batch.tasks.iter().map(|task| task.occurrence);
+        let occurrences: Vec<Occurrence> = proposed.filter(|occurrence| self.due.insert(*occurrence)).collect();
+        if !occurrences.is_empty() && plan.try_send(Unplanned { context: context.clone(), occurrences }).is_err() {
+            tracing::warn!("no room to evaluate a batch's unplanned occurrences; abstaining from them");
+        }
+    }
+
     /// The parts of a request that this operator signs.
     fn parts(&mut self, split: &Split, asker: usize) -> Vec<Judged> {
         let (Some(context), Some(voted)) = (&self.context, self.voted.get_mut(&split.batch)) else { return Vec::new() };
@@ -210,14 +221,14 @@ impl Actor for Judge {
 impl Judge {
     fn note(&mut self, note: Note) {
         match note {
-            Note::Planned { context, due, deferred } => {
+            Note::Planned { context, due, deferred, is_listed } => {
                 self.stats.performances.follow(&context.set);
                 let Some(open) = self.slot(context.slot) else { return };
                 open.due = due.iter().chain(deferred.iter()).copied().collect();
                 open.unfinished = due.iter().copied().collect();
                 let trouble = Arc::new(LocalResult::Trouble(Trouble::Deferred));
                 open.results.extend(deferred.iter().map(|occurrence| (*occurrence, trouble.clone())));
-                open.context = Some(context.clone());
+                (open.context, open.is_listed) = (Some(context.clone()), is_listed);
                 let unplanned = std::mem::take(&mut open.unplanned);
                 self.last_set = Some(context.set.clone());
                 for (checked, token) in unplanned {
@@ -226,6 +237,13 @@ impl Judge {
                     metrics::counter!("ditto_operator_parked_proposals_total", "outcome" => outcome).increment(1);
                 }
             }
+            Note::Added { slot, due } => {
+                if let Some(open) = self.open.get_mut(&slot) {
+                    open.due.extend(due.iter());
+                    open.unfinished.extend(due.iter());
+                }
+            }
+            Note::Listed { slot } => self.open.get_mut(&slot).into_iter().for_each(|open| open.is_listed = true),
             Note::Found { slot, occurrence, result } => {
                 if let Some(open) = self.open.get_mut(&slot) {
                     if !matches!(*result, LocalResult::Operation { .. }) {
@@ -353,6 +371,7 @@ impl Judge {
         self.answer(token, Acceptance::Accept);
         self.cover(context, &checked);
         if let Some(open) = self.open.get_mut(&slot) {
+            open.request_unplanned(&checked.batch);
             open.waiting.push(checked);
         }
         "taken"
@@ -483,7 +502,7 @@ impl Judge {
                 let asked = open.asked.extract_if(.., |(split, _)| split.batch == id).collect::<Vec<_>>();
                 judged.extend(asked.iter().flat_map(|(split, asker)| open.parts(split, *asker)));
             }
-            if open.unfinished.is_empty() {
+            if open.is_listed && open.unfinished.is_empty() {
                 context.finished.cancel();
             }
         }

@@ -28,6 +28,7 @@ use crate::observe::failures::Work;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
+use crate::pipeline::hints::Hint;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, Simulated, SlotContext, Trouble};
 use ditto_runtime::eviction::keep_most;
@@ -160,7 +161,15 @@ impl Build {
                 context.gate.pass(async move { in_flight.record_empty_occurrence(occurrence) }).await;
             }
         } else if workflow.is_scheduled() || workflow.events().next().is_some() {
-            context.gate.pass(async move { in_flight.record_empty_run(occurrence.workflow, due_slot) }).await;
+            let (hints, workflow, follows_backlog) =
+                (context.hints.clone(), workflow.clone(), due.events.follows_backlog);
+            let record = async move {
+                in_flight.record_empty_run(workflow.id, due_slot);
+                if !workflow.is_scheduled() && !follows_backlog {
+                    hints.add(&workflow, Hint::NoEvents);
+                }
+            };
+            context.gate.pass(record).await;
         }
     }
 
@@ -282,6 +291,9 @@ impl Build {
     }
 
     fn refuse(&self, due: &Due, reason: Reason, why: &dyn std::fmt::Display) -> LocalResult {
+        if reason == Reason::Session {
+            due.context.hints.add(&due.workflow, Hint::Doubtful);
+        }
         tracing::debug!(reason = reason.label(), %why, "not executable");
         self.stats.record(due.occurrence, due.context.slot, || Event::Refused {
             why: why.to_string().chars().take(WHY).collect(),

@@ -11,6 +11,7 @@ use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Outbox;
 use ditto_workflow::registry::Registry;
+use tokio::sync::Mutex;
 use tracing::Instrument;
 
 use super::due::{Candidate, Occurrences, TriggerCheck, sort};
@@ -66,7 +67,7 @@ impl Admission {
         self.measure_room(context);
         let timing = Timing { now: Instant::now(), until_start: self.clock.until(context.slot, 0), ahead };
         let agreed = self.offers.agreed(context.slot, &context.set, rule);
-        // Watchers are always checked: that is cheap, and most of them are not due.
+        // Other workflows are always checked, because that may let them sleep.
         let is_scheduled = |check: &TriggerCheck| check.workflow.is_scheduled();
         let scheduled = checks.iter().filter(|check| is_scheduled(check)).count();
         let most = self.load.quota.open(context.slot, timing, scheduled, agreed);
@@ -153,10 +154,16 @@ impl Admission {
     }
 
     /// Passes due occurrences to the simulate stage. A local problem is reported as the occurrence's result.
-    pub(super) async fn dispatch(&self, registry: &mut Registry, context: &Arc<SlotContext>, mut due: Vec<Candidate>) {
+    pub(super) async fn dispatch(
+        &self,
+        registry: &Mutex<Registry>,
+        context: &Arc<SlotContext>,
+        mut due: Vec<Candidate>,
+    ) {
         let (slot, until) = (context.slot, context.results_until);
         let hashes: HashSet<_> = due.iter().map(|candidate| candidate.workflow.code_hash).collect();
-        let codes = registry.running(&self.target, hashes, (&context.head, context.edition), context.end).await;
+        let codes =
+            registry.lock().await.running(&self.target, hashes, (&context.head, context.edition), context.end).await;
         for (hash, error) in codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?))) {
             tracing::error!(slot, code = %hash, %error, "cannot get the code; abstaining from its workflows");
         }
@@ -217,9 +224,14 @@ impl Admission {
         due: &[Candidate],
         pending: BTreeSet<Occurrence>,
         deferred: Arc<[Occurrence]>,
+        is_listed: bool,
     ) {
         let due = due.iter().map(|candidate| candidate.occurrence).chain(pending).collect();
-        Note::Planned { context: context.clone(), due, deferred }.send(context, &self.judge, &self.propose).await;
+        self.note(Note::Planned { context: context.clone(), due, deferred, is_listed }, context).await;
+    }
+
+    pub(super) async fn note(&self, note: Note, context: &SlotContext) {
+        note.send(context, &self.judge, &self.propose).await;
     }
 
     /// Sends the result of occurrences that are not simulated to the judge and propose stages.

@@ -18,12 +18,13 @@ use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt};
 use tokio::sync::{Mutex, MutexGuard};
 
-use super::due::{Candidate, Checked, Occurrences, Screened, TriggerCheck, sort};
-use super::funds;
+use super::due::{Candidate, Checked, Occurrences, TriggerCheck, sort};
+use super::{Scheduler, funds};
 use crate::load::control;
 use crate::load::costs::Costs;
 use crate::observe::failures::Work;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::hints::Sleep;
 use crate::pipeline::messages::SlotContext;
 
 /// Workflows of one queue that are checked at the same time, because each may wait for an endpoint.
@@ -40,8 +41,10 @@ pub struct Finder {
     pub contracts: ContractsConfig,
     /// The target chain's endpoints.
     pub target: Batcher,
-    /// Published workflows. Slots are planned one after the other, so only a void plan can make another one wait.
+    /// Published workflows.
     pub registry: Mutex<Registry>,
+    /// Selects the workflows to evaluate.
+    pub scheduler: Scheduler,
     /// Evaluates triggers.
     pub occurrences: Occurrences,
     /// The weights of workflows in the order.
@@ -83,29 +86,27 @@ impl Finder {
     /// Starts these checks. Each kind of work has its own queue, so slow logs or heavy conditions delay no schedule.
     pub(super) fn search<'a>(&'a self, mut checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Search<'a> {
         let pending = checks.iter().map(|check| check.occurrence).collect();
+        // One at a time, which leaves the other processors to cheap calls.
+        let heavy = self.evaluate(checks.extract_if(.., |check| check.is_heavy).collect(), 1, context);
         let queues = [Work::Conditions, Work::Events, Work::Schedules].map(|work| {
-            let of_kind = checks.extract_if(.., |check| check.work() == work);
-            let (watchers, others) = of_kind.partition(|check| check.is_watcher(context));
-            let watchers = stream::once(self.screen(work, watchers, context)).flatten();
-            stream::select(self.evaluate(others, context), watchers).boxed()
+            self.evaluate(checks.extract_if(.., |check| check.work() == work).collect(), CONCURRENT, context)
         });
-        Search { finder: self, context, pending, results: stream::select_all(queues).boxed() }
-    }
-
-    /// Screens watchers of one kind, and evaluates those that remain.
-    async fn screen<'a>(&'a self, work: Work, checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Results<'a> {
-        let Screened { idle, likely, mut costly } = self.occurrences.screen(work, checks, context).await;
-        let costly = async move {
-            let unfunded = funds::take_unfunded(&self.target, self.contracts, &mut costly, context).await;
-            stream::iter(unfunded).map(|check| (check.occurrence, None)).chain(self.evaluate(costly, context))
-        };
-        let evaluated = stream::select(self.evaluate(likely, context), stream::once(costly).flatten());
-        stream::iter(idle).map(|occurrence| (occurrence, None)).chain(evaluated).boxed()
+        Search {
+            finder: self,
+            context,
+            pending,
+            results: stream::select_all(queues.into_iter().chain([heavy])).boxed(),
+        }
     }
 
     /// Evaluates checks in the slot's order, until its end. So overloaded operators complete the same ones, and other
     /// ones in every slot.
-    fn evaluate<'a>(&'a self, mut checks: Vec<TriggerCheck>, context: &'a SlotContext) -> Results<'a> {
+    fn evaluate<'a>(
+        &'a self,
+        mut checks: Vec<TriggerCheck>,
+        concurrent: usize,
+        context: &'a SlotContext,
+    ) -> Results<'a> {
         let schedule = self.network.schedule();
         // The first edition's order is by id, which would never reach the newest workflows.
         if context.edition.rules().quotas {
@@ -116,7 +117,7 @@ impl Finder {
         let in_time = checks.into_iter().take_while(|_| !context.end.expired());
         // Boxed, because the stream moves each future several times.
         let evaluate = move |check| Box::pin(self.occurrences.evaluate(check, context));
-        stream::iter(in_time).map(evaluate).buffer_unordered(CONCURRENT).boxed()
+        stream::iter(in_time).map(evaluate).buffer_unordered(concurrent).boxed()
     }
 
     /// Keeps the slot's own occurrences, and carried-over ones that the chain does not show as executed.
@@ -126,6 +127,9 @@ impl Finder {
         let open = self.occurrences.unspent(carried, context.head.hash, context.end).await;
         metrics::counter!("ditto_operator_carried_over_total").increment(open.len() as u64);
         due.extend(open);
+        for candidate in due.iter().filter(|candidate| candidate.evidence.is_ok()) {
+            context.hints.found_work(&candidate.workflow, Sleep::Trigger);
+        }
         self.stats.due(context.slot, due.iter().filter(|candidate| !candidate.in_flight).count());
         due
     }
@@ -181,7 +185,7 @@ impl Search<'_> {
 }
 
 /// Collects a stream's items until an instant or its end. Later items remain in the stream.
-async fn collect_until<S: Stream + Unpin>(at: Instant, stream: &mut S) -> Vec<S::Item> {
+pub(super) async fn collect_until<S: Stream + Unpin>(at: Instant, stream: &mut S) -> Vec<S::Item> {
     let mut known = Vec::new();
     while let Ok(Some(item)) = tokio::time::timeout_at(at.into(), stream.next()).await {
         known.push(item);

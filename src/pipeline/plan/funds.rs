@@ -7,7 +7,8 @@ use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{Batcher, ContractsConfig};
 use ditto_protocol::paymaster::Payer;
 
-use super::due::{Candidate, TriggerCheck};
+use super::due::Candidate;
+use crate::pipeline::hints::Hint;
 use crate::pipeline::messages::SlotContext;
 
 /// Payers whose funds are read in one call: a tenth of the number that its gas allows.
@@ -24,23 +25,11 @@ pub(super) async fn affordable(
     let payer = |candidate: &Candidate| candidate.workflow.payer(context.edition);
     let Some(funds) = read(node, contracts, due.iter().map(payer).collect(), context).await else { return due };
     let least = least_prefund(context);
-    due.retain(|candidate| funds.get(&payer(candidate)).is_none_or(|funds| *funds >= least));
+    let unfunded = due.extract_if(.., |candidate| funds.get(&payer(candidate)).is_some_and(|funds| *funds < least));
+    unfunded.for_each(|candidate| context.hints.add(&candidate.workflow, Hint::Doubtful));
     // Only the slot's first results set it.
     drop(context.funds.set(funds));
     due
-}
-
-/// Removes and returns the checks whose payers cannot pay for an operation.
-pub(super) async fn take_unfunded(
-    node: &Batcher,
-    contracts: ContractsConfig,
-    checks: &mut Vec<TriggerCheck>,
-    context: &SlotContext,
-) -> Vec<TriggerCheck> {
-    let payer = |check: &TriggerCheck| check.workflow.payer(context.edition);
-    let funds = read(node, contracts, checks.iter().map(payer).collect(), context).await.unwrap_or_default();
-    let least = least_prefund(context);
-    checks.extract_if(.., |check| funds.get(&payer(check)).is_some_and(|funds| *funds < least)).collect()
 }
 
 /// The payers' funds at the pin; `None` if they do not matter, or cannot be read.
@@ -86,7 +75,7 @@ fn available(payer: Payer, held: &DryRun::Funds) -> U256 {
 }
 
 /// The least funds for an operation at the pin: the network's gas for validation and submission, at the chain's fee.
-fn least_prefund(context: &SlotContext) -> U256 {
+pub(super) fn least_prefund(context: &SlotContext) -> U256 {
     let (terms, base_fee) = (context.terms, context.head.base_fee);
     let gas = terms.verification_gas.saturating_add(terms.pre_verification(&[], base_fee));
     U256::from(gas).saturating_mul(U256::from(terms.least_fee(base_fee)))

@@ -3,11 +3,12 @@
 //! [`slots`] is the pipeline's source, and emits every slot at its start. [`Plan`] takes it through three steps:
 //!
 //! 1. [`Opener`] waits for the slot's pins, reads the operator set there, and elects the performers;
-//! 2. [`Finder`] updates the registry and evaluates triggers, also for occurrences that are carried over;
+//! 2. [`Finder`] updates the registry and evaluates the triggers of the workflows that the [`Scheduler`] wakes;
 //! 3. [`Admission`] passes the due occurrences to simulation, up to the operator's quota.
 //!
 //! [`plan_ahead`] does the same before the slot begins, when there is time.
 
+mod additions;
 mod admission;
 mod ahead;
 pub mod due;
@@ -16,6 +17,7 @@ mod funds;
 mod open;
 mod pins;
 mod prefetch;
+mod sleep;
 mod stage;
 
 use ditto_protocol::clock::{Slot, SlotClock};
@@ -24,10 +26,12 @@ use tokio_util::sync::CancellationToken;
 
 use ditto_workflow::slot::begins;
 
+pub use additions::{PROPOSED_QUEUE, evaluate_proposed};
 pub use admission::Admission;
 pub use ahead::{Ahead, plan_ahead};
 pub use find::Finder;
 pub use open::Opener;
+pub use sleep::Scheduler;
 pub use stage::{Checks, Plan};
 
 /// Emits every slot at its start, beginning with the next one. A slot that ends before there is room is dropped,

@@ -208,6 +208,8 @@ impl Opener {
             votes_until: Deadline::after(self.clock.until(slot, validity)),
             early_until: None,
             gate: Arc::default(),
+            hints: Arc::default(),
+            unplanned: None,
             finished: CancellationToken::new(),
         }
     }

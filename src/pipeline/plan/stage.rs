@@ -1,11 +1,11 @@
 //! The stage itself: runs the three steps for a slot, and reports a slot without a plan.
 //!
 //! Which occurrences are due follows from the chain alone. A local problem, such as missing code, removes nothing
-//! from the plan. It becomes the occurrence's result, so the operator abstains; an occurrence that is missing from the
-//! plan would be rejected.
+//! from the plan. It becomes the occurrence's result, so the operator abstains.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::task::Poll;
+use std::time::{Duration, Instant};
 
 use ditto_chain::Head;
 use ditto_core::telemetry::Check;
@@ -13,20 +13,29 @@ use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
-use ditto_protocol::verdict::Reason;
+use ditto_protocol::quorum::TaskRule;
 use ditto_runtime::stage::{Deadline, Handler, Outcome};
 use ditto_workflow::registry::Workflow;
+use futures::future::OptionFuture;
+use futures::stream::{self, BoxStream, Fuse};
+use futures::{FutureExt, StreamExt};
+use tokio::sync::mpsc;
 
-use super::due::Candidate;
+use super::due::{Candidate, TriggerCheck};
+use super::find::collect_until;
 use super::open::{NoPlan, Opened};
 use super::{Admission, Ahead, Finder, Opener};
 use crate::load::control::LoadControl;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::gate::Gate;
-use crate::pipeline::messages::{LocalResult, SlotContext};
+use crate::pipeline::messages::{SlotContext, Unplanned};
 
 /// Pause before a slot is planned again after an endpoint failed.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
+/// The plan waits for the scheduler during this part of a slot. Workflows that wake later are added to it.
+const SCHEDULER_PERCENT: u64 = 15;
+/// Slots between two searches for unused code, each of which visits all workflows.
+const CODE_SWEEP_SLOTS: Slot = 1_024;
 
 /// Readiness checks for chains and operator set.
 pub struct Checks {
@@ -44,6 +53,8 @@ pub struct Plan {
     pub finder: Finder,
     /// Step 3: admits them to simulation.
     pub admission: Admission,
+    /// Receives proposed occurrences that are not in their slots' plans.
+    pub unplanned: mpsc::Sender<Unplanned>,
     /// The plan of the next slot, if it is made early.
     pub ahead: Ahead,
     /// The network's rules.
@@ -135,22 +146,54 @@ impl Plan {
         gate: Arc<Gate>,
         deadline: Deadline,
     ) -> Result<Arc<SlotContext>, NoPlan> {
-        let Self { opener, finder, admission, .. } = self;
+        let Self { opener, finder, .. } = self;
         let Opened { context, rule } = opener.open(slot, pins, deadline).await?;
-        let context = Arc::new(SlotContext { early_until: self.early_until(slot), gate, ..context });
-        let mut registry = finder.registry_at(&context, &self.checks.chain).await?;
-        finder.occurrences.follow_feeds(registry.workflows(), slot);
+        let unplanned = (!sits_out(&context)).then(|| self.unplanned.clone());
+        let context = Arc::new(SlotContext { early_until: self.early_until(slot), gate, unplanned, ..context });
+        let scheduler = finder.scheduler.reserve().await;
+        {
+            let mut registry = finder.registry_at(&context, &self.checks.chain).await?;
+            scheduler.follow(&mut registry);
+            finder.occurrences.follow_feeds(finder.scheduler.with_feeds().iter(), slot);
+            if slot.is_multiple_of(CODE_SWEEP_SLOTS) {
+                registry.forget_unused_code();
+            }
+        }
         opener.record_role(&context);
+        let (sender, mut woken) = mpsc::unbounded_channel();
+        // `poll_recv` alone would end a burst after tokio's budget of 128 items.
+        let woken = stream::poll_fn(move |task| {
+            woken.try_recv().map_or_else(|_| woken.poll_recv(task), |check| Poll::Ready(Some(check)))
+        });
+        let woken = woken.boxed().fuse();
+        tokio::join!(
+            scheduler.run(&finder.occurrences, &context, sender).boxed(),
+            self.evaluate(woken, &context, &rule).boxed()
+        );
+        Ok(context)
+    }
 
+    /// Evaluates the slot's awake workflows, and admits the due ones.
+    async fn evaluate(
+        &self,
+        mut woken: Fuse<BoxStream<'static, TriggerCheck>>,
+        context: &Arc<SlotContext>,
+        rule: &TaskRule,
+    ) {
+        let (Self { finder, admission, .. }, slot) = (self, context.slot);
         let planning = self.load.quota.planning();
-        let sits_out = sits_out(&context);
-        let mut checks = finder.occurrences.checks(registry.workflows(), &context);
-        let ahead = self.ahead.time_ahead(slot);
+        let wait = Duration::from_millis(self.network.slot_seconds * 10 * SCHEDULER_PERCENT);
+        let mut checks = collect_until(Instant::now() + wait, &mut woken).await;
+        let (sits_out, ahead) = (context.unplanned.is_none(), self.ahead.time_ahead(slot));
+        if sits_out {
+            checks.extend(woken.by_ref().collect::<Vec<_>>().await);
+        }
+        let is_listed = woken.is_done();
         let deferred =
-            if sits_out { Arc::default() } else { admission.limit_checks(&mut checks, &context, &rule, ahead) };
-        let mut search = finder.search(checks, &context);
+            if sits_out { Arc::default() } else { admission.limit_checks(&mut checks, context, rule, ahead) };
+        let mut search = finder.search(checks, context);
         let (due, pending) = search.first_results().await;
-        admission.announce_plan(&context, &due, pending, deferred).await;
+        admission.announce_plan(context, &due, pending, deferred, is_listed).await;
         self.load.begin(slot);
 
         if sits_out {
@@ -161,23 +204,17 @@ impl Plan {
             if due.is_empty() {
                 context.finished.cancel();
             } else {
-                admission.dispatch(&mut registry, &context, due).await;
+                admission.dispatch(&finder.registry, context, due).await;
             }
-            return Ok(context.clone());
+            return;
         }
-        let due = admission.admit(&finder.occurrences, due, &context).await;
-        admission.offer(&context).await;
-        admission.prefetch(&due, &context);
-        admission.dispatch(&mut registry, &context, due).await;
+        let due = admission.admit(&finder.occurrences, due, context).await;
+        admission.offer(context).await;
+        admission.prefetch(&due, context);
+        admission.dispatch(&finder.registry, context, due).await;
         drop(planning);
-        registry.forget_unused_code();
-
-        while let Some((due, not_due)) = search.late_results().await {
-            admission.report(&context, not_due, LocalResult::Refused(Reason::NotDue)).await;
-            let due = admission.admit(&finder.occurrences, due, &context).await;
-            admission.dispatch(&mut registry, &context, due).await;
-        }
-        Ok(context.clone())
+        let late = OptionFuture::from((!is_listed).then(|| self.add_woken(woken, context)));
+        tokio::join!(self.complete(search, context, true), late);
     }
 }
 

@@ -114,7 +114,9 @@ impl Bench {
             ..SlotContext::bare(SLOT)
         });
         let due = (1..=due).map(|workflow| task(workflow).occurrence).collect();
-        self.propose.handle(Note::Planned { context, due, deferred: Arc::default() }.into(), Deadline::none()).await
+        self.propose
+            .handle(Note::Planned { context, due, deferred: Arc::default(), is_listed: true }.into(), Deadline::none())
+            .await
     }
 
     async fn find(&mut self, task: Task) {

@@ -1,54 +1,16 @@
 //! Ages a network. Its chain begins in the past, and catches up with the clock after the workflows are published, so
 //! the nodes need no changed clock.
 
-use alloy::primitives::{B256, Bytes, U64, U256, Uint, keccak256};
+use alloy::primitives::U64;
 use alloy::providers::Provider;
-use alloy::sol_types::{SolCall, SolValue};
 use anyhow::Context;
-use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_workflow::registry::triggers::KIND_LIMIT;
 use serde_json::Value;
 
 use crate::anvil::{Chain, next_multiple_of};
-use crate::bindings::account::DittoAccount;
-use crate::setup::Network;
-use crate::transactions::{Sender, TxGroup};
-use crate::triggers::Trigger;
 
 /// Blocks that span the age: more than the recent ones whose logs nodes verify by their headers.
 const BLOCKS: u64 = 300;
-const PUBLISH_GAS: u64 = 1_000_000;
-
-/// Gives each account a workflow that has waited for a condition since the network's beginning. It has a `count`, so
-/// operators need its whole history. The counted workflows are equally old, but valid only in the counted slots.
-///
-/// # Errors
-/// Names the transaction that failed.
-pub async fn publish_idle_workflows(network: &Network) -> anyhow::Result<()> {
-    let mut group = TxGroup::new(&network.chain);
-    for account in &network.accounts {
-        let mut triggers = Trigger::Signals(u64::MAX).published(network.demo.signal);
-        triggers.push(WorkflowRegistry::Trigger { kind: KIND_LIMIT, data: (1_u64, 0_u64).abi_encode().into() });
-        let workflow = WorkflowRegistry::Workflow {
-            account: account.address,
-            codeHash: keccak256(account.example.code()),
-            sessionKey: account.session_key,
-            triggers,
-            args: Bytes::from_static(b"{}"),
-            validAfter: Uint::ZERO,
-            validUntil: Uint::ZERO,
-        };
-        let publish = WorkflowRegistry::publishCall { workflow }.abi_encode();
-        let execution = [network.contracts.registry.as_slice(), &[0; 32], &publish].concat();
-        let data = DittoAccount::executeCall { mode: B256::ZERO, executionCalldata: execution.into() }.abi_encode();
-        let mut owner = Sender::funded(&network.chain, account.owner.clone()).await?;
-        group
-            .add(owner.call("publish an idle workflow", account.address, U256::ZERO, data, PUBLISH_GAS).await?)
-            .await?;
-    }
-    group.finish().await.map(drop)
-}
 
 /// Mines evenly spaced blocks up to the present, and continues with one per second.
 ///

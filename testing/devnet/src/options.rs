@@ -41,6 +41,10 @@ pub struct Options {
     /// Otherwise overloaded operators slow the chain down. Other programs on this machine come first, too.
     #[arg(long)]
     pub chain_first: bool,
+    /// Number of further workflows that watch a token and never act. Default: none, or one for each account with
+    /// --age-days.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(..=100_000))]
+    pub watchers: Option<u64>,
     /// Number of vaults, whose workflows the operators run at a DittoEntryPoint.
     #[arg(long, default_value_t = 0, value_name = "N", value_parser = clap::value_parser!(u64).range(..=1_000))]
     pub vaults: u64,

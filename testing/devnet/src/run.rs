@@ -139,6 +139,11 @@ async fn drive(
             "{count} vaults, one of which follows a curator, and the DittoEntryPoint {at} with the operators as executors"
         ));
     }
+    let watchers = options.watchers.unwrap_or(options.age_days.map_or(0, |_| options.workflows));
+    if watchers > 0 {
+        setup::watchers::publish(&mut network, watchers).await?;
+        say.step(&format!("{watchers} watchers published: conditions, event triggers and scripts with nothing to do"));
+    }
     if options.setup_only {
         let window = window(options, &network);
         let published = workflows::publish(&mut network, window).await?;
@@ -148,7 +153,6 @@ async fn drive(
 
     let mut aged = None;
     if let Some(days) = options.age_days {
-        age::publish_idle_workflows(&network).await?;
         let window = window(options, &network);
         aged = Some((window, workflows::publish(&mut network, window).await?));
         age::catch_up(&network.chain).await?;

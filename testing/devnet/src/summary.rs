@@ -68,6 +68,7 @@ pub fn table(report: &Report) -> String {
             format!("{:.0}", load.executed_per_slot),
             "in the second half of the counted slots",
         );
+        table.row("asleep", load.asleep, "workflows that a slot did not evaluate, because they had nothing to do");
         table.row("processors", format!("{:.0} %", 100.0 * load.processors), "of their time was used");
         table.row(
             "memory",

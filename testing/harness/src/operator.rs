@@ -111,6 +111,8 @@ impl Fixture {
             proposed_until: Deadline::none(),
             early_until: None,
             gate: Arc::default(),
+            hints: Arc::default(),
+            unplanned: None,
             finished: Default::default(),
             results_until: Deadline::none(),
             votes_until: Deadline::none(),

@@ -193,6 +193,8 @@ impl Fixture {
         if self.triggers.source {
             config.chains.insert(SOURCE, ChainConfig { contracts: None, ..self.chain.clone() });
         }
+        // Every sleeper is compared with full evaluation in every slot, except on one operator, which relies on them.
+        config.watchers.recheck = if at == 2 { 0 } else { usize::MAX };
         config.standby.submission = self.submission();
         Ok(config)
     }

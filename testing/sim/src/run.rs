@@ -354,7 +354,8 @@ fn read_ledger(processes: &[Option<Process>], end: bool) -> Option<bool> {
     Some(tasks.iter().all(|task| task.state.is_end()))
 }
 
-/// The errors in the stages' metrics. Every offered item must be handled, or dropped for a reason.
+/// The errors in the stages' metrics. Every offered item must be handled, or dropped for a reason, and no
+/// sleeper may differ from full evaluation.
 fn miscounted(metrics: &str) -> Vec<String> {
     const COUNTS: [&str; 4] = [
         "ditto_stage_items_in_total{",
@@ -371,7 +372,9 @@ fn miscounted(metrics: &str) -> Vec<String> {
             stages.entry(stage).or_default()[count] += value;
         }
     }
-    let mut wrong = Vec::new();
+    let differs = |line: &&str| line.starts_with("ditto_operator_sleep_differences_total") && !line.ends_with(" 0");
+    let mut wrong: Vec<String> =
+        metrics.lines().filter(differs).map(|line| format!("skipping changed a result: {line}")).collect();
     for (stage, [offered, handled, dropped, panics]) in stages {
         if offered != handled + dropped {
             wrong.push(format!("(4) {stage}: {offered} items came, {handled} were handled and {dropped} dropped"));

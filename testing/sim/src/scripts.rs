@@ -4,14 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{B256, U256, keccak256};
-use ditto_operator::pipeline::simulate::Runs;
-use ditto_sandbox::{Busy, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report};
+use ditto_operator::pipeline::simulate::{Done, Runs};
+use ditto_sandbox::{Busy, Job, Limits, Observed, Outcome, Read, ReadAnswer, ReadReply, ReadRequest, Reads, Report};
 use ditto_workflow::policy::account::execute;
 use tokio::sync::oneshot;
 
-use crate::chain::Chain;
+use crate::chain::{Chain, GAUGE};
 use crate::os;
-use crate::workflows::{PAYEE, outcome_of};
+use crate::workflows::{PAYEE, holds, outcome_of};
 use crate::world::with;
 
 /// Runs a node's scripts.
@@ -27,6 +27,10 @@ impl Runs for Scripts {
     }
 
     fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
+        self.submit_observed(job, reads, Box::new(|report, _| done(report)))
+    }
+
+    fn submit_observed(&self, job: Job, reads: Arc<dyn Reads>, done: Done) -> Result<(), Busy> {
         let node = self.node;
         let takes = with(|world| match &mut world.nodes[node].machine {
             Some(machine) => Duration::from_nanos(machine.run(os::now()) - os::now()),
@@ -38,12 +42,32 @@ impl Runs for Scripts {
             let (workflow, occurrence) = (input.workflow.parse().unwrap_or_default(), input.occurrence.parse());
             let events: Vec<U256> = input.events.iter().map(|event| U256::from_be_slice(&event.data)).collect();
             let chain_id = with(|world| world.triggers.chain(workflow));
-            let params = format!("[\"{PAYEE:#x}\"]");
-            let request = ReadRequest { chain_id, method: "eth_getBalance".to_owned(), params };
-            let (answer, answered) = oneshot::channel();
-            reads.read(request.clone(), ReadReply::new(move |response| drop(answer.send(response))));
-            let (outcome, hash) = match answered.await {
-                Ok(ReadAnswer::Ok(balance)) => {
+            let report = |outcome, read: (ReadRequest, B256)| Report {
+                outcome,
+                reads: vec![(read.0, read.1.0)],
+                logs: Vec::new(),
+                wall: takes,
+                // An ordinary script: the rest of the time is waiting.
+                cpu: takes.min(Duration::from_millis(2)),
+                peak_memory_bytes: 1 << 20,
+            };
+            if with(|world| world.triggers.reads_gauge(workflow)) {
+                match read(&*reads, chain_id, Read::Call { to: GAUGE, data: [0; 4].into() }).await {
+                    (request, None) => return done(report(Outcome::ReadFailed, (request, B256::ZERO)), Observed::Slot),
+                    (request, Some(value))
+                        if serde_json::from_str(&value).is_ok_and(|value: U256| !holds(value.to())) =>
+                    {
+                        return done(
+                            report(Outcome::NothingToDo, (request, keccak256(format!("\0{value}")))),
+                            Observed::ReadsOnly,
+                        );
+                    }
+                    _ => {}
+                }
+            }
+            let (request, balance) = read(&*reads, chain_id, Read::Balance { address: PAYEE }).await;
+            let (outcome, hash) = match balance {
+                Some(balance) => {
                     let occurrence = occurrence.unwrap_or_default();
                     let outcome = outcome_of(workflow, occurrence, input.timestamp_ms, &balance, &events);
                     if let Outcome::Calls(calls) = &outcome
@@ -61,16 +85,16 @@ impl Runs for Scripts {
                 }
                 _ => (Outcome::ReadFailed, B256::ZERO),
             };
-            done(Report {
-                outcome,
-                reads: vec![(request, hash.0)],
-                logs: Vec::new(),
-                wall: takes,
-                // An ordinary script: the rest of the time is waiting.
-                cpu: takes.min(Duration::from_millis(2)),
-                peak_memory_bytes: 1 << 20,
-            });
+            done(report(outcome, (request, hash)), Observed::Slot);
         });
         Ok(())
     }
+}
+
+/// A read's request, and its result as JSON.
+async fn read(reads: &dyn Reads, chain_id: u64, read: Read) -> (ReadRequest, Option<String>) {
+    let request = ReadRequest { chain_id, method: read.method().to_owned(), params: read.params() };
+    let (answer, answered) = oneshot::channel();
+    reads.read(request.clone(), ReadReply::new(move |response| drop(answer.send(response))));
+    (request, if let Ok(ReadAnswer::Ok(json)) = answered.await { Some(json) } else { None })
 }

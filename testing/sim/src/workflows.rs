@@ -49,6 +49,12 @@ impl Triggers {
         self.conditions && id % 4 == 3
     }
 
+    /// Whether a workflow's script checks that condition itself, and otherwise returns nothing.
+    #[must_use]
+    pub fn reads_gauge(&self, id: u64) -> bool {
+        self.conditions && id.is_multiple_of(4)
+    }
+
     /// The chain that a workflow reads.
     #[must_use]
     pub fn chain(&self, id: u64) -> u64 {

@@ -18,6 +18,7 @@ mod compare;
 mod fork_guard;
 mod layouts;
 mod load;
+pub mod mirror;
 mod pinned;
 mod processors;
 mod proofs;

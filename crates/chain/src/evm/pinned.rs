@@ -78,7 +78,7 @@ impl MissingState {
 }
 
 /// The inputs of calls besides accounts and storage.
-#[derive(Debug)]
+#[derive(Clone, Copy, Debug)]
 pub(super) struct Base {
     pub block: Block,
     pub rules: Rules,

@@ -301,30 +301,3 @@ async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
     assert!(measured("ditto_evm_node_calls_total", &[("chain", "1"), ("reason", "state")]) > 0.5);
     assert!(measured("ditto_evm_state_requests_total", &[("chain", "1")]) > 5.0);
 }
-
-#[tokio::test]
-async fn cheap_calls_have_a_result_only_if_more_gas_would_not_change_it() {
-    let anvil = Anvil::start(0).await;
-    // Returns its gas; loops for ever; calls the loop and returns whether that succeeded.
-    let codes = ["0x5a5f5260205ff3", "0x5b5f56", "0x5f5f5f5f62c0c0a15afa5f5260205ff3"];
-    let others = [0xa0, 0xa1, 0xa2].map(|last| Address::left_padding_from(&[0xc0, 0xc0, last]));
-    for (address, code) in others.iter().zip(codes) {
-        anvil.ask("anvil_setCode", json!([address, code])).await;
-    }
-    let proxy = two_blocks(&anvil).await;
-    let rpc = rpc(&own(&proxy));
-    let (heads, _guard) = follow(&rpc);
-    let block = pin(&heads, GENESIS + 15).await;
-    let encoded = |number: u64| Bytes::from(U256::from(number).to_be_bytes::<32>());
-    let calls = [CONTRACT].into_iter().chain(others).map(|to| (to, encoded(7))).collect();
-    let node = Batcher::start(rpc, 10);
-    // Calls are left to the node until the pin's first state is loaded.
-    let loaded = async {
-        while node.call_cheap(vec![(CONTRACT, encoded(0))], block, 100_000).await == [None] {
-            tokio::task::yield_now().await;
-        }
-    };
-    tokio::time::timeout(LONG, loaded).await.unwrap();
-    let returned = node.call_cheap(calls, block, 100_000).await;
-    assert_eq!(returned, [Some(encoded(107)), None, None, None]);
-}

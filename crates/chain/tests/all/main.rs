@@ -8,6 +8,7 @@ mod eth_call;
 mod evm;
 mod limits;
 mod logs;
+mod mirror;
 mod replace;
 mod slow;
 

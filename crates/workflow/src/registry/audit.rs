@@ -71,7 +71,7 @@ impl Registry {
     pub(super) async fn verify(&mut self, node: &Batcher, pin: BlockNumHash) -> Result<(), RpcError> {
         self.search(node.rpc(), pin).await?;
         if self.audit.is_due {
-            self.audit.unchecked = self.published.workflows().count();
+            self.audit.unchecked = self.published.len();
         }
         let rotation = self.published.ids_after(self.audit.cursor);
         let sample: Vec<WorkflowId> = rotation.take(self.audit.unchecked.min(SAMPLE)).collect();

@@ -94,6 +94,29 @@ impl Workflow {
         None
     }
 
+    /// The first slot from `first` to `last` that matches all of its schedules.
+    #[must_use]
+    pub fn next_due_time(&self, mut first: Slot, last: Slot, schedule: &SlotSchedule) -> Option<Slot> {
+        // Schedules are searched backwards, so this doubles a window until it has a due time, and then bisects.
+        let mut width = 0;
+        let mut found = loop {
+            let end = first.saturating_add(width).min(last);
+            match self.last_due_time(first, end, schedule) {
+                Some(found) => break found,
+                None if end == last => return None,
+                None => (first, width) = (end + 1, 2 * width + 1),
+            }
+        };
+        while first < found {
+            let middle = first.midpoint(found);
+            match self.last_due_time(first, middle, schedule) {
+                Some(earlier) => found = earlier,
+                None => first = middle + 1,
+            }
+        }
+        Some(found)
+    }
+
     // Released name.
     #[doc(hidden)]
     #[must_use]

@@ -23,6 +23,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, B256, keccak256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{Batcher, LogPager, RpcError};
+use ditto_protocol::task::WorkflowId;
 use ditto_runtime::stage::Deadline;
 use futures::StreamExt;
 
@@ -91,6 +92,18 @@ impl Registry {
     /// The workflows that are published and not cancelled at the synced block.
     pub fn workflows(&self) -> impl Iterator<Item = &Arc<Workflow>> {
         self.published.workflows()
+    }
+
+    /// One of [`Self::workflows`].
+    #[must_use]
+    pub fn workflow(&self, id: WorkflowId) -> Option<&Arc<Workflow>> {
+        self.published.get(id)
+    }
+
+    /// The workflows that were published or cancelled since the last call. `None` if any may have been: at first, and
+    /// after a reorganisation.
+    pub fn take_changes(&mut self) -> Option<Vec<WorkflowId>> {
+        self.published.changed.replace(Vec::new())
     }
 
     /// The code of these hashes, each fetched once and checked. A code that cannot be fetched, or not before

@@ -5,7 +5,7 @@
 //! checkpoint, at least [`DEPTH`] blocks earlier, and continues from there; only a deeper reorganisation starts
 //! from an empty state.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use alloy::primitives::{Address, B256, keccak256};
@@ -303,6 +303,10 @@ pub(super) struct Published {
     count: WorkflowId,
     /// The block of that publication, or an earlier one.
     last_published_in: u64,
+    /// The cancelled entries, with the blocks of their cancellations.
+    cancelled: BTreeSet<(u64, WorkflowId)>,
+    /// The workflows that were published or cancelled since this was last taken; `None` stands for all.
+    pub changed: Option<Vec<WorkflowId>>,
 }
 
 impl Published {
@@ -325,6 +329,16 @@ impl Published {
     /// The workflows that are published and not cancelled.
     pub(super) fn workflows(&self) -> impl Iterator<Item = &Arc<Workflow>> {
         self.entries.values().filter(|entry| entry.cancelled_in.is_none()).map(|entry| &entry.workflow)
+    }
+
+    /// One of [`Self::workflows`].
+    pub(super) fn get(&self, id: WorkflowId) -> Option<&Arc<Workflow>> {
+        self.entries.get(&id).filter(|entry| entry.cancelled_in.is_none()).map(|entry| &entry.workflow)
+    }
+
+    /// The number of [`Self::workflows`].
+    pub(super) fn len(&self) -> usize {
+        self.entries.len().saturating_sub(self.cancelled.len())
     }
 
     /// The ids of [`Self::workflows`] in a rotation that begins after this id.
@@ -359,6 +373,7 @@ impl Published {
                     let own = known.filter(|publication| publication.account == workflow.account).collect();
                     Arc::make_mut(&mut workflow).set_predecessors(own);
                 }
+                self.changed.iter_mut().for_each(|changed| changed.push(workflow.id));
                 self.publications.insert(workflow.id, workflow.publication());
                 if workflow.id > self.count {
                     (self.count, self.last_published_in) = (workflow.id, block);
@@ -368,7 +383,8 @@ impl Published {
             }
             Change::Cancelled(id) => {
                 if let Some(entry) = self.entries.get_mut(&id) {
-                    entry.cancelled_in.get_or_insert(block);
+                    self.cancelled.insert((*entry.cancelled_in.get_or_insert(block), id));
+                    self.changed.iter_mut().for_each(|changed| changed.push(id));
                 }
             }
         }
@@ -380,7 +396,8 @@ impl Published {
         let deep = self.checkpoints.range(..=number.saturating_sub(DEPTH)).next_back().map(|(number, _)| *number);
         if let Some(oldest) = deep {
             self.checkpoints = self.checkpoints.split_off(&oldest);
-            self.entries.retain(|_, entry| entry.cancelled_in.is_none_or(|block| block > oldest));
+            let recent = self.cancelled.split_off(&(oldest + 1, 0));
+            std::mem::replace(&mut self.cancelled, recent).into_iter().for_each(|(_, id)| self.remove(id));
         }
     }
 
@@ -394,6 +411,8 @@ impl Published {
             return None;
         };
         self.checkpoints.retain(|number, _| *number <= oldest);
+        self.cancelled.retain(|(block, _)| *block <= oldest);
+        self.changed = None;
         let first_undone = self.entries.iter().find(|(_, entry)| entry.published_in > oldest).map(|(id, _)| *id);
         self.entries.retain(|_, entry| entry.published_in <= oldest);
         if let Some(id) = first_undone {

@@ -114,6 +114,8 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         votes_until: later(),
         early_until: None,
         gate: Arc::default(),
+        hints: Arc::default(),
+        unplanned: None,
         finished: Default::default(),
     })
 }
@@ -163,7 +165,9 @@ impl Bench {
     async fn plan(&mut self, slot: Slot) {
         let due: Arc<[Occurrence]> = [task(1).occurrence, task(2).occurrence].into();
         let context = context(slot, &self.signers);
-        self.judge.handle(Note::Planned { context, due, deferred: Arc::default() }.into(), Deadline::none()).await;
+        self.judge
+            .handle(Note::Planned { context, due, deferred: Arc::default(), is_listed: true }.into(), Deadline::none())
+            .await;
     }
 
     fn batch(&self, signer: usize, tasks: Vec<Task>, change: impl FnOnce(&mut ProposedBatch)) -> Box<ProposedBatch> {
@@ -256,6 +260,18 @@ async fn an_occurrence_that_is_not_due_is_rejected_without_waiting() {
     let batch = bench.batch(0, vec![task(99)], |_| {});
     assert_eq!(bench.hear(batch).await, "taken");
     assert_eq!(bench.verdicts().await, [vec![Verdict::Reject(Reason::NotDue)]]);
+}
+
+#[tokio::test]
+async fn an_unplanned_occurrence_is_evaluated_before_its_verdict() {
+    let (mut bench, (plan, mut requests)) = (Bench::new().await, tokio::sync::mpsc::channel(1));
+    let context = SlotContext { unplanned: Some(plan), ..Arc::into_inner(context(SLOT, &bench.signers)).unwrap() };
+    bench.judge.open.get_mut(&SLOT).unwrap().context = Some(Arc::new(context));
+    bench.find(task(1)).await;
+    assert_eq!(bench.hear(bench.batch(0, vec![task(1), task(99)], |_| {})).await, "taken");
+    assert_eq!(requests.try_recv().unwrap().occurrences, [task(99).occurrence]);
+    bench.find(task(99)).await;
+    assert_eq!(bench.verdicts().await, [vec![Verdict::Approve; 2]]);
 }
 
 #[tokio::test]

@@ -14,7 +14,7 @@ use ditto_runtime::eviction::keep_most;
 const MAX_CACHED_WORKFLOWS: usize = 262_144;
 /// Retries of a due time back off, up to this many attempt periods between two: about ten minutes with two-second
 /// slots, an hour with twelve-second ones.
-const MAX_BACKOFF_PERIODS: u64 = 64;
+pub(super) const MAX_BACKOFF_PERIODS: u64 = 64;
 
 #[derive(Clone, Copy)]
 struct CacheEntry {

@@ -22,8 +22,8 @@ mod feeds;
 mod logs;
 mod order;
 mod past;
-mod screen;
 mod serial;
+mod timers;
 mod waiting;
 
 use std::collections::BTreeMap;
@@ -35,7 +35,7 @@ use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::evidence::{Observation, Observed};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
-use ditto_protocol::task::{Occurrence, Region};
+use ditto_protocol::task::{Occurrence, Region, WorkflowId};
 use ditto_runtime::stage::Deadline;
 use ditto_sandbox::{Read, ReadAnswer};
 
@@ -55,8 +55,8 @@ use executions::Executions;
 pub(crate) use executions::{IndexOptions, open_index};
 pub use order::Position;
 pub(super) use order::sort;
+pub(super) use past::SETTLED_SECONDS;
 use past::{Ended, Outcomes};
-pub(super) use screen::Screened;
 
 /// An endpoint did not answer in time, so it is unknown whether a workflow is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -166,6 +166,12 @@ impl Occurrences {
         workflows: impl Iterator<Item = &'a Arc<Workflow>>,
         context: &SlotContext,
     ) -> Vec<TriggerCheck> {
+        self.begin(context);
+        workflows.flat_map(|workflow| self.checks_of(workflow, context.slot)).collect()
+    }
+
+    /// Lets the indexes follow a slot's pins.
+    pub(super) fn begin(&self, context: &SlotContext) {
         if context.edition.rules().one_in_flight {
             self.executions.follow(context);
         }
@@ -173,7 +179,16 @@ impl Occurrences {
         for pin in &context.pins {
             self.blocks.note(pin, start.saturating_sub(self.lag(pin.chain_id)));
         }
-        workflows.flat_map(|workflow| self.checks_of(workflow, context.slot)).collect()
+    }
+
+    /// Records due times at which there was nothing to do, once the slot has begun.
+    pub(super) async fn record_empty_runs(&self, runs: Vec<(WorkflowId, Slot)>, context: &SlotContext) {
+        if !runs.is_empty() {
+            let in_flight = self.in_flight.clone();
+            let record =
+                async move { runs.into_iter().for_each(|(id, due_slot)| in_flight.record_empty_run(id, due_slot)) };
+            context.gate.pass(record).await;
+        }
     }
 
     /// Checks whether an occurrence is due. Without an answer by the slot's end, this is unknown.
@@ -215,7 +230,12 @@ impl Occurrences {
         let schedule = self.network.schedule();
         let lag = self.lag(self.network.target_chain);
         let slots = self.slots(workflow, slot);
-        let check = |occurrence, spans: Vec<Span>| TriggerCheck { occurrence, workflow: workflow.clone(), spans };
+        let check = |occurrence, spans: Vec<Span>| TriggerCheck {
+            occurrence,
+            workflow: workflow.clone(),
+            spans,
+            is_heavy: false,
+        };
         let may = |span: &Span| workflow.may_be_due(*span, &schedule, lag);
         if let Some(limit) = workflow.limit() {
             // Most workflows with a count have used it up, and stay in the registry.
@@ -361,9 +381,20 @@ pub struct TriggerCheck {
     pub occurrence: Occurrence,
     pub workflow: Arc<Workflow>,
     spans: Vec<Span>,
+    /// One of its conditions needs much gas.
+    pub(super) is_heavy: bool,
 }
 
 impl TriggerCheck {
+    pub(super) fn weighted(self, is_heavy: bool) -> Self {
+        Self { is_heavy, ..self }
+    }
+
+    /// The due time that a serial workflow's check is about.
+    pub(crate) fn due_slot(&self) -> Slot {
+        self.spans.first().map_or(self.occurrence.slot, |span| span.last)
+    }
+
     /// The kind of reads that it depends on.
     pub(super) fn work(&self) -> Work {
         match (self.workflow.events().next(), self.workflow.conditions().next()) {

@@ -235,7 +235,7 @@ pub(super) enum EndReason {
 }
 
 /// Seconds after which no reorganisation changes an execution's result.
-const SETTLED_SECONDS: u64 = 3_600;
+pub(crate) const SETTLED_SECONDS: u64 = 3_600;
 
 impl Ended {
     fn is_suspended(&self, workflow: WorkflowId) -> bool {

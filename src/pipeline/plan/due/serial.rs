@@ -17,8 +17,9 @@ use ditto_protocol::evidence::Observation;
 use ditto_protocol::task::Occurrence;
 
 use super::REVERTS;
-use super::past::{EndReason, Past};
+use super::past::{EndReason, Past, SETTLED_SECONDS};
 use super::{Candidate, Checked, Fired, Occurrences, TriggerCheck, Unknown, all, due_slots, pin_of};
+use crate::pipeline::hints::Hint;
 use crate::pipeline::messages::{Events, SlotContext};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
@@ -59,11 +60,11 @@ impl Occurrences {
             return None;
         }
         let occurrence = Occurrence { workflow: workflow.id, slot };
-        Some(TriggerCheck { occurrence, workflow: workflow.clone(), spans: vec![Span::of(due_slot)] })
+        Some(TriggerCheck { occurrence, workflow: workflow.clone(), spans: vec![Span::of(due_slot)], is_heavy: false })
     }
 
     /// Whether a due time is attempted in a slot, unless it was served.
-    fn is_attempted(&self, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
+    pub(super) fn is_attempted(&self, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
         let pace = self.pace();
         // A predecessor that had nothing to do at a scheduled time owes nothing. Events keep waiting after such a run.
         let inherits = workflow.takeover().is_some() && workflow.is_scheduled();
@@ -73,17 +74,19 @@ impl Occurrences {
             true => due_slots::is_staggered_attempt(workflow.id, first, slot, pace.attempt_every),
             false => due_slots::is_attempt(first, slot, pace.attempt_every),
         };
-        is_attempt && !predecessors.chain([workflow.id]).any(|id| self.in_flight.is_over(id, due_slot))
+        // A record of this very slot may be the scheduler's, which full evaluation must be able to contradict.
+        let recorded = due_slot + u64::from(due_slot == slot);
+        is_attempt && !predecessors.chain([workflow.id]).any(|id| self.in_flight.is_over(id, recorded))
     }
 
-    fn pace(&self) -> Pace {
+    pub(super) fn pace(&self) -> Pace {
         let pin_lag = self.lag(self.network.target_chain);
         Pace { schedule: self.network.schedule(), attempt_every: self.network.attempt_every(), pin_lag }
     }
 
     /// Checks whether a serial workflow is due. Without an answer by the slot's end, this is unknown.
     pub(super) async fn evaluate_serial(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
-        let due_slot = check.spans.first().map_or(context.slot, |span| span.last);
+        let due_slot = check.due_slot();
         // Pinned, because each move of this future would add its size to the enclosing future.
         let state =
             context.end.within(pin!(self.due_state(&check.workflow, due_slot, context))).await.unwrap_or(Err(Unknown));
@@ -99,8 +102,7 @@ impl Occurrences {
             Ok(DueState::Nothing) => {
                 // Without a schedule, the next slot is another due time.
                 if workflow.is_scheduled() && !self.follows_values(&workflow, due_slot) {
-                    let in_flight = self.in_flight.clone();
-                    context.gate.pass(async move { in_flight.record_empty_run(occurrence.workflow, due_slot) }).await;
+                    self.record_empty_runs(vec![(workflow.id, due_slot)], context).await;
                 }
                 return (occurrence, None);
             }
@@ -129,7 +131,7 @@ impl Occurrences {
         if is_watcher && self.conditions(workflow, context).await == Ok(None) {
             return Ok(DueState::Nothing);
         }
-        let is_served = |slot| slot < context.slot && self.executions.has_served(workflow, slot, context);
+        let is_served = |slot| slot < context.slot && self.executions.served_in(workflow, slot, context).is_some();
         if is_served(due_slot) || !self.has_new_values(workflow, context.slot, is_served) {
             return Ok(DueState::NotNow);
         }
@@ -137,6 +139,7 @@ impl Occurrences {
         if let Some(why) = ended(workflow, &past) {
             let last = self.network.schedule().start_seconds(past.last.unwrap_or_default());
             self.ended.note(workflow.id, why, last, context.start_seconds);
+            context.hints.add(workflow, Hint::NotBefore(context.slot + SETTLED_SECONDS / self.network.slot_seconds));
             return Ok(DueState::NotNow);
         }
         if !self.has_new_values(workflow, context.slot, |first| past.whole >= Some(first)) {
@@ -156,9 +159,17 @@ impl Occurrences {
             return Ok(DueState::InFlight);
         }
         if !workflow.allows_in(context.edition, due_slot, past.whole, past.success, &self.pace()) {
+            if let Some((success, limit)) = past.success.zip(workflow.limit()) {
+                // The interval may count from a due time shortly before the success.
+                let slots = limit.interval_seconds / self.network.slot_seconds;
+                context.hints.add(workflow, Hint::NotBefore(success.saturating_add(slots).saturating_sub(every)));
+            }
             return Ok(DueState::NotNow);
         }
-        let Some((seen, events)) = self.waiting(workflow, &past, context).await? else { return Ok(DueState::Nothing) };
+        let Some((seen, events)) = self.waiting(workflow, &past, context).await? else {
+            context.hints.add(workflow, Hint::NoEvents);
+            return Ok(DueState::Nothing);
+        };
         let backlog = events.part || !past.parts.is_empty();
         let due_slot = match workflow.is_scheduled() {
             true => due_slot,
@@ -167,6 +178,9 @@ impl Occurrences {
             false => self.emitted(&events, context).await?,
         };
         if !self.is_attempted(workflow, due_slot, context.slot) {
+            if !workflow.is_scheduled() && !backlog && self.in_flight.is_over(workflow.id, due_slot) {
+                context.hints.add(workflow, Hint::NoEvents);
+            }
             return Ok(DueState::NotNow);
         }
         let fired = all([Ok(Some(seen)), self.conditions(workflow, context).await].into_iter())?;

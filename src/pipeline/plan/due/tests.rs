@@ -21,6 +21,8 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use super::*;
+use crate::config::WatchersConfig;
+use crate::pipeline::plan::Scheduler;
 use ditto_workflow::reads::{ReadsConfig, SlotReads};
 use ditto_workflow::registry::triggers::{
     Comparison, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading, Trigger,
@@ -32,6 +34,7 @@ mod executed;
 mod feeds;
 mod indexes;
 mod serial;
+mod sleep;
 
 use chain::Chain;
 
@@ -48,6 +51,7 @@ const ID: u64 = 9;
 struct Bench {
     chain: Arc<Mutex<Chain>>,
     batcher: Batcher,
+    recheck: usize,
 }
 
 /// Answers without a connection, because a test makes thousands of requests, one after the other.
@@ -71,7 +75,7 @@ impl Bench {
         let config = ChainConfig::new(vec!["http://127.0.0.1:1".to_owned().into()]);
         let rpc = Rpc::playing(CHAIN, &config, Arc::new(Node(chain.clone()))).unwrap();
         // A single request does not wait for a batch to fill.
-        Self { chain, batcher: Batcher::start(Arc::new(rpc), 1) }
+        Self { chain, batcher: Batcher::start(Arc::new(rpc), 1), recheck: 0 }
     }
 
     fn chain(&self) -> MutexGuard<'_, Chain> {
@@ -103,13 +107,16 @@ impl Bench {
         let index = IndexOptions { store, ..IndexOptions::default() };
         let configs = Arc::new(BTreeMap::from([(CHAIN, config)]));
         let (node, in_flight) = (self.batcher.clone(), Arc::default());
+        let config = WatchersConfig { recheck: self.recheck, ..WatchersConfig::default() };
+        let scheduler = Scheduler::new(config, &network, contracts, reads.chains(), index.failures.clone());
         let occurrences =
             Occurrences::with_index(Arc::new(network), configs, reads.clone(), node, contracts, in_flight, index);
-        Operator { occurrences, reads, chain: self.chain.clone(), lag }
+        Operator { scheduler, occurrences, reads, chain: self.chain.clone(), lag }
     }
 }
 
 struct Operator {
+    scheduler: Scheduler,
     occurrences: Occurrences,
     reads: Arc<ReadCache>,
     chain: Arc<Mutex<Chain>>,
@@ -131,6 +138,31 @@ impl Operator {
     }
 
     async fn all_candidates(&self, slot: Slot, workflows: &[Arc<Workflow>]) -> Vec<Candidate> {
+        let context = self.context(slot);
+        self.evaluate(self.awake(workflows, &context).await, &context).await
+    }
+
+    /// The checks that the scheduler selects.
+    async fn awake(&self, workflows: &[Arc<Workflow>], context: &SlotContext) -> Vec<TriggerCheck> {
+        let (scheduler, (sender, mut checks)) =
+            (self.scheduler.reserve().await, tokio::sync::mpsc::unbounded_channel());
+        for id in 0..ID + 100 {
+            scheduler.set(id, workflows.iter().find(|workflow| workflow.id == id));
+        }
+        scheduler.run(&self.occurrences, context, sender).await;
+        std::iter::from_fn(|| checks.try_recv().ok()).collect()
+    }
+
+    async fn evaluate(&self, mut checks: Vec<TriggerCheck>, context: &SlotContext) -> Vec<Candidate> {
+        checks.sort_by_key(|check| check.workflow.id);
+        let mut found = Vec::new();
+        for check in checks {
+            found.extend(self.occurrences.evaluate(check, context).await.1);
+        }
+        found
+    }
+
+    fn context(&self, slot: Slot) -> SlotContext {
         let pin = {
             let number = (slot * SLOT_SECONDS - self.lag) / BLOCK_SECONDS;
             Pin { chain_id: CHAIN, number, hash: self.chain.lock().unwrap().hash(number) }
@@ -139,9 +171,9 @@ impl Operator {
         let timestamp = GENESIS + pin.number * BLOCK_SECONDS;
         let reads: SlotReads = self.reads.slot(slot, &pins);
         let later = || Deadline::after(Duration::from_secs(60));
-        let context = SlotContext {
+        SlotContext {
             start_seconds: GENESIS + slot * SLOT_SECONDS,
-            head: Head { number: pin.number, hash: pin.hash, parent: B256::ZERO, timestamp, base_fee: 0 },
+            head: Head { number: pin.number, hash: pin.hash, parent: B256::ZERO, timestamp, base_fee: 1 },
             pins_hash: hash_pins(&pins),
             reads: Arc::new(reads),
             pins,
@@ -151,15 +183,7 @@ impl Operator {
             votes_until: later(),
             edition: self.occurrences.network.edition(slot),
             ..SlotContext::bare(slot)
-        };
-        let mut found = Vec::new();
-        let checks = self.occurrences.checks(workflows.iter(), &context);
-        let (checks, others): (_, Vec<_>) = checks.into_iter().partition(|check| check.is_watcher(&context));
-        let Screened { likely, costly, .. } = self.occurrences.screen(Work::Events, checks, &context).await;
-        for check in likely.into_iter().chain(costly).chain(others) {
-            found.extend(self.occurrences.evaluate(check, &context).await.1);
         }
-        found
     }
 }
 

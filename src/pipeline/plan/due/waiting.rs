@@ -19,10 +19,12 @@ use ditto_chain::RpcError;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
 use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::{Event, next_run};
 
 use super::past::Past;
 use super::{Occurrences, Unknown, pin_of};
+use crate::observe::failures::Work;
 use crate::pipeline::messages::{Events, SlotContext};
 use ditto_workflow::registry::Workflow;
 
@@ -53,11 +55,10 @@ impl Occurrences {
             return Ok(Some(Default::default()));
         }
         let cursor = &self.cursor(workflow, past, context.slot);
-        let epoch = self.advance_events(self.network.target_chain, context).await?;
         let triggers = workflow.events().map(|(at, event)| async move {
             let window = self.since(workflow, event.chain_id, cursor, context).await?;
             let index = self.events.get(&event.chain_id).ok_or(Unknown)?;
-            let logs = index.since(workflow, (at, event), window, cursor.parts.len() + 1, epoch).await;
+            let logs = index.since(workflow, (at, event), window, cursor.parts.len() + 1).await;
             logs.map_err(|error| self.without_logs(&error))
         });
         let waiting = futures::future::try_join_all(triggers).await?;
@@ -77,10 +78,27 @@ impl Occurrences {
         Ok(Some((evidence, events)))
     }
 
-    /// Matches a chain's new blocks against the event triggers, and returns its number of reorganisations.
-    pub(super) async fn advance_events(&self, chain_id: u64, context: &SlotContext) -> Result<u64, Unknown> {
-        let (index, pin) = self.events.get(&chain_id).zip(pin_of(context, chain_id)).ok_or(Unknown)?;
-        index.advance(pin).await.map_err(|error| self.without_logs(&error))
+    /// Matches a chain's new blocks against the event triggers, and returns the workflows whose events have changed.
+    pub(crate) async fn new_events(&self, pin: Pin, context: &SlotContext) -> Result<Vec<WorkflowId>, Unknown> {
+        let index = self.events.get(&pin.chain_id).ok_or(Unknown)?;
+        let triggers = index.triggers() as u64;
+        if triggers == 0 {
+            return Ok(index.take_changed());
+        }
+        let advanced = context.end.within(index.advance(pin, true)).await;
+        if advanced.and_then(|advanced| advanced.map_err(|error| self.without_logs(&error)).ok()).is_none() {
+            self.failures.count(Work::Events, context.slot, 0, triggers);
+            metrics::counter!("ditto_operator_triggers_unknown_total").increment(triggers);
+            return Err(Unknown);
+        }
+        self.failures.count(Work::Events, context.slot, index.live_triggers() as u64, 0);
+        Ok(index.take_changed())
+    }
+
+    /// Whether a workflow has event triggers, and [`Self::new_events`] reports every change of their events.
+    pub(crate) fn follows_events(&self, workflow: &Arc<Workflow>) -> bool {
+        let is_live = |at, chain| self.events.get(&chain).is_some_and(|index| index.is_live(workflow, at));
+        workflow.events().map(|(at, event)| is_live(at, event.chain_id)).min() == Some(true)
     }
 
     fn without_logs(&self, error: &RpcError) -> Unknown {
@@ -147,6 +165,7 @@ impl Occurrences {
                         logs: run.into(),
                         more: !rest.is_empty() || !logs.is_empty(),
                         part: true,
+                        follows_backlog: true,
                         ..Events::default()
                     });
                 }
@@ -161,7 +180,13 @@ impl Occurrences {
                 "too many events wait for a workflow: the events after this run are dropped"
             );
         }
-        Ok(Events { logs: run.into(), more, part: more && !cursor.gives_up, ..Events::default() })
+        Ok(Events {
+            logs: run.into(),
+            more,
+            part: more && !cursor.gives_up,
+            follows_backlog: part > 0 || cursor.gives_up,
+            ..Events::default()
+        })
     }
 
     /// Splits events at the pins of a slot.

@@ -19,6 +19,8 @@ pub struct Load {
     pub processors: f64,
     /// The most resident memory of an operator's own process.
     pub memory_bytes: u64,
+    /// The workflows that slept at the last reading, on the operator with the fewest.
+    pub asleep: u64,
     /// Requests to the node; those in a batch count one by one.
     pub requests_per_slot: f64,
     /// The same for each due occurrence.
@@ -41,6 +43,7 @@ pub struct LoadWatch {
     first: Option<(Reading, CpuSnapshot)>,
     last: Option<(Reading, f64)>,
     memory_bytes: u64,
+    asleep: u64,
 }
 
 impl LoadWatch {
@@ -52,6 +55,9 @@ impl LoadWatch {
         let mean = |all: Vec<u64>| all.iter().sum::<u64>() as f64 / all.len().max(1) as f64;
         let (requests, bytes) = (mean(of_all("ditto_rpc_requests_total")), mean(of_all("ditto_rpc_bytes_total")));
         self.memory_bytes = of_all("process_resident_memory_bytes").into_iter().fold(self.memory_bytes, u64::max);
+        let asleep =
+            |heard: &Scraped| heard.metrics.by_label("ditto_operator_workflows", "state").remove("asleep").unwrap_or(0);
+        self.asleep = honest(scraper, nodes, asleep).into_iter().min().unwrap_or(0);
         let reading = Reading { at, requests, bytes };
         match &self.first {
             None => self.first = Some((reading, CpuSnapshot::now(children))),
@@ -69,6 +75,7 @@ impl LoadWatch {
             executed_per_slot,
             processors: *processors,
             memory_bytes: self.memory_bytes,
+            asleep: self.asleep,
             requests_per_slot,
             requests_per_occurrence: requests_per_slot / due_per_slot.max(1.0),
             megabytes_per_slot: (last.bytes - first.bytes) / 1e6 / slots,

@@ -4,6 +4,7 @@ mod accounts;
 mod contracts;
 pub mod growth;
 pub mod operators;
+pub mod watchers;
 pub mod workflows;
 
 use alloy::primitives::{Address, Uint};

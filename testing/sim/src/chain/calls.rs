@@ -2,8 +2,8 @@
 
 use alloy::primitives::aliases::{U48, U96};
 use alloy::primitives::{Address, Bytes, U256};
-use alloy::sol_types::SolCall;
-use ditto_chain::bindings::EntryPoint::getNonceCall;
+use alloy::sol_types::{SolCall, SolValue};
+use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
@@ -105,6 +105,11 @@ impl Chain {
                 let call = decoded::<DryRun::fundsCall>(data)?;
                 let held = |_| DryRun::Funds { deposit: U256::from(10).pow(U256::from(20)), balance: U256::ZERO };
                 DryRun::fundsCall::abi_encode_returns(&call.accounts.iter().map(held).collect())
+            }
+            balanceOfCall::SELECTOR => U256::from(10).pow(U256::from(20)).abi_encode(),
+            Module::sessionOfCall::SELECTOR => {
+                let key = decoded::<Module::sessionOfCall>(data)?.sessionKey;
+                (key, 0_u64, 0_u64, (self.terms.policy)(key)).abi_encode()
             }
             DryRun::standingCall::SELECTOR if overridden => {
                 let call = decoded::<DryRun::standingCall>(data)?;

@@ -13,6 +13,7 @@ use std::sync::Arc;
 use alloy::eips::BlockNumHash;
 use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
 use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, next_run};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::EventFilter;
@@ -25,7 +26,7 @@ use watches::{Known, Watches};
 /// answers would be too.
 const REREAD_BLOCKS: u64 = 16;
 /// Blocks between two searches for the triggers of cancelled workflows.
-const SWEEP_BLOCKS: u64 = 256;
+const SWEEP_BLOCKS: u64 = 4_096;
 
 pub(super) struct EventIndex {
     node: Batcher,
@@ -39,14 +40,19 @@ impl EventIndex {
         Self { node, watches: Mutex::default(), advancing: tokio::sync::Mutex::default() }
     }
 
-    /// Matches the blocks up to a pin, once for all callers. Returns the number of reorganisations so far.
-    pub(super) async fn advance(&self, pin: Pin) -> Result<u64, RpcError> {
-        if let Some(watches) = self.at(pin) {
-            return Ok(watches.reorganisations);
+    /// Matches the blocks up to a pin, once for all callers. Only a new plan moves the index back to an ancestor: late
+    /// work on the previous slot does not.
+    pub(super) async fn advance(&self, pin: Pin, is_new_plan: bool) -> Result<(), RpcError> {
+        let is_done = || {
+            let is_ahead = |tip| !is_new_plan && self.node.rpc().descends(tip, anchor(pin)) == Some(true);
+            self.watches.lock().tip.is_some_and(|tip| tip == anchor(pin) || is_ahead(tip))
+        };
+        if is_done() {
+            return Ok(());
         }
         let mut previous = self.advancing.lock().await;
-        if let Some(watches) = self.at(pin) {
-            return Ok(watches.reorganisations);
+        if is_done() {
+            return Ok(());
         }
         // Nothing changes before the last request is answered, so this may be cancelled.
         let pin = anchor(pin);
@@ -81,13 +87,25 @@ impl EventIndex {
             watches.sweep();
         }
         watches.tip = Some(pin);
-        Ok(watches.reorganisations)
+        Ok(())
     }
 
-    /// Whether it is known that no event waits for a trigger. `epoch` is the result of the target chain's
-    /// [`Self::advance`], because a reorganisation there can undo the success that handled an event.
-    pub(super) fn is_idle(&self, workflow: &Arc<Workflow>, index: u8, pin: Pin, epoch: u64) -> bool {
-        self.at(pin).is_some_and(|watches| watches.is_idle(workflow, index, epoch))
+    pub(super) fn triggers(&self) -> usize {
+        self.watches.lock().len()
+    }
+
+    pub(super) fn live_triggers(&self) -> usize {
+        self.watches.lock().live
+    }
+
+    /// Whether new blocks are matched against a trigger.
+    pub(super) fn is_live(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
+        self.watches.lock().is_live(workflow, index)
+    }
+
+    /// The workflows with a trigger whose events have changed since the last call, or that is no longer live.
+    pub(super) fn take_changed(&self) -> Vec<WorkflowId> {
+        std::mem::take(&mut self.watches.lock().changed).into_iter().collect()
     }
 
     /// A trigger's events after a block, up to the pin, by block and index: all of them, or more than this many runs can
@@ -98,16 +116,15 @@ impl EventIndex {
         (index, filter): (u8, &EventFilter),
         (after, pin): (u64, Pin),
         runs: usize,
-        epoch: u64,
     ) -> Result<Vec<Event>, RpcError> {
-        self.advance(pin).await?;
+        self.advance(pin, false).await?;
         let known = self.at(pin).map(|watches| watches.known(workflow, index, after));
         let mut known = known.unwrap_or(Known { after, to: after, logs: Vec::new() });
         loop {
             // An advance in progress has chosen its requests, and would miss a new trigger.
             let advancing = self.advancing.lock().await;
             if let Some(mut watches) = self.at(pin) {
-                watches.keep(workflow, (index, filter), known.clone(), epoch);
+                watches.keep(workflow, (index, filter), known.clone());
             }
             drop(advancing);
             if known.to >= pin.number || are_enough(&known.logs, runs) {

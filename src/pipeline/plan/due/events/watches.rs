@@ -38,15 +38,16 @@ struct Watch {
     known: Known,
     /// Whether new blocks are matched against it. Then its events are known up to the tip.
     is_live: bool,
-    /// The target chain's [`Watches::reorganisations`] when the workflow's last success was read.
-    epoch: u64,
 }
 
 #[derive(Default)]
 pub(super) struct Watches {
     /// The block up to which live triggers are matched.
     pub tip: Option<BlockNumHash>,
-    pub reorganisations: u64,
+    /// The workflows with a live trigger that gained or lost events, or stopped being live.
+    pub changed: BTreeSet<WorkflowId>,
+    /// The number of live triggers.
+    pub live: usize,
     watches: HashMap<TriggerId, Watch>,
     /// The live triggers, by the values that they accept.
     groups: BTreeMap<Group, HashMap<B256, BTreeSet<TriggerId>>>,
@@ -59,10 +60,12 @@ impl Watches {
         self.watches.get(&(workflow.id, index)).filter(|watch| watch.workflow.as_ptr() == Arc::as_ptr(workflow))
     }
 
-    /// Whether no event waits for a trigger at the tip.
-    pub(super) fn is_idle(&self, workflow: &Arc<Workflow>, index: u8, epoch: u64) -> bool {
-        self.get(workflow, index)
-            .is_some_and(|watch| watch.is_live && watch.epoch == epoch && watch.known.logs.is_empty())
+    pub(super) fn len(&self) -> usize {
+        self.watches.len()
+    }
+
+    pub(super) fn is_live(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
+        self.get(workflow, index).is_some_and(|watch| watch.is_live)
     }
 
     /// The known events of a trigger after a block.
@@ -75,25 +78,23 @@ impl Watches {
     }
 
     /// Stores a trigger's events. If they reach the tip, it gets those of new blocks from now on.
-    pub(super) fn keep(
-        &mut self,
-        workflow: &Arc<Workflow>,
-        (index, filter): (u8, &EventFilter),
-        known: Known,
-        epoch: u64,
-    ) {
+    pub(super) fn keep(&mut self, workflow: &Arc<Workflow>, (index, filter): (u8, &EventFilter), known: Known) {
         let id = (workflow.id, index);
-        self.remove(id);
-        self.make_room();
         let is_live = self.tip.is_some_and(|tip| tip.number == known.to);
+        let is_unchanged = is_live && !self.changed.contains(&workflow.id);
+        self.remove(id);
+        if is_unchanged {
+            self.changed.remove(&workflow.id);
+        }
+        self.make_room();
+        self.live += usize::from(is_live);
         if is_live {
             let (group, values) = group_of(filter);
             let group = self.groups.entry(group).or_default();
             values.iter().for_each(|value| _ = group.entry(*value).or_default().insert(id));
         }
         self.bytes += size(&known.logs);
-        self.watches
-            .insert(id, Watch { workflow: Arc::downgrade(workflow), filter: filter.clone(), known, is_live, epoch });
+        self.watches.insert(id, Watch { workflow: Arc::downgrade(workflow), filter: filter.clone(), known, is_live });
     }
 
     /// The requests that find the logs of all live triggers in these blocks.
@@ -124,6 +125,7 @@ impl Watches {
             } else {
                 self.bytes += log.bytes();
                 watch.known.logs.insert(index, log.clone());
+                self.changed.insert(id.0);
             }
         }
     }
@@ -135,11 +137,11 @@ impl Watches {
 
     /// Forgets the events after a block, which a reorganisation may have replaced.
     pub(super) fn rewind(&mut self, to: u64) {
-        self.reorganisations += 1;
         // The time at which these begin may now belong to another block.
         self.remove_if(|watch| watch.known.after > to);
-        for watch in self.watches.values_mut() {
+        for ((workflow, _), watch) in &mut self.watches {
             let known = &mut watch.known;
+            self.changed.extend(known.logs.last().filter(|log| log.block_number > to).map(|_| *workflow));
             self.bytes -= truncate(&mut known.logs, to);
             known.to = known.to.min(to);
         }
@@ -159,6 +161,10 @@ impl Watches {
     fn detach(&mut self, id: TriggerId, to: u64) {
         let Some(watch) = self.watches.get_mut(&id) else { return };
         self.bytes -= truncate(&mut watch.known.logs, to);
+        if watch.is_live {
+            self.live -= 1;
+            self.changed.insert(id.0);
+        }
         (watch.is_live, watch.known.to) = (false, to);
         let (key, values) = group_of(&watch.filter);
         let Some(group) = self.groups.get_mut(&key) else { return };

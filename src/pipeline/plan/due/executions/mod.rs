@@ -89,14 +89,13 @@ impl Executions {
         self.pins.send_replace(pin(context));
     }
 
-    /// Whether the index already shows that a due time was served. Then its retries need no request.
-    pub(super) fn has_served(&self, workflow: &Workflow, due_slot: Slot, context: &SlotContext) -> bool {
+    /// The slot of the run that served a due time, if the index already shows it. Then its retries need no request.
+    pub(super) fn served_in(&self, workflow: &Workflow, due_slot: Slot, context: &SlotContext) -> Option<Slot> {
         let index = self.index.borrow();
         let is_on_chain = index.tip().and_then(|tip| self.node.rpc().descends(pin(context), tip)) == Some(true);
-        let serves =
-            |last: Execution| last.slot >= due_slot && last.success == Some(true) && !last.share.leaves_events();
-        is_on_chain
-            && index.record((workflow.id, workflow.account, Source::Lane)).executed.recent.pop().is_some_and(serves)
+        let last = index.record((workflow.id, workflow.account, Source::Lane)).executed.recent.pop()?;
+        (is_on_chain && last.slot >= due_slot && last.success == Some(true) && !last.share.leaves_events())
+            .then_some(last.slot)
     }
 
     /// A publication's executions at the slot's pin.

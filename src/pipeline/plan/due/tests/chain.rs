@@ -1,6 +1,6 @@
 //! A scripted chain with one account, whose operations are in the lane of workflow [`ID`].
 
-use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 
 use super::*;
@@ -13,6 +13,10 @@ pub struct Chain {
     pub logs: Vec<(u64, u8)>,
     /// The oracle's values, each with the block from which it applies.
     pub oracle: Vec<(u64, u64)>,
+    /// The first blocks in which the account has its session, and a deposit.
+    pub session_from: u64,
+    pub deposit_from: u64,
+    pub oracle_calls: u64,
     /// Spent slots.
     pub spent: Vec<u64>,
     /// Operations in the workflow's lane: slot, block, and whether each succeeded.
@@ -145,7 +149,15 @@ impl Chain {
     fn call(&mut self, call: &Value, block: u64) -> Value {
         let to: Address = serde_json::from_value(call["to"].clone()).unwrap();
         let data: Bytes = serde_json::from_value(call["data"].clone()).unwrap();
+        if let Ok(asked) = DittoValidatorModule::sessionOfCall::abi_decode(&data) {
+            let valid_until = u64::from(block < self.session_from);
+            return json!(Bytes::from((asked.sessionKey, 0_u64, valid_until, B256::ZERO).abi_encode()));
+        }
+        if balanceOfCall::abi_decode(&data).is_ok() {
+            return json!(Bytes::from((u64::MAX * u64::from(block >= self.deposit_from)).abi_encode()));
+        }
         if to == ORACLE {
+            self.oracle_calls += 1;
             let oracle_value =
                 self.oracle.iter().rev().find(|(from, _)| *from <= block).map_or(0, |(_, oracle_value)| *oracle_value);
             return json!(Bytes::from(U256::from(oracle_value).abi_encode()));

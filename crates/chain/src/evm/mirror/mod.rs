@@ -1,0 +1,260 @@
+//! A copy of the state that standing queries read. It follows a chain from pin to pin, and reports the queries whose
+//! inputs changed.
+//!
+//! Values always come from the node's state. Traces only select the slots to reload, and each step checks some of the
+//! other slots. Accounts are always reloaded, because traces do not show withdrawals.
+//!
+//! Every future here may be cancelled.
+
+mod diffs;
+mod query;
+mod read_sets;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Instant;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::map::HashSet;
+use alloy::primitives::{Address, U256};
+use ditto_evm::StateKey;
+use ditto_runtime::stage::Deadline;
+use parking_lot::RwLock;
+use rayon::prelude::*;
+
+use super::load::{Layer, load};
+use super::pinned::Base;
+use super::source::Source;
+use super::{Evm, ROUNDS};
+use crate::Rpc;
+use query::Input;
+pub use query::{FULL_GAS, Query, Ran};
+use read_sets::ReadSets;
+
+/// Slots that are reloaded in each traced step although no trace names them.
+const SPOT_CHECKS: usize = 256;
+/// Blocks without traces after a failed one. Most providers refuse them.
+const UNTRACED_BLOCKS: u64 = 256;
+/// Most entries that one round loads, in some 2 MB. The remaining queries have no result.
+const MAX_MISSING: usize = 16_384;
+/// Queries for which another thread is woken.
+const LEAST_PART: usize = 32;
+
+/// The caller's name for a query.
+pub type QueryId = u64;
+
+/// A query to run, with its gas limit.
+#[derive(Clone, Debug)]
+pub struct Job {
+    pub id: QueryId,
+    pub query: Arc<Query>,
+    pub gas: u64,
+}
+
+/// The result of following the chain to a pin.
+#[derive(Debug, Default)]
+pub struct Step {
+    /// The queries whose inputs changed, with duplicates.
+    pub stale: Vec<QueryId>,
+    /// Whether a slot changed that no trace named. Traces are then no longer used.
+    pub missed_a_change: bool,
+}
+
+/// The mirrored state of one chain.
+pub struct Mirror {
+    rpc: Arc<Rpc>,
+    at: Option<(BlockNumHash, Base)>,
+    state: Arc<RwLock<Layer>>,
+    read_sets: ReadSets,
+    /// The number of slots from which on traces are used.
+    trace_from: usize,
+    /// The first block that may be traced.
+    next_trace: u64,
+    /// The slots that the spot checks have yet to reach.
+    unchecked: Vec<(Address, U256)>,
+}
+
+impl Mirror {
+    /// An empty mirror, which uses traces once it has `trace_from` storage slots.
+    #[must_use]
+    pub fn new(rpc: Arc<Rpc>, trace_from: usize) -> Self {
+        let (state, read_sets, unchecked) = Default::default();
+        Self { rpc, at: None, state, read_sets, trace_from, next_trace: 0, unchecked }
+    }
+
+    /// The number of mirrored accounts, codes and storage slots.
+    #[must_use]
+    pub fn entries(&self) -> usize {
+        self.state.read().len()
+    }
+
+    /// Stops following a query's inputs.
+    pub fn forget(&mut self, query: QueryId) {
+        self.read_sets.set(query, &[]);
+    }
+
+    /// Reloads all slots in every step from now on.
+    pub fn distrust_traces(&mut self) {
+        self.next_trace = u64::MAX;
+    }
+
+    /// Moves to a pin, on any fork. `None` if queries cannot run locally there.
+    pub async fn advance(&mut self, pin: BlockNumHash) -> Option<Step> {
+        let (evm, source) = self.evm()?;
+        if self.at.is_some_and(|(at, _)| at == pin) {
+            return Some(Step::default());
+        }
+        evm.prepare(&source.endpoints, pin.hash);
+        let pinned = evm.pinned(pin.hash)?;
+        self.sweep();
+        let (_, reloaded) = tokio::join!(evm.base(&source, &pinned), self.reload(&evm, &source, pin));
+        // The first wait may have timed out during the reload.
+        evm.base(&source, &pinned).await.ok()?;
+        let (base, (layer, missed_a_change)) = (*pinned.base.get()?.as_ref().ok()?, reloaded?);
+        let mut stale = self.apply(layer);
+        if self.at.replace((pin, base)).is_some_and(|(_, before)| before.rules != base.rules) {
+            stale.extend(self.read_sets.queries());
+        }
+        Some(Step { stale, missed_a_change })
+    }
+
+    /// Runs queries at the present pin, on all processors, and follows their inputs from now on. A query that cannot
+    /// begin before `until` has no result.
+    pub async fn run(&mut self, mut jobs: Vec<Job>, until: Deadline) -> Vec<(Job, Ran)> {
+        let mut results = Vec::with_capacity(jobs.len());
+        for round in 1..=ROUNDS {
+            let Some(((evm, source), (pin, base))) = self.evm().zip(self.at) else { break };
+            let (state, running) = (self.state.clone(), std::mem::take(&mut jobs));
+            let run_all = move || {
+                let state = &*state.read();
+                // Loaded state is always used, so that a slow endpoint still leads to results.
+                let in_time =
+                    running.into_par_iter().with_min_len(LEAST_PART).filter(|_| round > 1 || !until.expired());
+                in_time.map(|job| (query::run(&job.query, job.gas, state, &base), job)).collect::<Vec<_>>()
+            };
+            let mut missing = BTreeSet::new();
+            for ((inputs, ran), job) in evm.processors.run(run_all).await.unwrap_or_default() {
+                match ran {
+                    Ok(ran) => {
+                        let is_answered = matches!(ran, Ran::Answered { .. });
+                        self.read_sets.set(job.id, if is_answered { &inputs } else { &[] });
+                        evm.answered.increment(is_answered.into());
+                        results.push((job, ran));
+                    }
+                    Err(_) if missing.len() >= MAX_MISSING => {}
+                    Err(keys) => {
+                        // A query that needs more rounds continues from here at the next pin.
+                        self.read_sets.set(job.id, &inputs);
+                        missing.extend(keys);
+                        jobs.push(job);
+                    }
+                }
+            }
+            if jobs.is_empty() {
+                break;
+            }
+            let Some(layer) = fetch(&evm, &source, pin, &missing).await else { break };
+            self.apply(layer);
+        }
+        results.extend(jobs.into_iter().map(|job| (job, Ran::AtNode)));
+        results
+    }
+
+    fn evm(&self) -> Option<(Arc<Evm>, Source)> {
+        let evm = self.rpc.evm.clone().filter(|evm| evm.runs_calls() && !evm.backoff.is_active(Instant::now()))?;
+        let source = evm.source(&self.rpc.endpoints());
+        Some((evm, source))
+    }
+
+    /// Loads the entries that may have changed. Also returns whether the traces missed a change.
+    async fn reload(&mut self, evm: &Evm, source: &Source, pin: BlockNumHash) -> Option<(Layer, bool)> {
+        let written = self.written(evm, source, pin).await;
+        if let Some(written) = &written {
+            if self.unchecked.is_empty() {
+                self.unchecked.extend(self.state.read().slots.keys());
+            }
+            let sample = self.unchecked.split_off(self.unchecked.len().saturating_sub(SPOT_CHECKS));
+            let keys = {
+                let state = self.state.read();
+                keys(&state, written.iter().chain(&sample).filter(|slot| state.slots.contains_key(*slot)))
+            };
+            let layer = fetch(evm, source, pin, &keys).await?;
+            let is_same = |slot| self.state.read().slots.get(slot) == layer.slots.get(slot);
+            if sample.iter().all(|slot| written.contains(slot) || is_same(slot)) {
+                return Some((layer, false));
+            }
+            tracing::error!(
+                chain = evm.chain,
+                "the node's traces left out a change; reloading all watched state from now on"
+            );
+            self.distrust_traces();
+        }
+        let all = {
+            let state = self.state.read();
+            keys(&state, state.slots.keys())
+        };
+        Some((fetch(evm, source, pin, &all).await?, written.is_some()))
+    }
+
+    /// The slots that were written since the present pin, if traces are worth using and available.
+    async fn written(&mut self, evm: &Evm, source: &Source, pin: BlockNumHash) -> Option<HashSet<(Address, U256)>> {
+        if self.state.read().slots.len() < self.trace_from || pin.number < self.next_trace {
+            return None;
+        }
+        let blocks = diffs::blocks_between(&evm.headers, self.at?.0, pin)?;
+        // Set first, so that a trace that outlasts the slot counts as failed.
+        self.next_trace = pin.number + UNTRACED_BLOCKS;
+        let written = diffs::written(source, &blocks).await?;
+        self.next_trace = 0;
+        Some(written)
+    }
+
+    /// Stores loaded entries, and returns the readers of those that changed.
+    fn apply(&mut self, layer: Layer) -> Vec<QueryId> {
+        let (mut state, mut changed) = (self.state.write(), Vec::new());
+        for (address, account) in layer.accounts {
+            let Some(old) = state.accounts.insert(address, account) else { continue };
+            changed.extend((old.balance != account.balance).then_some(Input::Balance(address)));
+            changed.extend(
+                ((old.nonce, old.code_hash) != (account.nonce, account.code_hash)).then_some(Input::Account(address)),
+            );
+        }
+        for ((address, slot), value) in layer.slots {
+            if state.slots.insert((address, slot), value).is_some_and(|old| old != value) {
+                changed.push(Input::Slot(address, slot));
+            }
+        }
+        state.codes.extend(layer.codes);
+        changed.into_iter().flat_map(|input| self.read_sets.readers(input)).collect()
+    }
+
+    /// Drops the entries without readers, once there are enough of them to pay for a pass over all.
+    fn sweep(&mut self) {
+        let state = &mut *self.state.write();
+        if self.read_sets.unused <= state.len() / 256 {
+            return;
+        }
+        self.read_sets.unused = 0;
+        let is_read = |input| self.read_sets.readers(input).next().is_some();
+        state.slots.retain(|(address, slot), _| is_read(Input::Slot(*address, *slot)));
+        state.accounts.retain(|address, _| is_read(Input::Account(*address)));
+        state.accounts.shrink_to_fit();
+        let used: HashSet<_> = state.accounts.values().map(|account| account.code_hash).collect();
+        state.codes.retain(|hash, _| used.contains(hash));
+    }
+}
+
+/// All accounts, and these slots.
+fn keys<'a>(state: &Layer, slots: impl Iterator<Item = &'a (Address, U256)>) -> BTreeSet<StateKey> {
+    let accounts = state.accounts.keys().map(|address| StateKey::Account(*address));
+    accounts.chain(slots.map(|(address, slot)| StateKey::Slot(*address, *slot))).collect()
+}
+
+async fn fetch(evm: &Evm, source: &Source, pin: BlockNumHash, keys: &BTreeSet<StateKey>) -> Option<Layer> {
+    if keys.is_empty() {
+        return Some(Layer::default());
+    }
+    let loaded = load(source, pin.hash, keys, Vec::new(), &evm.codes).await;
+    evm.note_load(loaded.is_some());
+    Some(loaded?.layer)
+}

@@ -1,0 +1,149 @@
+//! The mirror reports exactly the queries whose inputs changed; a real anvil is the reference.
+
+use std::sync::Arc;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, B256, U256};
+use ditto_chain::mirror::{Job, Mirror, Query, Ran};
+use ditto_chain::{CallsAt, Request, Rpc};
+use ditto_runtime::stage::Deadline;
+use serde_json::json;
+
+use crate::proxy::{Anvil, Proxy};
+use crate::{LONG, config, rpc};
+
+/// With one word it returns that slot; with two it stores the second in it.
+const STORE: &str = "0x36604014601057 5f35545f5260205ff3 5b6020355f3555";
+const SENDER: Address = Address::repeat_byte(0x5e);
+
+fn contract(number: u8) -> Address {
+    Address::left_padding_from(&[0xc0, 0xc0, number])
+}
+
+fn word(number: u64) -> B256 {
+    U256::from(number).into()
+}
+
+fn call(id: u64, to: u8, argument: u64) -> Job {
+    Job {
+        id,
+        query: Arc::new(Query::Call { from: Address::ZERO, to: contract(to), data: word(argument).into() }),
+        gas: 100_000,
+    }
+}
+
+struct Followed {
+    anvil: Anvil,
+    proxy: Proxy,
+    rpc: Arc<Rpc>,
+    mirror: Mirror,
+    seconds: u64,
+}
+
+impl Followed {
+    async fn start(codes: &[&str], trace_from: usize) -> Self {
+        let anvil = Anvil::start(0).await;
+        for (number, code) in (0..).zip(codes) {
+            anvil.ask("anvil_setCode", json!([contract(number), code.replace(' ', "")])).await;
+        }
+        anvil.ask("evm_setAutomine", json!([false])).await;
+        anvil.ask("anvil_impersonateAccount", json!([SENDER])).await;
+        anvil.ask("anvil_setBalance", json!([SENDER, U256::from(u64::MAX)])).await;
+        let proxy = Proxy::start(&anvil).await;
+        let mut config = config(&[&proxy]);
+        config.evm.calls = CallsAt::Auto;
+        let rpc = rpc(&config);
+        let mut followed = Self { anvil, proxy, mirror: Mirror::new(rpc.clone(), trace_from), rpc, seconds: 0 };
+        followed.step().await;
+        followed
+    }
+
+    async fn send(&self, to: u8, slot: u64, value: u64) {
+        let data = alloy::hex::encode_prefixed([word(slot), word(value)].concat());
+        let transaction = json!({ "from": SENDER, "to": contract(to), "data": data, "value": "0x1", "gas": "0x20000" });
+        self.anvil.ask("eth_sendTransaction", json!([transaction])).await;
+    }
+
+    /// Mines a block and follows it. Returns the stale queries, and whether the traces missed a change.
+    async fn step(&mut self) -> (Vec<u64>, bool) {
+        self.seconds += 10;
+        self.anvil.mine(self.seconds).await;
+        let head = self.anvil.block("latest").await;
+        self.rpc.ask(Request::block(head.number)).await.unwrap();
+        let advanced = async {
+            loop {
+                if let Some(step) = self.mirror.advance(BlockNumHash::new(head.number, head.hash)).await {
+                    return step;
+                }
+                tokio::task::yield_now().await;
+            }
+        };
+        let mut step = tokio::time::timeout(LONG, advanced).await.unwrap();
+        step.stale.sort_unstable();
+        (step.stale, step.missed_a_change)
+    }
+
+    async fn run(&mut self, job: Job) -> Ran {
+        self.mirror.run(vec![job], Deadline::NONE).await.pop().unwrap().1
+    }
+}
+
+#[tokio::test]
+async fn only_the_readers_of_changed_state_become_stale() {
+    for trace_from in [0, usize::MAX] {
+        // The others return their own balance, and that of the first.
+        let mut chain = Followed::start(&[STORE, "0x475f5260205ff3", "0x62c0c000315f5260205ff3"], trace_from).await;
+        let jobs = (0..600).map(|slot| call(slot, 0, slot)).chain([call(701, 1, 0), call(702, 2, 0)]).collect();
+        assert_eq!(chain.mirror.run(jobs, Deadline::NONE).await.len(), 602);
+        for value in [5, 0] {
+            chain.send(0, 3, value).await;
+            chain.send(0, 9_999, value).await;
+            assert_eq!(chain.step().await, (vec![3, 702], false));
+            let ran = chain.run(call(3, 0, 3)).await;
+            assert!(
+                matches!(ran, Ran::Answered { returned: Ok(data), is_volatile: false, .. } if data[..] == word(value)[..])
+            );
+        }
+        (0..600).for_each(|id| chain.mirror.forget(id));
+        chain.send(1, 0, 0).await;
+        assert_eq!(chain.step().await, (vec![701], false));
+        assert!(chain.mirror.entries() < 10);
+        assert_eq!(chain.proxy.asked("debug_traceBlockByHash"), if trace_from == 0 { 3 } else { 0 });
+    }
+}
+
+#[tokio::test]
+async fn a_change_that_no_trace_shows_ends_the_use_of_traces() {
+    let mut chain = Followed::start(&[STORE], 0).await;
+    chain.run(call(1, 0, 1)).await;
+    for (value, is_missed) in [(1, true), (2, false)] {
+        chain.anvil.ask("anvil_setStorageAt", json!([contract(0), word(1), word(value)])).await;
+        assert_eq!(chain.step().await, (vec![1], is_missed));
+    }
+}
+
+#[tokio::test]
+async fn a_reorganisation_restores_the_earlier_values() {
+    let mut chain = Followed::start(&[STORE], 0).await;
+    let snapshot = chain.anvil.ask("evm_snapshot", json!([])).await;
+    chain.send(0, 1, 7).await;
+    chain.step().await;
+    chain.run(call(1, 0, 1)).await;
+    chain.anvil.ask("evm_revert", json!([snapshot])).await;
+    assert_eq!(chain.step().await, (vec![1], false));
+}
+
+#[tokio::test]
+async fn an_answer_that_depends_on_gas_or_on_the_block_is_not_kept() {
+    // Returns its gas; loops for ever; calls the loop and returns whether that succeeded.
+    let gas = ["0x5a5f5260205ff3", "0x5b5f56", "0x5f5f5f5f62c0c0015afa5f5260205ff3"];
+    // BLOCKHASH, COINBASE, TIMESTAMP, NUMBER, PREVRANDAO, GASLIMIT, BASEFEE, and a call with ether.
+    let block = ["0x5f40", "0x41", "0x42", "0x43", "0x44", "0x45", "0x48", "0x5f5f5f5f60015f5af1"];
+    let mut chain = Followed::start(&[&gas[..], &block].concat(), 0).await;
+    for number in 0..11 {
+        let ran = chain.run(call(0, number, 0)).await;
+        let is_right =
+            if number < 3 { ran == Ran::NeedsGas } else { matches!(ran, Ran::Answered { is_volatile: true, .. }) };
+        assert!(is_right, "{number}: {ran:?}");
+    }
+}

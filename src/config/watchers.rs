@@ -1,0 +1,22 @@
+//! The `[watchers]` table.
+
+use serde::{Deserialize, Serialize};
+
+/// How idle workflows are watched. No value changes a result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct WatchersConfig {
+    /// Workflows that are evaluated in full in each slot even if they sleep, in rotation.
+    pub recheck: usize,
+    /// The number of watched storage slots on a chain from which on block traces select the slots to reload.
+    pub trace_from: usize,
+    /// The number of watched state entries on a chain from which on each payer is limited to its allowance.
+    pub free_entries: usize,
+}
+
+impl Default for WatchersConfig {
+    fn default() -> Self {
+        // At providers' prices, tracing every block costs about as much as reloading 45,000 slots.
+        Self { recheck: 1, trace_from: 45_000, free_entries: 65_536 }
+    }
+}

@@ -1,0 +1,90 @@
+//! Feedback from a slot's work to the scheduler: which workflows may sleep, and which slept wrongly.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_sandbox::{Outcome, ReadRequest, Report};
+use ditto_workflow::registry::Workflow;
+use parking_lot::Mutex;
+
+use crate::load::costs::CHEAP_CPU_TIME;
+
+/// A script with more reads does not sleep. Watching them would cost about as much as running it.
+const MAX_READS: usize = 32;
+/// The same for the length of a read's parameters, in hexadecimal digits.
+const MAX_PARAMS: usize = 8_192;
+
+/// A finding about one workflow.
+#[derive(Debug)]
+pub enum Hint {
+    /// It is not due before one of its event triggers matches a new log.
+    NoEvents,
+    /// Its limit allows no run before this slot.
+    NotBefore(Slot),
+    /// Its script returns nothing as long as these reads have answers with these hashes.
+    IdleScript(Vec<(ReadRequest, [u8; 32])>),
+    /// Its session or its payer's funds should be checked.
+    Doubtful,
+    /// It was asleep, although full evaluation found work.
+    Overslept(Sleep),
+}
+
+/// The part of full evaluation that must confirm a workflow's sleep.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sleep {
+    Trigger,
+    Script,
+}
+
+/// One slot's hints: a few for each workflow that was evaluated in it.
+#[derive(Debug, Default)]
+pub struct Hints(Mutex<State>);
+
+#[derive(Debug, Default)]
+struct State {
+    hints: Vec<(Arc<Workflow>, Hint)>,
+    sleepers: HashMap<WorkflowId, Sleep>,
+    added: HashSet<Occurrence>,
+}
+
+impl Hints {
+    pub fn add(&self, workflow: &Arc<Workflow>, hint: Hint) {
+        self.0.lock().hints.push((workflow.clone(), hint));
+    }
+
+    /// Records a run. `is_pure` says that it observed nothing of its slot but the answers to its reads.
+    pub fn ran(&self, workflow: &Arc<Workflow>, report: &Report, is_pure: bool) {
+        let is_small =
+            || report.reads.len() <= MAX_READS && report.reads.iter().all(|(read, _)| read.params.len() <= MAX_PARAMS);
+        match report.outcome {
+            Outcome::NothingToDo if is_pure && is_small() => self.add(workflow, Hint::IdleScript(report.reads.clone())),
+            Outcome::Calls(_) => self.found_work(workflow, Sleep::Script),
+            _ if report.cpu > CHEAP_CPU_TIME => self.add(workflow, Hint::Doubtful),
+            _ => {}
+        }
+    }
+
+    /// Records that a workflow's triggers fired, or that its script returned calls.
+    pub fn found_work(&self, workflow: &Arc<Workflow>, by: Sleep) {
+        let mut state = self.0.lock();
+        if state.sleepers.get(&workflow.id) == Some(&by) {
+            state.hints.push((workflow.clone(), Hint::Overslept(by)));
+        }
+    }
+
+    /// Records that a workflow is evaluated although it sleeps.
+    pub fn expect(&self, workflow: WorkflowId, sleep: Sleep) {
+        self.0.lock().sleepers.insert(workflow, sleep);
+    }
+
+    /// Whether an occurrence is added to the slot's plan for the first time.
+    pub fn is_new(&self, occurrence: Occurrence) -> bool {
+        self.0.lock().added.insert(occurrence)
+    }
+
+    pub fn take(&self) -> Vec<(Arc<Workflow>, Hint)> {
+        std::mem::take(&mut self.0.lock().hints)
+    }
+}

@@ -1,0 +1,120 @@
+//! Compares the scheduler's selection with full evaluation.
+
+use ditto_core::telemetry::measured;
+use ditto_sandbox::ReadRequest;
+use ditto_workflow::registry::options::Options;
+use rand::rngs::StdRng;
+use rand::{Rng, SeedableRng};
+
+use super::*;
+use crate::pipeline::hints::{Hint, Sleep};
+
+fn random_workflow(id: u64, random: &mut StdRng) -> Arc<Workflow> {
+    let schedules = [every(1), every(4), every(7), every(23), (KIND_CRON, b"*/2 * * * *".to_vec())];
+    let triggers = [
+        schedules.get(random.random_range(0..9)).cloned(),
+        random.random_ratio(1, 3).then(|| event(Some(random.random_range(0..3)))),
+        random.random_ratio(1, 2).then(|| above(random.random_range(0..10))),
+        random.random_ratio(1, 3).then(|| limit(random.random_range(0..4), 60)),
+    ];
+    let options = Ok(Options { overlap: id != ID && random.random_ratio(1, 10), ..Options::default() });
+    let time = |slot: Slot| GENESIS + slot * SLOT_SECONDS;
+    let (valid_after, valid_until) = (time(random.random_range(250..320)), time(random.random_range(350..450)));
+    Arc::new(Workflow { id, options, valid_after, valid_until, ..workflow(triggers.into_iter().flatten().collect()) })
+}
+
+#[tokio::test]
+async fn skipping_never_changes_what_is_due() {
+    let summary = |due: Vec<Candidate>| -> Vec<_> {
+        due.into_iter().map(|due| (due.occurrence, due.due_slot, due.evidence.unwrap())).collect()
+    };
+    let (mut selected, mut all, mut found) = (0, 0, 0);
+    for seed in 0..12 {
+        let (bench, mut random) = (Bench::new(), StdRng::seed_from_u64(seed));
+        let workflows: Vec<_> = (ID..ID + 8).map(|id| random_workflow(id, &mut random)).collect();
+        let network = || NetworkConfig { edition_3_from: Some(260 + 10 * seed), ..newest() };
+        let (sleeping, full) = (bench.operator_of(network(), 1), bench.operator_of(network(), 1));
+        let mut slot = 300;
+        while slot < 380 {
+            if random.random_ratio(1, 20) && bench.chain().fork.1 == 0 {
+                // The same slot is planned again, on another fork.
+                let (mut chain, from) = (bench.chain(), 2 * slot - random.random_range(1..20));
+                chain.fork = (from, 1);
+                chain.logs.retain(|(block, _)| *block < from);
+                chain.oracle.retain(|(block, _)| *block < from);
+                chain.executed.retain(|(_, block, _)| *block < from);
+            } else {
+                slot += if random.random_ratio(1, 20) { 3 } else { 1 };
+                let (mut chain, block) = (bench.chain(), window(slot)[0]);
+                chain.logs.push((block, random.random_range(0..40)));
+                chain.oracle.extend(random.random_ratio(1, 6).then(|| (block, random.random_range(0..10))));
+            }
+            let (context, same) = (sleeping.context(slot), full.context(slot));
+            let (awake, checks) =
+                (sleeping.awake(&workflows, &context).await, full.occurrences.checks(workflows.iter(), &same));
+            (selected, all) = (selected + awake.len(), all + checks.len());
+            let due = summary(sleeping.evaluate(awake, &context).await);
+            assert_eq!(due, summary(full.evaluate(checks, &same).await), "seed {seed}, slot {slot}");
+            if due.iter().any(|(occurrence, ..)| occurrence.workflow == ID) && random.random_ratio(2, 3) {
+                bench.chain().executed.push((slot, 2 * slot + 1, true));
+            }
+            found += due.len();
+        }
+    }
+    assert!(found > 300 && 3 * (selected - found) < all - found, "{selected} of {all} checks, {found} due");
+}
+
+#[tokio::test]
+async fn no_condition_runs_without_a_session_and_funds() {
+    let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![above(0)]))]);
+    *bench.chain() = Chain { oracle: vec![(0, 1)], session_from: 604, deposit_from: 608, ..Chain::default() };
+    let operator = bench.operator_of(newest(), 1);
+    for slot in 300..305 {
+        assert!(operator.all_candidates(slot, &workflows).await.is_empty());
+    }
+    assert_eq!(bench.chain().oracle_calls, 0);
+    assert_eq!(operator.all_candidates(305, &workflows).await.len(), 1);
+}
+
+/// The hint of a run that read this value of the oracle.
+fn idle_at(value: u64) -> Hint {
+    let params = Read::Call { to: ORACLE, data: [1].into() }.params();
+    let answer = keccak256(format!("\0\"{}\"", B256::from(U256::from(value))));
+    Hint::IdleScript(vec![(ReadRequest { chain_id: CHAIN, method: "eth_call".to_owned(), params }, answer.0)])
+}
+
+#[tokio::test]
+async fn an_idle_script_runs_again_at_the_first_due_time_with_another_answer() {
+    for (interval, expected) in [(1, 322), (20, 340)] {
+        let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![every(interval)]))]);
+        bench.chain().oracle = vec![(0, 1), (window(322)[0], 2)];
+        let (operator, mut ran) = (bench.operator_of(newest(), 1), Vec::new());
+        for slot in 300..370 {
+            let context = operator.context(slot);
+            for check in operator.awake(&workflows, &context).await {
+                operator.occurrences.record_empty_runs(vec![(ID, check.due_slot())], &context).await;
+                context.hints.add(&check.workflow, idle_at(if slot < 322 { 1 } else { 2 }));
+                ran.push(slot);
+            }
+        }
+        assert_eq!(ran, [300, expected]);
+    }
+}
+
+#[tokio::test]
+async fn a_sleeper_that_a_recheck_contradicts_is_counted_and_stays_awake() {
+    let differences = || measured("ditto_operator_sleep_differences_total", &[("kind", "script")]);
+    assert!(differences() < 0.5);
+    let operator = Bench { recheck: 1, ..Bench::new() }.operator_of(newest(), 1);
+    let workflows: Vec<_> = (ID..ID + 4).map(|id| Arc::new(Workflow { id, ..workflow(vec![every(1)]) })).collect();
+    let mut awake = Vec::new();
+    for slot in 300..304 {
+        let context = operator.context(slot);
+        let checks = operator.awake(&workflows, &context).await;
+        checks.iter().for_each(|check| context.hints.add(&check.workflow, idle_at(0)));
+        context.hints.found_work(&workflows[1], Sleep::Script);
+        awake.push(checks.iter().map(|check| check.workflow.id - ID).collect::<Vec<_>>());
+    }
+    assert_eq!(awake, [vec![0, 1, 2, 3], vec![1], vec![1, 2], vec![1, 3]]);
+    assert!((differences() - 1.0).abs() < 0.5);
+}

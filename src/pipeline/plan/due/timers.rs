@@ -1,0 +1,85 @@
+//! Tells the scheduler in which slots a workflow can have a check.
+
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_workflow::registry::{Trigger, Workflow};
+
+use super::due_slots::MAX_BACKOFF_PERIODS;
+use super::{Occurrences, SETTLED_SECONDS, TriggerCheck};
+use crate::pipeline::messages::SlotContext;
+
+/// Schedules are searched this far ahead, which bounds the cost of those that never match.
+const HORIZON_SECONDS: u64 = 86_400;
+
+impl Occurrences {
+    /// A workflow's checks in a slot, without the retries of a due time that is known to be served.
+    pub(crate) fn open_checks(&self, workflow: &Arc<Workflow>, context: &SlotContext) -> Vec<TriggerCheck> {
+        let mut checks = self.checks_of(workflow, context.slot);
+        if workflow.is_serial(context.edition) {
+            let is_served =
+                |due_slot| due_slot < context.slot && self.executions.served_in(workflow, due_slot, context).is_some();
+            checks.retain(|check| !is_served(check.due_slot()));
+        }
+        checks
+    }
+
+    /// A slot from `from` on before which a workflow has no check; `None` if it never has one again.
+    pub(crate) fn next_check(&self, workflow: &Workflow, from: Slot, context: &SlotContext) -> Option<Slot> {
+        let pace = self.pace();
+        let schedule = &pace.schedule;
+        let is_serial = workflow.is_serial(context.edition);
+        let is_expired = self.expiry(workflow, context).is_some_and(|expiry| expiry <= from);
+        if is_expired
+            || !workflow.has_triggers()
+            || (is_serial && (workflow.options.is_err() || self.ended.contains(workflow.id)))
+        {
+            return None;
+        }
+        let first = workflow.first_turn(&pace);
+        if !is_serial || !workflow.is_scheduled() || from <= first {
+            return Some(if is_serial { from.max(first) } else { from });
+        }
+        let soon = from + pace.attempt_every;
+        let due = workflow.next_due_time(from, soon, schedule);
+        if due == Some(from) {
+            return due;
+        }
+        let earliest = workflow.first_due_time(&pace).max(context.slot.saturating_sub(workflow.late_slots(schedule)));
+        // Until an execution is settled, a reorganisation may reopen its due time.
+        let is_settled = |slot| schedule.start_seconds(slot) + SETTLED_SECONDS < context.start_seconds;
+        let is_open = |due_slot: &Slot| {
+            !self.in_flight.is_over(workflow.id, *due_slot)
+                && !self.executions.served_in(workflow, *due_slot, context).is_some_and(is_settled)
+        };
+        let open = self.due_slots.last(workflow, earliest, context.slot, schedule).filter(is_open);
+        let mut slots = from..=due.unwrap_or(soon + pace.attempt_every * MAX_BACKOFF_PERIODS);
+        let retry = open.and_then(|due_slot| slots.find(|slot| self.is_attempted(workflow, due_slot, *slot)));
+        let last = retry.or(due).unwrap_or(from + HORIZON_SECONDS / schedule.slot_seconds.max(1));
+        Some(workflow.next_due_time(soon + 1, last, schedule).unwrap_or(last))
+    }
+
+    /// A slot from which on a workflow has no checks, if its validity ends.
+    pub(crate) fn expiry(&self, workflow: &Workflow, context: &SlotContext) -> Option<Slot> {
+        // Other workflows carry occurrences beyond their validity.
+        let grace = if workflow.is_serial(context.edition) { 1 } else { HORIZON_SECONDS };
+        (workflow.valid_until != 0).then(|| self.pace().slot_from(workflow.valid_until.saturating_add(grace)))
+    }
+
+    /// Whether a skipped slot needs no record, because no due time of the workflow stays open until a retry.
+    pub(crate) fn is_continuous(&self, workflow: &Workflow, slot: Slot) -> bool {
+        let triggers = workflow.triggers.as_deref().unwrap_or_default().iter();
+        let mut schedules = triggers
+            .filter(|trigger| !matches!(trigger, Trigger::Event(_) | Trigger::Condition(_) | Trigger::Limit(_)));
+        match (schedules.next(), schedules.next()) {
+            (None, _) => true,
+            (Some(Trigger::Interval { every, .. }), None) if *every <= self.network.attempt_every() => true,
+            _ => !workflow.is_serial(self.network.edition(slot)),
+        }
+    }
+
+    /// Whether timers that were set in one slot are valid in another.
+    pub(crate) fn has_same_rules(&self, one: Slot, other: Slot) -> bool {
+        self.network.edition(one) == self.network.edition(other)
+    }
+}

@@ -1,0 +1,322 @@
+//! Decides which workflows a slot evaluates.
+//!
+//! A workflow is visited when its timer expires or something wakes it. A visit either hands out its checks, or finds a
+//! reason to skip it; then it is not visited again until that reason may have ended. Needless visits are harmless.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use ditto_chain::ContractsConfig;
+use ditto_chain::mirror::QueryId;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::Workflow;
+
+use super::answer::Answer;
+use super::entry::{Entry, Reads, Skip};
+use crate::pipeline::hints::{Hint, Sleep};
+use crate::pipeline::messages::SlotContext;
+use crate::pipeline::plan::due::{Occurrences, TriggerCheck};
+use crate::pipeline::plan::funds::least_prefund;
+
+/// A workflow's reads are watched only if it is checked again within this many slots. Otherwise reloading their state
+/// in every slot would cost more than reading them when needed.
+const WATCH_SLOTS: Slot = 64;
+/// Most workflows with event triggers that are awake, before further new ones wait for their first search of the past.
+const AWAKE_WITH_EVENTS: usize = 4_096;
+/// The rotation checks a sleeper's funds again after this many slots.
+const FUNDED_SLOTS: Slot = 1_800;
+
+/// The slot that is being planned.
+#[derive(Clone, Copy)]
+pub(super) struct Now<'a> {
+    pub occurrences: &'a Occurrences,
+    pub context: &'a SlotContext,
+}
+
+/// The result of visits.
+#[derive(Default)]
+pub(super) struct Visited {
+    pub checks: Vec<TriggerCheck>,
+    /// The due times of sleepers, which must not be retried.
+    pub empty_runs: Vec<(WorkflowId, Slot)>,
+}
+
+pub(super) struct Agenda {
+    /// The target chain, and Ditto's contracts there.
+    target: (u64, ContractsConfig),
+    entries: BTreeMap<WorkflowId, Box<Entry>>,
+    pub with_feeds: BTreeMap<WorkflowId, Arc<Workflow>>,
+    pub reads: Reads,
+    /// The timer wheel: a bucket for each slot.
+    timers: BTreeMap<Slot, BTreeSet<WorkflowId>>,
+    /// The workflows to visit now.
+    woken: Vec<WorkflowId>,
+    /// Those visited in this plan. A second plan of the same slot visits them again.
+    visited: Vec<WorkflowId>,
+    /// New workflows with event triggers, which begin a part at a time.
+    pub backlog: VecDeque<WorkflowId>,
+    waiting: BTreeSet<(QueryId, WorkflowId)>,
+    /// By their payers' funds, because a lower base fee wakes them too.
+    unfunded: BTreeSet<(u128, WorkflowId)>,
+    /// The number of the present plan.
+    plan: u64,
+    /// The last workflow of the rotation that rechecks sleepers.
+    rechecked: WorkflowId,
+}
+
+impl Agenda {
+    pub(super) fn new(target: (u64, ContractsConfig)) -> Self {
+        let (entries, with_feeds, reads, timers, woken, visited, backlog, waiting, unfunded) = Default::default();
+        Self {
+            target,
+            entries,
+            with_feeds,
+            reads,
+            timers,
+            woken,
+            visited,
+            backlog,
+            waiting,
+            unfunded,
+            plan: 0,
+            rechecked: 0,
+        }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    pub(super) fn ids(&self) -> impl Iterator<Item = WorkflowId> {
+        self.entries.keys().copied()
+    }
+
+    pub(super) fn workflow(&self, id: WorkflowId) -> Option<Arc<Workflow>> {
+        self.entries.get(&id).map(|entry| entry.workflow.clone())
+    }
+
+    /// Adds, replaces or removes a workflow.
+    pub(super) fn set(&mut self, id: WorkflowId, workflow: Option<&Arc<Workflow>>) {
+        if self.entries.get(&id).map(|entry| Arc::as_ptr(&entry.workflow)) == workflow.map(Arc::as_ptr) {
+            return;
+        }
+        if let Some(mut old) = self.entries.remove(&id) {
+            self.unfunded.remove(&(old.funds, id));
+            self.with_feeds.remove(&id);
+            old.release(&mut self.reads);
+        }
+        let Some(workflow) = workflow else { return };
+        self.entries.insert(id, Box::new(Entry::new(workflow.clone())));
+        self.with_feeds.extend(workflow.uses_feeds().then(|| (id, workflow.clone())));
+        match workflow.events().next() {
+            Some(_) if !workflow.is_scheduled() => self.backlog.push_back(id),
+            _ => self.woken.push(id),
+        }
+    }
+
+    /// Applies a hint of an earlier plan. `of_last` is that plan's slot, if no other plan came between.
+    pub(super) fn hint(&mut self, workflow: &Arc<Workflow>, hint: Hint, of_last: Option<Slot>, now: Now<'_>) {
+        // A follower runs as a copy with its curator's code, which may change.
+        let Some(entry) = self.entries.get_mut(&workflow.id) else { return };
+        let is_own = Arc::ptr_eq(&entry.workflow, workflow);
+        let Now { occurrences, context } = now;
+        let of_last = of_last.filter(|_| is_own && occurrences.is_continuous(workflow, context.slot));
+        let is_soon = || {
+            occurrences
+                .next_check(workflow, context.slot, context)
+                .is_some_and(|next| next <= context.slot + WATCH_SLOTS)
+        };
+        match hint {
+            Hint::NoEvents if occurrences.follows_events(workflow) => {
+                entry.quiet = of_last.map(|slot| (slot, Slot::MAX))
+            }
+            Hint::NotBefore(until) => entry.quiet = of_last.map(|slot| (slot, until)),
+            Hint::IdleScript(reads) if is_own && depends_only_on_reads(workflow, context) && is_soon() => {
+                entry.watch_script(&mut self.reads, reads, workflow.payer(context.edition));
+                entry.is_doubtful |= entry.funded_in.is_none();
+            }
+            Hint::Doubtful => entry.is_doubtful = true,
+            Hint::Overslept(_) => entry.never_sleeps = true,
+            Hint::NoEvents | Hint::IdleScript(_) => {}
+        }
+        // It may have fallen asleep for another reason meanwhile.
+        self.woken.push(workflow.id);
+    }
+
+    /// Begins a plan: wakes the workflows whose time has come.
+    pub(super) fn begin(&mut self, context: &SlotContext, is_repeated: bool) {
+        self.plan += 1;
+        self.reads.watched.begin(context.slot);
+        self.woken.extend(std::mem::take(&mut self.visited).into_iter().filter(|_| is_repeated));
+        let later = self.timers.split_off(&(context.slot + 1));
+        let mut with_events = 0;
+        for (slot, ids) in std::mem::replace(&mut self.timers, later) {
+            for id in ids {
+                let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.timer == Some(slot)) else { continue };
+                entry.timer = None;
+                with_events += usize::from(entry.quiet.is_none() && entry.workflow.events().next().is_some());
+                self.woken.push(id);
+            }
+        }
+        // Some begin in every slot, however many others are awake.
+        let room = AWAKE_WITH_EVENTS.saturating_sub(with_events).max(AWAKE_WITH_EVENTS / 16);
+        self.woken.extend(self.backlog.drain(..room.min(self.backlog.len())));
+        self.woken.extend(
+            self.unfunded.split_off(&(least_prefund(context).saturating_to(), 0)).into_iter().map(|(_, id)| id),
+        );
+    }
+
+    /// Wakes workflows whose evaluation may now have another result.
+    pub(super) fn wake(&mut self, ids: impl IntoIterator<Item = WorkflowId>) {
+        for id in ids {
+            if let Some(entry) = self.entries.get_mut(&id) {
+                entry.quiet = None;
+                self.woken.push(id);
+            }
+        }
+    }
+
+    /// Wakes the workflows that sleep because of an evaluation in this slot or later.
+    pub(super) fn wake_quiet(&mut self, since: Slot) {
+        let recent = self.entries.iter().filter(|(_, entry)| entry.quiet.is_some_and(|(slot, _)| slot >= since));
+        self.wake(recent.map(|(id, _)| *id).collect::<Vec<_>>());
+    }
+
+    /// Visits all workflows again, and forgets the runs of their scripts.
+    pub(super) fn revisit_all(&mut self) {
+        self.entries.values_mut().for_each(|entry| entry.release_script(&mut self.reads));
+        self.woken.extend(self.entries.keys());
+    }
+
+    /// Records a chain's changes up to the slot's pin, as [`Watched::advanced`](super::watched::Watched::advanced).
+    pub(super) fn advanced(&mut self, chain: u64, stale: Option<Vec<QueryId>>) {
+        let watched = &mut self.reads.watched;
+        watched.advanced(chain, stale);
+        let ended = self.waiting.extract_if(.., |(id, _)| !watched.contains(*id) || watched.current(*id).is_some());
+        self.woken.extend(ended.map(|(_, workflow)| workflow));
+    }
+
+    /// Stores a read's answer at the slot's pin, and wakes the workflows to which it matters.
+    pub(super) fn answered(&mut self, id: QueryId, answer: Answer, is_volatile: bool) {
+        let mut affected = Vec::new();
+        if let Some((old, new)) = self.reads.watched.answered(id, answer, is_volatile)
+            && (old != *new || old == Answer::Unknown)
+        {
+            self.reads.subscribers.affected(id, &old, new, &mut affected);
+        }
+        self.wake(affected);
+        self.woken
+            .extend(self.waiting.extract_if((id, 0)..=(id, WorkflowId::MAX), |_| true).map(|(_, workflow)| workflow));
+    }
+
+    /// Visits the woken workflows.
+    pub(super) fn visit(&mut self, now: Now<'_>) -> Visited {
+        let (mut woken, mut visited) = (std::mem::take(&mut self.woken), Visited::default());
+        woken.sort_unstable();
+        woken.dedup();
+        woken.iter().for_each(|id| _ = self.visit_one(*id, now, &mut visited));
+        visited
+    }
+
+    /// The checks of the next `count` workflows of a rotation, as far as they sleep. Call it when all changes are known.
+    pub(super) fn recheck(&mut self, count: usize, now: Now<'_>) -> Visited {
+        let Now { occurrences, context } = now;
+        let mut visited = Visited::default();
+        let rotation =
+            self.entries.range(self.rechecked.saturating_add(1)..).chain(self.entries.range(..=self.rechecked));
+        let ids: Vec<WorkflowId> =
+            rotation.take(if self.backlog.is_empty() { count } else { 0 }).map(|(id, _)| *id).collect();
+        for id in ids {
+            self.rechecked = id;
+            let before = visited.checks.len();
+            let skip = self.visit_one(id, now, &mut visited);
+            let Some(entry) = self.entries.get_mut(&id) else { continue };
+            // A feed's value may have arrived since the last visit.
+            if visited.checks.len() > before && !entry.workflow.uses_feeds() {
+                // Nothing woke it, although it had no reason to sleep.
+                context.hints.expect(id, Sleep::Trigger);
+            } else if let Some(Skip::Asleep(sleep)) = skip {
+                context.hints.expect(id, sleep);
+                let is_heavy = entry.has_heavy_condition(&self.reads);
+                let checks = occurrences.open_checks(&entry.workflow, context);
+                visited.checks.extend(checks.into_iter().map(|check| check.weighted(is_heavy)));
+                if entry.funded_in.is_some_and(|slot| slot + FUNDED_SLOTS < context.slot) {
+                    entry.is_doubtful = true;
+                    self.woken.push(id);
+                }
+            }
+        }
+        visited
+    }
+
+    /// Visits a workflow, and returns why its checks were skipped.
+    fn visit_one(&mut self, id: WorkflowId, now: Now<'_>, visited: &mut Visited) -> Option<Skip> {
+        let Now { occurrences, context } = now;
+        let entry = self.entries.get_mut(&id).filter(|entry| entry.evaluated_in != self.plan)?;
+        self.visited.push(id);
+        self.unfunded.remove(&(entry.funds, id));
+        let checks = occurrences.open_checks(&entry.workflow, context);
+        let mut timer = occurrences.next_check(&entry.workflow, context.slot + 1, context);
+        let skip = if checks.is_empty() { None } else { may_act(entry, &mut self.reads, self.target, now).err() };
+        match skip {
+            None if !checks.is_empty() => {
+                entry.evaluated_in = self.plan;
+                let is_heavy = entry.has_heavy_condition(&self.reads);
+                visited.checks.extend(checks.into_iter().map(|check| check.weighted(is_heavy)));
+            }
+            None if timer.is_none_or(|next| next > context.slot + WATCH_SLOTS) => entry.release(&mut self.reads),
+            None => {}
+            Some(Skip::Waits(query)) => {
+                self.waiting.insert((query, id));
+                timer = None;
+            }
+            Some(Skip::Asleep(_)) if occurrences.is_continuous(&entry.workflow, context.slot) => {
+                timer = entry.quiet.map(|(_, until)| until).filter(|until| *until != Slot::MAX);
+            }
+            Some(Skip::Asleep(_)) => visited.empty_runs.extend(checks.iter().map(|check| (id, check.due_slot()))),
+            Some(Skip::NoSession | Skip::Unfunded) => {
+                self.unfunded.extend((skip == Some(Skip::Unfunded)).then_some((entry.funds, id)));
+                entry.release_triggers(&mut self.reads);
+                timer = None;
+            }
+        }
+        if skip.is_some() {
+            // Its reads are released then.
+            timer = timer.or_else(|| occurrences.expiry(&entry.workflow, context));
+        }
+        if let Some(bucket) = std::mem::replace(&mut entry.timer, timer).and_then(|old| self.timers.get_mut(&old)) {
+            bucket.remove(&id);
+        }
+        if let Some(slot) = timer {
+            self.timers.entry(slot).or_default().insert(id);
+        }
+        skip
+    }
+}
+
+/// Looks for a reason not to evaluate a workflow, from the cheapest to the most expensive.
+fn may_act(entry: &mut Entry, reads: &mut Reads, target: (u64, ContractsConfig), now: Now<'_>) -> Result<(), Skip> {
+    let Now { occurrences, context } = now;
+    let workflow = &entry.workflow;
+    let has_pins = workflow.chains().all(|chain| context.pins.iter().any(|pin| pin.chain_id == chain));
+    // Other schedules must record their due times at which there was nothing to do, with or without funds.
+    let needs_funds = workflow.is_serial(context.edition) && occurrences.is_continuous(workflow, context.slot);
+    if entry.is_doubtful && needs_funds && context.edition.rules().checks_funds {
+        entry.check_funding(reads, target, least_prefund(context), context)?;
+    }
+    if entry.never_sleeps || !has_pins {
+        return Ok(());
+    }
+    entry.quiet = entry.quiet.filter(|(_, until)| context.slot < *until);
+    if entry.quiet.is_some() {
+        return Err(Skip::Asleep(Sleep::Trigger));
+    }
+    entry.check_conditions(reads, context)?;
+    entry.check_script(reads)
+}
+
+/// Whether a run that returns nothing has no other input than its reads, and no effect.
+fn depends_only_on_reads(workflow: &Workflow, context: &SlotContext) -> bool {
+    workflow.is_serial(context.edition) && workflow.events().next().is_none() && !workflow.uses_feeds()
+}

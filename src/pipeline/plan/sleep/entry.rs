@@ -1,0 +1,211 @@
+//! One workflow's watched reads, and what their answers say about it.
+
+use std::sync::Arc;
+
+use alloy::primitives::U256;
+use alloy::sol_types::SolCall;
+use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::EntryPoint::balanceOfCall;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
+use ditto_chain::mirror::{Query, QueryId};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::paymaster::Payer;
+use ditto_sandbox::ReadRequest;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::Condition;
+
+use super::answer::{Answer, call, query_of};
+use super::subscribers::Subscribers;
+use super::watched::Watched;
+use crate::pipeline::hints::Sleep;
+use crate::pipeline::messages::SlotContext;
+
+/// The watched reads, and the workflows that depend on them.
+#[derive(Default)]
+pub(super) struct Reads {
+    pub watched: Watched,
+    pub subscribers: Subscribers,
+}
+
+/// Why a workflow is not evaluated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Skip {
+    Asleep(Sleep),
+    /// Its session is missing or over.
+    NoSession,
+    /// Its payer cannot pay for an operation.
+    Unfunded,
+    /// This read has no current answer yet.
+    Waits(QueryId),
+}
+
+/// The reads that a workflow depends on.
+#[derive(Default)]
+struct Dependencies {
+    /// Its session, and the parts of its payer's funds. Watched only until they suffice.
+    funding: Box<[QueryId]>,
+    /// One for each of its conditions.
+    conditions: Box<[QueryId]>,
+    /// The reads of a run that returned nothing, with the hashes of their answers.
+    script: Option<Box<[ScriptRead]>>,
+}
+
+type ScriptRead = (QueryId, [u8; 32]);
+
+pub(super) struct Entry {
+    pub workflow: Arc<Workflow>,
+    /// The slot of its timer.
+    pub timer: Option<Slot>,
+    /// The number of the last plan in which it was evaluated.
+    pub evaluated_in: u64,
+    /// Its evaluation in the first of these slots showed that it is not due before the second, unless it is woken.
+    pub quiet: Option<(Slot, Slot)>,
+    /// Whether its session and funds are checked before its triggers.
+    pub is_doubtful: bool,
+    /// The slot in which they last sufficed.
+    pub funded_in: Option<Slot>,
+    /// Its payer's wei when they last did not suffice.
+    pub funds: u128,
+    /// It once slept wrongly.
+    pub never_sleeps: bool,
+    on: Dependencies,
+}
+
+impl Entry {
+    pub(super) fn new(workflow: Arc<Workflow>) -> Self {
+        // A schedule costs nothing to check, and funds are read before every run.
+        let is_doubtful = workflow.chains().next().is_some();
+        let on = Dependencies::default();
+        Self {
+            workflow,
+            timer: None,
+            evaluated_in: 0,
+            quiet: None,
+            is_doubtful,
+            funded_in: None,
+            funds: 0,
+            never_sleeps: false,
+            on,
+        }
+    }
+
+    /// Checks the session, and that the payer has `least` wei. A failed read does not count against the workflow.
+    pub(super) fn check_funding(
+        &mut self,
+        reads: &mut Reads,
+        (chain, contracts): (u64, ContractsConfig),
+        least: U256,
+        context: &SlotContext,
+    ) -> Result<(), Skip> {
+        let payer = self.workflow.payer(context.edition);
+        if self.on.funding.is_empty() {
+            let (Payer::Account(account) | Payer::Paymaster(account)) = payer;
+            let session = sessionOfCall { account: self.workflow.account, sessionKey: self.workflow.session_key };
+            let queries = [
+                Some(call(contracts.validator_module, session.abi_encode().into())),
+                Some(call(contracts.entry_point, balanceOfCall { account }.abi_encode().into())),
+                matches!(payer, Payer::Account(_)).then_some(Query::Balance(account)),
+            ];
+            let ids = queries.into_iter().flatten().map(|query| reads.watched.add(chain, query, payer)).collect();
+            self.change(reads, |on| on.funding = ids);
+        }
+        let mut answers = self.on.funding.iter().map(|id| reads.watched.current(*id).ok_or(Skip::Waits(*id)));
+        let is_over = |data: &[u8]| {
+            sessionOfCall::abi_decode_returns(data)
+                .is_ok_and(|session| (1..context.start_seconds).contains(&session.validUntil.to()))
+        };
+        match answers.next().transpose()? {
+            Some((_, Answer::Reverted(_))) => return Err(Skip::NoSession),
+            Some((_, Answer::Returned(data))) if is_over(data) => return Err(Skip::NoSession),
+            _ => {}
+        }
+        let mut funds = U256::ZERO;
+        for answer in answers {
+            funds = funds.saturating_add(answer?.1.word(0).unwrap_or(least));
+        }
+        reads.watched.set_funds(payer, funds);
+        if funds < least {
+            self.funds = funds.saturating_to();
+            return Err(Skip::Unfunded);
+        }
+        (self.is_doubtful, self.funded_in) = (false, Some(context.slot));
+        self.change(reads, |on| on.funding = Box::default());
+        Ok(())
+    }
+
+    /// Fails unless all conditions may hold.
+    pub(super) fn check_conditions(&mut self, reads: &mut Reads, context: &SlotContext) -> Result<(), Skip> {
+        if self.on.conditions.is_empty() && self.workflow.conditions().next().is_some() {
+            let payer = self.workflow.payer(context.edition);
+            let watch =
+                |(_, of): (u8, &Condition)| reads.watched.add(of.chain_id, call(of.target, of.data.clone()), payer);
+            let ids = self.workflow.conditions().map(watch).collect();
+            self.change(reads, |on| on.conditions = ids);
+        }
+        let mut result = Ok(());
+        for ((_, condition), id) in self.workflow.conditions().zip(&self.on.conditions) {
+            match reads.watched.current(*id).map(|(_, answer)| answer.returned()) {
+                Some(Some(returned)) if !condition.holds(returned) => return Err(Skip::Asleep(Sleep::Trigger)),
+                Some(_) => {}
+                None => result = Err(Skip::Waits(*id)),
+            }
+        }
+        result
+    }
+
+    /// Fails if the script would get the same answers as in a run that returned nothing.
+    pub(super) fn check_script(&self, reads: &Reads) -> Result<(), Skip> {
+        let Some(script) = &self.on.script else { return Ok(()) };
+        let mut skip = Skip::Asleep(Sleep::Script);
+        for (id, hash) in script {
+            match reads.watched.current(*id) {
+                Some((query, answer)) if answer.hash(query) == Some(*hash) => {}
+                Some(_) => return Ok(()),
+                None => skip = Skip::Waits(*id),
+            }
+        }
+        Err(skip)
+    }
+
+    pub(super) fn has_heavy_condition(&self, reads: &Reads) -> bool {
+        self.on.conditions.iter().any(|id| reads.watched.is_heavy(*id))
+    }
+
+    /// Watches the reads of a run that returned nothing.
+    pub(super) fn watch_script(&mut self, reads: &mut Reads, of_run: Vec<(ReadRequest, [u8; 32])>, payer: Payer) {
+        let parse = |(request, hash): (ReadRequest, _)| Some((request.chain_id, query_of(request.read().ok()?)?, hash));
+        let queries: Option<Vec<_>> = of_run.into_iter().map(parse).collect();
+        let watch = |(chain, query, hash)| (reads.watched.add(chain, query, payer), hash);
+        let script = queries.map(|queries| queries.into_iter().map(watch).collect());
+        self.change(reads, |on| on.script = script);
+    }
+
+    /// Stops watching the reads of its conditions and script.
+    pub(super) fn release_triggers(&mut self, reads: &mut Reads) {
+        self.change(reads, |on| (on.conditions, on.script) = Default::default());
+    }
+
+    pub(super) fn release_script(&mut self, reads: &mut Reads) {
+        self.change(reads, |on| on.script = None);
+    }
+
+    pub(super) fn release(&mut self, reads: &mut Reads) {
+        self.change(reads, |on| *on = Dependencies::default());
+    }
+
+    /// Changes the dependencies. Renews all subscriptions, because two dependencies may share one.
+    fn change(&mut self, reads: &mut Reads, change: impl FnOnce(&mut Dependencies)) {
+        let workflow = self.workflow.id;
+        let old: Vec<QueryId> = self.subscriptions().map(|(id, _)| id).collect();
+        self.subscriptions().for_each(|(id, condition)| reads.subscribers.remove(id, condition, workflow));
+        change(&mut self.on);
+        self.subscriptions().for_each(|(id, condition)| reads.subscribers.add(id, condition, workflow));
+        old.into_iter().filter(|id| !reads.subscribers.has(*id)).for_each(|id| reads.watched.remove(id));
+    }
+
+    fn subscriptions(&self) -> impl Iterator<Item = (QueryId, Option<&Condition>)> {
+        let conditions = self.on.conditions.iter().zip(self.workflow.conditions()).map(|(id, (_, of))| (*id, Some(of)));
+        let others = self.on.funding.iter().chain(self.on.script.iter().flatten().map(|(id, _)| id));
+        conditions.chain(others.map(|id| (*id, None)))
+    }
+}

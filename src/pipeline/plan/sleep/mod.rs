@@ -1,0 +1,272 @@
+//! Lets idle workflows sleep, so that a slot costs what changed on the chains, and not what is registered.
+//!
+//! ```text
+//!   slot ───────► timers ──────────────────────────────┐
+//!   new logs ───► event index ─────────────────────────┼─► agenda ─► checks ─► full evaluation
+//!   new state ──► mirror ─► watched reads ─► thresholds┘     ▲                        ┆
+//!                                                            ╰┄┄┄┄┄┄┄┄ hints ┄┄┄┄┄┄┄┄┄╯
+//! ```
+//!
+//! The scheduler only selects work. Every operation comes from full evaluation ([`super::due`]), which also covers each
+//! proposed occurrence and a rotation of the sleepers.
+
+mod agenda;
+mod answer;
+mod entry;
+mod refresh;
+mod subscribers;
+mod watched;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
+
+use alloy::eips::BlockNumHash;
+use ditto_chain::mirror::Mirror;
+use ditto_chain::{ContractsConfig, Rpc};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::{Registry, Workflow};
+use ditto_workflow::slot::Chains;
+use futures::future::join_all;
+use parking_lot::{Mutex, MutexGuard};
+use tokio::sync::mpsc;
+
+use super::due::{Occurrences, SETTLED_SECONDS, TriggerCheck};
+use crate::config::WatchersConfig;
+use crate::observe::failures::{Failures, Work};
+use crate::pipeline::hints::{Hint, Hints, Sleep};
+use crate::pipeline::messages::SlotContext;
+use agenda::{Agenda, Now, Visited};
+use refresh::Refresh;
+
+/// Plans whose hints are still collected. A run may end in the slot after its own.
+const PLANS: usize = 3;
+
+/// Selects the workflows that each slot evaluates.
+pub struct Scheduler {
+    config: WatchersConfig,
+    slot: Duration,
+    target: Arc<Rpc>,
+    failures: Arc<Failures>,
+    agenda: Mutex<Agenda>,
+    /// Locked during a plan.
+    followed: tokio::sync::Mutex<Followed>,
+}
+
+struct Followed {
+    mirrors: BTreeMap<u64, Mirror>,
+    /// The last plans, the newest first.
+    plans: VecDeque<Planned>,
+}
+
+struct Planned {
+    slot: Slot,
+    head: BlockNumHash,
+    chains: Vec<u64>,
+    hints: Arc<Hints>,
+}
+
+/// The scheduler, reserved for one plan.
+pub(super) struct Reserved<'a> {
+    scheduler: &'a Scheduler,
+    followed: tokio::sync::MutexGuard<'a, Followed>,
+}
+
+/// One plan's work.
+struct Pass<'a> {
+    scheduler: &'a Scheduler,
+    now: Now<'a>,
+    /// Holds each workflow's checks at most once.
+    checks: mpsc::UnboundedSender<TriggerCheck>,
+    awake: AtomicUsize,
+    /// Reads that the node has failed, or not answered yet.
+    unanswered: AtomicUsize,
+}
+
+impl Scheduler {
+    #[must_use]
+    pub fn new(
+        config: WatchersConfig,
+        network: &NetworkConfig,
+        contracts: ContractsConfig,
+        chains: &Chains,
+        failures: Arc<Failures>,
+    ) -> Self {
+        for kind in ["trigger", "script", "traces"] {
+            metrics::counter!("ditto_operator_sleep_differences_total", "kind" => kind).increment(0);
+        }
+        let mirrors =
+            chains.iter().map(|(id, node)| (*id, Mirror::new(node.rpc().clone(), config.trace_from))).collect();
+        Self {
+            config,
+            slot: Duration::from_secs(network.slot_seconds),
+            target: chains[&network.target_chain].rpc().clone(),
+            failures,
+            agenda: Mutex::new(Agenda::new((network.target_chain, contracts))),
+            followed: tokio::sync::Mutex::new(Followed { mirrors, plans: VecDeque::new() }),
+        }
+    }
+
+    /// Waits until no other plan uses the scheduler.
+    pub(super) async fn reserve(&self) -> Reserved<'_> {
+        Reserved { scheduler: self, followed: self.followed.lock().await }
+    }
+
+    /// The published workflows that use feeds.
+    pub(super) fn with_feeds(&self) -> Vec<Arc<Workflow>> {
+        self.agenda.lock().with_feeds.values().cloned().collect()
+    }
+
+    /// A published workflow, as of the last plan.
+    pub(super) fn workflow(&self, id: WorkflowId) -> Option<Arc<Workflow>> {
+        self.agenda.lock().workflow(id)
+    }
+}
+
+impl Reserved<'_> {
+    /// Applies the publications and cancellations since the last plan.
+    pub(super) fn follow(&self, registry: &mut Registry) {
+        let changed = registry.take_changes().unwrap_or_else(|| {
+            self.scheduler.agenda.lock().ids().chain(registry.workflows().map(|workflow| workflow.id)).collect()
+        });
+        changed.into_iter().for_each(|id| self.set(id, registry.workflow(id)));
+    }
+
+    /// Adds, replaces or removes a workflow.
+    pub(super) fn set(&self, id: WorkflowId, workflow: Option<&Arc<Workflow>>) {
+        self.scheduler.agenda.lock().set(id, workflow);
+    }
+
+    /// Sends the checks of the slot's awake workflows as they become known, until the slot's end at most.
+    pub(super) async fn run(
+        mut self,
+        occurrences: &Occurrences,
+        context: &SlotContext,
+        checks: mpsc::UnboundedSender<TriggerCheck>,
+    ) {
+        let (scheduler, now) = (self.scheduler, Now { occurrences, context });
+        occurrences.begin(context);
+        self.begin(now).await;
+        let pass = Pass { scheduler, now, checks, awake: AtomicUsize::new(0), unanswered: AtomicUsize::new(0) };
+        pass.visit().await;
+        let pin = |chain: u64| context.pins.iter().find(|pin| pin.chain_id == chain).copied();
+        let mut chains = Vec::new();
+        for (chain, mirror) in &mut self.followed.mirrors {
+            chains.extend(pin(*chain).map(|pin| Refresh::new(pin, mirror)));
+        }
+        let refresh = async {
+            let events = join_all(context.pins.iter().map(|pin| pass.follow_events(*pin)));
+            let (events, _) = tokio::join!(events, join_all(chains.iter_mut().map(|chain| chain.run(&pass))));
+            // A workflow that one chain wakes may need reads of another.
+            while chains.iter().any(|chain| chain.has_work(&pass)) {
+                join_all(chains.iter_mut().map(|chain| chain.run(&pass))).await;
+            }
+            !events.contains(&false)
+        };
+        if context.end.within(refresh).await == Some(true) && !context.gate.is_void() {
+            let sleepers = pass.agenda().recheck(scheduler.config.recheck, now);
+            pass.send(sleepers).await;
+        }
+        pass.report();
+    }
+
+    /// Applies the hints of the last plans, and wakes the workflows whose reasons to sleep no longer apply.
+    async fn begin(&mut self, now: Now<'_>) {
+        let (Self { scheduler, followed }, context) = (self, now.context);
+        let Followed { mirrors, plans } = &mut **followed;
+        let (slot, head) = (context.slot, BlockNumHash::new(context.head.number, context.head.hash));
+        let chains: Vec<u64> = context.pins.iter().map(|pin| pin.chain_id).collect();
+        let is_reorganised = match plans.front() {
+            Some(last) => {
+                !matches!(context.end.within(scheduler.target.is_ancestor(last.head, head)).await, Some(Ok(true)))
+            }
+            None => false,
+        };
+        let mut agenda = scheduler.agenda.lock();
+        let mut is_wrong = false;
+        for (age, plan) in plans.iter().enumerate().rev() {
+            for (workflow, hint) in plan.hints.take() {
+                if let Hint::Overslept(sleep) = hint {
+                    tracing::error!(
+                        workflow = workflow.id,
+                        slot = plan.slot,
+                        ?sleep,
+                        "a sleeping workflow had work to do; it no longer sleeps"
+                    );
+                    count_difference(if sleep == Sleep::Script { "script" } else { "trigger" });
+                    is_wrong = true;
+                }
+                agenda.hint(&workflow, hint, (age == 0).then_some(plan.slot), now);
+            }
+        }
+        let last = plans.front();
+        let is_repeated = last.is_some_and(|last| last.slot == slot);
+        let has_other_rules =
+            last.is_some_and(|last| last.slot > slot || !now.occurrences.has_same_rules(last.slot, slot));
+        if has_other_rules || last.is_some_and(|last| last.chains != chains) {
+            agenda.revisit_all();
+            plans.clear();
+        }
+        if is_wrong {
+            mirrors.values_mut().for_each(Mirror::distrust_traces);
+        }
+        if has_other_rules {
+            agenda.wake_quiet(0);
+        } else if is_reorganised {
+            // An execution may have been undone.
+            agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)));
+        }
+        agenda.begin(context, is_repeated);
+        plans.truncate(PLANS - 1);
+        plans.push_front(Planned { slot, head, chains, hints: context.hints.clone() });
+    }
+}
+
+impl Pass<'_> {
+    fn agenda(&self) -> MutexGuard<'_, Agenda> {
+        self.scheduler.agenda.lock()
+    }
+
+    async fn visit(&self) {
+        let visited = self.agenda().visit(self.now);
+        self.awake.fetch_add(visited.checks.len(), Ordering::Relaxed);
+        self.send(visited).await;
+    }
+
+    async fn send(&self, Visited { checks, empty_runs }: Visited) {
+        // An operator that has no part in the slot stops listening.
+        checks.into_iter().for_each(|check| drop(self.checks.send(check)));
+        self.now.occurrences.record_empty_runs(empty_runs, self.now.context).await;
+    }
+
+    /// Wakes the workflows with new events on a chain. Returns whether its logs could be read.
+    async fn follow_events(&self, pin: Pin) -> bool {
+        let Ok(woken) = self.now.occurrences.new_events(pin, self.now.context).await else { return false };
+        self.agenda().wake(woken);
+        self.visit().await;
+        true
+    }
+
+    fn report(&self) {
+        let agenda = self.agenda();
+        let starting = agenda.backlog.len();
+        let [current, stale, unknown] = agenda.reads.watched.counts();
+        let (awake, unanswered) = (self.awake.load(Ordering::Relaxed), self.unanswered.load(Ordering::Relaxed));
+        let (succeeded, failed) = ((current + stale).saturating_sub(unanswered), unknown + unanswered);
+        self.scheduler.failures.count(Work::Conditions, self.now.context.slot, succeeded as u64, failed as u64);
+        metrics::gauge!("ditto_operator_workflows", "state" => "awake").set(awake as f64);
+        metrics::gauge!("ditto_operator_workflows", "state" => "asleep")
+            .set(agenda.len().saturating_sub(awake + starting) as f64);
+        metrics::gauge!("ditto_operator_workflows", "state" => "starting").set(starting as f64);
+        metrics::gauge!("ditto_operator_watched_reads", "state" => "current").set(current as f64);
+        metrics::gauge!("ditto_operator_watched_reads", "state" => "stale").set((stale + unknown) as f64);
+    }
+}
+
+fn count_difference(kind: &'static str) {
+    metrics::counter!("ditto_operator_sleep_differences_total", "kind" => kind).increment(1);
+}

@@ -1,0 +1,117 @@
+//! Brings one chain's watched reads up to a slot's pin: locally where the mirror can, and otherwise at the node.
+
+use std::sync::atomic::Ordering;
+
+use alloy::eips::BlockNumHash;
+use ditto_chain::mirror::{FULL_GAS, Job, Mirror, Ran};
+use ditto_protocol::proposal::Pin;
+use ditto_runtime::stage::Deadline;
+use futures::StreamExt;
+
+use super::answer::{Answer, read_of};
+use super::{Pass, count_difference};
+
+/// Local reads may begin during this part of a slot. The rest is for the workflows that act.
+const LOCAL_PERCENT: u32 = 40;
+/// The expected gas of the reads that run together: some thousand usual ones, or one of the heaviest.
+const CHUNK_GAS: u64 = FULL_GAS;
+/// Reads that wait for the node at the same time.
+const CONCURRENT: usize = 256;
+
+/// One chain's progress in a plan.
+pub(super) struct Refresh<'a> {
+    pin: Pin,
+    mirror: &'a mut Mirror,
+    /// Set if the mirror is at the pin.
+    local_until: Option<Deadline>,
+}
+
+impl<'a> Refresh<'a> {
+    pub(super) fn new(pin: Pin, mirror: &'a mut Mirror) -> Self {
+        Self { pin, mirror, local_until: None }
+    }
+
+    pub(super) fn has_work(&self, pass: &Pass<'_>) -> bool {
+        pass.agenda().reads.watched.has_work(self.pin.chain_id) && !pass.now.context.gate.is_void()
+    }
+
+    /// Gives each stale read one turn, including those that the woken workflows add.
+    pub(super) async fn run(&mut self, pass: &Pass<'_>) {
+        let chain = self.pin.chain_id;
+        while self.has_work(pass) {
+            let dropped = std::mem::take(&mut pass.agenda().reads.watched.on(chain).dropped);
+            dropped.into_iter().for_each(|id| self.mirror.forget(id));
+            if !pass.agenda().reads.watched.on(chain).is_advanced {
+                self.advance(pass).await;
+            }
+            let queue = pass.agenda().reads.watched.queue(chain);
+            let remote = match self.local_until {
+                Some(until) => self.run_locally(queue, until, pass).await,
+                None => queue.into_iter().map(|(job, _)| job).collect(),
+            };
+            poll(chain, remote, pass).await;
+        }
+    }
+
+    async fn advance(&mut self, pass: &Pass<'_>) {
+        let step = self.mirror.advance(BlockNumHash::new(self.pin.number, self.pin.hash)).await;
+        if step.as_ref().is_some_and(|step| step.missed_a_change) {
+            count_difference("traces");
+        }
+        self.local_until = step.is_some().then(|| Deadline::after(pass.scheduler.slot * LOCAL_PERCENT / 100));
+        pass.agenda().advanced(self.pin.chain_id, step.map(|step| step.stale));
+        pass.visit().await;
+    }
+
+    /// Returns the reads that the node has to answer.
+    async fn run_locally(&mut self, queue: Vec<(Job, u64)>, until: Deadline, pass: &Pass<'_>) -> Vec<Job> {
+        let (mut queue, mut remote) = (queue.into_iter().peekable(), Vec::new());
+        while queue.peek().is_some() && !until.expired() {
+            let (mut chunk, mut gas) = (Vec::new(), 0);
+            while let Some((job, expected)) = queue.next_if(|(_, expected)| gas == 0 || gas + expected <= CHUNK_GAS) {
+                chunk.push(job);
+                gas += expected;
+            }
+            for (job, ran) in self.mirror.run(chunk, until).await {
+                let mut agenda = pass.agenda();
+                match ran {
+                    Ran::Answered { returned, gas, entries, is_volatile } => {
+                        let is_crowded = self.mirror.entries() > pass.scheduler.config.free_entries;
+                        let is_mirrored = agenda.reads.watched.charge(job.id, gas, entries, is_crowded);
+                        if !is_mirrored {
+                            self.mirror.forget(job.id);
+                        }
+                        agenda.answered(job.id, Answer::local(returned), is_volatile || !is_mirrored);
+                    }
+                    Ran::NeedsGas => agenda.reads.watched.needs_gas(job.id),
+                    Ran::AtNode => remote.push(job),
+                }
+            }
+            pass.visit().await;
+            // The reads of the workflows that this has woken do not wait behind heavy ones.
+            if queue.peek().is_some_and(|(job, _)| job.gas == FULL_GAS)
+                && pass.agenda().reads.watched.on(self.pin.chain_id).has_new
+            {
+                pass.agenda().reads.watched.requeue(self.pin.chain_id, queue.map(|(job, _)| job.id));
+                break;
+            }
+        }
+        remote
+    }
+}
+
+/// Asks the node. Nothing is known about the inputs of its answers, so they count for one slot.
+async fn poll(chain: u64, jobs: Vec<Job>, pass: &Pass<'_>) {
+    pass.unanswered.fetch_add(jobs.len(), Ordering::Relaxed);
+    let reads = &pass.now.context.reads;
+    let ask =
+        |job: Job| async move { (job.id, Answer::remote(&job.query, reads.read(chain, read_of(&job.query)).await)) };
+    let mut answers = futures::stream::iter(jobs).map(ask).buffer_unordered(CONCURRENT).ready_chunks(CONCURRENT);
+    while let Some(answers) = answers.next().await {
+        for (id, answer) in answers {
+            pass.unanswered.fetch_sub(usize::from(answer != Answer::Unknown), Ordering::Relaxed);
+            pass.agenda().answered(id, answer, true);
+        }
+        pass.visit().await;
+    }
+}

@@ -1,0 +1,87 @@
+//! Publishes workflows that watch a token and never act: conditions, event triggers and scripts, in turn.
+
+use alloy::primitives::{Address, B256, Bytes, U256, Uint, keccak256};
+use alloy::sol_types::{SolCall, SolEvent, SolValue};
+use ditto_chain::bindings::registry::WorkflowRegistry::{self, ConditionTrigger, EventTrigger, Trigger};
+use ditto_workflow::registry::triggers::{KIND_CONDITION, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT};
+
+use super::{Account, Network};
+use crate::anvil::CHAIN_ID;
+use crate::bindings::account::DittoAccount;
+use crate::bindings::token::DemoToken;
+use crate::transactions::{LARGEST_GAS, Sender, TxGroup};
+
+const CODE: &str = include_str!("watcher.ts");
+const PUBLISH_GAS: u64 = 500_000;
+/// The registry's number of the comparison "greater than".
+const GREATER: u8 = 1;
+
+/// Publishes `count` watchers, shared among the accounts.
+///
+/// # Errors
+/// Names the transaction that failed.
+pub async fn publish(network: &mut Network, count: u64) -> anyhow::Result<()> {
+    let registry = network.contracts.registry;
+    let mut group = TxGroup::new(&network.chain);
+    let code = WorkflowRegistry::publishCodeCall { code: CODE.as_bytes().to_vec().into() }.abi_encode();
+    group
+        .add(network.bundler.call("publish the watchers' code", registry, U256::ZERO, code, PUBLISH_GAS).await?)
+        .await?;
+    group.finish().await?;
+    let mut group = TxGroup::new(&network.chain);
+    for (first, account) in (0..count).zip(&network.accounts) {
+        let mut owner = Sender::funded(&network.chain, account.owner.clone()).await?;
+        let numbers: Vec<u64> = (first..count).step_by(network.accounts.len()).collect();
+        for some in numbers.chunks((LARGEST_GAS / PUBLISH_GAS) as usize) {
+            let publish = |number: &u64| {
+                let call = WorkflowRegistry::publishCall { workflow: watcher(*number, account, network.demo.token) };
+                (registry, U256::ZERO, Bytes::from(call.abi_encode()))
+            };
+            // ERC-7579's mode for a batch of calls.
+            let (mode, calls) = (B256::right_padding_from(&[1]), some.iter().map(publish).collect::<Vec<_>>());
+            let data = DittoAccount::executeCall { mode, executionCalldata: calls.abi_encode().into() }.abi_encode();
+            let gas = PUBLISH_GAS * some.len() as u64;
+            group.add(owner.call("publish watchers", account.address, U256::ZERO, data, gas).await?).await?;
+        }
+    }
+    group.finish().await.map(drop)
+}
+
+fn watcher(number: u64, account: &Account, token: Address) -> WorkflowRegistry::Workflow {
+    let holder = Address::from_word(keccak256(format!("holder {number}")));
+    let (kind, data) = match number % 3 {
+        0 => {
+            let (data, operands) =
+                (DemoToken::balanceOfCall::new((holder,)).abi_encode().into(), vec![B256::ZERO.into()]);
+            let condition = ConditionTrigger {
+                chainId: CHAIN_ID,
+                target: token,
+                data,
+                position: 0,
+                result: 0,
+                comparison: GREATER,
+                operands,
+            };
+            (KIND_CONDITION, condition.abi_encode())
+        }
+        1 => {
+            let (signature, topics) = (DemoToken::Transfer::SIGNATURE_HASH, vec![Vec::new(), vec![holder.into_word()]]);
+            (KIND_EVENT, EventTrigger { chainId: CHAIN_ID, emitter: token, signature, topics }.abi_encode())
+        }
+        _ => (KIND_INTERVAL, (1_u64, 0_u64).abi_encode()),
+    };
+    // With a `count`, operators need its whole history.
+    let once = Trigger { kind: KIND_LIMIT, data: (1_u64, 0_u64).abi_encode().into() };
+    WorkflowRegistry::Workflow {
+        account: account.address,
+        codeHash: keccak256(CODE),
+        sessionKey: account.session_key,
+        triggers: vec![Trigger { kind, data: data.into() }, once],
+        args: serde_json::json!({ "chainId": CHAIN_ID, "token": token, "holder": holder })
+            .to_string()
+            .into_bytes()
+            .into(),
+        validAfter: Uint::ZERO,
+        validUntil: Uint::ZERO,
+    }
+}
