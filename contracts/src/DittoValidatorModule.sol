@@ -11,6 +11,7 @@ import {CodeStore} from "./CodeStore.sol";
 import {HookPointer} from "./HookPointer.sol";
 import {MODULE_ANSWER_GAS, isModule} from "./IsModule.sol";
 import {SessionLimits} from "./SessionLimits.sol";
+import {SpentOccurrences} from "./SpentOccurrences.sol";
 import {IDittoHook} from "./interfaces/IDittoHook.sol";
 import {IDittoValidatorModule, Session, Limits} from "./interfaces/IDittoValidatorModule.sol";
 import {USEROP_CONSENT_TYPEHASH} from "./TypeHashes.sol";
@@ -32,6 +33,8 @@ interface ISafe {
 ///      is the first 24 bytes. The innermost key of every mapping is the account, so that storage is "associated" with
 ///      it (ERC-7562).
 contract DittoValidatorModule is HookPointer, IERC7579Validator {
+    using SpentOccurrences for SpentOccurrences.Set;
+
     /// @notice Most sessions of one account; limits the cost of uninstalling.
     uint256 public constant MAX_SESSIONS = 64;
 
@@ -51,11 +54,6 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         bytes32 policyHash;
     }
 
-    /// One bit for each of 256 occurrences.
-    struct Word {
-        uint256 bits;
-    }
-
     /// The amount taken from a budget on a day.
     struct Spending {
         uint32 day;
@@ -65,7 +63,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     mapping(address account => bool) private _installed;
     mapping(address sessionKey => mapping(address account => Grant)) private _grants;
     mapping(address account => address[]) private _sessionKeys;
-    mapping(uint256 word => mapping(address account => Word)) private _spent;
+    SpentOccurrences.Set private _spent;
     /// The contract whose code holds a session's limits: reading code is cheaper than storage, and ERC-7562 allows
     /// it in validation.
     mapping(address sessionKey => mapping(address account => address)) private _limits;
@@ -137,11 +135,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         if (packed >> 160 & 0xff != 0) _checkTargetsOfSafe(userOp.callData);
         if (packed >> 104 & 0xff != 0) validUntil = _spend(sessionKey, userOp, validAfter, validUntil);
 
-        uint256 bit = 1 << (sessionNonce & 0xff);
-        Word storage word = _spent[sessionNonce >> 8][msg.sender];
-        uint256 bits = word.bits;
-        require(bits & bit == 0, OccurrenceAlreadySpent(msg.sender, sessionNonce));
-        word.bits = bits | bit;
+        require(_spent.add(msg.sender, sessionNonce), OccurrenceAlreadySpent(msg.sender, sessionNonce));
 
         if (uint96(packed) != 0) {
             (uint256 grantAfter, uint256 grantUntil) = (uint48(packed), uint48(packed >> 48));
@@ -273,7 +267,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
 
     /// @inheritdoc IDittoValidatorModule
     function isSpent(address account, uint256 sessionNonce) public view returns (bool) {
-        return _spent[sessionNonce >> 8][account].bits & (1 << (sessionNonce & 0xff)) != 0;
+        return _spent.contains(account, sessionNonce);
     }
 
     /// @inheritdoc IDittoValidatorModule
@@ -291,10 +285,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
 
     /// @inheritdoc IDittoValidatorModule
     function spentWords(address account, uint256 first, uint256 count) external view returns (uint256[] memory words) {
-        words = new uint256[](count);
-        for (uint256 i = 0; i < count; ++i) {
-            words[i] = _spent[first + i][account].bits;
-        }
+        return _spent.words(account, first, count);
     }
 
     // ---------------------------------------------------------------- sessions

@@ -2,7 +2,7 @@
 pragma solidity 0.8.37;
 
 import {IAccount, PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
-import {CallRule, Limits} from "../src/interfaces/IDittoValidatorModule.sol";
+import {ArgumentRule, CallRule, Limits} from "../src/interfaces/IDittoValidatorModule.sol";
 import "./Network.sol";
 
 /// Replaces the EntryPoint and does nothing, so that only the cost of verification remains.
@@ -105,6 +105,17 @@ contract GasTest is Network {
         return (vm.lastCallGas().gasTotalUsed / BATCH, (AGGREGATOR.balance - before) / 1 gwei / BATCH);
     }
 
+    /// The average of ten days, because every tenth run stores a new word of spent occurrences.
+    function tenDays(string memory what, address token, uint256 first) internal returns (uint256 burnt) {
+        uint256 charged;
+        for (uint256 day = first; day < first + 10; ++day) {
+            (uint256 burntToday, uint256 chargedToday) = transfers(token, day);
+            (burnt, charged) = (burnt + burntToday, charged + chargedToday);
+        }
+        burnt /= 10;
+        print(string.concat(what, " burns ", vm.toString(burnt), ", and costs ", vm.toString(charged / 10)));
+    }
+
     function test_a_daily_transfer() public {
         address token = vm.deployCode("DemoToken.sol:DemoToken", abi.encode("Demo", "DEMO"));
         for (uint256 i = 0; i < BATCH; ++i) {
@@ -112,21 +123,23 @@ contract GasTest is Network {
             check(minted, "minted");
         }
         transfers(token, 0);
-        (uint256 plain, uint256 charged) = transfers(token, 1);
-        print(string.concat("a daily transfer burns ", vm.toString(plain), ", and costs ", vm.toString(charged)));
-        // The limits that `publish` sets by default: the policy's call, and the fee.
+        uint256 plain = tenDays("a daily transfer", token, 1);
+        // The limits that `publish` sets by default for a step: its call with both arguments, and the fee.
         Limits memory limits;
         limits.rules = new CallRule[](2);
         (limits.rules[0].target, limits.rules[0].selector) = (token, bytes4(keccak256("transfer(address,uint256)")));
+        limits.rules[0].arguments = new ArgumentRule[](2);
+        limits.rules[0].arguments[1] = ArgumentRule(1, 1, 1);
         limits.rules[1].maxValue = 1 ether;
         for (uint256 i = 0; i < BATCH; ++i) {
+            limits.rules[0].arguments[0] = ArgumentRule(0, 0xf000 + i, 0xf000 + i);
             vm.prank(accounts[i]);
             module.enableSessionWithLimits(Session(SESSION_KEY, 0, 0, 0), limits);
         }
-        uint256 limited;
-        (limited, charged) = transfers(token, 2);
-        print(string.concat("with default limits ", vm.toString(limited), ", and costs ", vm.toString(charged)));
-        check(plain < 100_000 && limited < plain + 15_000, "more gas than contracts/README.md states");
+        uint256 limited = tenDays("with default limits it", token, 11);
+        (, bytes memory left) = token.call(abi.encodeWithSignature("balanceOf(address)", accounts[BATCH - 1]));
+        eq(abi.decode(left, (uint256)), 100 - 21, "all transfers were made");
+        check(plain <= 78_000 && limited <= 94_500, "above the budget");
     }
 
     function test_verification_per_operation() public {

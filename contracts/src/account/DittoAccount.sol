@@ -4,8 +4,8 @@ pragma solidity 0.8.37;
 import {Initializable} from "@openzeppelin/contracts/proxy/utils/Initializable.sol";
 import {Account} from "@openzeppelin/contracts/account/Account.sol";
 import {AccountERC7579} from "@openzeppelin/contracts/account/extensions/draft-AccountERC7579.sol";
-import {IEntryPoint} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
-import {MODULE_TYPE_VALIDATOR} from "@openzeppelin/contracts/interfaces/draft-IERC7579.sol";
+import {IEntryPoint, PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
+import {IERC7579Validator, MODULE_TYPE_VALIDATOR} from "@openzeppelin/contracts/interfaces/draft-IERC7579.sol";
 import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/MessageHashUtils.sol";
 import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
 import {SignerECDSA} from "@openzeppelin/contracts/utils/cryptography/signers/SignerECDSA.sol";
@@ -63,9 +63,38 @@ contract DittoAccount is AccountERC7579, SignerECDSA, Initializable {
         return "ditto.account.1.1.0";
     }
 
-    /// @dev The owner may do everything that the account's operations can do.
+    /// @dev The owner may do everything that the account's operations can do. The EntryPoint is checked first, which
+    ///      saves every operation a storage read.
     function _checkEntryPointOrSelf() internal view override {
-        if (msg.sender != signer()) super._checkEntryPointOrSelf();
+        if (msg.sender != address(_entryPoint) && msg.sender != signer()) super._checkEntryPointOrSelf();
+    }
+
+    /// @dev As in AccountERC7579, but copies the operation to its validator instead of encoding it again. The EntryPoint
+    ///      is the only caller, and the operation is the end of its calldata.
+    function _validateUserOp(PackedUserOperation calldata userOp, bytes32 userOpHash, bytes calldata signature)
+        internal
+        override
+        returns (uint256 validationData)
+    {
+        address module = _extractUserOpValidator(userOp);
+        if (!isModuleInstalled(MODULE_TYPE_VALIDATOR, module, signature)) {
+            return Account._validateUserOp(userOp, userOpHash, signature);
+        }
+        bytes4 selector = IERC7579Validator.validateUserOp.selector;
+        assembly ("memory-safe") {
+            let buffer := mload(0x40)
+            let size := sub(calldatasize(), userOp)
+            mstore(buffer, selector)
+            mstore(add(buffer, 0x04), 0x40)
+            mstore(add(buffer, 0x24), userOpHash)
+            calldatacopy(add(buffer, 0x44), userOp, size)
+            let ok := call(gas(), module, 0, buffer, add(size, 0x44), 0, 0x20)
+            if or(iszero(ok), lt(returndatasize(), 0x20)) {
+                returndatacopy(buffer, 0, returndatasize())
+                revert(buffer, returndatasize())
+            }
+            validationData := mload(0)
+        }
     }
 
     /// @dev Checks the owner's signature when the nonce names no validator module. Keys come first, because a key's
