@@ -251,7 +251,8 @@ contract OBLS is IOBLS, OperatorSets, Ownable2Step {
     }
 
     /// @inheritdoc IOBLS
-    function withdrawSet() external onlyOwner {
+    function withdrawSet() external {
+        if (msg.sender != _state.powerSource) _checkOwner();
         emit SetWithdrawn(_withdraw());
     }
 

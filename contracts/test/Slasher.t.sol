@@ -63,6 +63,15 @@ contract SlasherTest is TwoChains {
         eq(stakeOf(0), STAKE / 4, "twice");
     }
 
+    function test_a_later_penalty_does_not_revive_a_covered_fault() public {
+        expect(twoVotes(0, 0, SLOT), 0, "the first");
+        elapse(17 days);
+        bytes memory covered = twoVotes(0, 0, slotNow());
+        elapse(2 days);
+        expect(penalty(1, SIZE, 0, CAP), 0, "a penalty");
+        expect(covered, ISlasher.AlreadySlashed.selector, "still covered");
+    }
+
     function test_a_replaced_signer_is_liable_for_14_days() public {
         vm.prank(onL1(0));
         keys.setSigner(address(1));
@@ -121,7 +130,7 @@ contract SlasherTest is TwoChains {
         refused("Slasher", abi.encode(avs, keys, slasher.targets(), WAD, CAP + 1), ISlasher.TermsInvalid.selector);
         bytes memory arguments = abi.encode(this, center, handler, 10 days, 3 days, WAD, 0);
         refused("ChallengeManager", arguments, IChallengeManager.PeriodsTooLong.selector);
-        obls.setSettleSeconds(14 days);
+        obls.setSettleSeconds(7 days);
         refused("InternalTaskHandler", abi.encode(obls, RESCUER), IInternalTaskHandler.SetsOutliveStake.selector);
     }
 

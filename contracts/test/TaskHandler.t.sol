@@ -154,6 +154,27 @@ contract TaskHandlerTest is StakedNetwork {
         commit(later, two); // 170 of 220
     }
 
+    function test_only_a_quorum_replaces_a_waiting_set() public {
+        NextSet memory next = nextSet(four(900, 1, 1, 1), 10);
+        Certificate memory certificate = certifyNow(handler.nextSetDigest(next), firstOf(3));
+        vm.expectRevert(abi.encodeWithSelector(IOBLS.SetCounts.selector, 1));
+        handler.replaceSet(next, certificate);
+        uint32 inflated = handler.commitSet(next, certificate);
+        vm.expectRevert(abi.encodeWithSelector(IInternalTaskHandler.SetNotNext.selector, 2, 3));
+        handler.replaceSet(next, certificate);
+
+        pass(SETTLE - 1);
+        next = nextSet(four(1, 1, 1, 1), 11);
+        certificate = certifyNow(handler.nextSetDigest(next), firstOf(2));
+        vm.expectRevert(abi.encodeWithSelector(IInternalTaskHandler.QuorumNotReached.selector, 200, 400));
+        handler.replaceSet(next, certificate);
+        uint32 id = handler.replaceSet(next, certifyNow(handler.nextSetDigest(next), firstOf(3)));
+        pass(SETTLE - 1);
+        check(handler.setInForce() == 1 && !obls.isAccepted(inflated), "the replacement waits anew");
+        pass(1);
+        eq(handler.setInForce(), id, "and then counts");
+    }
+
     function test_two_thirds_are_too_few() public {
         NextSet memory next = nextSet(four(100, 100, 100, 0), 10);
         commit(next, firstOf(3));

@@ -136,7 +136,7 @@ interface IOBLS {
     ///         has passed.
     function setSettleSeconds(uint64 settleSeconds) external;
 
-    /// @notice Withdraws the last set before it takes effect. Only the owner.
+    /// @notice Withdraws the last set before it takes effect. Only the owner or the power source.
     function withdrawSet() external;
 
     /// @notice Sets the gas limit of the pairing that checks a signature. Only the owner, within limits.

@@ -85,6 +85,10 @@ interface IInternalTaskHandler {
     ///         have signed it.
     function commitSet(NextSet calldata next, Certificate calldata certificate) external returns (uint32 setId);
 
+    /// @notice Withdraws the waiting set, and commits this one as commitSet does. It waits anew. Operators certify it when
+    ///         the stake behind the waiting set has left.
+    function replaceSet(NextSet calldata next, Certificate calldata certificate) external returns (uint32 setId);
+
     /// @notice Jails and releases operators, at once and in all sets. Signed like a set. A convicted operator is not
     ///         released before a list has named it, that is, before L1 has slashed it.
     function setJailed(JailList calldata list, Certificate calldata certificate) external;

@@ -56,15 +56,22 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     address[] private _jailed;
 
     constructor(IOBLS obls_, address rescuer_) EIP712("Ditto", "1") {
-        // Stake must stay slashable while a set that counted it is accepted.
-        require(obls_.settleSeconds() + obls_.graceSeconds() < UNBONDING, SetsOutliveStake());
+        // Stake must stay slashable while a set that counted it is accepted: that set settles, then the next one, and
+        // then the grace time passes.
+        require(2 * obls_.settleSeconds() + obls_.graceSeconds() < UNBONDING, SetsOutliveStake());
         (_obls, rescuer) = (obls_, rescuer_);
     }
 
     // ---------------------------------------------------------------- certified by operators
 
     /// @inheritdoc IInternalTaskHandler
-    function commitSet(NextSet calldata next, Certificate calldata certificate) external returns (uint32 setId) {
+    function replaceSet(NextSet calldata next, Certificate calldata certificate) external returns (uint32 setId) {
+        _obls.withdrawSet();
+        return commitSet(next, certificate);
+    }
+
+    /// @inheritdoc IInternalTaskHandler
+    function commitSet(NextSet calldata next, Certificate calldata certificate) public returns (uint32 setId) {
         uint32 expected = _obls.currentSetId() + 1;
         require(next.setId == expected, SetNotNext(next.setId, expected));
         require(next.l1Block > _blocks.ofSet, BlockNotNewer(next.l1Block, _blocks.ofSet));

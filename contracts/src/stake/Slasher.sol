@@ -43,6 +43,8 @@ contract Slasher is ISlasher, EIP712 {
     Target[] private _targets; // written by the constructor only
     /// @inheritdoc ISlasher
     mapping(address operator => Slashing) public lastSlashing;
+    /// The cover of the last proof, which a later penalty must not erase.
+    mapping(address operator => uint64) private _provenUntil;
     /// @inheritdoc IMessageHandler
     mapping(bytes32 id => bool) public isDelivered;
 
@@ -114,9 +116,9 @@ contract Slasher is ISlasher, EIP712 {
         require(block.timestamp <= start + UNBONDING, TooOld(proposal.slot));
         emit DoubleSigningProven(operator, proposal.targetChainId, proposal.slot, fault);
         bytes32 id = keccak256(abi.encode(proposal.targetChainId, center, proposal.slot));
-        require(
-            _slash(operator, start, wad, "double signing ", id), AlreadySlashed(lastSlashing[operator].coveredUntil)
-        );
+        require(start > _provenUntil[operator], AlreadySlashed(_provenUntil[operator]));
+        _provenUntil[operator] = uint64(block.timestamp) + STAKE_NOTICE;
+        _slash(operator, start, wad, "double signing ", id);
     }
 
     function _slotStart(uint256 chainId, address center, uint256 slot) private view returns (uint256) {
@@ -133,17 +135,13 @@ contract Slasher is ISlasher, EIP712 {
     /// Raises the operator's loss for a fault at `time` to `penalty`. A slashing covers all faults until its stakers
     /// could leave, so a stolen key or a node that keeps signing costs them one penalty.
     /// @param kind keeps a quorum from using up a proof's evidence, which AvsGovernance accepts once
-    function _slash(address operator, uint256 time, uint64 penalty, string memory kind, bytes32 id)
-        private
-        returns (bool slashed)
-    {
+    function _slash(address operator, uint256 time, uint64 penalty, string memory kind, bytes32 id) private {
         Slashing memory last = lastSlashing[operator];
         uint256 lost = time <= last.coveredUntil ? last.lost : 0;
-        if (lost >= penalty) return false;
+        if (lost >= penalty) return;
         lastSlashing[operator] = Slashing(penalty, uint64(block.timestamp) + STAKE_NOTICE);
         uint256 ofRemainder = (penalty - lost) * WHOLE / (WHOLE - lost);
         _avs.slash(operator, ofRemainder, string.concat(kind, Strings.toHexString(uint256(id), 32)));
-        return true;
     }
 
     // ---------------------------------------------------------------- messages of a quorum

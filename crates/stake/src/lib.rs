@@ -5,7 +5,8 @@
 //!
 //! 1. [`finalized_at`] finds the block of L1 that belongs to the round, and makes sure that it is final;
 //! 2. [`L1State::read`] and [`ChainState::read`] read both chains, each at one block;
-//! 3. [`plan()`] computes the messages to certify. It is a pure function: equal states give equal bytes;
+//! 3. [`Backing`] takes out the stake that is not at risk, and [`plan()`] computes the messages to certify. That is a pure
+//!    function: equal states give equal bytes;
 //! 4. a [`Round`] signs the [`Message`]s with the operator's consensus key, counts other operators' [`Vote`]s, and
 //!    returns the transactions that a quorum certified. Any account may send them.
 //!
@@ -15,6 +16,7 @@
 //! Signing two different sets for one number is not a fault: each is true at its own L1 block, and the contract accepts
 //! only one. Reasons: `docs/decisions/0017-power-follows-stake.md`.
 
+mod backing;
 mod ballot;
 pub mod bindings;
 pub mod convictions;
@@ -26,16 +28,19 @@ pub mod proofs;
 mod reads;
 pub mod rewards;
 mod round;
+mod signers;
 pub mod stakers;
 mod target;
 mod vote;
 
+pub use backing::Backing;
 pub use ballot::{Ballot, Certificate};
 pub use finalized::{L1Block, finalized_at};
 pub use l1::{L1State, Stake};
 pub use message::{Domain, Message};
 pub use plan::{follows, plan};
 pub use round::{Certified, RemoteMessages, Round};
+pub use signers::L1Signers;
 pub use target::{ChainState, Registration, Rescue, Seat};
 pub use vote::{Vote, VoteError};
 

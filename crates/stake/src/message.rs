@@ -8,8 +8,8 @@ use ditto_chain::{Request, Rpc, RpcError};
 use crate::Certificate;
 use crate::bindings::handler::InternalTaskHandler::{
     IdleExecutor, JailList, NextSet, PerformerRest, RescueRefusal, certifyIdleCall, certifyRestCall,
-    certifyRewardsCall, commitSetCall, jailedCall, oblsCall, pendingRescueCall, refuseRescueCall, restingCall,
-    setJailedCall, wasIdleCall,
+    certifyRewardsCall, commitSetCall, jailedCall, oblsCall, pendingRescueCall, refuseRescueCall, replaceSetCall,
+    restingCall, setJailedCall, wasIdleCall,
 };
 use crate::bindings::messages::MessageHandler::{
     Certificate as L1Certificate, Message as L1Message, deliverCall, isDeliveredCall,
@@ -53,6 +53,8 @@ pub enum Message {
     Rest(PerformerRest),
     /// A permissionless call that reverts once it has been made.
     Unsigned { name: &'static str, data: Bytes },
+    /// Replaces a waiting set whose stake has left.
+    Replace(NextSet),
 }
 
 impl Message {
@@ -62,7 +64,7 @@ impl Message {
         match self {
             Self::Refuse(_) => "refusal of a rescue",
             Self::Jail(_) => "jail list",
-            Self::Set(_) => "operator set",
+            Self::Set(_) | Self::Replace(_) => "operator set",
             Self::Rewards(_) => "earnings",
             Self::OnL1 { call, .. } if call.data.starts_with(&payCall::SELECTOR) => "pay for stakers",
             Self::OnL1 { .. } => "slashing on L1",
@@ -93,7 +95,7 @@ impl Message {
         match self {
             Self::Refuse(refusal) => refusal.eip712_signing_hash(&domain),
             Self::Jail(list) => list.eip712_signing_hash(&domain),
-            Self::Set(next) => next.eip712_signing_hash(&domain),
+            Self::Set(next) | Self::Replace(next) => next.eip712_signing_hash(&domain),
             Self::Rewards(next) => next.root.eip712_signing_hash(&domain),
             Self::OnL1 { call, .. } => call.eip712_signing_hash(&domain),
             Self::Sync | Self::Unsigned { .. } => B256::ZERO,
@@ -109,6 +111,7 @@ impl Message {
             Self::Refuse(refusal) => refuseRescueCall { refusal, certificate }.abi_encode(),
             Self::Jail(list) => setJailedCall { list, certificate }.abi_encode(),
             Self::Set(next) => commitSetCall { next, certificate }.abi_encode(),
+            Self::Replace(next) => replaceSetCall { next, certificate }.abi_encode(),
             Self::Rewards(Certifiable { root, earned }) => {
                 let earned = earned.into_iter().map(Into::into).collect();
                 certifyRewardsCall { next: root, earned, certificate }.abi_encode()
@@ -139,7 +142,7 @@ impl Message {
             }
             // The contract would accept the same list again, for a later block of L1.
             Self::Jail(list) => chain.call(handler, &jailedCall {}, block).await? == list.controllers,
-            Self::Set(next) => {
+            Self::Set(next) | Self::Replace(next) => {
                 let obls = chain.call(handler, &oblsCall {}, block).await?;
                 chain.call(obls, &OBLS::currentSetIdCall {}, block).await? >= next.setId
             }

@@ -40,10 +40,16 @@ fn jail_list(l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<JailL
 }
 
 fn next_set(l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<NextSet> {
-    let wanted = members(l1, chain);
+    if chain.waits || follows(l1, chain) {
+        return None;
+    }
+    set_of(&members(l1, chain), l1, chain, valid_until)
+}
+
+/// The message for a set with these members, which must be ascending.
+pub(crate) fn set_of(wanted: &[Seat], l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<NextSet> {
     // An empty set could never be replaced.
-    let possible = !chain.waits && !wanted.is_empty() && l1.block.number > chain.last_blocks.0;
-    (possible && !follows(l1, chain)).then(|| NextSet {
+    (!wanted.is_empty() && l1.block.number > chain.last_blocks.0).then(|| NextSet {
         setId: chain.next_set,
         l1Block: l1.block.number,
         l1BlockHash: l1.block.hash,
@@ -55,7 +61,7 @@ fn next_set(l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<NextSe
 
 /// The operators with most power that registered on the chain, and are neither paused, jailed nor barred; ascending by
 /// controller.
-fn members(l1: &L1State, chain: &ChainState) -> Vec<Seat> {
+pub(crate) fn members(l1: &L1State, chain: &ChainState) -> Vec<Seat> {
     let barred: BTreeSet<_> = l1.barred.iter().collect();
     let mut seats: Vec<Seat> = l1
         .stakes

@@ -79,24 +79,26 @@ impl ChainState {
         )?;
         let last = chain.call(obls, &OBLS::currentSetIdCall {}, block).await?;
         let counts_from = chain.call(obls, &OBLS::countsFromCall { setId: last }, block).await?;
-        let members = chain.call(obls, &OBLS::membersOfCall { setId: in_force }, block).await?;
-        let members = members.iter().map(|member| Seat {
-            controller: member.controller,
-            signer: member.signer,
-            power: member.power.to(),
-        });
         Ok(Self {
             in_force,
             next_set: last.saturating_add(1),
             // A withdrawn set never takes effect.
             waits: counts_from > timestamp && counts_from != u64::MAX,
-            members: members.collect(),
+            members: seats(chain, obls, in_force, block).await?,
             registrations: registrations(chain, obls, l1, block).await?,
             last_blocks: (last_blocks.ofSet, last_blocks.ofJailList),
             jailed,
             rescue: (rescue.from != 0).then_some(Rescue { hash: rescue.rescue, from: rescue.from }),
         })
     }
+}
+
+/// The members of a set.
+pub(crate) async fn seats(chain: &Rpc, obls: Address, set: u32, block: B256) -> Result<Vec<Seat>, RpcError> {
+    let members = chain.call(obls, &OBLS::membersOfCall { setId: set }, block).await?;
+    let seat =
+        |member: &OBLS::Member| Seat { controller: member.controller, signer: member.signer, power: member.power.to() };
+    Ok(members.iter().map(seat).collect())
 }
 
 async fn registrations(

@@ -7,7 +7,7 @@ use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
 use ditto_stake::bindings::handler::InternalTaskHandler::{isConvictedCall, oblsCall};
 use ditto_stake::convictions::{Conviction, challenges, convictions};
-use ditto_stake::{L1Block, L1State};
+use ditto_stake::{L1Block, L1Signers, L1State};
 use serde_json::json;
 
 use crate::commands::leaving::clock;
@@ -20,8 +20,11 @@ const SECTION: &str = "stake";
 /// Checks L1, this operator's registration there, and that stake gives power on the target chain.
 pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&Keys>, heads: &Heads) {
     let Some(stake) = &config.stake else { return };
-    if let Some(l1) = l1(findings, config, stake).await {
+    if let Some((rpc, l1)) = l1(findings, config, stake).await {
         registration(findings, &l1, keys);
+        if let Some(keys) = keys {
+            signer(findings, &rpc, stake.governance, &l1, keys).await;
+        }
     }
     if let Some((rpc, handler, block)) = power_source(findings, config, heads).await {
         let own = keys.map(|keys| own_key(&keys.consensus.public()));
@@ -61,7 +64,7 @@ async fn convicted(
 }
 
 /// L1's state at its last finalized block.
-async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfig) -> Option<L1State> {
+async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfig) -> Option<(Rpc, L1State)> {
     let (chain, governance) = (stake.chain, stake.governance);
     let (what, fix) = (format!("L1, chain {chain}"), "Correct `stake.rpc` and `stake.chain`.");
     // The configuration was checked, so there are endpoints.
@@ -91,7 +94,7 @@ async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfi
             let detail =
                 format!("AvsGovernance at {governance} has {count} operators, at the finalized block {number}");
             findings.ok(SECTION, what, detail);
-            Some(state)
+            Some((rpc, state))
         }
         Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => {
             let fix = "Your network's announcement has its chain and address: `stake.chain`, `stake.governance`.";
@@ -128,6 +131,25 @@ fn registration(findings: &mut Findings, l1: &L1State, keys: Option<&Keys>) {
         Some(power) => {
             findings.ok(SECTION, what, format!("its stake gives power {power} from the next operator set on"));
         }
+    }
+}
+
+/// Whether L1 knows a registered operator's signer, in networks where that matters.
+async fn signer(findings: &mut Findings, rpc: &Rpc, governance: Address, l1: &L1State, keys: &Keys) {
+    let (what, key, signer) = ("signer on L1", own_key(&keys.consensus.public()), keys.signer.address());
+    let is_known = match L1Signers::find(rpc, governance, l1.block).await {
+        Ok(Some(signers)) if l1.stakes.iter().any(|stake| stake.key == key) => signers.knows(key, signer).await,
+        Ok(_) => return,
+        Err(error) => Err(error),
+    };
+    match is_known {
+        Ok(true) => findings.ok(SECTION, what, signer.to_string()),
+        Ok(false) => {
+            let fix =
+                "Run `ditto-operator stake register`, and use one signer on all chains. Until then it gives no power.";
+            findings.fail(SECTION, what, format!("{signer} is not this operator's signer there"), fix);
+        }
+        Err(error) => findings.skip(SECTION, what, error.to_string()),
     }
 }
 

@@ -143,7 +143,8 @@ pub fn set_signer(options: &SetSignerOptions, config: &OperatorConfig) -> anyhow
             name: "OBLS.setSigner",
             data: OBLS::setSignerCall { signer }.abi_encode(),
             next: "Next: it counts from the next operator set on. Give it about 0.05 ether, and restart with its\n\
-                   key when that set is in force; until then the earlier key counts. With stake on L1, also run `stake register`.",
+                   key when that set is in force; until then the earlier key counts. With stake on L1, run `stake register`\n\
+                   with the new signer now: an operator is jailed while L1 does not know its signer.",
         };
         options.controller.carry_out(&view, &controller, call).await
     })

@@ -11,7 +11,7 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::SlotClock;
 use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
-use ditto_stake::{ChainState, Domain, L1Block, L1State, ReadError, finalized_at, follows, plan};
+use ditto_stake::{Backing, ChainState, Domain, L1Block, L1State, ReadError, finalized_at, follows};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
@@ -113,12 +113,18 @@ impl Reader {
         }
         let chain = ChainState::read(&self.target, handler, &l1, pin.hash, pin.timestamp).await?;
         let set = self.sets.set(chain.in_force, pin.hash).await?;
+        let valid_until = time.saturating_add(self.config.round_seconds).saturating_add(VALID_SECONDS);
+        let backing = Backing::read(&self.target, self.obls, &chain, pin.hash, valid_until).await?;
+        let at_risk = backing.at_risk(&self.l1, self.config.governance, &l1).await.map_err(ReadError::from)?;
 
         let own = own_key(&self.key);
+        if at_risk.barred.contains(&own) && !l1.barred.contains(&own) {
+            tracing::warn!("jailed until L1 knows this operator's signer: run `ditto-operator stake register`");
+        }
         self.report.read(Reading {
             l1_block: block.number,
             power: l1.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power),
-            followed: if follows(&l1, &chain) {
+            followed: if follows(&at_risk, &chain) {
                 Some(block.timestamp)
             } else {
                 self.time_of(chain.last_blocks.0).await
@@ -135,9 +141,8 @@ impl Reader {
         if set.by_key(&self.key).is_none_or(|(_, member)| member.power == 0) {
             return Err(Abstention::NoPower(set.id));
         }
-        let valid_until = time.saturating_add(self.config.round_seconds).saturating_add(VALID_SECONDS);
         let domain = Domain { chain_id: self.target.chain(), handler };
-        let mut messages = plan(&l1, &chain, valid_until);
+        let mut messages = backing.plan(&at_risk);
         // Powers do not wait for pay: reading it takes time, and a round without other messages comes soon.
         if messages.is_empty() {
             let books = self.earnings.books(handler, pin.hash).await.unwrap_or_else(|why| {

@@ -21,6 +21,15 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
     using SafeERC20 for IERC20;
 
     uint256 private constant MAX_REWARDS_AMOUNT = 1e38 - 1;
+    uint16 public constant defaultOperatorSplitBips = 1_000;
+    uint32 public constant activationDelay = 7 days;
+
+    /// An operator's share of the pay, in basis points, before and from a time.
+    struct Split {
+        uint16 before;
+        uint16 next;
+        uint32 from;
+    }
 
     DevnetAllocationManager public immutable allocationManager;
     uint32 public immutable CALCULATION_INTERVAL_SECONDS;
@@ -31,6 +40,7 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
     mapping(address avs => uint256) public submissionNonce;
     mapping(address earner => address) public claimerFor;
     mapping(address account => mapping(address appointee => mapping(bytes32 call_ => bool))) private _appointed;
+    mapping(bytes32 operatorInSet => Split) private _splits;
 
     event ClaimerForSet(address indexed earner, address indexed oldClaimer, address indexed claimer);
     event OperatorDirectedAVSRewardsSubmissionCreated(
@@ -49,6 +59,9 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
     );
 
     error NotAdmin();
+    error InvalidPermissions();
+    error SplitExceedsMax();
+    error PreviousSplitPending();
     error AppointeeAlreadySet();
     error UnauthorizedCaller();
     error InvalidOperatorSet();
@@ -101,6 +114,21 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
     function setClaimerFor(address claimer) external {
         emit ClaimerForSet(msg.sender, claimerFor[msg.sender], claimer);
         claimerFor[msg.sender] = claimer;
+    }
+
+    function setOperatorSetSplit(address operator, OperatorSet calldata operatorSet, uint16 split) external {
+        require(canCall(operator, msg.sender, address(this), msg.sig), InvalidPermissions());
+        require(allocationManager.isOperatorSet(operatorSet), InvalidOperatorSet());
+        require(split <= 10_000, SplitExceedsMax());
+        bytes32 key = keccak256(abi.encode(operator, operatorSet));
+        require(block.timestamp > _splits[key].from, PreviousSplitPending());
+        _splits[key] = Split(getOperatorSetSplit(operator, operatorSet), split, uint32(block.timestamp) + activationDelay);
+    }
+
+    function getOperatorSetSplit(address operator, OperatorSet calldata operatorSet) public view returns (uint16) {
+        Split memory split = _splits[keccak256(abi.encode(operator, operatorSet))];
+        if (split.from == 0) return defaultOperatorSplitBips;
+        return block.timestamp < split.from ? split.before : split.next;
     }
 
     function createOperatorDirectedOperatorSetRewardsSubmission(

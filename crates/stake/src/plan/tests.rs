@@ -99,7 +99,7 @@ fn apply(chain: &ChainState, messages: &[Message]) -> ChainState {
                 }
                 (after.jailed, after.last_blocks.1) = (list.controllers.clone(), list.l1Block);
             }
-            Message::Set(next) => {
+            Message::Set(next) | Message::Replace(next) => {
                 let by_controller: BTreeMap<Address, Registration> =
                     after.registrations.values().map(|one| (one.controller, *one)).collect();
                 let listed = next.controllers.iter().zip(&next.powers);

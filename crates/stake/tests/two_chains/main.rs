@@ -1,6 +1,7 @@
 //! Stake on one chain becomes power on another: two anvils with the real contracts, and operators that each read both.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
+mod backing;
 mod convictions;
 mod network;
 mod node;

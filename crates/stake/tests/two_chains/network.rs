@@ -14,7 +14,7 @@ use ditto_stake::bindings::handler::InternalTaskHandler;
 use ditto_stake::bindings::powers::StakePowers;
 use ditto_stake::bindings::slasher::Slasher;
 use ditto_stake::{
-    Certified, ChainState, Domain, L1State, Message, ReadError, RemoteMessages, Round, Vote, finalized_at, plan,
+    Backing, Certified, ChainState, Domain, L1State, Message, ReadError, RemoteMessages, Round, Vote, finalized_at,
 };
 
 use crate::node::{Node, connect};
@@ -260,6 +260,8 @@ impl Network {
 
     /// Lets L1 finalize everything that happened, and returns the next round's time.
     pub async fn finalize(&self) -> u64 {
+        // New stake counts from its second block.
+        self.l1.mine(1).await;
         let (_, now) = self.l1.latest().await;
         self.l1.pass(12).await;
         self.l1.mine(4).await;
@@ -273,7 +275,8 @@ impl Network {
         let l1 = L1State::read(&operator.l1, self.governance, block).await?;
         let chain = ChainState::read(&operator.target, self.handler, &l1, hash, timestamp).await?;
         let set = SetReader::new(operator.target.clone(), self.obls, 0).set(chain.in_force, hash).await?;
-        Ok((set, plan(&l1, &chain, timestamp + 600)))
+        let backing = Backing::read(&operator.target, self.obls, &chain, hash, timestamp + 600).await?;
+        Ok((set, backing.plan(&backing.at_risk(&operator.l1, self.governance, &l1).await?)))
     }
 
     pub fn domain(&self) -> Domain {

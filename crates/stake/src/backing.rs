@@ -1,0 +1,165 @@
+//! Limits power to stake that stays and can be slashed.
+//!
+//! - Stake counts with the lower of its amounts in two consecutive blocks.
+//! - A waiting set that loses much of its stake is replaced before it takes effect.
+//! - An operator whose signer L1 does not know could propose twice for free. It joins no set, and is jailed in those
+//!   that have this signer.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use alloy::primitives::{Address, B256};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Rpc, RpcError};
+use futures::future::try_join_all;
+
+use crate::plan::{members, set_of};
+use crate::reads::known;
+use crate::target::seats;
+use crate::{ChainState, L1Block, L1Signers, L1State, Message, Seat, follows, plan};
+
+/// A waiting set is replaced once it has lost one in this many of its power. A replacement waits anew and raises no
+/// power, so a third of the stake can delay a set three times at most.
+const LOSS_TO_REPLACE: u128 = 10;
+
+/// The target chain's sets whose power must be backed by stake, at one block.
+#[derive(Clone, Debug)]
+pub struct Backing<'a> {
+    chain: &'a ChainState,
+    valid_until: u64,
+    /// The members of the accepted sets, and of a waiting one.
+    sets: Vec<Vec<Seat>>,
+    /// The members of a waiting set that a message can still replace.
+    replaceable: Option<Vec<Seat>>,
+}
+
+impl<'a> Backing<'a> {
+    /// Reads the sets at the block of `chain`. `valid_until` is as in [`plan()`].
+    ///
+    /// # Errors
+    /// When there is no answer.
+    pub async fn read(
+        target: &Rpc,
+        obls: Address,
+        chain: &'a ChainState,
+        block: B256,
+        valid_until: u64,
+    ) -> Result<Self, RpcError> {
+        let counts_from = |id: u32| async move { target.call(obls, &OBLS::countsFromCall { setId: id }, block).await };
+        let (mut sets, mut replaceable) = (vec![chain.members.clone()], None);
+        let mut previous = chain.in_force.saturating_sub(1);
+        while previous > 0 && counts_from(previous).await? == u64::MAX {
+            previous -= 1;
+        }
+        if target.call(obls, &OBLS::isAcceptedCall { setId: previous }, block).await? {
+            sets.push(seats(target, obls, previous, block).await?);
+        }
+        if chain.waits {
+            let id = chain.next_set.saturating_sub(1);
+            sets.push(seats(target, obls, id, block).await?);
+            // Deployments without this function cannot replace a set either.
+            let probe = OBLS::signerReleasedAtCall { controller: Address::ZERO, signer: Address::ZERO };
+            if counts_from(id).await? > valid_until && known(target.call(obls, &probe, block).await)?.is_some() {
+                replaceable = sets.last().cloned();
+            }
+        }
+        Ok(Self { chain, valid_until, sets, replaceable })
+    }
+
+    /// The part of L1's state that gives power on this chain. Operators that are to be jailed appear as barred.
+    ///
+    /// # Errors
+    /// When L1 does not answer.
+    pub async fn at_risk(&self, l1: &Rpc, governance: Address, state: &L1State) -> Result<L1State, RpcError> {
+        let mut state = state.clone();
+        if let Some(signers) = L1Signers::find(l1, governance, state.block).await? {
+            let unknown = self.unknown_signers(&signers).await?;
+            self.exclude(&mut state, &unknown);
+        }
+        // Reading stake is expensive, and matters only for a new set.
+        if !self.chain.waits && !follows(&state, self.chain) {
+            let parent = L1Block::read(l1, state.block.number.saturating_sub(1)).await?;
+            let before = L1State::read(l1, governance, parent).await?.stakes;
+            let before: BTreeMap<_, _> = before.iter().map(|stake| (stake.key, stake.power)).collect();
+            for stake in &mut state.stakes {
+                stake.power = stake.power.min(before.get(&stake.key).copied().unwrap_or_default());
+            }
+        }
+        Ok(state)
+    }
+
+    /// The messages of [`plan()`] for the result of [`Self::at_risk`], and a replacement for the waiting set if it needs one.
+    #[must_use]
+    pub fn plan(&self, l1: &L1State) -> Vec<Message> {
+        let mut messages = plan(l1, self.chain, self.valid_until);
+        messages.extend(self.replacement(l1));
+        messages
+    }
+
+    /// An operator's signers in the sets.
+    fn signers_of(&self, controller: Address) -> BTreeSet<Address> {
+        self.sets.iter().flatten().filter(|seat| seat.controller == controller).map(|seat| seat.signer).collect()
+    }
+
+    /// The keys of operators with a signer that L1 does not know. A member's new signer matters only once a set has it, so
+    /// changing it on this chain first does not cost the seat.
+    async fn unknown_signers(&self, l1: &L1Signers<'_>) -> Result<BTreeSet<B256>, RpcError> {
+        let mut checks = Vec::new();
+        for (&key, registration) in &self.chain.registrations {
+            let mut signers = self.signers_of(registration.controller);
+            if signers.is_empty() && registration.active {
+                signers.insert(registration.signer);
+            }
+            for signer in signers {
+                checks.push(async move { l1.knows(key, signer).await.map(|is_known| (!is_known).then_some(key)) });
+            }
+        }
+        Ok(try_join_all(checks).await?.into_iter().flatten().collect())
+    }
+
+    /// Keeps these operators out, or bars them as long as every set keeps a quorum that can release them.
+    fn exclude(&self, l1: &mut L1State, unknown: &BTreeSet<B256>) {
+        let registrations = &self.chain.registrations;
+        // The jail list would end a conviction's jailing along with its own.
+        let out = registrations.iter().filter(|(key, registration)| {
+            l1.barred.contains(key) || (registration.jailed && !self.chain.jailed.contains(&registration.controller))
+        });
+        let mut out: BTreeSet<Address> = out.map(|(_, registration)| registration.controller).collect();
+        for (key, registration) in registrations.iter().filter(|(key, _)| unknown.contains(*key)) {
+            let controller = registration.controller;
+            let keeps_quorum = |set: &Vec<Seat>| {
+                let jailed = set.iter().filter(|seat| seat.controller == controller || out.contains(&seat.controller));
+                3 * power(jailed) < power(set)
+            };
+            if self.signers_of(controller).is_empty() {
+                l1.stakes.iter_mut().filter(|stake| stake.key == *key).for_each(|stake| stake.power = 0);
+            } else if self.sets.iter().all(keeps_quorum) && out.insert(controller) {
+                l1.barred.push(*key);
+            }
+        }
+    }
+
+    fn replacement(&self, l1: &L1State) -> Option<Message> {
+        let waiting = self.replaceable.as_ref()?;
+        let controller = |key: &B256| self.chain.registrations.get(key).map(|registration| registration.controller);
+        let staked: BTreeMap<_, _> =
+            l1.stakes.iter().filter_map(|stake| Some((controller(&stake.key)?, stake.power))).collect();
+        // Jailing takes their power sooner.
+        let barred: BTreeSet<_> = l1.barred.iter().filter_map(controller).collect();
+        let loss = |seat: &Seat| seat.power.saturating_sub(staked.get(&seat.controller).copied().unwrap_or_default());
+        let lost: u128 = waiting.iter().filter(|seat| !barred.contains(&seat.controller)).map(loss).sum();
+        if lost * LOSS_TO_REPLACE < power(waiting) {
+            return None;
+        }
+        // The stake that left may have displaced members of the set in force.
+        let lowered = members(l1, self.chain).into_iter().filter_map(|seat| {
+            let before = waiting.iter().chain(&self.chain.members).find(|other| other.controller == seat.controller)?;
+            Some(Seat { power: seat.power.min(before.power), ..seat })
+        });
+        set_of(&lowered.collect::<Vec<_>>(), l1, self.chain, self.valid_until).map(Message::Replace)
+    }
+}
+
+/// Powers have 96 bits, so their sum cannot overflow.
+fn power<'a>(seats: impl IntoIterator<Item = &'a Seat>) -> u128 {
+    seats.into_iter().map(|seat| seat.power).sum()
+}

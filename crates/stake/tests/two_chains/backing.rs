@@ -1,0 +1,96 @@
+//! Power needs stake that stays, and a signer for which L1 can slash.
+
+use alloy::primitives::Address;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_stake::bindings::handler::InternalTaskHandler;
+
+use crate::network::{Network, OWNER, Release};
+
+const DAY: u64 = 86_400;
+const ALL: &[usize] = &[0, 1, 2, 3];
+
+/// A network whose set in force follows the stake, and whose later sets wait for a day.
+async fn settled(release: Release) -> Network {
+    let network = Network::of(release).await;
+    network.unite_on_l1(release, Address::repeat_byte(0xce), 1).await;
+    assert_eq!(network.round(ALL).await, 1);
+    network.settle().await;
+    network.target.send(OWNER, network.obls, OBLS::setSettleSecondsCall { settleSeconds_: DAY }).await;
+    network
+}
+
+fn new_signer(operator: usize) -> OBLS::setSignerCall {
+    OBLS::setSignerCall { signer: Address::repeat_byte(0x40 + operator as u8) }
+}
+
+async fn jailed(network: &Network) -> Vec<Address> {
+    network.target.read(network.handler, InternalTaskHandler::jailedCall {}).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stake_of_one_block_gives_no_power() {
+    let network = settled(Release::Current).await;
+    let operator = &network.operators[0];
+    network.stake(operator.account, 900).await;
+    let (_, time) = network.l1.latest().await;
+    network.l1.pass(12).await;
+    let later = network.finalize().await;
+    assert_eq!(network.plan_of(operator, time).await.unwrap().1, []);
+    assert_eq!(network.plan_of(operator, later).await.unwrap().1.len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stake_that_leaves_while_its_set_waits_never_counts() {
+    for (release, messages, power) in [(Release::Current, 1, 100), (Release::Eb6ccadc, 0, 900)] {
+        let network = settled(release).await;
+        let account = network.operators[0].account;
+        network.stake(account, 900).await;
+        assert_eq!(network.round(ALL).await, 1);
+        network.stake(account, 800).await;
+        assert_eq!(network.round(ALL).await, 0, "a small loss does not delay the set");
+        network.stake(account, 100).await;
+        network.stake(network.operators[1].account, 500).await;
+        assert_eq!(network.round(&[1, 2, 3]).await, messages);
+        assert_eq!(network.powers().await, [power, 100, 100, 100], "a replacement raises no power");
+        assert_eq!(network.round(ALL).await, 0);
+        network.target.pass(DAY).await;
+        network.settle().await;
+        assert_eq!(network.round(ALL).await, 1);
+        assert_eq!(network.powers().await, [100, 500, 100, 100]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_signer_that_l1_does_not_know_has_no_power() {
+    let mut network = settled(Release::Current).await;
+    network.join(5, 100).await;
+    network.target.send(network.operators[4].controller, network.obls, new_signer(4)).await;
+    assert_eq!(network.round(ALL).await, 0, "it does not join");
+
+    let member = &network.operators[0];
+    network.target.send(member.controller, network.obls, new_signer(0)).await;
+    assert_eq!(network.round(ALL).await, 1, "the set with the new signer");
+    assert_eq!(network.round(ALL).await, 1);
+    assert_eq!(jailed(&network).await, [member.controller]);
+    assert_eq!(network.round(ALL).await, 0);
+
+    network.l1.send(member.account, network.keys, new_signer(0)).await;
+    assert_eq!(network.round(ALL).await, 1);
+    assert!(jailed(&network).await.is_empty(), "L1 knows the new signer, and still the old one");
+    assert_eq!(network.powers().await, [100, 100, 100, 100, 0]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn unknown_signers_never_cost_the_quorum() {
+    for (release, expected) in [(Release::Current, 1), (Release::Eb6ccadc, 0)] {
+        let network = settled(release).await;
+        for (index, operator) in network.operators.iter().enumerate() {
+            network.l1.send(operator.account, network.keys, new_signer(index)).await;
+        }
+        assert_eq!(network.round(ALL).await, 0, "replaced signers count for twelve days");
+        network.l1.pass(13 * DAY).await;
+        network.round(ALL).await;
+        assert_eq!(network.round(ALL).await, 0);
+        assert_eq!(jailed(&network).await.len(), expected);
+    }
+}
