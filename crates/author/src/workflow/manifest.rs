@@ -194,7 +194,7 @@ pub struct AllowTable {
     /// Maximum wei that one call may send.
     #[serde(default)]
     pub max_value: Amount,
-    /// Limits on its arguments, by name or index: a value, a list of values, or `{ max = … }`. The chain enforces
+    /// Limits on its arguments, by name or index: a value, a list of values, or `{ min = …, max = … }`. The chain enforces
     /// them.
     #[serde(default, rename = "where", skip_serializing_if = "serde_json::Map::is_empty")]
     pub bounds: serde_json::Map<String, serde_json::Value>,

@@ -98,7 +98,11 @@ impl Entry {
 
     fn in_words(&self, kind: &DynSolType, allowed: &Allowed) -> String {
         match allowed {
-            Allowed::AtMost(most) => format!("is {} at most", self.shown(kind, *most)),
+            Allowed::Range(least, most) if least.is_zero() => format!("is {} at most", self.shown(kind, *most)),
+            Allowed::Range(least, most) if *most == U256::MAX => format!("is {} at least", self.shown(kind, *least)),
+            Allowed::Range(least, most) => {
+                format!("is from {} to {}", self.shown(kind, *least), self.shown(kind, *most))
+            }
             Allowed::OneOf(words) => {
                 let words: Vec<String> = words.iter().map(|word| self.shown(kind, *word)).collect();
                 format!("is {}", words.join(" or "))
@@ -149,7 +153,7 @@ impl Allowed {
     fn fits(&self, word: U256) -> bool {
         match self {
             Self::OneOf(words) => words.contains(&word),
-            Self::AtMost(most) => word <= *most,
+            Self::Range(least, most) => (*least..=*most).contains(&word),
         }
     }
 }

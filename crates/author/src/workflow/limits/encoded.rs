@@ -113,7 +113,7 @@ fn addresses(bound: &Bound) -> Vec<Address> {
 fn ranges(bound: &Bound) -> Vec<ArgumentRule> {
     let number = bound.argument.word;
     match &bound.allowed {
-        Allowed::AtMost(most) => vec![ArgumentRule { number, least: U256::ZERO, most: *most }],
+        Allowed::Range(least, most) => vec![ArgumentRule { number, least: *least, most: *most }],
         Allowed::OneOf(words) => words.iter().map(|word| ArgumentRule { number, least: *word, most: *word }).collect(),
     }
 }

@@ -60,6 +60,14 @@ impl Enforced {
         }
     }
 
+    /// Also requires the arguments of the manifest's `[[steps]]`.
+    pub(crate) fn with_steps(mut self, manifest: &Manifest, verification_gas: u64) -> Self {
+        if let Self::Limited(limits) = &mut self {
+            super::steps::fix_arguments(limits, manifest, verification_gas);
+        }
+        self
+    }
+
     pub(crate) fn limits(&self) -> Option<&Limits> {
         match self {
             Self::Limited(limits) => Some(limits),
@@ -70,7 +78,8 @@ impl Enforced {
 
 /// Gas that a new session's limits add to each operation.
 pub(crate) fn gas(manifest: &Manifest, verification_gas: u64) -> u64 {
-    match Enforced::of(manifest, Some(&Limits { rules: Vec::new(), budgets: Vec::new() }), verification_gas) {
+    let enforced = Enforced::of(manifest, Some(&Limits { rules: Vec::new(), budgets: Vec::new() }), verification_gas);
+    match enforced.map(|enforced| enforced.with_steps(manifest, verification_gas)) {
         Ok(Enforced::Limited(limits)) => validation_gas(&limits).saturating_sub(WITHOUT),
         _ => 0,
     }

@@ -9,6 +9,7 @@ mod encoded;
 pub(crate) mod enforced;
 pub(crate) mod numbering;
 pub(crate) mod onchain;
+pub(crate) mod steps;
 
 use std::collections::BTreeMap;
 
@@ -70,7 +71,8 @@ struct Bound {
 #[derive(Clone, Debug)]
 enum Allowed {
     OneOf(Vec<U256>),
-    AtMost(U256),
+    /// The least and the greatest value.
+    Range(U256, U256),
 }
 
 /// The total that the calls may spend.
@@ -179,17 +181,24 @@ fn bound(inputs: &[Param], path: &str, value: &Value, found: &mut Vec<Bound>) ->
             return fields.iter().try_for_each(|(name, value)| bound(inputs, &format!("{path}.{name}"), value, found));
         }
         (_, DynSolType::Tuple(_) | DynSolType::FixedArray(..)) => return Err(wrong(no_word(path, &argument.kind))),
-        (Value::Object(table), kind) => match (table.get("max"), table.len(), kind) {
-            // The contract compares unsigned numbers, where -1 is the largest of all.
-            (Some(max), 1, DynSolType::Uint(_)) => Allowed::AtMost(word(max)?),
-            (Some(_), 1, _) => {
-                let kind = kind.sol_type_name();
-                return Err(wrong(format!(
-                    "only a uint has a `max`, and this is a {kind}: list the values that it may have"
-                )));
+        (Value::Object(table), _) if table.is_empty() || table.keys().any(|key| key != "min" && key != "max") => {
+            return Err(wrong("write a value, a list of values, { min = \"1\" }, { max = \"1000\" } or both".into()));
+        }
+        (Value::Object(table), DynSolType::Uint(_)) => {
+            let least = table.get("min").map_or(Ok(U256::ZERO), word)?;
+            let most = table.get("max").map_or(Ok(U256::MAX), word)?;
+            if least > most {
+                return Err(wrong(format!("no call could pass: lower `min` ({least}) or raise `max` ({most})")));
             }
-            _ => return Err(wrong("write a value, a list of values, or { max = \"1000\" }".into())),
-        },
+            Allowed::Range(least, most)
+        }
+        // The contract compares unsigned numbers, where -1 is the largest of all.
+        (Value::Object(_), kind) => {
+            let kind = kind.sol_type_name();
+            return Err(wrong(format!(
+                "only a uint has a `min` or `max`, and this is a {kind}: list the values that it may have"
+            )));
+        }
         (Value::Array(values), _) if values.is_empty() => {
             return Err(wrong("an empty list lets no call pass: write the values, or leave the line out".into()));
         }

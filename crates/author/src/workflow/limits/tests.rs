@@ -111,7 +111,9 @@ fn unsupported_limits_are_rejected_by_name() {
         ("say(int256 a)", "where.a.max = 1", "where.a", "only a uint"),
         ("say(uint8 a)", "where.a = 256", "where.a", "uint8"),
         ("say(uint8 a)", "where.a = []", "where.a", "no call"),
-        ("say(uint8 a)", "where.a = { min = 1 }", "where.a", "max"),
+        ("say(uint8 a)", "where.a = { least = 1 }", "where.a", "max"),
+        ("say(uint8 a)", "where.a = { min = 2, max = 1 }", "where.a", "lower `min`"),
+        ("say(int8 a)", "where.a.min = 1", "where.a", "only a uint"),
         ("say(uint8 a)", "where.b = 1", "where.b", "there is a"),
         ("0xa9059cbb", "where.to = 1", "where", "signature"),
         ("say(uint8 a)", "budget = { amount = \"a\" }", "budget", "per_run"),
@@ -155,4 +157,21 @@ fn exceeded_limits_are_reported() {
     let policy = publication::policy(&manifest).unwrap();
     let verdict = crate::workflow::verdict::policy(&manifest, &policy, &[transfer(0x13, 1)], &known);
     assert!(!verdict.allowed && verdict.breach.unwrap().contains("session's limits"));
+}
+
+#[test]
+fn a_range_includes_its_bounds() {
+    for (keys, text, allowed) in [
+        ("where.amount.min = 5", "is 5 at least", [false, true, true, true]),
+        ("where.amount = { min = \"5\", max = 6 }", "is from 5 to 6", [false, true, true, false]),
+    ] {
+        let limits = of(&with(keys)).unwrap().unwrap();
+        assert!(limits.in_words()[0].ends_with(text), "{:?}", limits.in_words());
+        for (amount, is_allowed) in (4..).zip(allowed) {
+            let call = transfer(1, amount);
+            let calls = std::iter::once((call.to.into(), U256::ZERO, &call.data[..]));
+            assert_eq!(onchain::refused(&limits.encoded, &[], calls).is_none(), is_allowed, "{keys}: {amount}");
+            assert_eq!(limits.breaches(&[call]).is_empty(), is_allowed, "{keys}: {amount}");
+        }
+    }
 }

@@ -67,10 +67,13 @@ impl Permits {
             let rest = in_words.unwrap_or_else(|| {
                 vec!["nothing else. `where` and `budget` limit recipients, token amounts and a day's total".into()]
             });
+            let steps = limits::steps::are_fixed(limits, manifest).then(|| "only the steps' arguments".to_owned());
             ["only these targets, functions and amounts of ether".to_owned()]
                 .into_iter()
+                .chain(steps)
                 .chain(fee)
                 .chain(rest)
+                .chain(limits::steps::open_recipients(limits))
                 .collect()
         });
         let paymaster = manifest.paymaster.as_ref();

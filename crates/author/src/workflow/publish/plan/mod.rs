@@ -28,6 +28,8 @@ pub(crate) use target::{Target, wanted};
 const PREFUND_GAS: u64 = 35_000;
 /// The same for a Safe or a Nexus, which take more than a DittoAccount.
 const WALLET_VALIDATION_GAS: u64 = 60_000;
+/// With `overlap`, an operation opens a nonce lane even when it also writes two words of spent occurrences.
+const OVERLAP_GAS: u64 = 5_500;
 
 /// One transaction.
 #[derive(Debug)]
@@ -124,9 +126,12 @@ impl Plan {
     pub(crate) async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
         let Inputs { network, manifest, options, found, payer, .. } = inputs;
         let reserve = if wanted.wallet.signs_here() { PREFUND_GAS } else { WALLET_VALIDATION_GAS };
+        let reserve = reserve + if manifest.overlap { OVERLAP_GAS } else { 0 };
         let verification_gas = network.block.rules.terms.verification_gas.saturating_sub(reserve);
+        let enforced = Enforced::of(manifest, found.limits.as_ref(), verification_gas)?;
         let mut plan = Self {
-            enforced: Enforced::of(manifest, found.limits.as_ref(), verification_gas)?,
+            // Versions that stay share the session, and have other steps.
+            enforced: if options.keep_earlier { enforced } else { enforced.with_steps(manifest, verification_gas) },
             warnings: Vec::new(),
             sends_operation: wanted.wallet.signs_here() && options.signing.file().is_none(),
             storage: network.block.rules.storage,
