@@ -21,7 +21,9 @@ help:
 	@echo "make sim      simulated networks from 200 seeds, in two minutes"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
-	@echo "make forks    the contracts' hot paths before and after Ethereum's next fork"
+	@echo "make forks    the contracts and publishing, before and after Ethereum's next fork"
+	@echo "make released today's binaries on the contracts of the last release"
+	@echo "make coverage the lines of the contracts that their tests reach"
 	@echo "make slither  static analysis of the contracts (needs slither-analyzer from PyPI)"
 	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
 	@echo "make deb      Debian packages of the three binaries, in target/debian"
@@ -43,7 +45,8 @@ test: setup
 	scripts/abi.sh --check
 	node_modules/.bin/tsc --project workflows
 	cargo $(TEST) --workspace
-	$(MAKE) --no-print-directory --jobs=2 sim guide
+	$(MAKE) --no-print-directory --jobs=2 sim guide released
+	$(MAKE) --no-print-directory forks
 	$(MAKE) --no-print-directory e2e
 	tests/released/check target/debug
 	systemd/check.sh
@@ -82,11 +85,22 @@ soak: setup
 bench: setup
 	scripts/bench.sh
 
-# Not part of `make test`: an EVM of its own, for a fork that forge does not know.
+# forge writes chains and transactions, and revm replays them under a fork that forge does not know.
 .PHONY: forks
 forks: setup
 	cd contracts && $(FORGE) test --match-contract ForksTest
-	cargo test --manifest-path contracts/forks/Cargo.toml -- --nocapture
+	cargo $(TEST) --workspace $(IGNORED) hot_paths:: other_paths:: fork_tests::
+
+# Not part of `make test`, because forge compiles everything again.
+.PHONY: coverage
+coverage: setup
+	cd contracts && $(FORGE) coverage
+
+# Today's binaries on the contracts of the last release. It mostly waits for slots.
+.PHONY: released
+released: setup
+	cargo build --workspace --bins
+	tests/released/deployment.py target/debug
 
 .PHONY: slither
 slither: setup

@@ -2,8 +2,10 @@
 pragma solidity 0.8.37;
 
 import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
+import {Execution} from "@openzeppelin/contracts/interfaces/draft-IERC7579.sol";
 import {GasTerms} from "../src/Protocol.sol";
-import {IWorkflowRegistry} from "../src/interfaces/IWorkflowRegistry.sol";
+import {ArgumentRule, CallRule, Limits} from "../src/interfaces/IDittoValidatorModule.sol";
+import {IWorkflowRegistry, Policy, Rule, Trigger, Workflow} from "../src/interfaces/IWorkflowRegistry.sol";
 import "./ForkFiles.sol";
 import "./Network.sol";
 
@@ -57,8 +59,8 @@ contract ForksTest is Network {
         this.add(state, 4, slot, 300_000, 2);
     }
 
-    /// The chains: nothing has executed yet; every workflow has, and its occurrences have a slot of storage; they need
-    /// another one; and the same with gas terms for expensive storage.
+    /// The chains: nothing has executed yet; every workflow has, and its next occurrence fits its storage; it needs a new
+    /// word; and the same with gas terms for expensive storage.
     /// @dev Deployed here and not in setUp: only the state that this test changes is written out.
     function test_write_submissions() public {
         files.createDir(FOLDER, true);
@@ -66,13 +68,16 @@ contract ForksTest is Network {
         deployNetwork(4);
         addAccounts(BATCH);
         addAll("first", uint64(SLOT));
-        this.run();
-        addAll("later", uint64(SLOT) + 1);
-        addAll("next-word", uint64(SLOT) + 256);
+        this.run(SLOT);
+        addAll("later", SLOT + 256);
+        for (uint64 i = 1; i < 9; ++i) {
+            this.run(SLOT + 256 * i);
+        }
+        addAll("next-word", SLOT + 256 * 9);
         GasTerms memory terms = center.gasTerms();
         (terms.reserveBase, terms.alone, terms.base) = (170_000, 320_000, 350_000);
         center.setGasTerms(terms);
-        addAll("dear-terms", uint64(SLOT) + 256);
+        addAll("dear-terms", SLOT + 256 * 9);
         string memory numbers = string.concat(vm.toString(block.timestamp), " ", vm.toString(block.chainid));
         string memory at = vm.toString(uint160(address(center)));
         files.writeFile(string.concat(FOLDER, "chain.txt"), string.concat(numbers, " ", at));
@@ -88,8 +93,34 @@ contract ForksTest is Network {
         writeCall("code", AGGREGATOR, registry, abi.encodeCall(IWorkflowRegistry.publishCode, (new bytes(30 * 1024))));
     }
 
+    /// The other transactions of `workflow publish`, for a new account without a deposit.
+    function test_write_publication() public {
+        deployNetwork(1);
+        IWorkflowRegistry registry = IWorkflowRegistry(vm.deployCode("WorkflowRegistry.sol:WorkflowRegistry"));
+        address account = factory.createAccount(vm.addr(OWNER_KEY), address(module), new Session[](0), 0);
+        vm.deal(account, 1 ether);
+        bytes memory policy = abi.encode(Policy(new Rule[](1), 0, 500_000, 100 gwei));
+        writeCall("policy", AGGREGATOR, address(registry), abi.encodeCall(registry.publishPolicy, (policy)));
+        writeCall("deposit", AGGREGATOR, ENTRY_POINT, abi.encodeCall(IEntryPointDeposits.depositTo, (account)));
+
+        Limits memory limits;
+        limits.rules = new CallRule[](2);
+        (limits.rules[0].target, limits.rules[0].arguments) = (address(counter), new ArgumentRule[](2));
+        Session memory session = Session(SESSION_KEY, 0, 0, registry.publishPolicy(policy));
+        Workflow memory workflow = Workflow(account, registry.publishCode("1"), SESSION_KEY, new Trigger[](1), "{}", 0, 0);
+        workflow.triggers[0] = Trigger(1, "0 9 * * *");
+        Execution[] memory calls = new Execution[](2);
+        calls[0] = Execution(address(module), 0, abi.encodeCall(module.enableSessionWithLimits, (session, limits)));
+        calls[1] = Execution(address(registry), 0, abi.encodeCall(registry.publish, (workflow)));
+        writeCall("publish", ENTRY_POINT, account, abi.encodeCall(IExecute.execute, (hex"01", abi.encode(calls))));
+    }
+
     /// Executes one operation of every workflow.
-    function run() external {
-        submit(submissionOf(recordOperations(BATCH), approvals(BATCH), firstOf(4)));
+    function run(uint64 slot) external {
+        PackedUserOperation[] memory ops = new PackedUserOperation[](BATCH);
+        for (uint256 i = 0; i < BATCH; ++i) {
+            ops[i] = operation(i, slot, 100_000, BATCH);
+        }
+        submit(submissionOf(ops, approvals(BATCH), firstOf(4)));
     }
 }

@@ -1,4 +1,5 @@
 //! Runs the chains and submissions that `contracts/test/Forks.t.sol` writes, under the rules of any fork.
+#![allow(clippy::unwrap_used)]
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -8,7 +9,7 @@ use revm::context::TxEnv;
 use revm::context::result::{ExecutionResult, ResultGas};
 use revm::context::tx::TxEnvBuilder;
 use revm::database::{CacheDB, EmptyDB};
-use revm::primitives::hardfork::SpecId;
+pub use revm::primitives::hardfork::SpecId;
 use revm::primitives::{Address, B256, Bytes, TxKind, U256, address, keccak256};
 use revm::state::{AccountInfo, Bytecode};
 use revm::{Context, ExecuteEvm, MainBuilder, MainContext};
@@ -23,7 +24,7 @@ pub const GAS_PRICE: u64 = 1_000_000_000;
 /// The written chains and submissions.
 pub struct Recorded {
     timestamp: U256,
-    chain: u64,
+    pub chain: u64,
     center: Address,
     states: BTreeMap<String, CacheDB<EmptyDB>>,
     /// The submissions, in order.
@@ -44,6 +45,34 @@ pub struct Submission {
     pub required: u64,
     /// Its calldata.
     pub data: Bytes,
+}
+
+/// A transaction that `writeCall` wrote, with its chain.
+#[derive(Clone)]
+pub struct Transaction {
+    pub from: Address,
+    pub to: Address,
+    pub data: Bytes,
+    pub value: U256,
+    /// Number and time.
+    block: (U256, U256),
+    state: CacheDB<EmptyDB>,
+}
+
+impl Transaction {
+    #[must_use]
+    pub fn read(name: &str) -> Self {
+        let line = text(&format!("{name}.call"));
+        let [number, time, from, to, data] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("five words") };
+        Self {
+            from: from.parse().unwrap(),
+            to: to.parse().unwrap(),
+            data: data.parse().unwrap(),
+            value: U256::ZERO,
+            block: (number.parse().unwrap(), time.parse().unwrap()),
+            state: database(&text(&format!("{name}.json"))),
+        }
+    }
 }
 
 /// The result of a submission.
@@ -114,21 +143,13 @@ impl Recorded {
         self.transact(state, (U256::from(1_000), self.timestamp), transaction, fork)
     }
 
-    /// Runs a transaction that `writeCall` wrote, with this gas under a fork's rules.
+    /// Runs a transaction with this gas under a fork's rules. The chain's state does not change.
     #[must_use]
-    pub fn replay(&self, name: &str, gas: u64, fork: SpecId) -> ExecutionResult {
-        let line = text(&format!("{name}.call"));
-        let [number, time, from, to, data] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("five words") };
-        let mut state = database(&text(&format!("{name}.json")));
-        let from = from.parse().unwrap();
+    pub fn replay(&self, transaction: &Transaction, gas: u64, fork: SpecId) -> ExecutionResult {
+        let Transaction { from, to, data, value, block, mut state } = transaction.clone();
         state.insert_account_info(from, AccountInfo { balance: U256::from(u64::MAX), ..AccountInfo::default() });
-        let transaction = TxEnv::builder()
-            .caller(from)
-            .kind(TxKind::Call(to.parse().unwrap()))
-            .data(data.parse().unwrap())
-            .gas_price(GAS_PRICE.into())
-            .gas_limit(gas);
-        self.transact(state, (number.parse().unwrap(), time.parse().unwrap()), transaction, fork)
+        let call = TxEnv::builder().caller(from).kind(TxKind::Call(to)).data(data).value(value);
+        self.transact(state, block, call.gas_price(GAS_PRICE.into()).gas_limit(gas), fork)
     }
 
     fn transact(
@@ -171,7 +192,8 @@ impl Submission {
 }
 
 fn text(name: &str) -> String {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../cache/forks").join(name);
+    // Tests run in their package's directory, two levels below the root.
+    let path = Path::new("../../contracts/cache/forks").join(name);
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}; run `make forks`", path.display()))
 }
 

@@ -108,18 +108,7 @@ pub(crate) async fn sign(
     let request = json!([{ "to": entry_point, "data": Bytes::from(lane.abi_encode()) }, "latest"]);
     let nonce: U256 =
         rpc.ask_for(Request::new("eth_call", &request)).await.context("cannot fetch the nonce from the EntryPoint")?;
-    let pre_verification_gas = PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(&data);
-    let operation = UserOperation {
-        sender: account,
-        nonce,
-        call_data: data,
-        verification_gas: verification_gas(storage),
-        call_gas,
-        pre_verification_gas,
-        max_fee: fees.max.into(),
-        max_priority_fee: fees.priority.into(),
-        paymaster: None,
-    };
+    let operation = unsigned(storage, (account, nonce), data, call_gas, fees);
     let hash = operation.hash(entry_point, rpc.chain());
     let signature = owner.sign_hash_sync(&hash).context("the owner's key does not sign")?;
     let packed = operation.signed(signature.as_bytes().to_vec().into());
@@ -127,6 +116,26 @@ pub(crate) async fn sign(
     let intent = Intent { what, to: entry_point, value: U256::ZERO, data: call.abi_encode().into() };
     let gas = with_handling(storage, call_gas, NetworkConfig::calldata_gas(&intent.data));
     Ok(Signed { intent, gas, hash, entry_point })
+}
+
+fn unsigned(
+    storage: StoragePrice,
+    (sender, nonce): (Address, U256),
+    data: Bytes,
+    call_gas: u64,
+    fees: Fees,
+) -> UserOperation {
+    UserOperation {
+        sender,
+        nonce,
+        verification_gas: verification_gas(storage),
+        call_gas,
+        pre_verification_gas: PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(&data),
+        call_data: data,
+        max_fee: fees.max.into(),
+        max_priority_fee: fees.priority.into(),
+        paymaster: None,
+    }
 }
 
 impl Signed {
@@ -185,6 +194,9 @@ fn refusal(data: &[u8]) -> String {
     let inner = if inner.is_empty() { String::new() } else { format!(" ({})", Decoder::default().revert(&inner)) };
     format!("the EntryPoint says {reason:?}{inner}: {meaning}")
 }
+
+#[cfg(test)]
+mod fork_tests;
 
 #[cfg(test)]
 mod tests {

@@ -3,11 +3,10 @@
 
 use ditto_chain::StoragePrice;
 use ditto_chain::storage_price::{PROBE, PROBE_GAS};
-use ditto_settlement::submit::gas;
 use ditto_forks::{Recorded, Submission};
+use ditto_settlement::submit::gas;
 use revm::primitives::U256;
 use revm::primitives::hardfork::SpecId::{self, AMSTERDAM, OSAKA, PRAGUE};
-
 
 /// The submitters' default configuration.
 const MARGIN: u64 = 15;
@@ -30,6 +29,7 @@ fn needed(recorded: &Recorded, state: &str, fork: SpecId) -> u64 {
 }
 
 #[test]
+#[ignore = "needs the files that forge writes: `make forks`"]
 fn the_storage_price_is_measured_on_the_chain() {
     let recorded = Recorded::read();
     assert!(!price(&recorded, PRAGUE).is_dear() && !price(&recorded, OSAKA).is_dear());
@@ -41,6 +41,7 @@ fn the_storage_price_is_measured_on_the_chain() {
 }
 
 #[test]
+#[ignore = "needs the files that forge writes: `make forks`"]
 fn validation_fits_the_gas_that_the_price_gives_it() {
     let recorded = Recorded::read();
     for fork in [PRAGUE, OSAKA, AMSTERDAM] {
@@ -57,6 +58,7 @@ fn validation_fits_the_gas_that_the_price_gives_it() {
 }
 
 #[test]
+#[ignore = "needs the files that forge writes: `make forks`"]
 fn batches_execute_whole_with_the_gas_that_submitters_give() {
     let recorded = Recorded::read();
     for fork in [PRAGUE, OSAKA, AMSTERDAM] {
@@ -73,6 +75,7 @@ fn batches_execute_whole_with_the_gas_that_submitters_give() {
 }
 
 #[test]
+#[ignore = "needs the files that forge writes: `make forks`"]
 fn an_operation_that_burns_its_gas_leaves_the_others_theirs() {
     let recorded = Recorded::read();
     for fork in [PRAGUE, OSAKA, AMSTERDAM] {
@@ -99,12 +102,16 @@ fn with_the_least(recorded: &Recorded, one: &Submission, fork: SpecId) -> (u64, 
 }
 
 #[test]
+#[ignore = "needs the files that forge writes: `make forks`"]
 fn too_little_gas_starves_no_operation_where_the_terms_fit_the_chain() {
     let recorded = Recorded::read();
     for (fork, state) in [(OSAKA, "next-word"), (AMSTERDAM, "next-word"), (AMSTERDAM, "dear-terms")] {
         for one in recorded.submissions.iter().filter(|one| one.burners == 1 && one.state == state) {
             let (gas, executed) = with_the_least(&recorded, one, fork);
             println!("{fork:?}, {state}: taken from {gas} gas on, of which {executed} execute");
+            if (fork, state) != (AMSTERDAM, "next-word") {
+                assert_eq!(executed, one.operations - one.burners, "{fork:?}, {state}");
+            }
         }
     }
 }

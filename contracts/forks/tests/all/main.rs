@@ -1,0 +1,5 @@
+//! Replays the files that the contracts' `ForksTest`s write.
+#![allow(clippy::unwrap_used)]
+
+mod hot_paths;
+mod other_paths;
