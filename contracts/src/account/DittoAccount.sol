@@ -6,6 +6,9 @@ import {Account} from "@openzeppelin/contracts/account/Account.sol";
 import {AccountERC7579} from "@openzeppelin/contracts/account/extensions/draft-AccountERC7579.sol";
 import {IEntryPoint, PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
 import {IERC7579Validator, MODULE_TYPE_VALIDATOR} from "@openzeppelin/contracts/interfaces/draft-IERC7579.sol";
+import {ERC721Holder} from "@openzeppelin/contracts/token/ERC721/utils/ERC721Holder.sol";
+import {ERC1155Holder} from "@openzeppelin/contracts/token/ERC1155/utils/ERC1155Holder.sol";
+import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/MessageHashUtils.sol";
 import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/SignatureChecker.sol";
 import {SignerECDSA} from "@openzeppelin/contracts/utils/cryptography/signers/SignerECDSA.sol";
@@ -19,8 +22,8 @@ import {IDittoValidatorModule, Session} from "../interfaces/IDittoValidatorModul
 ///         <sequence, 8 bytes>. If the 20 bytes are not an installed module (for example 0), the account requires
 ///         the owner's signature over the userOpHash: 65 bytes r ‖ s ‖ v, with or without the EIP-191 prefix that
 ///         wallets add; or what the contract accepts (ERC-1271).
-/// @dev Used through minimal proxies (DittoAccountFactory).
-contract DittoAccount is AccountERC7579, SignerECDSA, Initializable {
+/// @dev Used through minimal proxies (DittoAccountFactory), and as the delegate of plain wallets (EIP-7702).
+contract DittoAccount is AccountERC7579, SignerECDSA, Initializable, ERC721Holder, ERC1155Holder {
     IEntryPoint private immutable _entryPoint;
 
     event OwnerChanged(address indexed owner);
@@ -53,6 +56,14 @@ contract DittoAccount is AccountERC7579, SignerECDSA, Initializable {
     /// @notice Ends all sessions of a Ditto module. A shorter way than `execute`, for forms of block explorers.
     function revokeAllSessions(address module) external onlyEntryPointOrSelf {
         IDittoValidatorModule(module).revokeAllSessions();
+    }
+
+    /// @notice A wallet that delegates here keeps its key's signatures: Permit2 and others ask addresses with code by
+    ///         ERC-1271. Nobody has the key of a proxy's address.
+    function isValidSignature(bytes32 hash, bytes calldata signature) public view override returns (bytes4) {
+        (uint8 v, bytes32 r, bytes32 s) = ECDSA.parseCalldata(signature);
+        (address key,,) = ECDSA.tryRecover(hash, v, r, s);
+        return key == address(this) ? this.isValidSignature.selector : super.isValidSignature(hash, signature);
     }
 
     function entryPoint() public view override returns (IEntryPoint) {

@@ -23,8 +23,9 @@ contract DryRun {
         bytes32 consent;
     }
 
-    /// The prefix of a Nexus account's `accountId`.
+    /// The prefixes of `accountId` in Nexus and Kernel 3.
     bytes15 private constant NEXUS = "biconomy.nexus.";
+    bytes15 private constant KERNEL = "kernel.advanced";
     /// Gas for that answer. A proxy's takes about 10,000.
     uint256 private constant ACCOUNT_ANSWER_GAS = 50_000;
 
@@ -67,7 +68,7 @@ contract DryRun {
         standings = new Standing[](questions.length);
         for (uint256 i = 0; i < questions.length; ++i) {
             Question calldata one = questions[i];
-            uint192 key = _isNexus(one.account) ? _nexusKey(one.nonceKey) : one.nonceKey;
+            uint192 key = _keyOf(one.account, one.nonceKey);
             standings[i].nonce = IEntryPointNonces(entryPoint).getNonce(one.account, key);
             try IDittoValidatorModule(module).sessionOf(one.account, one.sessionKey) returns (Session memory session) {
                 (standings[i].known, standings[i].session) = (true, session);
@@ -75,21 +76,25 @@ contract DryRun {
         }
     }
 
-    /// @dev Nexus finds the validator in the key's last 20 bytes, after 3 bytes for the lane and one for the mode, which is 0.
-    function _nexusKey(uint192 key) private pure returns (uint192) {
-        return (key & 0xffffff) << 168 | key >> 32;
+    /// @dev Nexus has 3 bytes of the lane, the mode 0 and the validator. Kernel has the mode 0, the type 1, the
+    ///      validator and 2 bytes of the lane.
+    function _keyOf(address account, uint192 key) private view returns (uint192) {
+        bytes15 maker = _makerOf(account);
+        if (maker == NEXUS) return (key & 0xffffff) << 168 | key >> 32;
+        if (maker == KERNEL) return uint192(1) << 176 | (key >> 32) << 16 | (key & 0xffff);
+        return key;
     }
 
-    function _isNexus(address account) private view returns (bool is_) {
+    function _makerOf(address account) private view returns (bytes15 prefix) {
         bytes4 selector = IERC7579AccountConfig.accountId.selector;
-        bytes32 nexus = NEXUS;
         assembly ("memory-safe") {
             // The answer's offset, length and text, of which 15 bytes count.
             let answer := mload(0x40)
             mstore(answer, selector)
             let told := staticcall(ACCOUNT_ANSWER_GAS, account, answer, 4, answer, 0x60)
-            let begins := iszero(shr(136, xor(mload(add(answer, 0x40)), nexus)))
-            is_ := and(and(told, gt(returndatasize(), 0x5f)), and(eq(mload(answer), 0x20), begins))
+            if and(and(told, gt(returndatasize(), 0x5f)), eq(mload(answer), 0x20)) {
+                prefix := shl(136, shr(136, mload(add(answer, 0x40))))
+            }
         }
     }
 
