@@ -1,0 +1,161 @@
+// Runs one operator under one load.
+
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { id as hashOf, parseEther } from "ethers";
+import { serve } from "./endpoint.mjs";
+import { SLOT_SECONDS, WATCHED, watchedAbi } from "./network.mjs";
+import { Process } from "./processes.mjs";
+import { BOUND, HEAVY_SCRIPT, script, word } from "./workflows.mjs";
+
+/**
+ * @typedef {import("./network.mjs").Network} Network
+ * @typedef {import("./workflows.mjs").Kind} Kind
+ * @typedef {object} Load
+ * @property {number} count watchers
+ * @property {Kind[]} kinds their kinds, in turn
+ * @property {number} [touched] how many see a change in each slot; 1% by default
+ * @property {boolean} [distinct] whether each has its own script
+ * @property {boolean} [reloads] whether the operator does without traces
+ * @property {boolean} [hostile] whether they are heavy, and their payers hold 0.01 ether
+ * @property {boolean} [burst] whether all watch one value, and act at once
+ * @property {boolean} [released] whether the operator is that of `eb6ccadc`, which cannot start with old workflows
+ */
+
+const PAYERS = 1000;
+const SLOTS = 21;
+/** Slots with changes before the measured ones. */
+const WARM_SLOTS = 5;
+/** Changes per slot that no workflow watches. */
+const OTHER_CHANGES = 300;
+/** Keys of a load. Each load has its own. */
+const KEYS = 10_000_000;
+/** The kinds of the workflows that act, one in each measured slot. @type {Kind[]} */
+const ACTORS = ["condition", "event", "script"];
+
+/** @type {Map<string, string[]>} */
+const payers = new Map();
+let loads = 0;
+
+/**
+ * @template T
+ * @param {T[]} items
+ * @param {number} index
+ */
+const inTurn = (items, index) => /** @type {T} */ (items[index % items.length]);
+
+/**
+ * The watchers of a load, followed by those that act.
+ * @param {Network} network
+ * @param {Load} load
+ * @param {number} base the first key
+ */
+async function watchersOf(network, load, base) {
+  const codes = load.hostile ? [HEAVY_SCRIPT] : Array.from({ length: load.distinct ? load.count : 1 }, (_, index) => script(index));
+  await network.publishCodes([script(0), ...codes]);
+  const [hashes, group] = [codes.map(hashOf), `${network.url} ${load.hostile} ${load.burst}`];
+  const accounts = payers.get(group) ?? (await network.accounts(PAYERS, parseEther(load.hostile ? "0.01" : "10")));
+  payers.set(group, accounts);
+  const watchers = Array.from({ length: load.count }, (_, index) => {
+    return { kind: inTurn(load.kinds, index), key: base + (load.burst ? 0 : index), account: inTurn(accounts, index), code: inTurn(hashes, index) };
+  });
+  const actors = await network.accounts(SLOTS, parseEther("1"));
+  return watchers.concat(actors.map((account, index) => ({ kind: inTurn(ACTORS, index), key: base + load.count + index, account, code: hashOf(script(0)) })));
+}
+
+/**
+ * Returns a function that sums the operator's series with a prefix.
+ * @param {Network} network
+ */
+async function scrape(network) {
+  const text = await fetch(`http://${network.telemetry}/metrics`).then((answer) => answer.text(), () => "");
+  const lines = text.split("\n");
+  return (/** @type {string} */ prefix) => lines.filter((line) => line.startsWith(prefix)).reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
+}
+
+/**
+ * The block times of an event, by key.
+ * @param {Network} network
+ * @param {string} event
+ * @param {number[]} keys
+ * @param {string} fromBlock
+ * @returns {Promise<{ key: number, time: number }[]>}
+ */
+async function times(network, event, keys, fromBlock) {
+  const topics = [watchedAbi.getEvent(event)?.topicHash, keys.map((key) => `0x${word(key)}`)];
+  /** @type {{ topics: string[], blockTimestamp: string }[]} */
+  const logs = await network.rpc("eth_getLogs", { address: WATCHED, topics, fromBlock });
+  return logs.map((log) => ({ key: Number(log.topics[1]), time: Number(log.blockTimestamp) }));
+}
+
+/**
+ * @param {Network} network
+ * @param {string} binaries
+ * @param {Load} load
+ */
+export async function measure(network, binaries, load) {
+  const base = KEYS * ++loads;
+  const watchers = await watchersOf(network, load, base);
+  const { server, url } = await serve(network, watchers, load.released ? 7200 : 30 * 86_400);
+  for (const file of ["index.redb", "moments.redb"]) rmSync(join(network.setting("state_dir"), file), { force: true });
+  const config = join(network.directory, "measured.toml");
+  const tracing = load.released ? "" : `\n[watchers]\ntrace_from = ${load.reloads ? KEYS : 0}\n`;
+  writeFileSync(config, network.config.replace(network.url, url) + tracing);
+  // The pin has to reach the new count of workflows.
+  await sleep(2000 * SLOT_SECONDS);
+  const began = Date.now();
+  const operator = new Process(join(binaries, "ditto-operator"), ["run", "--config", config], join(network.directory, `load-${loads}.log`));
+  // A released operator searches the last 64 blocks for events in every slot, so it has to see them first.
+  const isSettled = async () => {
+    const sum = await scrape(network);
+    return sum('ditto_operator_workflows{state="asleep"') >= watchers.length && sum('ditto_operator_watched_reads{state="stale"') === 0;
+  };
+  await operator.until(load.released ? (load.kinds.includes("event") ? 64 : 10) : load.hostile ? 60 : 900, isSettled);
+  const startSeconds = (Date.now() - began) / 1000;
+
+  const sample = async () => ({ sum: await scrape(network), ms: operator.cpuMs(), at: Date.now() });
+  const [fromBlock, first, touched] = [await network.rpc("eth_blockNumber"), network.slot() + 1 + WARM_SLOTS, load.touched ?? load.count / 100];
+  const sent = [];
+  let before = await sample();
+  for (let step = -WARM_SLOTS; step < SLOTS; step++) {
+    await sleep(1000 * network.startOf(first + step) - Date.now());
+    if (step === 0) before = await sample();
+    const round = step + WARM_SLOTS + 1;
+    const changes = [
+      [base + ((round * touched) % Math.max(load.count, 1)), touched, round],
+      [0, OTHER_CHANGES, round],
+      [base + load.count + step, Number(step >= 0), BOUND],
+      [base, Number(step === 0 && load.burst === true), BOUND],
+    ];
+    sent.push(network.callAll(WATCHED, changes.map((change) => watchedAbi.encodeFunctionData("set", change))));
+  }
+  await sleep(1000 * network.startOf(first + SLOTS) - Date.now());
+  const after = await sample();
+  await Promise.all(sent);
+
+  const acting = watchers.slice(load.burst ? 0 : load.count).map(({ key }) => key);
+  const acted = () => times(network, "Acted", [...new Set(acting)], fromBlock);
+  await operator.until(load.burst ? 120 : 12, async () => (await acted()).length >= acting.length);
+  const changed = new Map((await times(network, "Changed", [...new Set(acting)], fromBlock)).map(({ key, time }) => [key, time]));
+  const latencies = (await acted()).map(({ key, time }) => time - (changed.get(key) ?? 0)).sort((a, b) => a - b);
+  const peakBytes = operator.peakBytes();
+  await operator.stop();
+  server.close();
+
+  const slots = (after.at - before.at) / 1000 / SLOT_SECONDS;
+  const perSlot = (/** @type {string} */ name) => Math.round((after.sum(name) - before.sum(name)) / slots);
+  return {
+    ms: Math.round((after.ms - before.ms) / slots),
+    bytes: perSlot("ditto_rpc_bytes_total"),
+    requests: perSlot("ditto_rpc_requests_total"),
+    runs: perSlot("ditto_operator_simulations_total"),
+    differences: after.sum("ditto_operator_sleep_differences_total"),
+    peakBytes,
+    startSeconds,
+    due: acting.length,
+    executed: latencies.length,
+    /** The median, the 95th percentile and the maximum, in seconds. */
+    latency: [0.5, 0.95, 1].map((part) => latencies[Math.ceil(part * latencies.length) - 1]),
+  };
+}
