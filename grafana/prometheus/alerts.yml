@@ -221,6 +221,13 @@ groups:
           summary: "A call on chain {{ $labels.chain }} returned different results in {{ $labels.instance }} and at its endpoint"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittocallsdiffer"
 
+      - alert: DittoSleeperDiffers
+        expr: ditto_operator_sleep_differences_total > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} missed a change that mattered to a sleeping workflow"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittosleeperdiffers"
+
       - alert: DittoRulesUnknown
         expr: ditto_evm_unknown_rules > 0
         for: 10m

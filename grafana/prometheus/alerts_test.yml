@@ -1404,6 +1404,27 @@ tests:
             exp_annotations:
               summary: "a:1 returned invalid state of chain 1 to bad"
               runbook: docs/runbook.md#dittofalsestate
+  - name: 'DittoSleeperDiffers: from the first difference until the next start'
+    interval: 1m
+    input_series:
+      - series: ditto_operator_sleep_differences_total{job="ditto-operator",instance="bad",kind="traces"}
+        values: 0x5 1x300
+      - series: ditto_operator_sleep_differences_total{job="ditto-operator",instance="good",kind="traces"}
+        values: 0x300
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: DittoSleeperDiffers
+      - eval_time: 290m
+        alertname: DittoSleeperDiffers
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              kind: traces
+              job: ditto-operator
+              instance: bad
+            exp_annotations:
+              summary: "bad missed a change that mattered to a sleeping workflow"
+              runbook: docs/runbook.md#dittosleeperdiffers
   - name: 'DittoCallsDiffer: from the first difference until the next start'
     interval: 1m
     input_series:
