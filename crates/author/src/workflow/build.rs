@@ -92,10 +92,11 @@ pub fn build(project: &Project) -> anyhow::Result<Built> {
         }
     };
     if code.len() > MAX_CODE {
-        bail!(
-            "the code has {} bytes, the registry takes {MAX_CODE}; `publish = \"compiled\"` makes it smaller",
-            code.len()
-        );
+        let remedy = match project.is_library(1) {
+            true => "import fewer names of the libraries, or their single modules, such as \"lodash/chunk\"",
+            false => "`publish = \"compiled\"` makes it smaller",
+        };
+        bail!("the code has {} bytes, the registry takes {MAX_CODE}; {remedy}", code.len());
     }
     Ok(Built { hash: keccak256(&code), code: code.into_bytes(), compiled_bytes })
 }

@@ -90,7 +90,7 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
             foreign_packages::instead_of(specifier)
                 .unwrap_or(
                     "What is published is one file. It imports \"@ditto/workflow\" and \"viem\", and `build` puts into it what it \
-                     imports of yours (`./lib`), by `import` at the top. Copy what you need of another package into a file of your own.",
+                     imports of yours (`./lib`) and of installed libraries, by `import` at the top. Install a library with `npm install`.",
                 )
                 .into(),
         ),

@@ -13,6 +13,7 @@ mod bundle;
 pub mod check;
 pub(crate) mod cost;
 pub mod curators;
+mod dapp;
 mod decoder;
 mod describe;
 mod due;
@@ -38,6 +39,7 @@ pub mod publish;
 mod recorder;
 mod rehearsal;
 mod repeated;
+pub mod replay;
 pub mod report;
 mod returned;
 pub mod run;
@@ -71,6 +73,10 @@ pub enum WorkflowCommand {
     Check(check::CheckOptions),
     /// Run the workflow once, in the real sandbox with its real limits. Sends nothing
     Run(run::RunOptions),
+    /// Repeat the recorded runs of unit tests in the real sandbox, and compare the results
+    Replay(replay::ReplayOptions),
+    /// Print the network's description for a dapp that uses `@ditto/workflow`, as JSON
+    Network(watch::network::NetworkFlags),
     /// Write the single file that is published, and print its hash
     Build(build::BuildOptions),
     /// Publish code, policy, session and workflow, as far as the chain does not have them yet
@@ -110,6 +116,8 @@ pub fn act(command: WorkflowCommand) -> anyhow::Result<bool> {
         WorkflowCommand::New(options) => scaffold::new(&options).map(|()| true),
         WorkflowCommand::Import(options) => runtime()?.block_on(import::run(&options)),
         WorkflowCommand::Check(options) => check::run(&options),
+        WorkflowCommand::Replay(options) => replay::run(&options),
+        WorkflowCommand::Network(flags) => runtime()?.block_on(dapp::describe(&flags)).map(|()| true),
         WorkflowCommand::Build(options) => build::run(&options).map(|()| true),
         WorkflowCommand::Run(options) => runtime()?.block_on(run::run(options)),
         WorkflowCommand::Publish(options) => runtime()?.block_on(publish::run(options)).map(|()| true),

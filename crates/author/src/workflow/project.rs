@@ -8,7 +8,7 @@ use anyhow::{Context, bail};
 use ditto_core::text;
 use ditto_sandbox::Call;
 
-use super::bundle::{Bundle, Piece, bundle};
+use super::bundle::{Bundle, Piece, bundle, libraries};
 use super::excerpt::excerpt;
 use super::manifest::Manifest;
 use super::publication::{self, MAX_CODE};
@@ -110,6 +110,12 @@ impl Project {
             follow.curator,
             follow.name
         )
+    }
+
+    /// Whether a line of the code is from an npm library.
+    pub(crate) fn is_library(&self, line: u32) -> bool {
+        let piece = self.pieces.iter().rfind(|piece| piece.first_line <= line);
+        piece.is_some_and(|piece| piece.path == Path::new(libraries::PIECE))
     }
 
     /// File and line of a line of the code, such as `workflow.ts:12`.

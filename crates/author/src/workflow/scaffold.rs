@@ -15,14 +15,12 @@ const WORKFLOW: &str = include_str!("template/workflow.ts");
 const TABLE: &str = include_str!("template/workflow.toml");
 const TSCONFIG: &str = include_str!("template/tsconfig.json");
 const README: &str = include_str!("template/README.md");
-/// The SDK's types, which editors use for completion.
-const TYPES: [(&str, &str); 5] = [
-    ("sdk/abi.d.ts", include_str!("../../../../workflows/sdk/abi.d.ts")),
-    ("sdk/viem-chains.d.ts", include_str!("../../../../workflows/sdk/viem-chains.d.ts")),
-    ("sdk/viem-ens.d.ts", include_str!("../../../../workflows/sdk/viem-ens.d.ts")),
-    ("sdk/viem.d.ts", include_str!("../../../../workflows/sdk/viem.d.ts")),
-    ("sdk/workflow.d.ts", include_str!("../../../../workflows/sdk/workflow.d.ts")),
-];
+const TEST: &str = include_str!("template/workflow.test.ts");
+/// The project's own npm files. The dependency on `sdk/` matches this program, and needs no registry.
+const NPM: [(&str, &str); 2] =
+    [("package.json", include_str!("template/package.json")), (".gitignore", "node_modules/\ndist/\n*.key\n")];
+/// The files of the package `@ditto/workflow`, under `sdk/`. `build.rs` lists them.
+const PACKAGE: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/package.rs"));
 /// The chain's endpoint if no network is named: a local anvil.
 const LOCAL: &str = "[chains.31337]\nrpc = [\"http://127.0.0.1:8545\"]\n\n\
                      # To publish: Ditto's contracts on the target chain, and when its slots begin. Your network's\n\
@@ -51,13 +49,16 @@ pub fn new(options: &NewOptions) -> anyhow::Result<()> {
     let path = &options.path;
     let network = options.network.as_deref().map(network).transpose()?.unwrap_or_else(Network::local);
     make(path, &network, options.account, WORKFLOW, TABLE)?;
+    write(&path.join("workflow.test.ts"), TEST)?;
     println!("{GOOD}made{GOOD:#} {}", path.display());
-    println!("  workflow.ts    what it does: the template keeps an account's balance above a floor");
-    println!("  {MANIFEST}  when it runs, for which account, with which arguments, and what it may call");
-    println!("  sdk/           types of all that it may import; an editor completes them");
+    println!("  workflow.ts       what it does: the template keeps an account's balance above a floor");
+    println!("  {MANIFEST}     when it runs, for which account, with which arguments, and what it may call");
+    println!("  workflow.test.ts  its unit test");
+    println!("  sdk/              the package @ditto/workflow: types and test harness");
     println!("\nNext, in that directory:");
     println!("  {BOLD}ditto-operator workflow check{BOLD:#}            compiles it, and checks policy and triggers");
     println!("  {BOLD}ditto-operator workflow run --rpc URL{BOLD:#}    runs it once; nothing is sent");
+    println!("  {BOLD}npm install && npm test{BOLD:#}                  runs the unit test; needs no chain");
     Ok(())
 }
 
@@ -91,12 +92,14 @@ pub(super) fn make(
         .replace("@FIRST@", &first)
         .replace("@CHAINS@\n", &network.tables);
     let files = [("workflow.ts", script), (MANIFEST, &table), ("tsconfig.json", TSCONFIG), ("README.md", README)];
-    fs::create_dir_all(path.join("sdk")).with_context(|| format!("cannot create {}", path.display()))?;
-    for (file, content) in files.iter().chain(&TYPES) {
-        let file = path.join(file);
-        fs::write(&file, content).with_context(|| format!("cannot write {}", file.display()))?;
+    files.iter().chain(&NPM).chain(PACKAGE).try_for_each(|(file, content)| write(&path.join(file), content))
+}
+
+fn write(file: &Path, content: &str) -> anyhow::Result<()> {
+    if let Some(dir) = file.parent() {
+        fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
     }
-    Ok(())
+    fs::write(file, content).with_context(|| format!("cannot write {}", file.display()))
 }
 
 /// Settings copied from a node's configuration.

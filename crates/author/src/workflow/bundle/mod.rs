@@ -3,8 +3,9 @@
 //! Operators run one file per workflow. Its author may split it: `import { rate } from "./lib"` and `import abi
 //! from "./abi.json"` are resolved here, and the imported declarations get unique names in the published file. The
 //! file stays TypeScript, line by line as written, so that everybody can read it and errors point to the author's
-//! own lines. A workflow that imports no local file is published unchanged.
+//! own lines. A workflow that imports neither a local file nor one of the [`libraries`] is published unchanged.
 
+pub(crate) mod libraries;
 mod module;
 mod names;
 
@@ -13,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
 
-use module::{Edit, Module};
+use module::{Edit, Import, Module};
 use names::{Key, Names};
 
 /// Maximum number of files of one workflow: far more than fit the size limit of published code.
@@ -35,7 +36,7 @@ pub struct Piece {
     pub first_line: u32,
 }
 
-/// Joins `text`, the file at `path`, with the files that it imports. `read` returns a file's text.
+/// Joins `text`, the file at `path`, with the files and libraries that it imports. `read` returns a file's text.
 ///
 /// # Errors
 /// When a file is missing, or contains something that a single file cannot express.
@@ -44,6 +45,10 @@ pub(crate) fn bundle(
     text: String,
     read: &dyn Fn(&Path) -> anyhow::Result<String>,
 ) -> anyhow::Result<Bundle> {
+    libraries::include(path, join(path, text, read)?)
+}
+
+fn join(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<String>) -> anyhow::Result<Bundle> {
     // The later compilation reports syntax errors, with their location.
     let Some(entry) = Module::read(path, text.clone()).filter(|entry| entry.local_sources().next().is_some()) else {
         return Ok(Bundle { code: text, pieces: Vec::new() });
@@ -54,6 +59,15 @@ pub(crate) fn bundle(
     let names = Names::find(&modules)?;
 
     let mut bundle = Bundle { code: names.packages(), pieces: Vec::new() };
+    for module in &modules {
+        // `import "plugin"` has no names, but an effect.
+        let is_bare = |import: &&Import| import.names.is_empty() && module.text[import.start..].starts_with("import");
+        for import in module.imports.iter().filter(is_bare) {
+            if libraries::is_library(&module.path, &import.source) {
+                bundle.code.push_str(&format!("import {};\n", libraries::quoted(&import.source)));
+            }
+        }
+    }
     for (index, module) in modules.iter().enumerate() {
         let last = index + 1 == modules.len();
         bundle.code.push_str(&format!("// {}\n", module.name()));
@@ -76,12 +90,7 @@ fn written(index: usize, module: &Module, is_entry: bool, names: &Names) -> Stri
         let name = names.of(&Key::Own(index, "default".into()));
         return format!("const {name} = {json};\n");
     }
-    let mut edits: Vec<Edit> = Vec::new();
-    for import in &module.imports {
-        // Line breaks stay, so that the following lines keep their numbers.
-        let lines = module.text[import.start..import.end].matches('\n').count();
-        edits.push(Edit { start: import.start, end: import.end, text: "\n".repeat(lines) });
-    }
+    let mut edits: Vec<Edit> = module.imports.iter().map(|import| module.removal(import)).collect();
     if !is_entry {
         let default = names.of(&Key::Own(index, "default".into()));
         edits.extend(module.exports_undone(default));
@@ -97,17 +106,21 @@ fn written(index: usize, module: &Module, is_entry: bool, names: &Names) -> Stri
             Edit { start: position.start, end: position.end, text }
         }));
     }
+    edited(&module.text, edits)
+}
+
+fn edited(text: &str, mut edits: Vec<Edit>) -> String {
     edits.sort_by_key(|edit| edit.start);
-    let (mut written, mut at) = (String::with_capacity(module.text.len()), 0);
+    let (mut written, mut at) = (String::with_capacity(text.len()), 0);
     for edit in edits {
         // Edits inside a removed statement are dropped.
         if edit.start >= at {
-            written.push_str(&module.text[at..edit.start]);
+            written.push_str(&text[at..edit.start]);
             written.push_str(&edit.text);
             at = edit.end;
         }
     }
-    written.push_str(&module.text[at..]);
+    written.push_str(&text[at..]);
     written
 }
 

@@ -72,6 +72,9 @@ pub(super) struct Module {
     pub(super) positions: BTreeMap<String, Vec<NameUse>>,
     /// Those of these names that exist at run time.
     pub(super) values: BTreeSet<String>,
+    /// Top-level names that are used as values. For one that is only used as `name.member`, these members.
+    pub(super) used: BTreeMap<String, Option<BTreeSet<String>>>,
+    pub(super) has_type_arguments: bool,
     /// Names declared inside functions and blocks.
     pub(super) inner: BTreeSet<String>,
     /// Names that the file does not declare.
@@ -110,7 +113,7 @@ fn in_one_line(json: &str) -> String {
 }
 
 /// Whether an import refers to one of the author's own files.
-fn is_local(source: &str) -> bool {
+pub(super) fn is_local(source: &str) -> bool {
     source.starts_with("./") || source.starts_with("../")
 }
 
@@ -167,6 +170,12 @@ impl Module {
         let stem = self.path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
         let plain = stem.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '_' }).collect::<String>();
         if plain.starts_with(|c: char| c.is_ascii_digit()) { format!("_{plain}") } else { plain }
+    }
+
+    /// Removes an import. Line breaks stay, so that the following lines keep their numbers.
+    pub(super) fn removal(&self, import: &Import) -> Edit {
+        let lines = self.text[import.start..import.end].matches('\n').count();
+        Edit { start: import.start, end: import.end, text: "\n".repeat(lines) }
     }
 
     /// Removes `export`, because the bundle is a single file.
@@ -298,11 +307,19 @@ impl Module {
                         AstKind::AssignmentTargetPropertyIdentifier(_) => true,
                         _ => false,
                     };
-                    let symbol = id.reference_id.get().and_then(|id| scoping.get_reference(id).symbol_id());
-                    if let Some(symbol) = symbol {
-                        add(symbol, id.span, shorthand);
+                    let Some(reference) = id.reference_id.get().map(|id| scoping.get_reference(id)) else { continue };
+                    let is_top_level = reference.symbol_id().is_some_and(|symbol| add(symbol, id.span, shorthand));
+                    if is_top_level && reference.is_value() {
+                        let members = self.used.entry(id.name.to_string()).or_insert_with(|| Some(BTreeSet::new()));
+                        match (parent, members.as_mut()) {
+                            (AstKind::StaticMemberExpression(member), Some(members)) => {
+                                members.insert(member.property.name.to_string());
+                            }
+                            _ => *members = None,
+                        }
                     }
                 }
+                AstKind::TSTypeParameterInstantiation(_) => self.has_type_arguments = true,
                 _ => {}
             }
         }

@@ -127,7 +127,7 @@ impl Names {
                 }
                 Key::Own(index, name) => (name.clone(), modules[*index].stem()),
                 Key::Everything(index) => (format!("{}_all", modules[*index].stem()), String::new()),
-                Key::Package(_, export) if export == "*" => {
+                Key::Package(_, export) if export == "*" || export == "default" => {
                     (users.first().map_or_else(|| "all".into(), |(_, local)| local.clone()), "package".into())
                 }
                 Key::Package(_, export) => (export.clone(), "package".into()),

@@ -7,7 +7,7 @@ use oxc::allocator::Allocator;
 use oxc::ast::AstKind;
 use oxc::ast::ast::{Argument, Expression, UnaryOperator};
 use oxc::parser::Parser;
-use oxc::semantic::SemanticBuilder;
+use oxc::semantic::{Reference, SemanticBuilder};
 use oxc::span::{GetSpan, SourceType, Span};
 
 use super::{Hazard, Severity, first_event, mistyped, unawaited};
@@ -41,6 +41,9 @@ const ELSEWHERE: [(&str, &str); 6] = [
     ("provider", "read with `ctx.chain(id)`"),
 ];
 
+/// Globals that libraries name in their branches for other platforms.
+const PLATFORM: [&str; 4] = ["self", "window", "global", "define"];
+
 static GLOBALS: LazyLock<BTreeSet<&'static str>> = LazyLock::new(|| {
     let list = LOCKDOWN.split_once("new Set([").and_then(|(_, rest)| rest.split_once(']')).map_or("", |(list, _)| list);
     list.split('"').skip(1).step_by(2).collect()
@@ -48,6 +51,12 @@ static GLOBALS: LazyLock<BTreeSet<&'static str>> = LazyLock::new(|| {
 
 /// Checks a source that compiles.
 pub(super) fn of(code: &str) -> Vec<Hazard> {
+    with_libraries(code, &|_| false)
+}
+
+/// As [`of`]. The lines of libraries only get warnings about missing globals, because most of them never run.
+pub(super) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Vec<Hazard> {
+    let mut missing_in_libraries = BTreeSet::new();
     let allocator = Allocator::default();
     let parsed = Parser::new(&allocator, code, SourceType::ts()).parse();
     if !parsed.diagnostics.is_empty() {
@@ -63,10 +72,17 @@ pub(super) fn of(code: &str) -> Vec<Hazard> {
         }
         let values: Vec<_> =
             references.iter().map(|id| scoping.get_reference(*id)).filter(|reference| !reference.is_type()).collect();
-        let is_asked_for = values.iter().any(|reference| {
+        let (foreign, values): (Vec<_>, Vec<_>) = values.into_iter().partition(|reference| {
+            location::of_span(code, nodes.kind(reference.node_id()).span()).0.is_some_and(is_library)
+        });
+        let is_test = |reference: &&Reference| {
             let parent = nodes.parent_kind(reference.node_id());
             matches!(parent, AstKind::UnaryExpression(unary) if unary.operator == UnaryOperator::Typeof)
-        });
+        };
+        if !foreign.is_empty() && !foreign.iter().any(is_test) && !PLATFORM.contains(&name) {
+            missing_in_libraries.insert(name);
+        }
+        let is_asked_for = values.iter().any(is_test);
         // Code that tests whether the name exists can work without it.
         let Some(first) = values.first().filter(|_| !is_asked_for) else { continue };
         // `require("node-cron")`
@@ -81,8 +97,10 @@ pub(super) fn of(code: &str) -> Vec<Hazard> {
         let usual = INSTEAD.iter().find(|(known, _)| *known == name).map(|(_, instead)| *instead);
         let instead = habit.or(usual).unwrap_or_default();
         let instead = if instead.is_empty() { "a run has JavaScript, @ditto/workflow and viem" } else { instead };
-        let problem = format!("`{name}` does not exist in a run, so this line will throw: {instead}");
-        found.push(at(code, nodes.kind(first.node_id()).span(), Severity::Wrong, problem));
+        let (severity, effect) =
+            if PLATFORM.contains(&name) { (Severity::Doubtful, "may") } else { (Severity::Wrong, "will") };
+        let problem = format!("`{name}` does not exist in a run, so this line {effect} throw: {instead}");
+        found.push(at(code, nodes.kind(first.node_id()).span(), severity, problem));
     }
     for node in nodes.iter() {
         match node.kind() {
@@ -130,6 +148,12 @@ pub(super) fn of(code: &str) -> Vec<Hazard> {
     let unawaited = unawaited::of(&semantic).into_iter();
     found.extend(unawaited.map(|(span, severity, problem)| at(code, span, severity, problem)));
     found.extend(milliseconds(code));
+    found.retain(|hazard| !hazard.line.is_some_and(is_library));
+    found.extend(missing_in_libraries.into_iter().map(|name| {
+        let problem =
+            format!("a library refers to `{name}`, which does not exist in a run: test the functions that you use");
+        Hazard::new(Severity::Doubtful, problem)
+    }));
     found.sort_by_key(|hazard| (hazard.line, hazard.problem.clone()));
     found
 }

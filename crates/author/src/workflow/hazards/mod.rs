@@ -64,7 +64,7 @@ pub(crate) fn of(project: &Project) -> Vec<Hazard> {
     found.extend(repeats::of(&project.manifest));
     match &project.declared {
         Some(declared) => found.extend(swaps::of_steps(&project.manifest, &declared.calls)),
-        None => found.extend(code::of(&project.code)),
+        None => found.extend(code::with_libraries(&project.code, &|line| project.is_library(line))),
     }
     found
 }
