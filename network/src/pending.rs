@@ -194,8 +194,8 @@ impl Scan<'_> {
         for (slot, rules) in self.deployment.announced.iter().flat_map(|announced| &announced.changes) {
             let from = self.deployment.slots.start_seconds(*slot);
             if from > self.now {
-                let rules = toml::to_string(rules).unwrap_or_default().replace('\n', "; ");
-                let detail = format!("{rules}to withdraw it, remove it from the file and run `apply`");
+                let rules = ditto_core::onchain_config::change_settings(rules).join("; ");
+                let detail = format!("{rules}; to withdraw it, remove it from the file and run `apply`");
                 self.found.push(self.change(&format!("changes.{slot}"), detail, from));
             }
         }

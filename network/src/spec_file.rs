@@ -5,6 +5,7 @@ use std::path::Path;
 use alloy::primitives::Address;
 use ditto_core::config::Layers;
 use ditto_core::config::presets::Preset;
+use ditto_core::onchain_config::change_settings;
 use ditto_protocol::network::Change;
 use serde_json::Value;
 
@@ -197,10 +198,10 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     let mut layers = Layers::new();
     layers.overrides(rules)?;
     rules.iter().try_for_each(|(key, value)| check_checksums(key, &value.as_str().into()))?;
-    let change = toml::to_string(&layers.load::<Change>()?.value).map_err(|error| Error::invalid("changes", error))?;
+    let change = change_settings(&layers.load::<Change>()?.value).join("\n");
     let start = slots.start_seconds(slot);
     let text = format!(
-        "{}\n\n# From {}. Keep it afterwards.\n[changes.{slot}]\n{change}",
+        "{}\n\n# From {}. Keep it afterwards.\n[changes.{slot}]\n{change}\n",
         text.trim_end(),
         crate::units::date(start)
     );

@@ -44,8 +44,21 @@ impl Timing<'_> {
             "aggregator_deadline_seconds",
             "use at most {most}, or operations expire before operators can replace the aggregator"
         );
-        for (&id, &lag) in &self.announced.pin_lags {
-            let key = format!("chains.{id}.pin_lag_seconds");
+        let mut lags: Vec<_> = self.announced.pin_lags.iter().map(|(id, lag)| (String::new(), *id, *lag)).collect();
+        let mut validity = network.validity_slots;
+        for (from, change) in &self.announced.changes {
+            lags.extend(change.chains.iter().map(|(id, new)| (format!("changes.{from}."), *id, new.pin_lag_seconds)));
+            let Some(slots) = change.validity_slots else { continue };
+            let (key, least) = (format!("changes.{from}.validity_slots"), self.deadline / slot + 1);
+            require!(
+                slots >= least,
+                key,
+                "use at least {least}, or operations expire before operators can replace the aggregator"
+            );
+            validity = validity.max(slots);
+        }
+        for (table, id, lag) in lags {
+            let key = format!("{table}chains.{id}.pin_lag_seconds");
             let least = Preset::of(id).map_or(0, |preset| preset.block_ms / 1_000 + 1);
             require!(lag >= least, key, "use at least {least}, or a slot can begin before its block is known");
         }
@@ -58,7 +71,7 @@ impl Timing<'_> {
             key,
             "it lasts {switch} s; raise it to the chain's time to finality, {finality} s"
         );
-        let used = switch.saturating_add(network.validity_slots.saturating_mul(slot));
+        let used = switch.saturating_add(validity.saturating_mul(slot));
         require!(
             self.grace > used,
             "sets.grace_seconds",

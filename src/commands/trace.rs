@@ -97,7 +97,7 @@ async fn ask(config: &OperatorConfig, lines: &[Line]) -> anyhow::Result<Vec<Even
 fn unseen(network: &NetworkConfig, lines: &[Line], now: u64) -> String {
     let latest = lines.iter().map(|line| line.attempt).max().unwrap_or_default();
     if now <= network.valid_until(latest) {
-        let until = latest.saturating_add(network.validity_slots);
+        let until = network.expiry(latest);
         return format!("the chain does not show it executed yet; it may be until slot {until}");
     }
     "the chain does not show it executed".to_owned()

@@ -248,7 +248,11 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     for (chain_id, heads) in heads.iter() {
         let (cache, clock, heads) = (reads.clone(), clock.clone(), heads.clone());
         let (chain_id, lag) = (*chain_id, config.chains.get(chain_id).map_or(0, |chain| chain.pin_lag_seconds));
-        pipeline.source("prefetch", move |stopping| prefetch::follow(cache, clock, chain_id, lag, heads, stopping));
+        let network = network.clone();
+        let pin_time = move |slot| network.pin_times(chain_id, lag).at(slot);
+        pipeline.source("prefetch", move |stopping| {
+            prefetch::follow_pins(cache, clock, chain_id, pin_time, heads, stopping)
+        });
     }
 
     let configs = Arc::new(config.chains.clone());
@@ -297,7 +301,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             stats: stats.clone(),
         },
         admission: Admission {
-            validity_slots: network.validity_slots,
+            network: network.clone(),
             contracts,
             clock: clock.clone(),
             target: target.clone(),

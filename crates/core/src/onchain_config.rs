@@ -17,7 +17,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use self::extensions::Extensions;
-pub use self::extensions::{Addresses, extension_lines};
+pub use self::extensions::{Addresses, change_settings, extension_lines};
 pub use self::flags::ContractFlags;
 pub use self::follow::Follower;
 pub use self::validation::{Announced, NOTICE_SLOTS, check_rules, validate};

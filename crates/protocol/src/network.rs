@@ -5,6 +5,7 @@
 //! ([`NetworkConfig::realm`]).
 
 mod changes;
+mod timing;
 
 use std::sync::Arc;
 
@@ -12,12 +13,13 @@ use alloy_core::primitives::{Address, B256, keccak256};
 use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 
-pub use self::changes::{Change, Changes};
+pub use self::changes::{ChainChange, Change, Changes};
+pub use self::timing::PinTimes;
 use crate::clock::{Slot, SlotSchedule};
 use crate::contracts::TargetChain;
 pub use crate::edition::Edition;
 use crate::operators::Settling;
-use crate::task::{Occurrence, Task};
+use crate::task::Task;
 
 /// The founding rules of a network. Read those that a [`Change`] can set through [`Self::at`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -338,46 +340,6 @@ impl NetworkConfig {
         tasks.len() <= self.batch_tasks
             && Self::transaction_gas(tasks) <= self.batch_gas
             && Self::transaction_bytes(tasks) <= Self::TRANSACTION_BYTES
-    }
-
-    /// The last second at which an operation proposed in `slot` is valid.
-    #[must_use]
-    pub fn valid_until(&self, slot: Slot) -> u64 {
-        self.schedule().start_seconds(slot.saturating_add(self.validity_slots))
-    }
-
-    /// Slots between two attempts at an occurrence. Long enough for the earlier attempt's consent to expire,
-    /// including the pin lag, so that two operations of one occurrence are never in flight together. Every node
-    /// computes the same from the chain and the clock alone.
-    #[must_use]
-    pub fn attempt_every(&self) -> u64 {
-        self.validity_slots.saturating_add(2)
-    }
-
-    /// Most seconds that the target chain's pins may lag behind their slots. An operation may execute until its
-    /// validity ends, and the next attempt must see that; with a longer lag, limits could be exceeded.
-    #[must_use]
-    pub fn longest_pin_lag(&self) -> u64 {
-        self.attempt_every().saturating_sub(self.validity_slots).saturating_mul(self.slot_seconds)
-    }
-
-    /// Most attempts for an occurrence that an event triggered, including the first one.
-    #[must_use]
-    pub fn event_attempts(&self) -> u64 {
-        self.attempts.max(1 + self.event_catch_up_slots / self.attempt_every())
-    }
-
-    /// The slots before `slot` whose unexecuted occurrences are tried again in it, for this number of attempts.
-    pub fn earlier_slots(&self, slot: Slot, attempts: u64) -> impl Iterator<Item = Slot> + use<> {
-        let every = self.attempt_every();
-        (1..attempts.max(1)).map_while(move |attempt| slot.checked_sub(attempt.saturating_mul(every)))
-    }
-
-    /// Whether `occurrence` may be proposed in `slot`, whatever triggered it.
-    #[must_use]
-    pub fn may_attempt(&self, occurrence: Occurrence, slot: Slot) -> bool {
-        let mut earlier = self.earlier_slots(slot, self.event_attempts());
-        occurrence.slot == slot || earlier.any(|from| from == occurrence.slot)
     }
 }
 

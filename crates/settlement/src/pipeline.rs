@@ -118,7 +118,8 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         let (report, clock) = (report.clone(), clock.clone());
         // The time until expired batches are written off, plus a few polls of the chain.
         let margin = tuning.submission.reorg_margin_seconds / network.slot_seconds.max(1);
-        let patience = network.validity_slots.saturating_add(margin).saturating_add(2);
+        let patience =
+            network.validity_in(clock.current().unwrap_or_default()).saturating_add(margin).saturating_add(2);
         // An operator logs every slot itself; as a standby, it only adds lines about what it submitted.
         let idle = !is_operators;
         move |stopping| report::log_slots(report, clock, patience, idle, stopping)

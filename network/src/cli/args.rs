@@ -64,7 +64,7 @@ pub enum Command {
     Admit(Sending<Operator>),
     /// Add a future change of the aggregator or of other rules to the file; `apply` announces it
     Schedule {
-        /// Such as aggregator=0x… or batch_tasks=48
+        /// Such as aggregator=0x…, validity_slots=4 or chains.1.pin_lag_seconds=20
         #[arg(value_name = "RULE=VALUE", required = true, value_parser = key_value)]
         rules: Vec<(String, String)>,
         /// Seconds until the change. Allow for collecting a Safe's signatures

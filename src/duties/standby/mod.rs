@@ -134,7 +134,8 @@ impl Standby {
             set: readiness.check("standby_set"),
         };
         let ledger_check = checks.ledger.clone();
-        let validity = network.slot_seconds.saturating_mul(network.validity_slots).saturating_mul(1_000);
+        let validity_slots = network.validity_in(clock.current().unwrap_or_default());
+        let validity = network.slot_seconds.saturating_mul(validity_slots).saturating_mul(1_000);
         // Votes may arrive long before this operator has judged their batch: up to a whole slot.
         let collection = CollectionConfig { park_ms: validity, ..CollectionConfig::default() };
         let StandbyConfig { step_seconds, submission, ledger, evidence, .. } = config;

@@ -269,7 +269,7 @@ impl Judge {
         let now = self.clock.current().unwrap_or_default();
         let slot = batch.proposal.slot;
         let _batch = spans::batch(slot, id).entered();
-        if slot > now + 1 || slot + self.network.validity_slots <= now {
+        if slot > now + 1 || self.network.expiry(slot) <= now {
             self.answer(token, Acceptance::Ignore);
             return "out_of_time";
         }
@@ -510,11 +510,11 @@ impl Judge {
             self.send_to_sign(judged).await;
         }
         let clock = &self.clock;
-        let validity = self.network.validity_slots;
+        let network = &self.network;
         self.open.retain(|slot, open| match &open.context {
             Some(context) => !context.votes_until.expired(),
             None => {
-                let stays = clock.current().is_none_or(|now| now < slot + validity);
+                let stays = clock.current().is_none_or(|now| now < network.expiry(*slot));
                 if !stays {
                     // Without a plan the due workflows are unknown, so this operator did not vote on these
                     // proposals.
@@ -541,8 +541,10 @@ impl Judge {
 
     /// The slot's state; opens the slot if there is room.
     fn slot(&mut self, slot: Slot) -> Option<&mut OpenSlot> {
-        let most =
-            usize::try_from(self.network.validity_slots).map_or(usize::MAX, |valid| valid.saturating_add(EXTRA_SLOTS));
+        // The validity may have changed since the oldest open slot.
+        let of_oldest = self.open.keys().next().map_or(0, |oldest| self.network.validity_in(*oldest));
+        let most = usize::try_from(self.network.validity_in(slot).max(of_oldest))
+            .map_or(usize::MAX, |valid| valid.saturating_add(EXTRA_SLOTS));
         if self.open.len() >= most && !self.open.contains_key(&slot) {
             let oldest = *self.open.first_key_value()?.0;
             if oldest >= slot {

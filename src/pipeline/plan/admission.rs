@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use ditto_chain::{Batcher, ContractsConfig};
 use ditto_core::telemetry::spans;
 use ditto_protocol::clock::SlotClock;
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Outbox;
@@ -28,8 +29,8 @@ use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput
 pub struct Admission {
     /// Ditto's contracts on the target chain.
     pub contracts: ContractsConfig,
-    /// The number of slots for which operations are valid.
-    pub validity_slots: u64,
+    /// The network's rules.
+    pub network: Arc<NetworkConfig>,
     /// The slots' clock.
     pub clock: SlotClock,
     /// The target chain's endpoints.
@@ -94,7 +95,7 @@ impl Admission {
 
     /// Reads the chain's room in the background. The previous slot's counts until then.
     fn measure_room(&self, context: &SlotContext) {
-        self.load.limit_to(context.slot, context.room.clone(), self.validity_slots);
+        self.load.limit_to(context.slot, context.room.clone(), self.network.validity_in(context.slot));
         let (room, node, center) = (context.room.clone(), self.target.clone(), self.contracts.attestation_center);
         let (pin, tip, end) = (context.head, context.terms.priority_fee_wei, context.end);
         let slot = Duration::from_secs(self.clock.schedule().slot_seconds);

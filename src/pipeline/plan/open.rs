@@ -184,7 +184,7 @@ impl Opener {
         let ranks = performers(&set, slot, self.network.at(slot).ranks);
         let own_index = set.by_key(&self.own_key).map(|(index, _)| index);
         let slot_ms = self.network.slot_seconds * 1_000;
-        let validity = slot_ms * self.network.validity_slots;
+        let validity = slot_ms * self.network.validity_in(slot);
         SlotContext {
             slot,
             edition: self.network.edition(slot),

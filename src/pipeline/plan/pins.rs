@@ -25,9 +25,8 @@ impl Opener {
     ///
     /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
     pub(super) async fn pins(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
-        let start = self.network.schedule().start_seconds(slot);
         let waits = self.heads.iter().map(|(chain_id, heads)| async move {
-            let at = start.saturating_sub(self.configs[chain_id].pin_lag_seconds);
+            let at = self.network.pin_times(*chain_id, self.configs[chain_id].pin_lag_seconds).at(slot);
             let may_pause =
                 *chain_id != self.network.target_chain && self.network.edition(slot).rules().skips_paused_chains;
             let is_paused =

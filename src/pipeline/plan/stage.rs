@@ -223,7 +223,7 @@ impl Plan {
 /// comes before the first later attempt.
 fn must_be_known(network: &NetworkConfig, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
     let schedule = network.schedule();
-    let mut before_that = slot + 1..=slot + network.attempt_every();
+    let mut before_that = slot + 1..=network.next_attempt(slot);
     due_slot == slot
         && workflow.is_scheduled()
         && workflow.is_serial(network.edition(slot))

@@ -96,8 +96,8 @@ impl Rules {
             edition,
             starts: announced.map(|(edition, from)| Some((edition, start(from?)))),
             terms: network.at(slot.unwrap_or(Slot::MAX)).terms(edition),
-            attempt_every: network.attempt_every(),
-            pin_lag,
+            attempt_every: network.at(slot.unwrap_or(Slot::MAX)).attempt_every(),
+            pin_lag: network.pin_times(network.target_chain, pin_lag).announced_lag(slot.unwrap_or(Slot::MAX)),
             storage: StoragePrice::CHEAP,
         }
     }

@@ -30,7 +30,8 @@ pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &
             grace(findings, network, seconds, block_ms.unwrap_or_default());
         }
         let Some(block_ms) = block_ms else { continue };
-        pin_lag(findings, *id, block_ms / 1_000, chain.pin_lag_seconds, network.slot_seconds);
+        let lag = network.pin_times(*id, chain.pin_lag_seconds).announced_lag(u64::MAX);
+        pin_lag(findings, *id, block_ms / 1_000, lag, network.slot_seconds);
         // A number of seconds does not depend on the time between blocks.
         let by_blocks = *id == network.target_chain && network.settling().seconds.is_none();
         judge(findings, *id, block_ms, by_blocks.then_some(network.set_settles_blocks));
@@ -41,7 +42,7 @@ pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &
 fn grace(findings: &mut Findings, network: &NetworkConfig, seconds: u64, block_ms: u64) {
     let by_blocks = network.set_settles_blocks.saturating_mul(block_ms) / 1_000;
     let settling = network.settling().seconds.map_or(by_blocks, |(seconds, _)| seconds);
-    let needed = settling.saturating_add(network.validity_slots.saturating_mul(network.slot_seconds));
+    let needed = settling.saturating_add(network.at(u64::MAX).validity_slots.saturating_mul(network.slot_seconds));
     if seconds <= needed {
         let detail = format!("OBLS accepts a superseded set for {seconds} s, but nodes use it for {needed} s or more");
         let fix = "Ask governance to raise `graceSeconds`. Until then, each new operator set interrupts execution.";
@@ -56,7 +57,7 @@ fn pin_lag(findings: &mut Findings, chain: u64, block_seconds: u64, lag: u64, sl
         let detail = format!(
             "with a block every {block_seconds} s, a slot of {slot_seconds} s waits up to {wait} s for its pin"
         );
-        let fix = format!("If slots have no plan, ask governance for a lag above {block_seconds} on all nodes.");
+        let fix = format!("If slots have no plan, ask governance to schedule a lag above {block_seconds}.");
         findings.warn(SECTION, format!("chains.{chain}.pin_lag_seconds"), detail, fix);
     }
 }

@@ -3,7 +3,7 @@
 use alloy::primitives::Address;
 use ditto_protocol::network::{Change, Changes, Later};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::config::{ConfigError, Layers};
 
@@ -58,7 +58,7 @@ impl Extensions {
     /// The keys that this release skips.
     pub(super) fn unknown(text: &str) -> Vec<String> {
         let unknown = Layers::extensions(Address::ZERO, text, |key| !is_known(key));
-        let loaded = unknown.and_then(Layers::load::<serde_json::Value>);
+        let loaded = unknown.and_then(Layers::load::<Value>);
         loaded.map(|loaded| loaded.origins.into_keys().collect()).unwrap_or_default()
     }
 }
@@ -68,6 +68,7 @@ fn is_known(key: &str) -> bool {
         ["network", name] => json!(Later::default()).get(name).is_some(),
         ["addresses", name] => json!(Addresses::default()).get(name).is_some(),
         ["changes", _, name] => json!(Change::default()).get(name).is_some(),
+        ["changes", _, "chains", _, "pin_lag_seconds"] => true,
         _ => false,
     }
 }
@@ -75,12 +76,24 @@ fn is_known(key: &str) -> bool {
 /// The `#:` lines that announce these addresses and changes.
 #[must_use]
 pub fn extension_lines(addresses: &Addresses, changes: &Changes) -> String {
-    let changes = changes.iter().map(|(slot, change)| (format!("changes.{slot}"), json!(change)));
-    let mut lines = String::new();
-    for (table, values) in [("addresses".to_owned(), json!(addresses))].into_iter().chain(changes) {
-        for (name, value) in values.as_object().into_iter().flatten().filter(|(_, value)| !value.is_null()) {
-            lines += &format!("#: {table}.{name} = {value}\n");
-        }
+    let mut settings = settings("addresses.", &json!(addresses));
+    for (slot, change) in changes {
+        settings.extend(change_settings(change).iter().map(|setting| format!("changes.{slot}.{setting}")));
     }
-    lines
+    settings.iter().flat_map(|setting| ["#: ", setting.as_str(), "\n"]).collect()
+}
+
+/// The rules that a change sets, each as a line of TOML.
+#[must_use]
+pub fn change_settings(change: &Change) -> Vec<String> {
+    settings("", &json!(change))
+}
+
+fn settings(prefix: &str, table: &Value) -> Vec<String> {
+    let lines = |(name, value): (&String, &Value)| match value {
+        Value::Null => Vec::new(),
+        Value::Object(_) => settings(&format!("{prefix}{name}."), value),
+        _ => vec![format!("{prefix}{name} = {value}")],
+    };
+    table.as_object().into_iter().flatten().flat_map(lines).collect()
 }

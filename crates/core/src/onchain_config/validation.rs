@@ -20,6 +20,10 @@ pub const NOTICE_SLOTS: u64 = 10;
 /// Longest time for which missed events can still trigger a workflow, in slots: a day of twelve-second slots.
 const MAX_CATCH_UP: u64 = 7_200;
 
+/// Most slots of validity and most attempts that a change may set. Operators keep the state of 64 slots, and evaluate
+/// every attempt in every slot.
+const MAX_CHANGED_COUNT: u64 = 60;
+
 /// The content of a valid announcement.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Announced {
@@ -116,6 +120,10 @@ pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSch
     }
     let pin_lag = target.map_or(0, |target| target.pin_lag_seconds);
     check_rules(&network, pin_lag).map_err(|(key, cause)| refuse(key, cause))?;
+    for (slot, change) in &changes {
+        check_change(change, &network, &chains)
+            .map_err(|(key, cause)| refuse(format!("changes.{slot}.{key}"), cause))?;
+    }
     network.adopt_changes(changes.clone());
     for (table, slot) in tables(&changes) {
         let rules = network.at(slot);
@@ -128,6 +136,23 @@ pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSch
     let pin_lags = chains.iter().map(|(id, chain)| (*id, chain.pin_lag_seconds)).collect();
     let announced = Announced { network, registry, first_block, addresses, changes, pin_lags, p2p };
     Ok(Parsed { announced, missing, lints: loaded.doubts })
+}
+
+/// Returns the key of an unusable time or count, and its problem.
+fn check_change(
+    change: &Change,
+    network: &NetworkConfig,
+    chains: &BTreeMap<u64, ChainConfig>,
+) -> Result<(), (String, String)> {
+    for (name, count) in [("validity_slots", change.validity_slots), ("attempts", change.attempts)] {
+        if count.is_some_and(|count| !(1..=MAX_CHANGED_COUNT).contains(&count)) {
+            return Err((name.to_owned(), format!("give 1 to {MAX_CHANGED_COUNT}")));
+        }
+    }
+    if let Some(id) = change.chains.keys().find(|id| !chains.contains_key(id)) {
+        return Err((format!("chains.{id}"), "the network does not read this chain; correct the id".to_owned()));
+    }
+    change.chains.get(&network.target_chain).map_or(Ok(()), |target| check_rules(network, target.pin_lag_seconds))
 }
 
 /// The tables that set rules, each with its first slot.
@@ -188,6 +213,8 @@ impl Announced {
                 None
             } else if json!(Change::default()).get(changeable).is_some() {
                 Some(format!("another value would split the nodes; keep it, and add `changes.SLOT.{changeable}`"))
+            } else if key.ends_with(".pin_lag_seconds") && self.pin_lags.keys().eq(previous.pin_lags.keys()) {
+                Some(format!("another value would split the nodes; keep it, and add `changes.SLOT.{key}`"))
             } else {
                 Some("another value would split the nodes until all of them have restarted; keep it".to_owned())
             };
@@ -252,7 +279,11 @@ mod tests {
             ("#: addresses.curated_calls = '0x70997970C51812dc3A010C7d01b50e0d17dc79c8'", "typing error"),
             ("#: addresses.l1_obls = '0x3333333333333333333333333333333333333333'", "`addresses.l1_chain`"),
             ("#: changes.9.batch_tasks = 0", "`changes.9.batch_tasks`"),
-            ("#: changes.9.validity_slots = 4", "validity_slots"),
+            ("#: changes.9.slot_seconds = 4", "slot_seconds"),
+            ("#: changes.9.validity_slots = 0", "`changes.9.validity_slots`"),
+            ("#: changes.9.attempts = 1000", "`changes.9.attempts`"),
+            ("#: changes.9.chains.1.pin_lag_seconds = 25", "`changes.9.chains.1.pin_lag_seconds`"),
+            ("#: changes.9.chains.2.pin_lag_seconds = 2", "`changes.9.chains.2`"),
             ("#: changes.monday.ranks = 4", "`changes.monday`"),
             ("#: network.edition_3_from = 0", "needs an `edition_2_from`"),
             ("#: not toml", "line 4"),
@@ -287,7 +318,8 @@ mod tests {
             ("#: changes.50.ranks = 2", "", Some("`changes.50`")),
             ("#: network.edition_2_from = 0", "", Some("`network.edition_2_from`")),
             ("", "network.ranks = 2", Some("`changes.SLOT.ranks`")),
-            ("", "chains.1.pin_lag_seconds = 16", Some("`chains.1.pin_lag_seconds`")),
+            ("", "chains.1.pin_lag_seconds = 16", Some("`changes.SLOT.chains.1.pin_lag_seconds`")),
+            ("", "#: changes.110.chains.1.pin_lag_seconds = 16\n#: changes.110.validity_slots = 5", None),
         ] {
             let error =
                 with(new).unwrap().check_replaces(&with(old).unwrap(), 100).err().map(|error| error.to_string());
@@ -297,13 +329,14 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn extension_lines_round_trip(byte in 1..=u8::MAX, slot: u64, ranks in proptest::option::of(1..9_usize)) {
-            let address = Some(Address::repeat_byte(byte));
-            let addresses = Addresses { l1_chain: Some(1), avs_governance: address, ..Addresses::default() };
-            let changes = Changes::from([(slot, Change { aggregator: address, ranks, ..Change::default() })]);
-            let announced = with(&extension_lines(&addresses, &changes)).unwrap();
-            prop_assert_eq!((announced.addresses, announced.changes), (addresses, changes));
+            #[test]
+            fn extension_lines_round_trip(byte in 1..=u8::MAX, slot: u64, ranks in proptest::option::of(1..9_usize)) {
+                let address = Some(Address::repeat_byte(byte));
+                let addresses = Addresses { l1_chain: Some(1), avs_governance: address, ..Addresses::default() };
+    let chains = [(1, ditto_protocol::network::ChainChange { pin_lag_seconds: u64::from(byte % 25) })].into();
+                let changes = Changes::from([(slot, Change { aggregator: address, ranks, chains, ..Change::default() })]);
+                let announced = with(&extension_lines(&addresses, &changes)).unwrap();
+                prop_assert_eq!((announced.addresses, announced.changes), (addresses, changes));
+            }
         }
-    }
 }

@@ -1,8 +1,7 @@
 //! Rules that governance changes at an announced slot.
 //!
-//! The `[network]` table keeps its founding values, so the network id stays the same and nodes stay connected. Only
-//! rules that concern a single slot can change. The others, such as the validity of operations, relate slots to each
-//! other, and a new value could let an occurrence execute twice.
+//! The `[network]` table keeps its founding values, so the network id stays the same and nodes stay connected.
+//! The validity of operations and the pin lags relate slots to each other; `timing.rs` has their transitions.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -17,7 +16,7 @@ use crate::clock::Slot;
 pub type Changes = BTreeMap<Slot, Change>;
 
 /// New values for the [`NetworkConfig`] fields of the same names.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Change {
     pub aggregator: Option<Address>,
@@ -28,6 +27,19 @@ pub struct Change {
     pub verification_gas: Option<u64>,
     pub pre_verification_gas: Option<u64>,
     pub priority_fee_wei: Option<u64>,
+    pub validity_slots: Option<u64>,
+    pub attempts: Option<u64>,
+    pub event_catch_up_slots: Option<u64>,
+    /// By chain id.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub chains: BTreeMap<u64, ChainChange>,
+}
+
+/// A new value for a chain's table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ChainChange {
+    pub pin_lag_seconds: u64,
 }
 
 impl Change {
@@ -37,6 +49,9 @@ impl Change {
         rules.fallback_delay_ms = self.fallback_delay_ms.unwrap_or(rules.fallback_delay_ms);
         rules.batch_tasks = self.batch_tasks.unwrap_or(rules.batch_tasks);
         rules.batch_gas = self.batch_gas.unwrap_or(rules.batch_gas);
+        rules.validity_slots = self.validity_slots.unwrap_or(rules.validity_slots);
+        rules.attempts = self.attempts.unwrap_or(rules.attempts);
+        rules.event_catch_up_slots = self.event_catch_up_slots.unwrap_or(rules.event_catch_up_slots);
         // Changed terms apply in every edition.
         for (new, first, later) in [
             (self.verification_gas, &mut rules.verification_gas, &mut rules.edition_2_verification_gas),
@@ -57,7 +72,8 @@ impl NetworkConfig {
         std::mem::replace(&mut *adopted, changes) != *adopted
     }
 
-    /// The rules in force in a slot. The network id is that of the founding rules, not of the result.
+    /// The rules in force in a slot. Take the network id and the times of slots from the founding rules, not from
+    /// the result.
     #[must_use]
     pub fn at(&self, slot: Slot) -> Cow<'_, Self> {
         let mut rules = Cow::Borrowed(self);
@@ -71,7 +87,7 @@ impl NetworkConfig {
     /// the operations of its last slot expire.
     #[must_use]
     pub fn aggregators(&self, slot: Slot) -> Vec<Address> {
-        let oldest = slot.saturating_sub(self.validity_slots);
+        let oldest = self.first_expiring_from(slot);
         let mut all = vec![self.at(oldest).aggregator];
         all.extend(self.adopted.1.read().range(oldest..).filter_map(|(_, change)| change.aggregator));
         all.dedup();

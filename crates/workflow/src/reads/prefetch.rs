@@ -4,15 +4,15 @@
 use std::sync::Arc;
 
 use ditto_chain::Heads;
-use ditto_protocol::clock::SlotClock;
+use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::proposal::Pin;
 use tokio_util::sync::CancellationToken;
 
 use super::ReadCache;
 use crate::slot::begins;
 
-/// Prefetches for one chain, slot by slot. Never falls behind: a slot without a pin is skipped at its end. If a
-/// clock that was ahead is corrected, it follows the clock back.
+// Released signature, for a lag that never changes.
+#[doc(hidden)]
 pub async fn follow(
     cache: Arc<ReadCache>,
     clock: SlotClock,
@@ -21,12 +21,26 @@ pub async fn follow(
     heads: Heads,
     stopping: CancellationToken,
 ) {
+    let schedule = clock.schedule();
+    let pin_time = move |slot| schedule.start_seconds(slot).saturating_sub(pin_lag_seconds);
+    follow_pins(cache, clock, chain_id, pin_time, heads, stopping).await;
+}
+
+/// Prefetches for one chain, slot by slot. Never falls behind: a slot without a pin is skipped at its end. If a
+/// clock that was ahead is corrected, it follows the clock back.
+pub async fn follow_pins(
+    cache: Arc<ReadCache>,
+    clock: SlotClock,
+    chain_id: u64,
+    pin_time: impl Fn(Slot) -> u64,
+    heads: Heads,
+    stopping: CancellationToken,
+) {
     let mut slot = clock.current().map_or(0, |slot| slot + 1);
     loop {
         let ahead = async {
             // A slot's pin is known at about the slot's start, and never before its time.
-            let at = clock.schedule().start_seconds(slot).saturating_sub(pin_lag_seconds);
-            let Some(head) = heads.pin(at).await else { return };
+            let Some(head) = heads.pin(pin_time(slot)).await else { return };
             let pin = Pin { chain_id, number: head.number, hash: head.hash };
             let count = cache.prefetch(slot, pin).await;
             tracing::debug!(chain = chain_id, slot, count, "prefetched");

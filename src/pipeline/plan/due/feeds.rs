@@ -47,6 +47,6 @@ impl Occurrences {
 
     /// The target chain's pin time. No operator plans a slot before it, so a value that is delivered by then is in time.
     fn feed_time(&self, slot: Slot) -> u64 {
-        self.pinned_at(&self.network.schedule(), self.network.target_chain, slot)
+        self.pin_times(self.network.target_chain).at(slot)
     }
 }

@@ -31,9 +31,9 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, keccak256};
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
-use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed};
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, Region, WorkflowId};
 use ditto_runtime::stage::Deadline;
@@ -175,9 +175,8 @@ impl Occurrences {
         if context.edition.rules().one_in_flight {
             self.executions.follow(context);
         }
-        let start = context.start_seconds;
         for pin in &context.pins {
-            self.blocks.note(pin, start.saturating_sub(self.lag(pin.chain_id)));
+            self.blocks.note(pin, self.pin_times(pin.chain_id).at(context.slot));
         }
     }
 
@@ -228,8 +227,8 @@ impl Occurrences {
             return self.serial_check(workflow, slot).into_iter().collect();
         }
         let schedule = self.network.schedule();
-        let lag = self.lag(self.network.target_chain);
-        let slots = self.slots(workflow, slot);
+        let lag = self.pace(workflow).pin_lag;
+        let attempts = self.network.attempts_in(slot, workflow.events().next().is_some());
         let check = |occurrence, spans: Vec<Span>| TriggerCheck {
             occurrence,
             workflow: workflow.clone(),
@@ -239,33 +238,21 @@ impl Occurrences {
         let may = |span: &Span| workflow.may_be_due(*span, &schedule, lag);
         if let Some(limit) = workflow.limit() {
             // Most workflows with a count have used it up, and stay in the registry.
-            if !workflow.has_period_until(slot, self.network.attempt_every())
-                || self.executions.bitmap.are_used_up(workflow, limit)
-            {
+            if !self.network.ends_period(workflow.id, slot) || self.executions.bitmap.are_used_up(workflow, limit) {
                 return Vec::new();
             }
-            let spans: Vec<Span> = slots.filter_map(|last| self.period(last)).filter(may).collect();
+            let periods = (0..attempts.max(1)).zip(self.network.periods(workflow.id, slot));
+            let spans = periods.map(|(_, period)| Span { first: *period.start(), last: *period.end() });
+            let spans: Vec<Span> = spans.filter(may).collect();
             let due = !spans.is_empty() && workflow.is_open(slot, &schedule, lag);
             let occurrence = Occurrence { workflow: workflow.id, slot };
             return due.then(|| check(occurrence, spans)).into_iter().collect();
         }
         let one = |slot| (Occurrence { workflow: workflow.id, slot }, Span::of(slot));
         let open = |occurrence| !self.in_flight.occurrence_is_over(occurrence);
+        let slots = std::iter::once(slot).chain(self.network.earlier_slots(slot, attempts));
         let checks = slots.map(one).filter(|(occurrence, span)| may(span) && open(*occurrence));
         checks.map(|(occurrence, span)| check(occurrence, vec![span])).collect()
-    }
-
-    /// The slots whose triggers are checked in a slot: itself, and missed ones that may still count.
-    fn slots(&self, workflow: &Workflow, slot: Slot) -> impl Iterator<Item = Slot> + use<> {
-        let events = workflow.events().next().is_some();
-        let attempts = if events { self.network.event_attempts() } else { self.network.attempts };
-        std::iter::once(slot).chain(self.network.earlier_slots(slot, attempts))
-    }
-
-    /// The period that ends in a slot; `None` when it would begin before the first slot.
-    fn period(&self, last: Slot) -> Option<Span> {
-        let first = last.checked_sub(self.network.attempt_every() - 1)?;
-        Some(Span { first, last })
     }
 
     async fn check(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Fired, Unknown> {
@@ -323,15 +310,14 @@ impl Occurrences {
     /// The blocks after the pin of the slot before a span, up to the pin of its last slot.
     async fn window(&self, chain_id: u64, span: Span, context: &SlotContext) -> Result<logs::Window, Unknown> {
         let Some(pin) = pin_of(context, chain_id) else { return Ok(logs::Window::default()) };
-        let schedule = self.network.schedule();
         let (before, to) = tokio::try_join!(
             async {
                 match span.first.checked_sub(1) {
-                    Some(slot) => self.blocks.at(pin, self.pinned_at(&schedule, chain_id, slot)).await,
+                    Some(slot) => self.blocks.at(pin, self.pin_times(chain_id).at(slot)).await,
                     None => Ok(None),
                 }
             },
-            self.blocks.at(pin, self.pinned_at(&schedule, chain_id, span.last)),
+            self.blocks.at(pin, self.pin_times(chain_id).at(span.last)),
         )?;
         Ok(logs::Window { after: before.map(|block| block.number), to })
     }
@@ -351,7 +337,7 @@ impl Occurrences {
         let (block, bytes) = if slot == context.slot {
             (pin, now)
         } else {
-            let time = self.pinned_at(&self.network.schedule(), condition.chain_id, slot);
+            let time = self.pin_times(condition.chain_id).at(slot);
             let Some(block) = self.blocks.at(pin, time).await? else { return Ok(None) };
             (block, returned(self.reads.at(block, read).await)?)
         };
@@ -366,13 +352,8 @@ impl Occurrences {
         Ok(condition.holds(&bytes).then(|| vec![seen]))
     }
 
-    /// The latest time of a block that may be a slot's pin.
-    fn pinned_at(&self, schedule: &SlotSchedule, chain_id: u64, slot: Slot) -> u64 {
-        schedule.start_seconds(slot).saturating_sub(self.lag(chain_id))
-    }
-
-    fn lag(&self, chain_id: u64) -> u64 {
-        self.configs.get(&chain_id).map_or(0, |config| config.pin_lag_seconds)
+    fn pin_times(&self, chain_id: u64) -> PinTimes<'_> {
+        self.network.pin_times(chain_id, self.configs.get(&chain_id).map_or(0, |config| config.pin_lag_seconds))
     }
 }
 

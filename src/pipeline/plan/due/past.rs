@@ -150,7 +150,7 @@ impl Occurrences {
     /// Whether a workflow with several operations in flight is suspended because the last ones reverted. Checked
     /// once per period, because each check queries the chain; until then the last result applies.
     pub(super) async fn is_suspended(&self, workflow: &Workflow, context: &SlotContext) -> bool {
-        if !workflow.has_period_until(context.slot, self.network.attempt_every()) {
+        if !self.network.ends_period(workflow.id, context.slot) {
             return self.ended.is_suspended(workflow.id);
         }
         let past = pin!(self.past(workflow, context));
@@ -176,12 +176,10 @@ impl Occurrences {
         }
         let chain_id = self.network.target_chain;
         let pin = pin_of(context, chain_id).ok_or(Unknown)?;
-        let schedule = self.network.schedule();
         // An overlapping workflow's occurrence may have been carried over.
-        let retries = self.network.event_attempts().saturating_sub(1);
-        let last_attempt = occurrence.slot.saturating_add(retries.saturating_mul(self.network.attempt_every()));
+        let last_attempt = self.network.last_attempt(occurrence.slot);
         let (after, last) = tokio::try_join!(
-            self.blocks.at(pin, self.pinned_at(&schedule, chain_id, occurrence.slot)),
+            self.blocks.at(pin, self.pin_times(chain_id).at(occurrence.slot)),
             self.blocks.at(pin, self.network.valid_until(last_attempt)),
         )?;
         let filter = LogFilter {

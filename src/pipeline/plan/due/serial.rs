@@ -41,11 +41,10 @@ impl Occurrences {
     /// attempted now.
     pub(super) fn serial_check(&self, workflow: &Arc<Workflow>, slot: Slot) -> Option<TriggerCheck> {
         let schedule = self.network.schedule();
-        let lag = self.lag(self.network.target_chain);
-        if workflow.options.is_err() || !workflow.is_open(slot, &schedule, lag) || !workflow.has_triggers() {
+        let pace = self.pace(workflow);
+        if workflow.options.is_err() || !workflow.is_open(slot, &schedule, pace.pin_lag) || !workflow.has_triggers() {
             return None;
         }
-        let pace = self.pace();
         let is_too_new = workflow.takeover().is_some() && !self.network.edition(slot).rules().takeovers;
         if slot < workflow.first_turn(&pace) || is_too_new {
             return None;
@@ -65,23 +64,25 @@ impl Occurrences {
 
     /// Whether a due time is attempted in a slot, unless it was served.
     pub(super) fn is_attempted(&self, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
-        let pace = self.pace();
+        let (pace, every) = (self.pace(workflow), self.network.attempt_every_in(due_slot));
         // A predecessor that had nothing to do at a scheduled time owes nothing. Events keep waiting after such a run.
         let inherits = workflow.takeover().is_some() && workflow.is_scheduled();
         let predecessors = workflow.predecessors.iter().filter(|_| inherits).map(|publication| publication.id);
         let first = workflow.first_attempt(due_slot, &pace);
         let is_attempt = match self.network.edition(slot).rules().staggered_retries {
-            true => due_slots::is_staggered_attempt(workflow.id, first, slot, pace.attempt_every),
-            false => due_slots::is_attempt(first, slot, pace.attempt_every),
+            true => due_slots::is_staggered_attempt(workflow.id, first, slot, every),
+            false => due_slots::is_attempt(first, slot, every),
         };
         // A record of this very slot may be the scheduler's, which full evaluation must be able to contradict.
         let recorded = due_slot + u64::from(due_slot == slot);
         is_attempt && !predecessors.chain([workflow.id]).any(|id| self.in_flight.is_over(id, recorded))
     }
 
-    pub(super) fn pace(&self) -> Pace {
-        let pin_lag = self.lag(self.network.target_chain);
-        Pace { schedule: self.network.schedule(), attempt_every: self.network.attempt_every(), pin_lag }
+    /// The times at a workflow's publication, so that a later change does not move its first slots.
+    pub(super) fn pace(&self, workflow: &Workflow) -> Pace {
+        let pins = self.pin_times(self.network.target_chain);
+        let attempt_every = self.network.attempt_every_in(pins.first_showing(workflow.published_at));
+        Pace { schedule: self.network.schedule(), attempt_every, pin_lag: pins.lag_of(workflow.published_at) }
     }
 
     /// Checks whether a serial workflow is due. Without an answer by the slot's end, this is unknown.
@@ -146,7 +147,7 @@ impl Occurrences {
             return Ok(DueState::NotNow);
         }
         // This operator's last approved operation may execute until its validity is over or the chain shows it.
-        let every = self.network.attempt_every();
+        let every = self.network.attempt_every_in(context.slot);
         let sent = self.in_flight.last_approved(workflow.id, past.last);
         let is_overloaded = self.in_flight.was_overloaded(context.slot.saturating_sub(every));
         // On a full chain, a second operation for the same nonce would take another workflow's room.
@@ -158,7 +159,7 @@ impl Occurrences {
         if self.in_flight.was_just_attempted(workflow.id, context.slot, past.last) {
             return Ok(DueState::InFlight);
         }
-        if !workflow.allows_in(context.edition, due_slot, past.whole, past.success, &self.pace()) {
+        if !workflow.allows_in(context.edition, due_slot, past.whole, past.success, &self.pace(workflow)) {
             if let Some((success, limit)) = past.success.zip(workflow.limit()) {
                 // The interval may count from a due time shortly before the success.
                 let slots = limit.interval_seconds / self.network.slot_seconds;
@@ -197,14 +198,11 @@ impl Occurrences {
 
     /// The slot whose window contains the last of these events; without any, the present slot.
     async fn emitted(&self, events: &Events, context: &SlotContext) -> Result<Slot, Unknown> {
-        let schedule = self.network.schedule();
         let mut last = None;
         for pin in &context.pins {
             let Some(log) = events.logs.iter().rev().find(|log| log.chain_id == pin.chain_id) else { continue };
-            // The first slot whose pin is not before the block.
-            let seen = self.blocks.time(*pin, log.block_number).await?.saturating_add(self.lag(pin.chain_id));
-            let slot = schedule.slot_at_ms(seen.saturating_mul(1_000)).unwrap_or_default();
-            let slot = if schedule.start_seconds(slot) < seen { slot + 1 } else { slot };
+            let time = self.blocks.time(*pin, log.block_number).await?;
+            let slot = self.pin_times(pin.chain_id).first_showing(time);
             last = last.max(Some(slot));
         }
         Ok(last.unwrap_or(context.slot).min(context.slot))

@@ -29,6 +29,7 @@ use ditto_workflow::registry::triggers::{
 };
 
 mod chain;
+mod changes;
 mod edits;
 mod executed;
 mod feeds;
@@ -164,7 +165,7 @@ impl Operator {
 
     fn context(&self, slot: Slot) -> SlotContext {
         let pin = {
-            let number = (slot * SLOT_SECONDS - self.lag) / BLOCK_SECONDS;
+            let number = (self.occurrences.network.pin_times(CHAIN, self.lag).at(slot) - GENESIS) / BLOCK_SECONDS;
             Pin { chain_id: CHAIN, number, hash: self.chain.lock().unwrap().hash(number) }
         };
         let pins = vec![pin];

@@ -26,7 +26,7 @@ impl Occurrences {
 
     /// A slot from `from` on before which a workflow has no check; `None` if it never has one again.
     pub(crate) fn next_check(&self, workflow: &Workflow, from: Slot, context: &SlotContext) -> Option<Slot> {
-        let pace = self.pace();
+        let pace = self.pace(workflow);
         let schedule = &pace.schedule;
         let is_serial = workflow.is_serial(context.edition);
         let is_expired = self.expiry(workflow, context).is_some_and(|expiry| expiry <= from);
@@ -53,7 +53,8 @@ impl Occurrences {
                 && !self.executions.served_in(workflow, *due_slot, context).is_some_and(is_settled)
         };
         let open = self.due_slots.last(workflow, earliest, context.slot, schedule).filter(is_open);
-        let mut slots = from..=due.unwrap_or(soon + pace.attempt_every * MAX_BACKOFF_PERIODS);
+        let every = self.network.attempt_every_in(open.unwrap_or(from));
+        let mut slots = from..=due.unwrap_or(from + every * (1 + MAX_BACKOFF_PERIODS));
         let retry = open.and_then(|due_slot| slots.find(|slot| self.is_attempted(workflow, due_slot, *slot)));
         let last = retry.or(due).unwrap_or(from + HORIZON_SECONDS / schedule.slot_seconds.max(1));
         Some(workflow.next_due_time(soon + 1, last, schedule).unwrap_or(last))
@@ -63,7 +64,7 @@ impl Occurrences {
     pub(crate) fn expiry(&self, workflow: &Workflow, context: &SlotContext) -> Option<Slot> {
         // Other workflows carry occurrences beyond their validity.
         let grace = if workflow.is_serial(context.edition) { 1 } else { HORIZON_SECONDS };
-        (workflow.valid_until != 0).then(|| self.pace().slot_from(workflow.valid_until.saturating_add(grace)))
+        (workflow.valid_until != 0).then(|| self.pace(workflow).slot_from(workflow.valid_until.saturating_add(grace)))
     }
 
     /// Whether a skipped slot needs no record, because no due time of the workflow stays open until a retry.
@@ -73,7 +74,7 @@ impl Occurrences {
             .filter(|trigger| !matches!(trigger, Trigger::Event(_) | Trigger::Condition(_) | Trigger::Limit(_)));
         match (schedules.next(), schedules.next()) {
             (None, _) => true,
-            (Some(Trigger::Interval { every, .. }), None) if *every <= self.network.attempt_every() => true,
+            (Some(Trigger::Interval { every, .. }), None) if *every <= self.network.attempt_every_in(slot) => true,
             _ => !workflow.is_serial(self.network.edition(slot)),
         }
     }
@@ -81,5 +82,6 @@ impl Occurrences {
     /// Whether timers that were set in one slot are valid in another.
     pub(crate) fn has_same_rules(&self, one: Slot, other: Slot) -> bool {
         self.network.edition(one) == self.network.edition(other)
+            && self.network.validity_in(one) == self.network.validity_in(other)
     }
 }

@@ -127,7 +127,7 @@ impl Occurrences {
     ) -> Result<(u64, Pin), Unknown> {
         let Some(pin) = pin_of(context, chain_id) else { return Err(Unknown) };
         let oldest = self.oldest(workflow, cursor.parts.first().copied().unwrap_or(context.slot));
-        let seen = cursor.served.map(|slot| self.pinned_at(&self.network.schedule(), chain_id, slot));
+        let seen = cursor.served.map(|slot| self.pin_times(chain_id).at(slot));
         let after = self.blocks.at(pin, oldest.max(seen.unwrap_or(workflow.events_since()))).await?;
         Ok((after.map_or(0, |block| block.number), pin))
     }
@@ -196,11 +196,10 @@ impl Occurrences {
         slot: Slot,
         context: &SlotContext,
     ) -> Result<(Vec<Event>, Vec<Event>), Unknown> {
-        let schedule = self.network.schedule();
         let mut ends = BTreeMap::new();
         for pin in &context.pins {
             if logs.iter().any(|log| log.chain_id == pin.chain_id) {
-                let end = self.blocks.at(*pin, self.pinned_at(&schedule, pin.chain_id, slot)).await?;
+                let end = self.blocks.at(*pin, self.pin_times(pin.chain_id).at(slot)).await?;
                 ends.insert(pin.chain_id, end.map(|end| end.number));
             }
         }

@@ -104,8 +104,7 @@ impl Executions {
         let published = self.network.schedule().slot_at_ms(publication.published_at.saturating_mul(1_000));
         let was_always_serial = is_serial_in(published.unwrap_or_default());
         // Operations of the first edition stay valid for some slots after its end.
-        let stays_in_lane =
-            was_always_serial || is_serial_in(context.slot.saturating_sub(self.network.attempt_every()));
+        let stays_in_lane = was_always_serial || is_serial_in(self.network.first_retried_from(context.slot));
         if publication.overlap || publication.id >= LANES || !stays_in_lane {
             return self.scan(publication, context).await;
         }
