@@ -22,6 +22,7 @@ use ditto_runtime::owner;
 use ditto_runtime::stage::StageConfig;
 use ditto_runtime::store::WriterConfig;
 use ditto_sandbox::SandboxConfig;
+use ditto_tx::web3signer;
 use serde::{Deserialize, Serialize};
 
 pub use self::stake::StakeConfig;
@@ -97,6 +98,9 @@ pub struct KeysConfig {
     pub consensus: SecretSource,
     /// The delegated signer's key (secp256k1): signs proposals.
     pub signer: SecretSource,
+    /// Signs instead of `signer`, which is then not read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub web3signer: Option<web3signer::Config>,
 }
 
 impl Default for KeysConfig {
@@ -105,6 +109,7 @@ impl Default for KeysConfig {
         Self {
             consensus: SecretSource::env_or_file("CONSENSUS_PRIVATE_KEY", "/etc/ditto/consensus.json"),
             signer: SecretSource::env_or_file("EXECUTOR_PRIVATE_KEY", "/etc/ditto/signer.json"),
+            web3signer: None,
         }
     }
 }

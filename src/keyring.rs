@@ -5,19 +5,59 @@ use alloy::signers::local::PrivateKeySigner;
 use ditto_core::exposed::shown;
 use ditto_core::keystore::{Kept, KeyKind, SecretSource};
 use ditto_protocol::bls::SecretKey;
+use ditto_tx::Signer;
+use ditto_tx::web3signer::Web3Signer;
 
-use crate::config::OperatorConfig;
+use crate::config::{KeysConfig, OperatorConfig};
 
 /// The keys with which an operator signs.
-pub struct Keys {
+pub struct Keys<S = PrivateKeySigner> {
     /// The consensus key.
     pub consensus: SecretKey,
     /// The delegated signer.
-    pub signer: PrivateKeySigner,
+    pub signer: S,
+}
+
+/// The keys, with a delegated signer that may be remote.
+pub type NodeKeys = Keys<Signer>;
+
+impl NodeKeys {
+    /// Reads the keys from the configured sources. Does not connect to a remote signer.
+    ///
+    /// # Errors
+    /// Names the field and the fix; never the content.
+    pub fn open(config: &OperatorConfig) -> anyhow::Result<Self> {
+        Ok(Self { consensus: Keys::consensus(config)?, signer: config.keys.open_signer()? })
+    }
+}
+
+impl KeysConfig {
+    /// The delegated signer: `[keys.web3signer]`, or else `[keys.signer]`.
+    ///
+    /// # Errors
+    /// As [`NodeKeys::open`].
+    pub fn open_signer(&self) -> anyhow::Result<Signer> {
+        Ok(match &self.web3signer {
+            Some(remote) => Web3Signer::new(remote)?.into(),
+            None => self.local_signer()?.into(),
+        })
+    }
+
+    pub(crate) fn local_signer(&self) -> anyhow::Result<PrivateKeySigner> {
+        let secret = self.signer.load_key("keys.signer", KeyKind::Ecdsa)?;
+        PrivateKeySigner::from_bytes(&B256::from(*secret.expose()))
+            .map_err(|_| anyhow::anyhow!("`keys.signer`: not a secp256k1 key: zero, or not below the curve's order"))
+    }
+
+    /// The keys that are read on this machine, with their tables' names.
+    pub(crate) fn local(&self) -> impl Iterator<Item = (&'static str, &SecretSource)> {
+        let signer = self.web3signer.is_none().then_some(("keys.signer", &self.signer));
+        [("keys.consensus", &self.consensus)].into_iter().chain(signer)
+    }
 }
 
 impl Keys {
-    /// Reads the keys from the configured sources.
+    /// Reads both keys from this machine.
     ///
     /// # Errors
     /// Names the field and the fix; never the content.
@@ -28,7 +68,6 @@ impl Keys {
     /// The keys' files that the next start would not find, or could not read, with the fix. Opens no keystore.
     #[must_use]
     pub fn lacking(config: &OperatorConfig) -> Vec<String> {
-        let keys = [("keys.consensus", &config.keys.consensus), ("keys.signer", &config.keys.signer)];
         let lacks = |(field, source): (&str, &SecretSource)| {
             let password = || {
                 let file = source.password_file.clone().map(SecretSource::file)?;
@@ -49,7 +88,7 @@ impl Keys {
             };
             error.map(|error| error.to_string())
         };
-        keys.into_iter().filter_map(lacks).collect()
+        config.keys.local().filter_map(lacks).collect()
     }
 
     /// Reads only the consensus key.
@@ -62,14 +101,12 @@ impl Keys {
             .map_err(|error| anyhow::anyhow!("`keys.consensus`: {error}; is it a BLS12-381 key?"))
     }
 
-    /// Reads only the delegated signer's key.
+    /// Reads only the delegated signer's local key.
     ///
     /// # Errors
     /// As [`Self::load`].
     pub fn signer(config: &OperatorConfig) -> anyhow::Result<PrivateKeySigner> {
-        let secret = config.keys.signer.load_key("keys.signer", KeyKind::Ecdsa)?;
-        PrivateKeySigner::from_bytes(&B256::from(*secret.expose()))
-            .map_err(|_| anyhow::anyhow!("`keys.signer`: not a secp256k1 key: zero, or not below the curve's order"))
+        config.keys.local_signer()
     }
 }
 

@@ -279,7 +279,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
             let which =
                 "which DittoEntryPoint? Give `--node-url URL --contract-addr ADDRESS`, or set `executor.entry_point`";
             let (target, keys) = source.executor().context(which)?.context(which)?;
-            epoch::arrange(&target, executor::signer(&keys)?, &options)?;
+            epoch::arrange_with(&target, keys.open_signer()?, &options)?;
         }
         Command::Status { source, options } => status::act(&source, &options)?,
         Command::Generate(options) => keys::generate(&options)?,

@@ -22,6 +22,7 @@ use ditto_sandbox::Sandbox;
 use ditto_settlement::evidence::Store;
 use ditto_settlement::tx::Account;
 use ditto_stake::rewards::Books;
+use ditto_tx::Signer;
 use tokio::sync::{Notify, mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -33,6 +34,7 @@ use crate::duties::stake;
 use crate::duties::standby::{self, Standby};
 use crate::duties::vaults;
 pub use crate::keyring::Keys;
+use crate::keyring::NodeKeys;
 use crate::observe::agreement;
 use crate::observe::checks::neighbour::{self, Neighbour};
 use crate::observe::checks::rules::Rules;
@@ -110,7 +112,7 @@ impl Node {
         let metrics = Metrics::install("ditto-operator", env!("CARGO_PKG_VERSION"))?;
         crate::observe::metrics::describe();
         let config = Arc::new(config);
-        let keys = Keys::load(&config)?;
+        let keys = NodeKeys::open(&config)?;
         let contracts = config.contracts().ok_or_else(|| anyhow::anyhow!("the target chain names no contracts"))?;
         make_state_dir(&config)?;
         disk::watch(&config.state_dir);
@@ -130,6 +132,9 @@ impl Node {
         let (rules_ready, agreement_ready) = (readiness.check("rules"), readiness.check("agreement"));
         let (turns_ready, load_ready) = (readiness.check("turns"), readiness.check("load"));
         disk::follow(readiness.check("disk"), stop.clone());
+        if let Signer::Remote(remote) = &keys.signer {
+            tokio::spawn(stop.clone().run_until_cancelled_owned(remote.clone().monitor(&readiness)));
+        }
         reload::report_to(readiness.check("configuration"));
         let executor_ready = config.executor.entry_point.map(|_| readiness.check("executor"));
         let history = History::start(&config.state_dir, config.history)
@@ -141,7 +146,7 @@ impl Node {
         let clock = SlotClock::new(config.network.schedule(), clock);
         let (triggers_ready, trials_ready) = (readiness.check("triggers"), readiness.check("trials"));
         tokio::spawn(stats.failures.clone().watch(clock.clone(), triggers_ready, trials_ready, stop.clone()));
-        let status = StatusSource::new(&config, &clock, &stats, &readiness, &keys);
+        let status = StatusSource::with_keys(&config, &clock, &stats, &readiness, &keys);
         let serving = serve(&config.telemetry, metrics, readiness.clone(), status.answers()).await?;
 
         let mut chains = BTreeMap::new();
@@ -315,11 +320,11 @@ impl Node {
         // The standby's ledger knows which nonces an earlier run has used.
         let account = standby.as_ref().map(Standby::account);
         let fills_gaps = account.is_none();
-        let own = || Arc::new(Account::new(keys.signer.clone(), target, []));
+        let own = || Arc::new(Account::with_signer(keys.signer.clone(), target, []));
         let account = account.or_else(|| config.executor.entry_point.map(|_| own()));
         let presence = (config.activation == Activation::Automatic).then(|| {
             let rpc = chains[&target].rpc().clone();
-            Presence::begin(rpc, contracts.obls, keys.signer.clone(), account.clone())
+            Presence::with_signer(rpc, contracts.obls, keys.signer.clone(), account.clone())
         });
         // The executor's records of other executors are judged in the certification rounds.
         let records = ditto_executor::checks::Records::default();
@@ -396,7 +401,7 @@ impl Node {
         tokio::spawn(income.follow(reader, stop.clone()));
         let ends = Ends { transport: Arc::new(network.clone()), events };
         let Ends { transport, events } = match interpose {
-            Some(interpose) => interpose(ends, &keys, domain),
+            Some(interpose) => interpose(ends, &Keys::load(&config)?, domain),
             None => ends,
         };
         let pipeline = pipeline::start(Deps {
@@ -528,7 +533,7 @@ fn certify(
     Ok(stake::Deps { config, l1, clock, account, report: stake::Report::new(), verdicts })
 }
 
-fn journal(config: &OperatorConfig, keys: &Keys, clock: &SlotClock) -> anyhow::Result<Journal> {
+fn journal(config: &OperatorConfig, keys: &NodeKeys, clock: &SlotClock) -> anyhow::Result<Journal> {
     let identity = Journal::identity(&config.network.name, config.network.target_chain, &keys.consensus.public());
     // Nothing can have been signed before slot 0.
     Ok(Journal::open(&config.state_dir, &identity, &config.journal, clock.current().unwrap_or_default())?)
@@ -536,7 +541,7 @@ fn journal(config: &OperatorConfig, keys: &Keys, clock: &SlotClock) -> anyhow::R
 
 /// Opens the record of failed attempts. Without it, an operator follows the majority, so neither a damaged file nor a
 /// full disk stops it.
-fn in_flight(config: &OperatorConfig, keys: &Keys) -> InFlight {
+fn in_flight(config: &OperatorConfig, keys: &NodeKeys) -> InFlight {
     let network = format!("{}/eip155:{}", config.network.name, config.network.target_chain);
     let key = alloy::hex::encode(keys.consensus.public().to_bytes());
     match InFlight::open(&config.state_dir, &network, &key) {

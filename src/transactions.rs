@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use alloy::primitives::utils::{format_ether, format_units};
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
-use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{Revert, SolCall, SolError, SolInterface};
 use anstream::println;
 use anyhow::{Context, bail};
@@ -17,6 +16,7 @@ use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_executor::contracts::DittoEntryPoint::DittoEntryPointErrors;
 use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors;
 use ditto_stake::bindings::treasury::Rewards::RewardsErrors;
+use ditto_tx::Signer;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -42,7 +42,7 @@ pub struct SendFlags {
 /// The sender, with or without its key.
 pub(crate) struct Caller {
     pub address: Address,
-    pub key: Option<PrivateKeySigner>,
+    pub key: Option<Signer>,
     /// Its role for the operator.
     pub role: &'static str,
 }
@@ -125,8 +125,8 @@ impl ContractView {
     }
 
     /// A sender with this key, at the current gas price.
-    pub async fn sender(&self, key: PrivateKeySigner) -> anyhow::Result<Sender> {
-        Sender::new(self.rpc.clone(), key, self.block.base_fee_per_gas.saturating_to()).await
+    pub async fn sender(&self, key: Signer) -> anyhow::Result<Sender> {
+        Sender::with_signer(self.rpc.clone(), key, self.block.base_fee_per_gas.saturating_to()).await
     }
 
     /// A controller's registration at OBLS; `None` when it is not registered.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, B256};
-use alloy::signers::Signer;
+use alloy::signers::Signer as _;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded, OPERATOR_FLAG_VARIABLES};
@@ -17,6 +17,8 @@ use ditto_p2p::P2pConfig;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
+use ditto_tx::Signer;
+use ditto_tx::web3signer::{self, Web3Signer};
 use serde::{Deserialize, Serialize};
 
 pub use ditto_settlement::config::{
@@ -79,12 +81,15 @@ pub struct KeysConfig {
     /// The ECDSA key that pays for submissions and identifies the aggregator to its peers; its address is
     /// `network.aggregator`.
     pub submitter: SecretSource,
+    /// Signs instead of `submitter`, which is then not read.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub web3signer: Option<web3signer::Config>,
 }
 
 impl Default for KeysConfig {
     /// The keystore's path in the packages.
     fn default() -> Self {
-        Self { submitter: SecretSource::file("/etc/ditto/submitter.json") }
+        Self { submitter: SecretSource::file("/etc/ditto/submitter.json"), web3signer: None }
     }
 }
 
@@ -113,6 +118,18 @@ pub enum KeyError {
          signer's key of an operator, or set the rank to 0 where no other process uses this key"
     )]
     TheAggregator { found: Address },
+}
+
+/// Why the submitter, local or remote, cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum SignerError {
+    #[error(transparent)]
+    Local(#[from] KeyError),
+    #[error(transparent)]
+    Remote(#[from] web3signer::Error),
+    /// The remote key is not the one for this node's role.
+    #[error("{}", .0.to_string().replace("keys.submitter", "keys.web3signer.address"))]
+    RemoteKey(KeyError),
 }
 
 /// Extends a log filter: a directive for this crate also holds for the crate of the pipeline.
@@ -203,7 +220,7 @@ impl AggregatorConfig {
         })
     }
 
-    /// Reads the submitter key. It must be the network aggregator's key; for a standby, it must not be.
+    /// Reads the local submitter key. It must be the network aggregator's key; for a standby, it must not be.
     ///
     /// # Errors
     /// Names the key and the fix.
@@ -213,17 +230,36 @@ impl AggregatorConfig {
         Ok(signer)
     }
 
-    /// Like [`Self::submitter`], but also accepts a key to which governance has announced a change.
+    /// Like [`Self::submitter`], but uses `[keys.web3signer]` if it is set.
     ///
     /// # Errors
     /// Names the key and the fix.
-    pub async fn announced_submitter(&self) -> Result<PrivateKeySigner, KeyError> {
-        let signer = self.local_key()?;
+    pub fn signer(&self) -> Result<Signer, SignerError> {
+        self.checked(self.open_signer()?)
+    }
+
+    /// Like [`Self::signer`], but also accepts a key to which governance has announced a change.
+    ///
+    /// # Errors
+    /// Names the key and the fix.
+    pub async fn announced_submitter(&self) -> Result<Signer, SignerError> {
+        let signer = self.open_signer()?;
         if self.standby.rank == 0 && self.check_submitter(signer.address()).is_err() {
             self.adopt_announcement().await;
         }
-        self.check_submitter(signer.address())?;
-        Ok(signer)
+        self.checked(signer)
+    }
+
+    fn open_signer(&self) -> Result<Signer, SignerError> {
+        Ok(match &self.keys.web3signer {
+            Some(remote) => Web3Signer::new(remote)?.into(),
+            None => self.local_key()?.into(),
+        })
+    }
+
+    fn checked(&self, signer: Signer) -> Result<Signer, SignerError> {
+        let wrong = if self.keys.web3signer.is_some() { SignerError::RemoteKey } else { SignerError::Local };
+        self.check_submitter(signer.address()).map(|()| signer).map_err(wrong)
     }
 
     /// Adopts the announced changes, if an endpoint answers.

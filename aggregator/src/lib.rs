@@ -6,6 +6,7 @@
 
 pub mod config;
 pub mod doctor;
+mod identity;
 pub mod node;
 mod old_names;
 pub mod status;

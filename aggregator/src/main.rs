@@ -16,7 +16,7 @@ use ditto_core::doctor::network::{Shared, ask};
 use ditto_core::doctor::show as show_findings;
 use ditto_core::hardening::forbid_dumps;
 use ditto_core::keystore::command::{self, KeystoreCommand};
-use ditto_core::onchain_config::ContractFlags;
+use ditto_core::onchain_config::{ContractFlags, parse_with_contract};
 use ditto_core::telemetry::catalog::{catalog, table};
 use ditto_core::telemetry::reload::InForce;
 use ditto_core::telemetry::{Metrics, log};
@@ -167,7 +167,7 @@ fn main() -> ExitCode {
     if let Err(error) = forbid_dumps() {
         eprintln!("ditto-aggregator: cannot disable core dumps: {error}");
     }
-    let done = match Cli::parse().command {
+    let done = match parse_with_contract::<Cli>(std::env::args_os()).unwrap_or_else(|error| error.exit()).command {
         Command::Run(source) => run(&source),
         Command::Config { what: ConfigCommand::Check { source, offline } } => check(&source, offline),
         Command::Doctor { source, json } => run_doctor(&source, json),
@@ -216,7 +216,7 @@ fn run(source: &Source) -> anyhow::Result<ExitCode> {
         let stop = CancellationToken::new();
         let (mut term, mut int) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
         let mut hangup = signal(SignalKind::hangup())?;
-        let running = node::run(config, in_force.clients(), signer, metrics, stop.clone());
+        let running = node::run_with_signer(config, in_force.clients(), signer, metrics, stop.clone());
         tokio::pin!(running);
         loop {
             tokio::select! {
@@ -254,7 +254,10 @@ fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
     for (id, chain) in &config.chains {
         Rpc::new(*id, chain)?;
     }
-    let signer = if offline { config.submitter()? } else { runtime.block_on(config.announced_submitter())? };
+    let signer = if offline { config.signer()? } else { runtime.block_on(config.announced_submitter())? };
+    if let (ditto_tx::Signer::Remote(remote), false) = (&signer, offline) {
+        runtime.block_on(remote.probe())?;
+    }
     anyhow::ensure!(warnings == 0, "fix the warnings above: the values are well-formed, but almost certainly mistakes");
     if let Some(announced) = &announced {
         announced.doubtful.iter().for_each(|doubtful| eprintln!("warning: {doubtful}"));

@@ -10,7 +10,7 @@ use ditto_chain::{Clients, ContractsConfig, Heads, RpcConfigError};
 use ditto_core::onchain_config::Follower;
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, TelemetryError, supervisor};
-use ditto_p2p::admission::{AcceptedSets, SetAdmission, SubmitterIdentity};
+use ditto_p2p::admission::{AcceptedSets, SetAdmission};
 use ditto_p2p::{self as p2p, KeyFileError, Network, P2pError};
 use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
@@ -18,6 +18,7 @@ use ditto_runtime::owner;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::service::{self, Checks, Service, ServiceError};
 use ditto_settlement::submit::RightOfWay;
+use ditto_tx::Signer;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -61,15 +62,27 @@ pub enum StartError {
     LedgerFailed,
 }
 
+// Released signature.
+#[doc(hidden)]
+pub async fn run(
+    config: AggregatorConfig,
+    clients: Clients,
+    key: PrivateKeySigner,
+    metrics: Metrics,
+    stop: CancellationToken,
+) -> Result<bool, StartError> {
+    run_with_signer(config, clients, key.into(), metrics, stop).await
+}
+
 /// Runs an aggregator until `stop`, and then drains it. `clients` gets the chain's client. Returns `true` if no
 /// work is left.
 ///
 /// # Errors
 /// Why the aggregator does not start, or cannot continue.
-pub async fn run(
+pub async fn run_with_signer(
     config: AggregatorConfig,
     clients: Clients,
-    signer: PrivateKeySigner,
+    signer: Signer,
     metrics: Metrics,
     stop: CancellationToken,
 ) -> Result<bool, StartError> {
@@ -122,6 +135,9 @@ pub async fn run(
         let term = watch_term(config.network.clone(), signer.address(), clock.clone(), readiness.check("term"));
         tokio::spawn(around.clone().run_until_cancelled_owned(term));
     }
+    if let Signer::Remote(remote) = &signer {
+        tokio::spawn(around.clone().run_until_cancelled_owned(remote.clone().monitor(&readiness)));
+    }
     let keypair = p2p::load_or_create(&config.state_dir)?;
     let (to_events, events) = mpsc::channel(EVENTS);
     let (network, p2p_service) = p2p::spawn(
@@ -129,7 +145,7 @@ pub async fn run(
         &config.network.realm(&chain),
         config.network.target_chain,
         keypair,
-        Arc::new(SubmitterIdentity::new(signer.clone())),
+        crate::identity::of(&signer),
         Arc::new(admission.clone()),
         to_events,
         peers.clone(),

@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use clap::Parser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use ditto_core::console;
+use ditto_core::onchain_config::parse_with_contract;
 
 /// The options of [`super::source::Source`], which all take a value.
 const CONFIG_OPTIONS: [&str; 6] = ["--config", "--set", "--preset", "--node-url", "--contract-addr", "-c"];
@@ -17,7 +18,7 @@ pub fn parse<C: Parser>() -> C {
     let words = gathered(std::env::args_os().collect());
     // Below `workflow`, the same words mean something else.
     let of_workflow = words.iter().skip(1).find(|word| !is_flag(word)).is_some_and(|word| word == "workflow");
-    C::try_parse_from(words).unwrap_or_else(|error| refuse(&error, of_workflow))
+    parse_with_contract(words).unwrap_or_else(|error| refuse(&error, of_workflow))
 }
 
 fn refuse(error: &clap::Error, of_workflow: bool) -> ! {

@@ -17,7 +17,6 @@ use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
 use crate::duties::challenges::{Answer, Challenger, SlasherClient, files};
-use crate::keyring::Keys;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{BOLD, DIM};
 
@@ -93,7 +92,7 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
             already(flags, text, &json!({ "slashes": false }))
         }
         ProofStatus::Slashes | ProofStatus::Blocked => {
-            let key = Keys::signer(config)?;
+            let key = config.keys.open_signer()?;
             let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
             let call = Call {
                 what: &format!("slash {} on L1 for double signing; this cannot be undone", evidence.operator),
@@ -196,7 +195,7 @@ impl ChallengeClient {
     async fn prove(&self, file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
         let record = evidence::read(file);
         let answer = self.ask(&record).await?;
-        let key = Keys::signer(config)?;
+        let key = config.keys.open_signer()?;
         let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
         let operator = record.evidence.map_or(Address::ZERO, |evidence| evidence.operator);
         match answer {

@@ -11,7 +11,7 @@ use ditto_core::telemetry::log;
 
 use super::executor::{ExecutorTarget, NotConnected};
 use crate::config::OperatorConfig;
-use crate::keyring::Keys;
+use crate::keyring::NodeKeys;
 
 /// Reads everything that the start reads, and compares it with the network's contract and nodes unless `offline`. Prints
 /// problems, and then returns `false`.
@@ -23,7 +23,7 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
     let config = &loaded.value;
     log::check(&config.telemetry.log)?;
     config.sandbox.check()?;
-    let keys = Keys::load(config)?;
+    let keys = NodeKeys::open(config)?;
     let chains: Vec<Rpc> =
         config.chains.iter().map(|(chain, table)| Rpc::new(*chain, table)).collect::<Result<_, _>>()?;
     for old in &loaded.old_names {
@@ -43,6 +43,9 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
                     silent.extend(causes.into_iter().map(|cause| format!("`chains.{}.rpc`: {cause}", chain.chain())));
                 }
             }
+        }
+        if let ditto_tx::Signer::Remote(remote) = &keys.signer {
+            wrong.extend(runtime.block_on(remote.probe()).err().map(|error| error.to_string()));
         }
         if let Some(target) = ExecutorTarget::of(config) {
             let rpc = Arc::new(Rpc::new(target.chain, &target.endpoints)?);

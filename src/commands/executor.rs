@@ -4,13 +4,12 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::Address;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::Context;
 use ditto_chain::{Batcher, ChainConfig, Head, Heads, Rpc, RpcError};
 use ditto_core::config::Layers;
 use ditto_core::config::OPERATOR_FLAG_VARIABLES;
-use ditto_core::keystore::KeyKind;
 use ditto_core::telemetry::status::{ChainStatus, Status};
 use ditto_core::telemetry::{Check, Metrics, Readiness, StatusFn, TelemetryConfig, disk, log, serve, supervisor};
 use ditto_executor::config::ExecutorConfig;
@@ -18,6 +17,7 @@ use ditto_executor::node::Node;
 use ditto_executor::service::Executor;
 use ditto_executor::skip_reason::SkipReason;
 use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_tx::Signer;
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
@@ -130,14 +130,25 @@ pub fn keys(overrides: &[(String, String)]) -> anyhow::Result<KeysConfig> {
     Ok(settings(overrides)?.keys)
 }
 
-/// The delegated signer's key.
-///
-/// # Errors
-/// Names the field and the fix; never the content.
+// Released name.
+#[doc(hidden)]
 pub fn signer(keys: &KeysConfig) -> anyhow::Result<PrivateKeySigner> {
-    let secret = keys.signer.load_key("keys.signer", KeyKind::Ecdsa)?;
-    PrivateKeySigner::from_bytes(&B256::from(*secret.expose()))
-        .map_err(|_| anyhow::anyhow!("`keys.signer`: not a secp256k1 key: zero, or not below the curve's order"))
+    keys.local_signer()
+}
+
+/// A secret that all processes with this signer share. A remote signer yields one only if it answers, and signs
+/// deterministically.
+async fn shared_secret(signer: &Signer) -> Vec<u8> {
+    match signer {
+        Signer::Local(key) => key.to_bytes().to_vec(),
+        Signer::Remote(remote) => match remote.sign(b"DITTO-SIGNER-NEIGHBOUR").await {
+            Ok(signature) => signature.as_bytes().to_vec(),
+            Err(error) => {
+                tracing::warn!(%error, "a second process with this signer will not be detected");
+                rand::random::<[u8; 32]>().to_vec()
+            }
+        },
+    }
 }
 
 /// Runs until SIGTERM or SIGINT, and then deactivates the executor if `auto_deactivate` is set.
@@ -147,7 +158,7 @@ pub fn signer(keys: &KeysConfig) -> anyhow::Result<PrivateKeySigner> {
 pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactivate: bool) -> anyhow::Result<()> {
     let settings = settings(overrides)?;
     log::install(&settings.telemetry.log)?;
-    let signer = signer(&settings.keys)?;
+    let signer = settings.keys.open_signer()?;
     tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(async {
         let metrics = Metrics::install("ditto-operator", env!("CARGO_PKG_VERSION"))?;
         crate::observe::metrics::describe_all();
@@ -168,14 +179,18 @@ pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactiv
         // Until here, a signal ends the process at once.
         let mut terminate = signal(SignalKind::terminate())?;
         let mut interrupt = signal(SignalKind::interrupt())?;
+        if let Signer::Remote(remote) = &signer {
+            tokio::spawn(stop.clone().run_until_cancelled_owned(remote.clone().monitor(&readiness)));
+        }
         let alone = readiness.check("alone");
-        let neighbour = neighbour::watch_for(signer.to_bytes().as_slice(), stop.clone()).await;
+        let neighbour = neighbour::watch_for(&shared_secret(&signer).await, stop.clone()).await;
         tokio::spawn(report_doppelganger(neighbour, alone.clone(), stop.clone()));
         let directory = settings.state_dir.map(|directory| directory.join("executor"));
         let checks = (readiness.check("executor"), alone);
         let (endpoints, entry_point) = (&target.endpoints, target.entry_point);
         let executor =
-            Executor::alone(target.chain, endpoints, entry_point, signer, settings.executor, directory, checks).await?;
+            Executor::stand_alone(target.chain, endpoints, entry_point, signer, settings.executor, directory, checks)
+                .await?;
         let status = status(known, &executor, &readiness, began);
         let serving = serve(&settings.telemetry, metrics, readiness.clone(), status).await?;
         let (chain, mut heads, stopping) = (readiness.check("chain"), executor.heads.clone(), stop.clone());

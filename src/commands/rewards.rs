@@ -18,7 +18,6 @@ use ditto_stake::rewards::{Books, Earned, Epochs, Standing, Tree};
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
-use crate::keyring::Keys;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{BOLD, DIM};
 
@@ -93,7 +92,8 @@ impl Account {
         let address = match options.account {
             Some(account) => account,
             None => {
-                let signer = Keys::signer(config).context("no account is known: pass `--account ADDRESS`")?.address();
+                let signer =
+                    config.keys.open_signer().context("no account is known: pass `--account ADDRESS`")?.address();
                 let controller = now.controller_of(signer).await?;
                 if controller.is_zero() {
                     bail!("{signer} is no operator's delegated signer: name the account with `--account ADDRESS`");
@@ -169,7 +169,7 @@ impl Account {
         let list = self.standing.sums.list();
         let index = list.iter().position(|earned| earned.account == self.earned.account);
         let proof = Tree::new(&list).proof(index.context("the account has earned nothing")?);
-        let key = Keys::signer(config)?;
+        let key = config.keys.open_signer()?;
         let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
         let (account, ether) = (self.earned.account, format_ether(self.claimable()));
         let call = Call {

@@ -11,6 +11,7 @@ use anyhow::Context;
 use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_settlement::tx::Account;
+use ditto_tx::Signer;
 use tokio::task::JoinHandle;
 
 use crate::transactions::ContractView;
@@ -33,7 +34,7 @@ pub struct Presence {
 struct Activator {
     rpc: Arc<Rpc>,
     obls: Address,
-    signer: PrivateKeySigner,
+    signer: Signer,
     /// The shared source of the signer's nonces, if the operator is a standby.
     account: Option<Arc<Account>>,
 }
@@ -43,6 +44,10 @@ impl Presence {
     /// only now. `account` is shared with the other senders of this process that use the signer.
     #[must_use]
     pub fn begin(rpc: Arc<Rpc>, obls: Address, signer: PrivateKeySigner, account: Option<Arc<Account>>) -> Self {
+        Self::with_signer(rpc, obls, signer.into(), account)
+    }
+
+    pub(crate) fn with_signer(rpc: Arc<Rpc>, obls: Address, signer: Signer, account: Option<Arc<Account>>) -> Self {
         let activator = Activator { rpc, obls, signer, account };
         let task = tokio::spawn(activator.clone().keep_active());
         Self { activator, task }

@@ -25,7 +25,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::OperatorConfig;
 use crate::duties::stake;
-use crate::keyring::Keys;
+use crate::keyring::{Keys, NodeKeys};
 use crate::observe::income::Income;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
@@ -79,6 +79,17 @@ impl StatusSource {
         stats: &Arc<SlotStats>,
         readiness: &Readiness,
         keys: &Keys,
+    ) -> Self {
+        let keys = Keys { consensus: keys.consensus.clone(), signer: keys.signer.clone().into() };
+        Self::with_keys(config, clock, stats, readiness, &keys)
+    }
+
+    pub(crate) fn with_keys(
+        config: &Arc<OperatorConfig>,
+        clock: &SlotClock,
+        stats: &Arc<SlotStats>,
+        readiness: &Readiness,
+        keys: &NodeKeys,
     ) -> Self {
         stats.follow(readiness);
         Self(Arc::new(Inner {

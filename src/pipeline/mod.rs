@@ -73,7 +73,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ContractsConfig, Heads, Rpc, SetReader};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Event, Transport};
@@ -83,6 +82,7 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Pipeline, PoolError};
 use ditto_settlement::evidence;
 use ditto_settlement::submit::ContractDeadline;
+use ditto_tx::Signer;
 use tokio::sync::{Mutex, Notify, mpsc};
 
 use self::attest::late_gossip::{self, Reveal};
@@ -141,7 +141,7 @@ pub struct Deps {
     /// The consensus key.
     pub consensus: SecretKey,
     /// The delegated signer.
-    pub signer: PrivateKeySigner,
+    pub signer: Signer,
     /// Ensures that each occurrence is signed only once.
     pub journal: Journal,
     /// Occurrences without an operation, and those with one in flight.
@@ -407,7 +407,7 @@ fn certify_sets(
     stake: stake::Deps,
     (target, heads, obls, pin_lag): Target,
     (earnings, suspensions): (stake::Earnings, stake::Suspensions),
-    (key, signer): (SecretKey, PrivateKeySigner),
+    (key, signer): (SecretKey, Signer),
     transport: Arc<dyn Transport>,
 ) -> stake::Feed {
     let stake::Deps { config, l1, clock, account, report, verdicts } = stake;
@@ -439,6 +439,6 @@ fn certify_sets(
     pipeline.source("rounds", |stopping| stake::rounds(reader, certify, stopping));
     let keys = (key, signer.address());
     pipeline.actor(to_certify, stake::Certify::new(keys, (round, step), transport, commit, report.clone()));
-    pipeline.actor(to_commit, stake::Commit::new([target, l1], signer, account, report));
+    pipeline.actor(to_commit, stake::Commit::with_signer([target, l1], signer, account, report));
     votes
 }

@@ -11,8 +11,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, U256};
-use alloy::signers::SignerSync;
-use alloy::signers::local::PrivateKeySigner;
 use ditto_core::telemetry::spans;
 use ditto_p2p::{PublishError, Topic, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
@@ -22,6 +20,7 @@ use ditto_protocol::proposal::{BatchId, MAX_BATCHES, MAX_TASKS, ProposedBatch, h
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
 use ditto_protocol::wire;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_tx::Signer;
 use tracing::Instrument;
 
 use crate::observe::history::Event;
@@ -60,7 +59,7 @@ pub struct Propose {
     /// This operator's engines.
     pub engines: Engines,
     /// The delegated signer.
-    pub signer: PrivateKeySigner,
+    pub signer: Signer,
     /// Largest message on the network, in bytes.
     pub max_message_bytes: usize,
     /// Sends messages to peers.
@@ -251,7 +250,7 @@ impl Propose {
                 return;
             }
         }
-        let signature = match self.signer.sign_hash_sync(&digest) {
+        let signature = match self.signer.sign(&self.domain.message(&proposal)).await {
             Ok(signature) => signature.as_bytes(),
             Err(error) => {
                 tracing::error!(%error, "cannot sign the proposal");

@@ -292,7 +292,7 @@ pub fn stage(
 pub fn asking(clock: Arc<Hand>) -> Ask {
     Ask {
         domain: domain(),
-        signer: submitter(),
+        signer: submitter().into(),
         transport: Arc::new(NullTransport::default()),
         clock: SlotClock::new(network().schedule(), clock),
     }

@@ -4,6 +4,7 @@ use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{Head, Request, Rpc, RpcError, at};
 use ditto_core::doctor::Findings;
+use ditto_settlement::signer_check;
 use serde_json::json;
 
 use crate::config::AggregatorConfig;
@@ -18,6 +19,7 @@ pub async fn key(findings: &mut Findings, config: &AggregatorConfig) -> Option<A
     match config.announced_submitter().await {
         Ok(signer) => {
             findings.ok(SECTION, "keys.submitter", signer.address().to_string());
+            signer_check::examine(findings, SECTION, &signer, &config.keys.submitter).await;
             Some(signer.address())
         }
         Err(error) => {

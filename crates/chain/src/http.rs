@@ -3,7 +3,7 @@
 use std::error::Error;
 use std::time::Duration;
 
-use alloy::transports::http::reqwest::{self, Client, Url, redirect};
+use alloy::transports::http::reqwest::{self, Client, ClientBuilder, Response, Url, redirect};
 use hyper_util::client::proxy::matcher::Matcher;
 
 /// Fragments of TLS errors, each with an explanation for operators.
@@ -27,12 +27,32 @@ const CERTIFICATES: [(&str, &str); 5] = [
 #[error("https needs CA certificates: install `ca-certificates`, or name a file in `SSL_CERT_FILE` ({0})")]
 pub struct NoCertificates(String);
 
-/// A client for one URL. It follows no redirect, which would take credentials elsewhere.
+/// The settings of every client. It follows no redirect, which would take credentials elsewhere.
+pub fn builder(timeout: Duration) -> ClientBuilder {
+    Client::builder().timeout(timeout).redirect(redirect::Policy::none())
+}
+
+/// Reads a response; `None` if it has more than `longest` bytes.
+///
+/// # Errors
+/// When the connection fails.
+pub async fn body(mut response: Response, longest: usize) -> reqwest::Result<Option<Vec<u8>>> {
+    let mut body = Vec::new();
+    while let Some(chunk) = response.chunk().await? {
+        if body.len() + chunk.len() > longest {
+            return Ok(None);
+        }
+        body.extend_from_slice(&chunk);
+    }
+    Ok(Some(body))
+}
+
+/// A client for one URL.
 ///
 /// # Errors
 /// When the URL is https, and the machine has no CA certificates.
 pub fn client(url: &Url, timeout: Duration) -> Result<Client, NoCertificates> {
-    let builder = || Client::builder().timeout(timeout).redirect(redirect::Policy::none());
+    let builder = || builder(timeout);
     let without_roots = |error| if url.scheme() == "http" { builder().tls_certs_only([]).build() } else { Err(error) };
     builder().build().or_else(without_roots).map_err(|error| NoCertificates(cause(error)))
 }

@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 
 use self::extensions::Extensions;
 pub use self::extensions::{Addresses, change_settings, extension_lines};
-pub use self::flags::ContractFlags;
+pub use self::flags::{ContractFlags, parse_with_contract};
 pub use self::follow::Follower;
 pub use self::validation::{Announced, NOTICE_SLOTS, check_rules, validate};
 use crate::config::{ConfigError, Difference, Layers};

@@ -75,7 +75,7 @@ impl Flight {
         self.submission.nonce
     }
 
-    /// Signs and sends its payload. `None` when signing fails, which an in-memory key does not.
+    /// Signs and sends its payload. `None` when a remote signer fails.
     pub(crate) async fn send(
         &mut self,
         account: &Account,
@@ -85,7 +85,7 @@ impl Flight {
     ) -> Option<NodeReply> {
         let transmitter = Transmitter { account, broadcast, store: InMemory, rule };
         let sent = transmitter.send(None, &mut self.submission, &self.payload.call(), fees, SystemClock.now_ms()).await;
-        sent.ok().map(|response| response.reply)
+        sent.inspect_err(|error| tracing::error!(%error, "nothing was sent")).ok().map(|response| response.reply)
     }
 }
 

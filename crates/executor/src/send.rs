@@ -124,7 +124,6 @@ impl Transactions {
         let (purpose, gas, replaces) = (payload.purpose, payload.gas, !flight.submission.signed.is_empty());
         let mut flight = Flight { payload, since: now.head.number, ..flight };
         let Some(reply) = flight.send(&self.account, &self.broadcast, rule(&self.config), fees).await else {
-            tracing::error!("cannot sign with the executor's key");
             return ("refused", None);
         };
         counter!("ditto_executor_transactions_total", "purpose" => purpose.label()).increment(1);

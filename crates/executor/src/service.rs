@@ -11,6 +11,7 @@ use ditto_chain::{Batcher, ChainConfig, Heads, Request, Rpc, RpcConfigError, Rpc
 use ditto_core::telemetry::Check;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_runtime::stage::{Depths, Pipeline};
+use ditto_tx::Signer;
 use ditto_tx::{Account, Broadcast, Fees, NodeReply, RelayError};
 use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -102,15 +103,29 @@ pub struct Executor {
 }
 
 impl Executor {
-    /// Starts a fixture-alone executor. It waits for an endpoint that fails later.
-    ///
-    /// # Errors
-    /// When the configuration is invalid, or the node does not answer at the start.
+    // Released signature.
+    #[doc(hidden)]
     pub async fn alone(
         chain: u64,
         endpoints: &ChainConfig,
         entry_point: Address,
-        signer: PrivateKeySigner,
+        key: PrivateKeySigner,
+        config: ExecutorConfig,
+        directory: Option<PathBuf>,
+        checks: (Check, Check),
+    ) -> Result<Self, StartError> {
+        Self::stand_alone(chain, endpoints, entry_point, key.into(), config, directory, checks).await
+    }
+
+    /// Starts a stand-alone executor. It waits for an endpoint that fails later.
+    ///
+    /// # Errors
+    /// When the configuration is invalid, or the node does not answer at the start.
+    pub async fn stand_alone(
+        chain: u64,
+        endpoints: &ChainConfig,
+        entry_point: Address,
+        signer: Signer,
         config: ExecutorConfig,
         directory: Option<PathBuf>,
         (check, alone): (Check, Check),
@@ -121,7 +136,7 @@ impl Executor {
             turn: Turn::new(check, alone, signer.address()),
             chain: Batcher::start(rpc.clone(), endpoints.batch),
             heads: Heads::follow(rpc, Duration::from_millis(endpoints.poll_ms), stop.clone()),
-            account: Arc::new(Account::new(signer, chain, [])),
+            account: Arc::new(Account::with_signer(signer, chain, [])),
             fills_gaps: true,
             directory,
             records: Records::default(),

@@ -205,6 +205,14 @@ pub trait Identity: Send + Sync {
     fn consensus_key(&self) -> Vec<u8>;
     /// Signs the digest with the key.
     fn sign_binding(&self, digest: [u8; 32]) -> Vec<u8>;
+    /// Signs the keccak256 hash of a message; `None` if the key is unavailable. A remote key overrides this.
+    fn sign_message(&self, message: &[u8]) -> Option<Vec<u8>> {
+        Some(self.sign_binding(alloy::primitives::keccak256(message).0))
+    }
+    /// Whether signing needs another machine. Such a key is not tried at the start.
+    fn is_remote(&self) -> bool {
+        false
+    }
 }
 
 /// The network and chain for which a claim is valid.
@@ -227,6 +235,10 @@ pub struct Ends<'a> {
 /// inputs share an encoding.
 #[must_use]
 pub fn binding_digest(network: &str, chain_id: u64, ends: Ends<'_>, kind: ClaimKind) -> [u8; 32] {
+    alloy::primitives::keccak256(binding_message(network, chain_id, ends, kind)).0
+}
+
+fn binding_message(network: &str, chain_id: u64, ends: Ends<'_>, kind: ClaimKind) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(192);
     bytes.extend_from_slice(b"DITTO-V02-PEER");
     bytes.extend_from_slice(&(network.len() as u64).to_be_bytes());
@@ -237,7 +249,7 @@ pub fn binding_digest(network: &str, chain_id: u64, ends: Ends<'_>, kind: ClaimK
         bytes.extend_from_slice(&peer);
     }
     bytes.push(kind.code());
-    alloy::primitives::keccak256(bytes).0
+    bytes
 }
 
 impl Realm {
@@ -245,16 +257,16 @@ impl Realm {
         !self.network.is_empty() && self.network.len() <= MAX_NETWORK_NAME
     }
 
-    /// Makes and encodes this identity's claim. `None` when the key or its signature has an invalid size.
+    /// Makes and encodes this identity's claim. `None` without a key and a signature of valid sizes.
     pub(crate) fn own_claim(&self, ends: Ends<'_>, identity: &dyn Identity) -> Option<Vec<u8>> {
         let kind = identity.kind();
-        let (key, binding) = (identity.consensus_key(), binding_digest(&self.network, self.chain_id, ends, kind));
+        let (key, binding) = (identity.consensus_key(), binding_message(&self.network, self.chain_id, ends, kind));
         let message = ClaimMessage {
             kind: kind.code(),
             chain_id: self.chain_id,
             realm: VariableList::new(self.network.as_bytes().to_vec()).ok()?,
             key: VariableList::new(key).ok().filter(|key| !key.is_empty())?,
-            signature: VariableList::new(identity.sign_binding(binding)).ok()?,
+            signature: VariableList::new(identity.sign_message(&binding)?).ok()?,
         };
         Some(versioned(&message))
     }

@@ -77,6 +77,12 @@ impl SigningDomain {
         )
     }
 
+    /// The bytes whose keccak256 hash is a value's EIP-712 digest.
+    #[must_use]
+    pub fn message(&self, value: &impl SolStruct) -> Vec<u8> {
+        [&[0x19, 0x01], self.eip712().separator().as_slice(), value.eip712_hash_struct().as_slice()].concat()
+    }
+
     /// The operation's hash on this chain.
     #[must_use]
     pub fn user_op_hash(&self, task: &Task) -> B256 {

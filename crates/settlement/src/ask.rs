@@ -13,6 +13,7 @@ use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::wire::Split;
 use ditto_runtime::stage::{Deadline, Handler, Outcome};
+use ditto_tx::Signer;
 
 use crate::votes::SplitRequest;
 
@@ -21,17 +22,25 @@ const PAUSE: Duration = Duration::from_millis(100);
 
 pub struct Ask {
     pub domain: SigningDomain,
-    pub signer: PrivateKeySigner,
+    pub signer: Signer,
     pub transport: Arc<dyn Transport>,
     pub clock: SlotClock,
 }
 
 impl Handler for Ask {
     type Item = SplitRequest;
-    const OUTCOMES: &'static [Outcome] = &["asked", "nobody_there", "malformed"];
+    const OUTCOMES: &'static [Outcome] = &["asked", "nobody_there", "malformed", "unsigned"];
 
     async fn handle(&self, request: SplitRequest, _deadline: Deadline) -> Outcome {
-        let Some(bytes) = signed(&self.domain, &self.signer, &request).and_then(|split| split.encode().ok()) else {
+        let (batch, round, vectors) = (request.batch.id, request.round, request.vectors.clone());
+        let signature = match self.signer.sign(&Split::message(&self.domain, batch, round, &vectors)).await {
+            Ok(signature) => signature.as_bytes(),
+            Err(error) => {
+                tracing::error!(%error, "cannot sign a request for votes");
+                return "unsigned";
+            }
+        };
+        let Ok(bytes) = (Split { batch, round, vectors, signature }).encode() else {
             return "malformed";
         };
         let until_ms = request.batch.valid_until().saturating_mul(1000);
@@ -49,7 +58,7 @@ impl Handler for Ask {
     }
 }
 
-/// The signed request; `None` when signing fails, which an in-memory key does not.
+/// The request, signed with a local key.
 #[must_use]
 pub fn signed(domain: &SigningDomain, signer: &PrivateKeySigner, request: &SplitRequest) -> Option<Split> {
     let (batch, round, vectors) = (request.batch.id, request.round, request.vectors.clone());

@@ -29,6 +29,7 @@ pub mod pipeline;
 pub mod refusals;
 pub mod report;
 pub mod service;
+pub mod signer_check;
 pub mod signer_selection;
 pub mod submit;
 pub mod task_state;

@@ -27,7 +27,6 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ContractsConfig, Heads, Rpc};
 use ditto_core::telemetry::Check;
 use ditto_p2p::{Event, Transport};
@@ -35,6 +34,7 @@ use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Pipeline, PoolError};
+use ditto_tx::Signer;
 use ditto_tx::{Account, Broadcast, Stage};
 use tokio::sync::mpsc;
 
@@ -75,7 +75,7 @@ pub struct Deps {
     /// The account that pays for submissions.
     pub account: Arc<Account>,
     /// The submitter's key, which signs requests to attesters.
-    pub signer: PrivateKeySigner,
+    pub signer: Signer,
     /// Decides when this node may submit.
     pub right_of_way: RightOfWay,
     /// The store of proven faults.

@@ -7,7 +7,6 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ContractsConfig, Heads, Rpc};
 use ditto_core::telemetry::Check;
 use ditto_p2p::{Event, Network, Transport};
@@ -15,6 +14,7 @@ use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Pipeline, PoolError};
+use ditto_tx::Signer;
 use ditto_tx::{Account, Broadcast, RelayError};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -77,7 +77,7 @@ pub struct Deps<'a> {
     /// Operator sets and quorum rule; kept up to date from now on.
     pub governance: Governance,
     /// The key that pays for submissions.
-    pub signer: PrivateKeySigner,
+    pub signer: Signer,
     /// When this node may submit.
     pub right_of_way: RightOfWay,
     /// The p2p node; notified when the sets change.
@@ -125,7 +125,7 @@ impl Service {
         // Nonces of transactions that may still be mined are not used again.
         let open = unfinished.iter().filter_map(|left| left.submission.as_ref());
         let open = open.filter(|submission| submission.is_in_flight()).map(|submission| submission.nonce);
-        let account = Arc::new(Account::new(signer.clone(), network.target_chain, open));
+        let account = Arc::new(Account::with_signer(signer.clone(), network.target_chain, open));
         let following = tokio::spawn(governance::follow(
             Following {
                 rpc: rpc.clone(),

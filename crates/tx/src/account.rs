@@ -3,19 +3,20 @@
 use alloy::consensus::{SignableTransaction, TxEip1559};
 use alloy::eips::eip2718::Encodable2718;
 use alloy::primitives::{Address, Bytes, TxKind, U256};
-use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Head, Request, Rpc, RpcError};
+use futures::FutureExt;
 use parking_lot::{Mutex as StdMutex, MutexGuard as StdMutexGuard};
 use tokio::sync::{Mutex, MutexGuard};
 
 use crate::fees::Fees;
 use crate::lookup;
 use crate::nonces::Nonces;
+use crate::signer::{SignError, Signer};
 use crate::submission::Signed;
 
 pub struct Account {
-    signer: PrivateKeySigner,
+    signer: Signer,
     chain_id: u64,
     /// Held by the caller that assigns the next nonce.
     turns: Mutex<()>,
@@ -96,6 +97,12 @@ impl Account {
     /// The account of this key; `open` lists the nonces of an earlier run that may still be mined.
     #[must_use]
     pub fn new(signer: PrivateKeySigner, chain_id: u64, open: impl IntoIterator<Item = u64>) -> Self {
+        Self::with_signer(signer.into(), chain_id, open)
+    }
+
+    /// As [`Self::new`], for a key that may be remote.
+    #[must_use]
+    pub fn with_signer(signer: Signer, chain_id: u64, open: impl IntoIterator<Item = u64>) -> Self {
         let nonces = StdMutex::new(Nonces::with_open(open));
         Self { signer, chain_id, turns: Mutex::new(()), nonces }
     }
@@ -213,9 +220,18 @@ impl Account {
         )
     }
 
-    /// Signs a transaction. `None` when signing fails, which an in-memory key does not.
+    /// As [`Self::sign_transaction`], without waiting. `None` for a remote key.
     #[must_use]
     pub fn sign_call(&self, nonce: u64, call: &Call, fees: Fees, at_ms: u64) -> Option<Signed> {
+        let Signer::Local(_) = self.signer else { return None };
+        self.sign_transaction(nonce, call, fees, at_ms).now_or_never()?.ok()
+    }
+
+    /// Signs a transaction.
+    ///
+    /// # Errors
+    /// When a remote signer fails.
+    pub async fn sign_transaction(&self, nonce: u64, call: &Call, fees: Fees, at_ms: u64) -> Result<Signed, SignError> {
         let transaction = TxEip1559 {
             chain_id: self.chain_id,
             nonce,
@@ -227,9 +243,9 @@ impl Account {
             access_list: Default::default(),
             input: call.data.clone(),
         };
-        let signature = self.signer.sign_hash_sync(&transaction.signature_hash()).ok()?;
+        let signature = self.signer.sign(&transaction.encoded_for_signing()).await?;
         let signed = transaction.into_signed(signature);
-        Some(Signed {
+        Ok(Signed {
             hash: *signed.hash(),
             raw: signed.encoded_2718().into(),
             max_fee: fees.max,

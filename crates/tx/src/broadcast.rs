@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::rpc::json_rpc::{ErrorPayload, Response, ResponsePayload};
-use alloy::transports::http::reqwest::{Client, Url, redirect};
-use ditto_chain::{Answer, Rpc, RpcError, RpcUrl};
+use alloy::transports::http::reqwest::{self, Client, Url};
+use ditto_chain::{Answer, Rpc, RpcError, RpcUrl, http};
 use futures::future::join_all;
 use serde_json::json;
 use serde_json::value::RawValue;
@@ -46,8 +46,7 @@ pub struct Broadcast {
 
 #[derive(Clone, Debug)]
 struct Relays {
-    http: Client,
-    urls: Arc<[(String, Url)]>,
+    urls: Arc<[(String, Url, Client)]>,
 }
 
 impl Broadcast {
@@ -65,17 +64,14 @@ impl Broadcast {
         if relays.is_empty() {
             return Ok(Self::public(rpc));
         }
-        let http = Client::builder()
-            .timeout(TIMEOUT)
-            // A redirect would send credentials to another server.
-            .redirect(redirect::Policy::none())
-            .build()
-            .map_err(|error| RelayError::Client(error.without_url().to_string()))?;
         let relays = relays.iter().enumerate().map(|(index, relay)| match relay.expose().parse::<Url>() {
-            Ok(url) if matches!(url.scheme(), "http" | "https") => Ok((relay.redacted(), url)),
+            Ok(url) if matches!(url.scheme(), "http" | "https") => {
+                let client = http::client(&url, TIMEOUT).map_err(|error| RelayError::Client(error.to_string()))?;
+                Ok((relay.redacted(), url, client))
+            }
             _ => Err(RelayError::Url { index }),
         });
-        Ok(Self { rpc, relays: Some(Relays { http, urls: relays.collect::<Result<_, _>>()? }) })
+        Ok(Self { rpc, relays: Some(Relays { urls: relays.collect::<Result<_, _>>()? }) })
     }
 
     /// Sends transactions; the answers are in the same order.
@@ -91,8 +87,8 @@ impl Relays {
     /// Tries one relay after the other, until one answers.
     async fn send(&self, chain: u64, signed: &Signed) -> Answer {
         let mut last = RpcError::shape(chain, "no relay is configured");
-        for (name, url) in self.urls.iter() {
-            match self.ask(url, signed).await {
+        for (name, url, client) in self.urls.iter() {
+            match Self::ask(client, url, signed).await {
                 Ok(ResponsePayload::Success(hash)) => return Ok(hash),
                 Ok(ResponsePayload::Failure(error)) => {
                     let ErrorPayload { code, message, .. } = error;
@@ -105,19 +101,34 @@ impl Relays {
         Err(last)
     }
 
-    async fn ask(&self, url: &Url, signed: &Signed) -> Result<ResponsePayload<Box<RawValue>>, String> {
+    async fn ask(client: &Client, url: &Url, signed: &Signed) -> Result<ResponsePayload<Box<RawValue>>, String> {
         let body = json!({ "jsonrpc": "2.0", "id": 1, "method": "eth_sendRawTransaction", "params": [signed.raw] });
-        let request = self.http.post(url.clone()).header("content-type", "application/json").body(body.to_string());
-        let mut answer = request.send().await.map_err(|error| error.without_url().to_string())?;
-        let mut responses = Vec::new();
-        while let Some(chunk) = answer.chunk().await.map_err(|error| error.without_url().to_string())? {
-            responses.extend_from_slice(&chunk);
-            if responses.len() > LONGEST {
-                return Err("the response is too long".to_owned());
-            }
-        }
+        let request = client.post(url.clone()).header("content-type", "application/json").body(body.to_string());
+        // `timeout_ms` does not apply to relays.
+        let explain = |error: reqwest::Error| http::explain(error).replace("`timeout_ms`", &format!("{TIMEOUT:?}"));
+        let answer = request.send().await.map_err(explain)?;
         let status = answer.status();
+        let responses = http::body(answer, LONGEST).await.map_err(explain)?.ok_or("the response is too long")?;
         let response: Result<Response, _> = serde_json::from_slice(&responses);
         response.map(|response| response.payload).map_err(|_| format!("it responds with {status} and no JSON-RPC"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{CHAIN, Node, key};
+    use crate::{Account, Call, Fees};
+
+    #[tokio::test]
+    async fn a_relays_tls_failure_is_explained() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("https://{}/SECRET", listener.local_addr().unwrap());
+        tokio::spawn(axum::serve(listener, axum::Router::new()).into_future());
+        let broadcast = Broadcast::new(Node::start().await.rpc.clone(), &[url.into()]).unwrap();
+        let (call, fees) = (Call::cancel(key().address()), Fees { max: 1, priority: 1 });
+        let signed = Account::new(key(), CHAIN, []).sign_call(0, &call, fees, 0).unwrap();
+        let error = broadcast.send(&[&signed]).await.remove(0).unwrap_err().to_string();
+        assert!(error.contains("write http://") && !error.contains("SECRET"), "{error}");
     }
 }

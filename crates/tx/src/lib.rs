@@ -22,18 +22,21 @@ mod nonces;
 mod receipt;
 pub mod safe;
 pub mod sender;
+mod signer;
 mod state;
 mod submission;
 #[cfg(test)]
 mod testing;
 mod tracker;
 mod transmitter;
+pub mod web3signer;
 
 pub use account::{Account, Call, NonceGuard, Payload};
 pub use broadcast::{Broadcast, RelayError};
 pub use fees::{FeeRule, Fees};
 pub use node_reply::NodeReply;
 pub use receipt::{Log, Receipt};
+pub use signer::{SignError, Signer};
 pub use state::{Seen, Stage, TxResult};
 pub use submission::{Signed, Submission};
 pub use tracker::{NonceUser, Poll, SentAt, Status, Tracker, receipts};

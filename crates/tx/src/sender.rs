@@ -22,7 +22,7 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use crate::{
-    Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, NonceUser, Poll, Response, SentAt, Status,
+    Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, NonceUser, Poll, Response, SentAt, Signer, Status,
     Submission, Tracker, Transmitter, lookup,
 };
 use earlier::Earlier;
@@ -134,12 +134,20 @@ impl Sender {
     /// # Errors
     /// When the endpoint does not return gas prices.
     pub async fn new(rpc: Arc<Rpc>, key: PrivateKeySigner, base_fee: u128) -> anyhow::Result<Self> {
+        Self::with_signer(rpc, key.into(), base_fee).await
+    }
+
+    /// As [`Self::new`], for a key that may be remote.
+    ///
+    /// # Errors
+    /// As [`Self::new`].
+    pub async fn with_signer(rpc: Arc<Rpc>, key: Signer, base_fee: u128) -> anyhow::Result<Self> {
         let payer = Payer::new(rpc.clone(), key.address(), base_fee).await;
         // A transaction that is pending now may be mined while the caller plans or prompts, unseen by its plan. An
         // endpoint that does not answer is reported when sending.
         let mut earlier = Earlier::default();
         earlier.note_pending(earlier::pending(&rpc, key.address()).await.unwrap_or_default());
-        let (account, broadcast) = (Account::new(key, rpc.chain(), []), Broadcast::public(rpc.clone()));
+        let (account, broadcast) = (Account::with_signer(key, rpc.chain(), []), Broadcast::public(rpc.clone()));
         Ok(Self { rpc, broadcast, payer, account, shared: None, earlier: Mutex::new(earlier), timing: TIMING })
     }
 
@@ -337,7 +345,7 @@ impl Sender {
                 // Behind another transaction, a higher fee would not help.
                 Status::Pending if poll.mined == nonce && Instant::now() >= check_at => {
                     check_at = Instant::now() + self.timing.stuck;
-                    self.replace_if_stuck(intent, &mut submission, &mut sent_at).await?;
+                    self.replace_if_stuck(intent, &mut submission, &mut sent_at).await;
                 }
                 Status::Pending => {}
             }
@@ -346,24 +354,20 @@ impl Sender {
     }
 
     /// Replaces a transaction that a block has left out. The first call only notes the head in `sent_at`.
-    async fn replace_if_stuck(
-        &self,
-        intent: &Intent,
-        submission: &mut Submission,
-        sent_at: &mut Option<SentAt>,
-    ) -> anyhow::Result<()> {
-        let Ok((head, mined)) = lookup::latest(&self.rpc, self.address()).await else { return Ok(()) };
+    async fn replace_if_stuck(&self, intent: &Intent, submission: &mut Submission, sent_at: &mut Option<SentAt>) {
+        let Ok((head, mined)) = lookup::latest(&self.rpc, self.address()).await else { return };
         let now = SentAt { block: head.number, ms: SystemClock.now_ms() };
         if mined != submission.nonce || !sent_at.get_or_insert(now).is_left_out(head.number, head.timestamp) {
-            return Ok(());
+            return;
         }
         *sent_at = Some(now);
-        let Some(last) = submission.signed.last().cloned() else { return Ok(()) };
+        let Some(last) = submission.signed.last().cloned() else { return };
         let (rule, base) = (self.rule(), head.base_fee_per_gas.unwrap_or_default());
         let tip = Payer::new(self.rpc.clone(), self.address(), base).await.fees.priority;
         match rule.replacement(Fees::now(base, tip, 0, rule.ceiling), &last, submission.gas) {
             Some(fees) => {
-                let reply = self.transmit(intent, submission, fees).await?.reply;
+                // While a remote signer is down, the previous transaction may still be mined.
+                let Ok(Response { reply, .. }) = self.transmit(intent, submission, fees).await else { return };
                 // No endpoint has it, so the previous transaction is still the one to wait for.
                 if matches!(reply, NodeReply::NoFunds | NodeReply::TooDear) {
                     submission.signed.pop();
@@ -373,7 +377,6 @@ impl Sender {
             None if !last.raw.is_empty() => drop(self.broadcast.send(&[&last]).await),
             None => {}
         }
-        Ok(())
     }
 
     async fn transmit(&self, intent: &Intent, submission: &mut Submission, fees: Fees) -> anyhow::Result<Response> {

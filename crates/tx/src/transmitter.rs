@@ -9,6 +9,7 @@ use crate::account::{Account, Call, NonceGuard};
 use crate::broadcast::Broadcast;
 use crate::fees::{FeeRule, Fees};
 use crate::node_reply::NodeReply;
+use crate::signer::SignError;
 use crate::state::Seen;
 use crate::submission::Submission;
 
@@ -35,9 +36,8 @@ impl Store for InMemory {
 /// Why a transaction was not sent.
 #[derive(Debug, thiserror::Error)]
 pub enum TransmitError<E> {
-    /// Signing failed, which an in-memory key does not.
-    #[error("cannot sign the transaction")]
-    Key,
+    #[error("cannot sign the transaction: {0}")]
+    Key(SignError),
     #[error("cannot store the transaction: {0}")]
     Store(E),
 }
@@ -75,8 +75,13 @@ impl<S: Store> Transmitter<'_, S> {
         now_ms: u64,
     ) -> Result<Response, TransmitError<S::Error>> {
         let mut retries = self.rule.underpriced_retries;
+        let mut underpriced = None;
         let response = loop {
-            let signed = self.account.sign_call(submission.nonce, call, fees, now_ms).ok_or(TransmitError::Key)?;
+            let signed = match self.account.sign_transaction(submission.nonce, call, fees, now_ms).await {
+                Ok(signed) => signed,
+                // After a first transaction the nonce is used, so the caller must go on tracking it.
+                Err(error) => break underpriced.ok_or(TransmitError::Key(error))?,
+            };
             submission.signed.push(signed.clone());
             // Stored first: after a crash, these bytes are sent again or found mined.
             if let Err(error) = self.store.save(submission).await {
@@ -93,6 +98,7 @@ impl<S: Store> Transmitter<'_, S> {
                 Some(more) if reply == NodeReply::Underpriced && retries > 0 => (fees, retries) = (more, retries - 1),
                 _ => break Response { reply, error },
             }
+            underpriced = Some(Response { reply, error });
         };
         let stage = submission.stage.after(&Seen::Taken);
         if response.reply == NodeReply::Yes && stage != submission.stage {

@@ -9,14 +9,14 @@ use ditto_core::terminal::with_causes;
 
 use crate::config::OperatorConfig;
 use crate::duties::stake::own_key;
-use crate::keyring::Keys;
+use crate::keyring::NodeKeys;
 use crate::membership::L1;
 use crate::transactions::ContractView;
 
 const SECTION: &str = "stake";
 const WHAT: &str = "both chains";
 
-pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: &Keys) {
+pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: &NodeKeys) {
     if let Err(error) = compare(findings, config, own_key(&keys.consensus.public())).await {
         findings.skip(SECTION, WHAT, with_causes(&error));
     }

@@ -6,14 +6,14 @@ use ditto_runtime::store::StoreError;
 use std::sync::Arc;
 
 use crate::config::OperatorConfig;
-use crate::keyring::Keys;
+use crate::keyring::NodeKeys;
 use crate::slashing_protection::{Journal, JournalError};
 
 const SECTION: &str = "disk";
 const WHAT: &str = "journal";
 
 /// `runs`: an operator answers at the configured address. Returns whether the journal belongs to another consensus key.
-pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&Keys>, runs: bool) -> bool {
+pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, runs: bool) -> bool {
     let path = Journal::path(&config.state_dir);
     let Some(keys) = keys else {
         if path.exists() {

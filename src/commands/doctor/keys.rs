@@ -2,28 +2,32 @@
 
 use ditto_core::doctor::Findings;
 use ditto_core::secret::{Kept, SecretSource};
+use ditto_settlement::signer_check;
 
 use crate::config::OperatorConfig;
-use crate::keyring::Keys;
+use crate::keyring::NodeKeys;
 use crate::slashing_protection::Journal;
 use ditto_core::terminal::with_causes;
 
 const SECTION: &str = "keys";
 
-pub fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<Keys> {
-    for (field, source) in [("keys.consensus", &config.keys.consensus), ("keys.signer", &config.keys.signer)] {
+pub async fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option<NodeKeys> {
+    for (field, source) in config.keys.local() {
         check_storage(findings, field, source);
     }
-    match Keys::load(config) {
+    match NodeKeys::open(config) {
         Ok(keys) => {
             let public = alloy::hex::encode_prefixed(keys.consensus.public().to_bytes());
             findings.ok(SECTION, "consensus", format!("{}…", &public[..18]));
             findings.ok(SECTION, "signer", keys.signer.address().to_string());
+            signer_check::examine(findings, SECTION, &keys.signer, &config.keys.signer).await;
             Some(keys)
         }
         Err(error) => {
             let message = with_causes(&error);
-            let fix = if message.contains("password") {
+            let fix = if error.is::<ditto_tx::web3signer::Error>() {
+                "See docs/remote-signer.md."
+            } else if message.contains("password") {
                 "Correct the password or its file. Make no new keys: a registered key cannot be exchanged."
             } else if Journal::path(&config.state_dir).exists() {
                 "This operator has run before: correct `keys` in the configuration, or put the keys' files back from your backup. Make no \

@@ -17,7 +17,7 @@ use super::next_sets;
 use crate::commands::leaving::OblsView;
 use crate::config::OperatorConfig;
 use crate::duties::stake::own_key;
-use crate::keyring::Keys;
+use crate::keyring::NodeKeys;
 
 const SECTION: &str = "operator";
 /// Least recommended balance of a signer: enough for a few transactions, 0.01 ether.
@@ -32,7 +32,7 @@ pub const START: &str = "Start it: `systemctl start ditto-operator`, or `ditto-o
 pub async fn examine(
     findings: &mut Findings,
     config: &OperatorConfig,
-    keys: Option<&Keys>,
+    keys: Option<&NodeKeys>,
     heads: &Heads,
     idle: bool,
 ) -> bool {
@@ -116,7 +116,7 @@ async fn counted(
 }
 
 /// Not in the set in force: checks whether it is in a newer one. Returns whether `keys.signer` is not the registered key.
-async fn absent(findings: &mut Findings, view: &OblsView<'_>, keys: &Keys, current: u32) -> bool {
+async fn absent(findings: &mut Findings, view: &OblsView<'_>, keys: &NodeKeys, current: u32) -> bool {
     let OblsView { rpc, obls, sets, head, .. } = *view;
     let newest = rpc.call(obls, &OBLS::currentSetIdCall {}, head.hash).await.unwrap_or(current);
     if newest > current
@@ -212,7 +212,7 @@ fn waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
     }
 }
 
-async fn balance(findings: &mut Findings, rpc: &Rpc, keys: &Keys, block: B256) {
+async fn balance(findings: &mut Findings, rpc: &Rpc, keys: &NodeKeys, block: B256) {
     let signer = keys.signer.address();
     let asked = Request::new("eth_getBalance", &json!([signer, at(block)]));
     match rpc.ask_for::<U256>(asked).await {

@@ -18,9 +18,9 @@ use ditto_core::doctor::{
     Finding, Findings, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
 };
 use ditto_p2p::P2pConfig;
-use ditto_settlement::fee_check;
+use ditto_settlement::{fee_check, signer_check};
 
-use super::executor::{ExecutorTarget, settings, signer};
+use super::executor::{ExecutorTarget, settings};
 use crate::config::OperatorConfig;
 use ditto_core::terminal::with_causes;
 
@@ -56,9 +56,12 @@ pub fn run_alone(
         let mut findings = Findings::default();
         resolver::examine(&mut findings, "ditto-operator");
         clock::synchronised(&mut findings);
-        let key = signer(&settings.keys);
+        let key = settings.keys.open_signer();
         match &key {
-            Ok(key) => findings.ok("keys", "signer", key.address().to_string()),
+            Ok(key) => {
+                findings.ok("keys", "signer", key.address().to_string());
+                signer_check::examine(&mut findings, "keys", key, &settings.keys.signer).await;
+            }
             Err(error) => {
                 let fix = "Give the delegated signer's key in EXECUTOR_PRIVATE_KEY, or by `keys.signer`.";
                 findings.fail("keys", "signer", with_causes(error), fix);
@@ -95,7 +98,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
     let counted = running.as_ref().and_then(|status| status.executor.clone());
     // If another process holds the port, the "ports" section reports it.
     let absent = running.is_none() && ports::is_free(config.telemetry.listen);
-    let keys = keys::examine(&mut findings, &config);
+    let keys = keys::examine(&mut findings, &config).await;
     disk::examine(&mut findings, &config.state_dir);
     let wrong_key = journal::examine(&mut findings, &config, keys.as_ref(), running.is_some());
     // Give no registration advice for a wrong consensus key: the user would register that key.

@@ -13,12 +13,12 @@ use serde_json::json;
 use crate::commands::leaving::clock;
 use crate::config::{OperatorConfig, StakeConfig};
 use crate::duties::stake::own_key;
-use crate::keyring::Keys;
+use crate::keyring::NodeKeys;
 
 const SECTION: &str = "stake";
 
 /// Checks L1, this operator's registration there, and that stake gives power on the target chain.
-pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&Keys>, heads: &Heads) {
+pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, heads: &Heads) {
     let Some(stake) = &config.stake else { return };
     if let Some((rpc, l1)) = l1(findings, config, stake).await {
         registration(findings, &l1, keys);
@@ -110,7 +110,7 @@ async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfi
 }
 
 /// Whether this operator is registered on L1, and its power.
-fn registration(findings: &mut Findings, l1: &L1State, keys: Option<&Keys>) {
+fn registration(findings: &mut Findings, l1: &L1State, keys: Option<&NodeKeys>) {
     let what = "registration on L1";
     let Some(keys) = keys else { return findings.skip(SECTION, what, "needs the right keys") };
     let own = own_key(&keys.consensus.public());
@@ -191,9 +191,9 @@ mod tests {
 
     #[test]
     fn the_power_of_an_operator_s_stake_is_reported() {
-        let keys = Keys {
+        let keys = NodeKeys {
             consensus: SecretKey::derive(&[1; 32]).unwrap(),
-            signer: PrivateKeySigner::from_bytes(&B256::repeat_byte(2)).unwrap(),
+            signer: PrivateKeySigner::from_bytes(&B256::repeat_byte(2)).unwrap().into(),
         };
         let own = own_key(&keys.consensus.public());
         let block = L1Block { number: 1, hash: B256::ZERO, timestamp: 1 };

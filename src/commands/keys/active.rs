@@ -6,7 +6,6 @@ use ditto_chain::bindings::obls::OBLS;
 use serde_json::json;
 
 use crate::config::OperatorConfig;
-use crate::keyring::Keys;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
 /// Activates or deactivates the operator for future operator sets.
@@ -14,7 +13,7 @@ use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
 pub fn set_active(active: bool, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
-    let key = Keys::signer(config)?;
+    let key = config.keys.open_signer()?;
     let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
         let view = ContractView::connect(config).await?;

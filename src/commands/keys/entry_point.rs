@@ -10,7 +10,7 @@ use ditto_executor::contracts::DittoEntryPoint as Dep;
 use serde_json::json;
 
 use super::register::{ControllerOptions, SetSignerOptions, load};
-use crate::commands::executor::{ExecutorTarget, keys, signer};
+use crate::commands::executor::{ExecutorTarget, keys};
 use crate::membership::executor_registration;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
@@ -27,7 +27,9 @@ pub(super) async fn view(found: &ExecutorTarget) -> anyhow::Result<ContractView>
 /// When something is missing, or the chain would refuse the transaction.
 pub fn register(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
     let operator = load(options)?;
-    let key = operator.key.clone().context("the operator's own key has to sign its registration: give `--keystore`")?;
+    let Some(ditto_tx::Signer::Local(key)) = operator.key.clone() else {
+        anyhow::bail!("the operator's own key has to sign its registration: give `--keystore`")
+    };
     block_on(async {
         let contract_view = view(found).await?;
         let data = executor_registration(&contract_view.rpc, found.entry_point, &key).await?;
@@ -94,7 +96,7 @@ pub fn set_active(
     overrides: &[(String, String)],
     flags: &SendFlags,
 ) -> anyhow::Result<()> {
-    let key = signer(&keys(overrides)?)?;
+    let key = keys(overrides)?.open_signer()?;
     let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
         let contract_view = view(found).await?;

@@ -8,6 +8,7 @@ use ditto_chain::Heads;
 use ditto_executor::epochs::{self, Progress, Step};
 use ditto_executor::node::Node;
 use ditto_executor::situation::Situation;
+use ditto_tx::Signer;
 use serde_json::json;
 
 use super::entry_point::view;
@@ -18,12 +19,18 @@ use ditto_core::terminal::{DIM, GOOD};
 /// Blocks within which the node must show a mined call.
 const SHOWS: u64 = 4;
 
+// Released signature.
+#[doc(hidden)]
+pub fn arrange(target: &ExecutorTarget, key: PrivateKeySigner, flags: &SendFlags) -> anyhow::Result<()> {
+    arrange_with(target, key.into(), flags)
+}
+
 /// Sends the two calls that the next epoch needs, and waits in between for the block that draws its order. Without `--send`,
 /// shows the next call.
 ///
 /// # Errors
 /// When the node does not answer, or refuses a transaction.
-pub fn arrange(target: &ExecutorTarget, key: PrivateKeySigner, flags: &SendFlags) -> anyhow::Result<()> {
+pub fn arrange_with(target: &ExecutorTarget, key: Signer, flags: &SendFlags) -> anyhow::Result<()> {
     let caller = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
         let (node, mut heads, _following) = target.follow(caller.address).await?;

@@ -88,8 +88,10 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
         .context("registering takes the consensus key as well, which signs that it is this operator's")?;
     // In the documented container setup, the signer is set afterwards. A configured but missing signer key is an
     // error.
-    let later = !config.keys.signer.is_there() && config.keys.signer == KeysConfig::default().signer;
-    let signer = if later { controller.address } else { Keys::signer(config)?.address() };
+    let later = config.keys.web3signer.is_none()
+        && !config.keys.signer.is_there()
+        && config.keys.signer == KeysConfig::default().signer;
+    let signer = if later { controller.address } else { config.keys.open_signer()?.address() };
     block_on(async {
         let view = ContractView::connect(config).await?;
         if let Some(found) = view.operator(controller.address).await? {
@@ -129,7 +131,7 @@ pub fn set_signer(options: &SetSignerOptions, config: &OperatorConfig) -> anyhow
     let sending = &options.controller.sending;
     let signer = match options.address {
         Some(address) => address,
-        None => Keys::signer(config)?.address(),
+        None => config.keys.open_signer()?.address(),
     };
     block_on(async {
         let view = ContractView::connect(config).await?;
@@ -209,5 +211,5 @@ pub(crate) fn load(options: &ControllerOptions) -> anyhow::Result<Caller> {
     // Neither the original error nor this one reveals the key.
     let key = PrivateKeySigner::from_bytes(&B256::from(*secret.expose()))
         .map_err(|_| anyhow::anyhow!("`{field}`: not a secp256k1 key"))?;
-    Ok(Caller { address: key.address(), key: Some(key), role })
+    Ok(Caller { address: key.address(), key: Some(key.into()), role })
 }

@@ -9,7 +9,7 @@ use clap::{Args, Subcommand};
 
 use super::keys::{ControllerOptions, load_controller};
 use crate::config::OperatorConfig;
-use crate::keyring::Keys;
+use crate::keyring::NodeKeys;
 use crate::membership::{L1, Position, Step};
 use crate::transactions::block_on;
 
@@ -79,7 +79,7 @@ pub fn act(command: &StakeCommand, config: &OperatorConfig) -> anyhow::Result<()
             block_on(async { status::print(connect(config).await?, config, *controller, *json).await })
         }
         StakeCommand::Register { allocation_delay, metadata_uri, controller } => {
-            let keys = Keys::load(config)?;
+            let keys = NodeKeys::open(config)?;
             run(config, controller, async |position| {
                 position.register(&keys.consensus, keys.signer.address(), *allocation_delay, metadata_uri)
             })

@@ -18,7 +18,7 @@ use ditto_core::telemetry::status::Status;
 use serde_json::{Value, json};
 
 use super::doctor::membership::{NOT_RUNNING, START};
-use super::executor::{ExecutorTarget, settings, signer};
+use super::executor::{ExecutorTarget, settings};
 use super::source::Source;
 use crate::transactions::block_on;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging, with_causes};
@@ -63,7 +63,7 @@ fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
     };
     let address = match options.address {
         Some(address) => address,
-        None => signer(&keys)?.address(),
+        None => keys.open_signer()?.address(),
     };
     block_on(async {
         let running = ports::answers("ditto-operator", listens).await;

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, U256};
-use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::{Batcher, Heads, LogFilter, SetReader};
@@ -18,6 +17,7 @@ use ditto_stake::ReadError;
 use ditto_stake::bindings::treasury::Rewards::{Exposed, exposeCall};
 use ditto_stake::rewards::attention::{is_silent, secret_of};
 use ditto_stake::rewards::{Place, Submission};
+use ditto_tx::Signer;
 use tokio_util::sync::CancellationToken;
 
 use super::{Attention, Rule};
@@ -47,7 +47,7 @@ pub struct Reporter {
     /// The task definition of this operator's network.
     pub definition: u16,
     /// The delegated signer, which pays.
-    pub signer: PrivateKeySigner,
+    pub signer: Signer,
     /// Assigns its nonces, if other parts of the process send with it.
     pub account: Option<Arc<Account>>,
 }

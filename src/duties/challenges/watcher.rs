@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::bindings::obls::OBLS::controllerOfCall;
 use ditto_chain::{ContractsConfig, Rpc, RpcError, SetReader};
 use ditto_settlement::evidence::{self, Evidence};
 use ditto_settlement::tx::Account;
 use ditto_stake::convictions::ProofStatus;
+use ditto_tx::Signer;
 use tokio_util::sync::CancellationToken;
 
 use super::{Answer, Challenger, SlasherClient, files, proof};
@@ -33,7 +33,7 @@ pub struct Watcher {
     /// Delay between one challenger and the next, because only the first one convicts.
     pub step: Duration,
     /// The delegated signer, which pays.
-    pub signer: PrivateKeySigner,
+    pub signer: Signer,
     /// Assigns its nonces, if other parts of the process send with it.
     pub account: Option<Arc<Account>>,
 }

@@ -9,6 +9,7 @@ use ditto_chain::Rpc;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 use ditto_settlement::tx::Account;
 use ditto_stake::Certified;
+use ditto_tx::Signer;
 
 use super::Report;
 use crate::transactions::ContractView;
@@ -29,7 +30,7 @@ pub struct Due {
 pub struct Commit {
     target: Arc<Rpc>,
     l1: Arc<Rpc>,
-    signer: PrivateKeySigner,
+    signer: Signer,
     account: Option<Arc<Account>>,
     report: Report,
     waiting: Vec<Due>,
@@ -38,9 +39,13 @@ pub struct Commit {
 impl Commit {
     /// The stage. `account` assigns the signer's nonces on the target chain, if other parts of the process send with it.
     #[must_use]
-    pub fn new(
+    pub fn new(chains: [Arc<Rpc>; 2], signer: PrivateKeySigner, account: Option<Arc<Account>>, report: Report) -> Self {
+        Self::with_signer(chains, signer.into(), account, report)
+    }
+
+    pub(crate) fn with_signer(
         [target, l1]: [Arc<Rpc>; 2],
-        signer: PrivateKeySigner,
+        signer: Signer,
         account: Option<Arc<Account>>,
         report: Report,
     ) -> Self {

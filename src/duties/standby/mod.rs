@@ -16,7 +16,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ContractsConfig, Heads, Rpc};
 use ditto_core::telemetry::Readiness;
 use ditto_p2p::admission::AcceptedSets;
@@ -33,6 +32,7 @@ use ditto_settlement::report::Report;
 use ditto_settlement::service::{Checks, Service, ServiceError};
 use ditto_settlement::submit::RightOfWay;
 use ditto_settlement::tx::Account;
+use ditto_tx::Signer;
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
@@ -90,7 +90,7 @@ pub struct Deps<'a> {
     pub clock: SlotClock,
     pub rpc: Arc<Rpc>,
     pub heads: Heads,
-    pub signer: PrivateKeySigner,
+    pub signer: Signer,
     pub peers: Network,
     /// Readiness checks of the standby. Separate from the process's, because an operator without a working standby
     /// can still vote.

@@ -87,7 +87,7 @@ impl Bench {
                 entry_point: Address::repeat_byte(2),
             },
             engines: crate::pipeline::engines::Engines { one: B256::repeat_byte(0xee), two: B256::repeat_byte(0xee) },
-            signer: PrivateKeySigner::from_bytes(&B256::repeat_byte(1)).unwrap(),
+            signer: alloy::signers::local::PrivateKeySigner::from_bytes(&B256::repeat_byte(1)).unwrap().into(),
             max_message_bytes: 262_144,
             transport: heard.clone(),
             stats: Arc::new(SlotStats::default()),

@@ -91,7 +91,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Aggregator> {
         rpc,
         heads,
         governance: Governance::new(AcceptedSets::new()),
-        signer,
+        signer: signer.into(),
         right_of_way: RightOfWay::Named,
         peers: Network::over(peer, 1 << 18, line.clone(), peers),
         transport: line,

@@ -151,7 +151,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
             clock: clock.clone(),
             rpc,
             heads: target_heads,
-            signer: signer.clone(),
+            signer: signer.clone().into(),
             peers: Network::over(peer, config.p2p.max_message_bytes, line.clone(), peers),
             readiness: Readiness::new(),
         };
@@ -173,7 +173,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
         set_changed: Arc::new(Notify::new()),
         sandbox: Arc::new(Scripts { node }),
         consensus,
-        signer,
+        signer: signer.into(),
         journal,
         turns,
         transport: line,

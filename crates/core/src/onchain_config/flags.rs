@@ -1,9 +1,11 @@
 //! The flags that name a network by its contract, for the operator and the aggregator.
 
+use std::ffi::OsString;
 use std::sync::OnceLock;
 
 use alloy::primitives::Address;
-use clap::Args;
+use clap::error::ErrorKind;
+use clap::{Args, Parser};
 use ditto_chain::RpcUrl;
 use serde_json::json;
 
@@ -29,6 +31,34 @@ fn url(text: &str) -> Result<RpcUrl, std::convert::Infallible> {
     Ok(text.into())
 }
 
+/// Parses a command line in which subcommands may have [`ContractFlags`], and requires both flags or neither. clap's
+/// `requires` fails if one value is a variable and the other follows a nested subcommand.
+///
+/// # Errors
+/// A mistake in the usage, or a request for help.
+pub fn parse_with_contract<C: Parser>(words: impl IntoIterator<Item = OsString>) -> Result<C, clap::Error> {
+    let mut command = C::command();
+    let matches = command.try_get_matches_from_mut(words)?;
+    let (mut inner, mut given) = (&command, &matches);
+    while let Some(next) = given.subcommand().and_then(|(name, given)| Some((inner.find_subcommand(name)?, given))) {
+        (inner, given) = next;
+        if inner.get_groups().any(|group| Some(group.get_id()) == ContractFlags::group_id().as_ref())
+            && let Some(problem) = unpaired(given.contains_id("node_url"), given.contains_id("contract_addr"))
+        {
+            return Err(inner.clone().error(ErrorKind::MissingRequiredArgument, problem));
+        }
+    }
+    C::from_arg_matches(&matches).map_err(|error| error.format(&mut command))
+}
+
+fn unpaired(has_node: bool, has_contract: bool) -> Option<&'static str> {
+    match (has_node, has_contract) {
+        (true, false) => Some("`--node-url` (or DITTO_NODE_URL) needs `--contract-addr <ADDRESS>`"),
+        (false, true) => Some("`--contract-addr` (or DITTO_CONTRACT_ADDR) needs `--node-url <URL>`"),
+        _ => None,
+    }
+}
+
 fn unread(error: impl ToString) -> ConfigError {
     ConfigError::Announcement(error.to_string())
 }
@@ -40,13 +70,10 @@ impl ContractFlags {
     /// # Errors
     /// Names the flag to correct.
     pub fn read(&self, overrides: &mut Vec<(String, String)>) -> Result<Option<&Announcement>, ConfigError> {
-        // clap's `requires` fails if one value is a variable and the other follows a nested subcommand.
-        let (node, contract) = match (&self.node_url, self.contract_addr) {
-            (Some(node), Some(contract)) => (node, contract),
-            (None, None) => return Ok(None),
-            (Some(_), None) => return Err(unread("`--node-url` (or DITTO_NODE_URL) needs `--contract-addr ADDRESS`")),
-            (None, Some(_)) => return Err(unread("`--contract-addr` (or DITTO_CONTRACT_ADDR) needs `--node-url URL`")),
-        };
+        if let Some(problem) = unpaired(self.node_url.is_some(), self.contract_addr.is_some()) {
+            return Err(unread(problem));
+        }
+        let (Some(node), Some(contract)) = (&self.node_url, self.contract_addr) else { return Ok(None) };
         let announcement = match self.announcement.get() {
             Some(announcement) => announcement,
             None => {

@@ -119,7 +119,9 @@ pub fn spawn(
     }
     let local = keypair.public().to_peer_id();
     // A test claim to this node itself: finds an invalid key at the start, not when the first peer connects.
-    realm.own_claim(Ends { from: &local, to: &local }, identity.as_ref()).ok_or(P2pError::Identity)?;
+    if !identity.is_remote() {
+        realm.own_claim(Ends { from: &local, to: &local }, identity.as_ref()).ok_or(P2pError::Identity)?;
+    }
     let mut swarm = behaviour::build(&config, &realm, keypair).map_err(|error| P2pError::Start(error.to_string()))?;
     for address in &config.listen {
         let listen =

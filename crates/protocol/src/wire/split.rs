@@ -2,7 +2,6 @@
 
 use alloy_core::primitives::{Address, B256, keccak256};
 use alloy_core::sol;
-use alloy_core::sol_types::SolStruct;
 use ssz::Decode;
 use ssz_derive::{Decode, Encode};
 use ssz_types::VariableList;
@@ -53,9 +52,15 @@ impl Split {
     /// EIP-712 digest of the request; `vectors` is keccak256 of the vectors' own keccak256 hashes.
     #[must_use]
     pub fn digest(domain: &SigningDomain, batch: BatchId, round: u8, vectors: &[VerdictVector]) -> B256 {
+        keccak256(Self::message(domain, batch, round, vectors))
+    }
+
+    /// The bytes that [`Self::digest`] hashes.
+    #[must_use]
+    pub fn message(domain: &SigningDomain, batch: BatchId, round: u8, vectors: &[VerdictVector]) -> Vec<u8> {
         let hashes: Vec<u8> = vectors.iter().flat_map(|vector| keccak256(vector.bytes()).0).collect();
         let request = SplitRequest { proposal: batch.proposal, index: batch.index, round, vectors: keccak256(hashes) };
-        request.eip712_signing_hash(&domain.eip712())
+        domain.message(&request)
     }
 
     /// The signer; `None` when the signature is invalid.

@@ -89,7 +89,7 @@ pub enum SubmitError {
     /// Foreign transactions keep using the nonces.
     #[error("the node rejected every nonce that it suggested")]
     Nonce,
-    /// Signing fails.
+    /// The remote signer is unavailable.
     #[error("cannot sign with the submitter key")]
     Key,
     /// It cannot be recorded, and so must not be sent.
@@ -166,7 +166,7 @@ impl SubmitError {
     /// receives funds.
     #[must_use]
     pub fn may_pass(&self) -> bool {
-        !matches!(self, Self::Done | Self::Superseded | Self::TooLate | Self::Key)
+        !matches!(self, Self::Done | Self::Superseded | Self::TooLate)
     }
 }
 

@@ -295,7 +295,10 @@ impl Submit {
         let transmitter = Transmitter { account: &self.account, broadcast: &self.broadcast, store, rule };
         match transmitter.send(guard, submission, call, fees, self.clock.now_ms()).await {
             Ok(response) => Ok(response.reply),
-            Err(TransmitError::Key) => Err(SubmitError::Key),
+            Err(TransmitError::Key(error)) => {
+                tracing::warn!(%error, "cannot sign a transaction");
+                Err(SubmitError::Key)
+            }
             Err(TransmitError::Store(error)) => Err(error.into()),
         }
     }
