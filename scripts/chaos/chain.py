@@ -1,0 +1,70 @@
+"""The chain: an anvil whose blocks this program makes, so that it can replace them."""
+
+import json
+import threading
+import time
+import urllib.request
+from dataclasses import dataclass
+from typing import Any
+
+CHAIN_ID = 31337
+# Less than the pin lag. Deeper reorganisations are outside the security model.
+MAX_REORG_BLOCKS = 4
+HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+def address(number: int) -> str:
+    return f"0x{number:040x}"
+
+
+@dataclass(frozen=True)
+class Slots:
+    genesis: int
+    seconds: int
+
+    def now(self) -> int:
+        return int(time.time() - self.genesis) // self.seconds
+
+    def start(self, slot: float) -> float:
+        return self.genesis + slot * self.seconds
+
+
+class Chain:
+    def __init__(self, url: str) -> None:
+        self.url = url
+        self.head = 0
+        # Held during a reorganisation.
+        self.lock = threading.Lock()
+        self.reorganisations = 0
+        # Every few blocks, this many are replaced.
+        self.reorg_depth = 0
+
+    def ask(self, method: str, *params: object) -> Any:
+        body = json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params}).encode()
+        with HTTP.open(urllib.request.Request(self.url, body, {"content-type": "application/json"}), timeout=30) as response:
+            answer = json.load(response)
+        if "error" in answer:
+            raise RuntimeError(f"anvil refuses {method}: {answer['error']}")
+        return answer["result"]
+
+    def mine(self, stop: threading.Event) -> None:
+        """Makes a block at every full second."""
+        self.ask("evm_setIntervalMining", 0)
+        stop.wait(1)
+        times: list[int] = []
+        while not stop.wait(1.01 - time.time() % 1):
+            if (depth := self.reorg_depth) and len(times) > MAX_REORG_BLOCKS:
+                with self.lock:
+                    self.reorganise(times[-depth:])
+                times.clear()
+            times.append(int(time.time()))
+            self.ask("evm_mine", times[-1])
+            self.head = int(self.ask("eth_blockNumber"), 16)
+
+    def reorganise(self, times: list[int]) -> None:
+        """Replaces the last blocks, which have these timestamps, and drops their transactions."""
+        self.reorganisations += 1
+        self.ask("anvil_setCoinbase", address(0xC01B0000 + self.reorganisations))
+        self.ask("anvil_rollback", len(times))
+        for timestamp in times:
+            self.ask("evm_mine", timestamp)

@@ -1,0 +1,150 @@
+#!/usr/bin/env python3
+"""Upgrades a network of real processes, runs it under a schedule of faults, and checks the outcome: docs/chaos.md."""
+
+import argparse
+import json
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+import tomllib
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+import faults
+import system
+from chain import CHAIN_ID, Chain, Slots
+from monitor import Monitor
+from nodes import NAMES, Node, found
+from report import report
+from workload import Workload
+
+SLOT_SECONDS = 4
+# Between the upgrades of two nodes.
+UPGRADE_SLOTS = 4
+# After the last fault: for the recovery, and the retries of what is owed.
+FINAL_SLOTS = 20
+# A slot's operations are on the chain after this many slots.
+VALIDITY_SLOTS = 3
+MIN_MINUTES = 4
+
+
+def arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--seed", type=int, default=1, help="determines the faults (default: 1)")
+    parser.add_argument("--minutes", type=int, default=15, help="without the setup (default: 15)")
+    parser.add_argument("--old", type=Path, required=True, help="folder with the binaries of release eb6ccadc")
+    parser.add_argument("--new", type=Path, default=system.ROOT / "target/debug", help="folder with the binaries under test")
+    parser.add_argument("--dir", type=Path, help="new folder for logs and report.json (default: below target/chaos)")
+    parser.add_argument("--only", nargs="+", choices=faults.KINDS, default=faults.KINDS, help="the kinds of faults")
+    options = parser.parse_args()
+    options.dir = options.dir or system.ROOT / f"target/chaos/seed-{options.seed}-{time.strftime('%Y%m%d-%H%M%S')}"
+    options.old, options.new, options.dir = options.old.resolve(), options.new.resolve(), options.dir.resolve()
+    if options.minutes < MIN_MINUTES:
+        parser.error(f"--minutes must be at least {MIN_MINUTES}: the upgrade and the final checks take three")
+    if options.dir.exists():
+        parser.error(f"--dir: {options.dir} exists; name a new folder")
+    for flag, programs in (("old", ("operator", "aggregator", "devnet")), ("new", ("operator", "aggregator"))):
+        for path in (getattr(options, flag) / f"ditto-{program}" for program in programs):
+            if not path.is_file():
+                parser.error(f"--{flag}: {path} is missing; `make chaos` builds it")
+    return options
+
+
+class Soak:
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.options = options
+        instructions = found(options.old, options.dir, SLOT_SECONDS)
+        settings = tomllib.loads((options.dir / "network.toml").read_text())
+        self.slots = Slots(settings["network"]["genesis_seconds"], SLOT_SECONDS)
+        self.chain = Chain(settings["chains"][str(CHAIN_ID)]["rpc"][0])
+        self.workload = Workload(self.chain, options.dir, instructions)
+        self.nodes = {name: Node(name, options.dir, options.old, self.chain) for name in NAMES}
+        self.workload.publish(options.old / "ditto-operator")
+        first = self.slots.now() + VALIDITY_SLOTS
+        self.last = first + options.minutes * 60 // SLOT_SECONDS
+        self.due = range(first, self.last - FINAL_SLOTS // 2)
+        self.threads: list[Future[None]] = []
+
+    def run(self) -> dict[str, Any]:
+        monitors = [Monitor(node, self.slots) for node in self.nodes.values()]
+        jobs = [self.chain.mine, self.use, *(monitor.follow for monitor in monitors)]
+        stop = threading.Event()
+        with ThreadPoolExecutor(len(jobs)) as pool:
+            self.threads = [pool.submit(job, stop) for job in jobs]
+            try:
+                upgrade = self.upgrade()
+                kinds, first = sorted(set(self.options.only)), upgrade.end + faults.CALM_SLOTS
+                rounds = list(faults.schedule(self.options.seed, kinds, first, self.last - FINAL_SLOTS))
+                for one in rounds:
+                    self.disturb(one)
+                self.wait(self.last)
+            finally:
+                stop.set()
+        for node in self.nodes.values():
+            node.stop(signal.SIGKILL)
+            shutil.copytree(node.state, self.options.dir / node.name)
+        return report(self.workload.received(), monitors, [upgrade, *rounds], self.due, self.last - VALIDITY_SLOTS)
+
+    def use(self, stop: threading.Event) -> None:
+        for slot in self.due:
+            if not stop.wait(self.slots.start(slot + 0.1) - time.time()):
+                self.workload.act(slot)
+
+    def upgrade(self) -> faults.Round:
+        """Replaces one node after the other. Then the third edition begins."""
+        order = random.Random(self.options.seed).sample(NAMES, len(NAMES))
+        end = self.due.start + len(order) * UPGRADE_SLOTS
+        for index, name in enumerate(order):
+            self.wait(self.due.start + index * UPGRADE_SLOTS + 0.5)
+            print(f"slot {self.slots.now()}: upgrade {name}")
+            node = self.nodes[name]
+            node.stop(signal.SIGTERM)
+            node.binaries = self.options.new
+            node.settings["network.edition_3_from"] = end
+            node.start()
+        return faults.Round(self.due.start, end, [faults.Fault("upgrade", order)])
+
+    def disturb(self, one: faults.Round) -> None:
+        self.wait(one.start)
+        print(f"slot {self.slots.now()} to {one.end}: {'; '.join(map(str, one.faults))}")
+        with ExitStack() as undo:
+            for fault in one.faults:
+                faults.inject(fault, self.nodes, self.workload, undo)
+            self.wait(one.end)
+
+    def wait(self, slot: float) -> None:
+        while (left := self.slots.start(slot) - time.time()) > 0:
+            time.sleep(min(left, 0.25))
+            for node in self.nodes.values():
+                node.supervise()
+            for thread in filter(Future.done, self.threads):
+                thread.result()
+
+
+def main() -> int:
+    options = arguments()
+    system.libfaketime()
+    system.isolate()
+    options.dir.mkdir(parents=True)
+    print(f"Founding a network with the earlier release. Logs are in {options.dir}")
+    result = {"seed": options.seed, "minutes": options.minutes, **Soak(options).run()}
+    (options.dir / "report.json").write_text(json.dumps(result, indent=2) + "\n")
+    print(json.dumps({key: result[key] for key in ("seed", "ok", "checks", "executions")}, indent=2))
+    print(f"The whole report is {options.dir / 'report.json'}")
+    return 0 if result["ok"] else 1
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except (RuntimeError, subprocess.TimeoutExpired) as error:
+        print(f"error: {error}", file=sys.stderr)
+        sys.exit(2)
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -1,0 +1,58 @@
+"""The report of a run."""
+
+from dataclasses import asdict
+from itertools import groupby
+from typing import Any
+
+import audit
+from faults import Round
+from monitor import Monitor
+from workload import Holder
+
+
+def report(received: dict[int, list[int]], monitors: list[Monitor], rounds: list[Round], due: range, last: int) -> dict[str, Any]:
+    on_time = {run.slot for run in map(audit.Run.of, received[Holder.HEARTBEAT]) if run.slot == run.occurrence}
+
+    def problems(slot: int) -> dict[str, str]:
+        found = {monitor.node.name: problem for monitor in monitors if (problem := monitor.problem(slot))}
+        return found if slot in on_time else found | {"heartbeat": "not executed in its first attempt"}
+
+    executions = audit.executions(received, due)
+    recoveries = [audit.recovery(one.end, last, lambda slot: not problems(slot)) for one in rounds]
+    conflicts, crashes, memory, files = [], [], {}, {}
+    for monitor in monitors:
+        node, name = monitor.node, monitor.node.name
+        conflicts += [f"{name} on {key}" for key, verdicts in monitor.verdicts.items() if audit.conflict(verdicts)]
+        conflicts += [f"{name} saw {monitor.equivocations}"] if monitor.equivocations else []
+        crashes += [f"{name} ended with {code}" for code in node.crashes]
+        crashes += [f"{name}: {line}" for line in node.log.read_text(errors="replace").splitlines() if "panicked" in line]
+        files[name] = audit.Growth.of([usage.file_bytes for usage in monitor.usage])
+        longest = max((list(life) for _, life in groupby(monitor.usage, lambda usage: usage.pid)), key=len)
+        if 2 * len(longest) >= len(due):
+            memory[name] = audit.Growth.of([usage.memory_bytes for usage in longest])
+    checks = {
+        "nothing_lost": not executions.lost,
+        "nothing_twice": not executions.twice,
+        "nothing_wrong": not executions.wrong,
+        "no_conflicting_signatures": not conflicts,
+        "no_crashes": not crashes,
+        "flat_memory": bool(memory) and all(growth.is_flat() for growth in memory.values()),
+        "flat_files": all(growth.is_flat() for growth in files.values()),
+        "recovered": all(slots is not None and slots <= audit.RECOVERY_SLOTS for slots in recoveries),
+    }
+    return {
+        "ok": all(checks.values()),
+        "checks": checks,
+        "executions": asdict(executions),
+        "verdicts": sum(len(monitor.verdicts) for monitor in monitors),
+        "conflicts": conflicts,
+        "crashes": crashes,
+        "memory_bytes": {name: asdict(growth) for name, growth in memory.items()},
+        "file_bytes": {name: asdict(growth) for name, growth in files.items()},
+        "rounds": [
+            {"start": one.start, "end": one.end, "faults": list(map(str, one.faults)), "recovery_slots": slots}
+            for one, slots in zip(rounds, recoveries, strict=True)
+        ],
+        "disturbed_slots": {slot: found for slot in range(due.start, last) if (found := problems(slot))},
+        "usage": {monitor.node.name: list(map(asdict, monitor.usage)) for monitor in monitors},
+    }

@@ -1,0 +1,124 @@
+"""The workflows, and the user who triggers them. Each run mints a token, so the token's logs show all that executed."""
+
+import json
+import re
+import shutil
+from collections import defaultdict
+from enum import IntEnum
+from pathlib import Path
+
+from chain import CHAIN_ID, Chain, address
+from system import run
+
+# A balance that scripts read and report. A lying endpoint changes it.
+PRICE = 0x5EED0FC4A05C0DE0
+# A schedule catches up only on its last due time, so its period is longer than any outage with its retries.
+PERIOD_SLOTS = 30
+PHASES = range(0, PERIOD_SLOTS, 5)
+MINT, TRANSFER, BALANCE_OF = "0x40c10f19", "0xa9059cbb", "0x70a08231"
+
+
+class Holder(IntEnum):
+    """The addresses that hold the token."""
+
+    ORACLE = 0x10000
+    HEARTBEAT = 0x20000
+    INBOX = 0x30000
+    OUTBOX = 0x40000
+    WALLET = 0x50000
+    SHOP = 0x60000
+    # Hostile workflows run while it has a balance.
+    SWITCH = 0x70000
+    THIEF = 0x80000
+    # Plus the schedule's phase.
+    PAYEE = 0x90000
+
+
+class Workload:
+    def __init__(self, chain: Chain, directory: Path, instructions: str) -> None:
+        self.chain = chain
+        self.directory = directory
+        self.account, self.token = re.findall(r"for the account (0x\w+).*?token\s+(0x\w+)", instructions, re.DOTALL)[0]
+        self.is_hostile = False
+        for holder in Holder:
+            chain.ask("anvil_impersonateAccount", address(holder))
+            chain.ask("anvil_setBalance", address(holder), hex(10**20))
+        self.send(Holder.ORACLE, MINT, Holder.ORACLE, PRICE)
+
+    def publish(self, operator: Path) -> None:
+        event = f"""event.signature = "Transfer(address indexed from, address indexed to, uint256 value)"
+            event.contractAddress = "{self.token}"
+            event.chainId = {CHAIN_ID}
+            event.filter.to = "{address(Holder.INBOX)}" """
+        workflows: list[tuple[str, int, str]] = [
+            ("heartbeat", Holder.HEARTBEAT, "every = 1"),
+            ("forward", Holder.OUTBOX, event),
+            ("top-up", Holder.WALLET, self.condition(Holder.WALLET, "EQUAL")),
+            ("hostile", Holder.THIEF, self.condition(Holder.SWITCH, "GREATER_THAN")),
+            *(("payment", Holder.PAYEE + phase, f"every = {PERIOD_SLOTS}\nphase = {phase}") for phase in PHASES),
+        ]
+        template, network = self.directory / "template", self.directory / "network.toml"
+        run(operator, "workflow", "new", template, "--network", network, "--account", self.account)
+        tables = re.split(r"^(?=\[)", (template / "workflow.toml").read_text(), flags=re.MULTILINE)
+        connection = "".join(table for table in tables if table.startswith(("[network", "[chains")))
+        for kind, to, trigger in workflows:
+            folder = self.directory / "workflows" / f"{kind}-{to:x}"
+            folder.mkdir(parents=True)
+            shutil.copy(Path(__file__).with_name("hostile.ts" if kind == "hostile" else "honest.ts"), folder / "workflow.ts")
+            manifest = f"""name = "{folder.name}"
+                code = "workflow.ts"
+                account = "{self.account}"
+                target_chain = {CHAIN_ID}
+                overlap = {json.dumps(kind == "heartbeat")}
+                [[triggers]]
+                {trigger}
+                [args]
+                chainId = {CHAIN_ID}
+                token = "{self.token}"
+                source = "{address(Holder.SWITCH if kind == "hostile" else Holder.ORACLE)}"
+                to = "{address(to)}"
+                [policy]
+                max_call_gas = 1000000
+                max_fee_per_gas = "100 gwei"
+                [[policy.allow]]
+                target = "{self.token}"
+                call = "mint(address to, uint256 amount)"
+                """
+            (folder / "workflow.toml").write_text(manifest + connection)
+            run(operator, "workflow", "publish", "--yes", "--beside", "--key", self.directory / "owner.key", cwd=folder)
+
+    def condition(self, holder: Holder, comparison: str) -> str:
+        return f"""onchain.target = "{self.token}"
+            onchain.abi = "balanceOf(address) returns (uint256)"
+            onchain.args = ["{address(holder)}"]
+            onchain.chainId = {CHAIN_ID}
+            onchain.onchainCondition = {{ condition = "{comparison}", value = "0" }}"""
+
+    def act(self, slot: int) -> None:
+        """Emits an event, and empties the wallet."""
+        if slot % 3 == 0:
+            self.send(Holder.INBOX, MINT, Holder.INBOX, slot)
+        if slot % 7 == 0 and (balance := self.balance(Holder.WALLET)):
+            self.send(Holder.WALLET, TRANSFER, Holder.SHOP, balance)
+        # In every slot, because a reorganisation may undo it.
+        balance = self.balance(Holder.SWITCH)
+        if self.is_hostile and not balance:
+            self.send(Holder.SWITCH, MINT, Holder.SWITCH, 1)
+        elif balance and not self.is_hostile:
+            self.send(Holder.SWITCH, TRANSFER, Holder.SWITCH + 1, balance)
+
+    def send(self, sender: Holder, selector: str, to: int, amount: int) -> None:
+        call = {"from": address(sender), "to": self.token, "data": f"{selector}{to:064x}{amount:064x}", "gas": hex(200_000)}
+        with self.chain.lock:
+            self.chain.ask("eth_sendTransaction", call)
+
+    def balance(self, holder: Holder) -> int:
+        with self.chain.lock:
+            return int(self.chain.ask("eth_call", {"to": self.token, "data": f"{BALANCE_OF}{holder:064x}"}, "latest"), 16)
+
+    def received(self) -> dict[int, list[int]]:
+        """The amounts that each address got, in order."""
+        amounts = defaultdict(list)
+        for log in self.chain.ask("eth_getLogs", {"address": self.token, "fromBlock": "0x0"}):
+            amounts[int(log["topics"][2], 16)].append(int(log["data"], 16))
+        return amounts
