@@ -112,11 +112,7 @@ groups:
       # Slots that were not planned because a pin, a set, an endpoint or time was missing, and slots that did not begin
       # here at all: after a suspension, the machine counts all of them at once.
       - alert: DittoSlotsMissed
-        expr: |
-          (
-            sum by (job, instance) (increase(ditto_stage_drops_total{stage="plan"}[10m]))
-            + sum by (job, instance) (increase(ditto_operator_slots_missed_total[10m]))
-          ) > 2
+        expr: sum by (job, instance) (increase(ditto_operator_slots_missed_total[10m])) > 2
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} missed {{ printf \"%.0f\" $value }} slots in 10 minutes"

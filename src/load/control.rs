@@ -134,10 +134,7 @@ impl LoadControl {
     ) -> Result<Permit, Deferral> {
         tokio::select! {
             biased;
-            () = self.given_up(slot, occurrence, useful, until) => {
-                count_deferred(1);
-                return Err(Deferral::NoTime);
-            }
+            () = self.given_up(slot, occurrence, useful, until) => return Err(Deferral::NoTime),
             entered = self.enter(slot, occurrence) => entered.inspect_err(|_| self.quota.skip(slot))?,
         }
         let (control, work) = (self.clone(), self.quota.begin(slot));
@@ -239,10 +236,7 @@ mod tests {
         assert_eq!(held.len(), 4);
         load.proposed(7, [occurrence(5)].into_iter());
         load.begin(8);
-        let count = || ditto_core::telemetry::measured("ditto_operator_put_off_total", &[]) as u64;
-        let before = count();
         assert_eq!(acquire(&load, 4).await.unwrap().err(), Some(Deferral::NoTime));
-        assert!(count() > before);
         assert!(acquire(&load, 5).await.is_none(), "the proposal still needs votes");
         held.pop();
         assert!(acquire(&load, 5).await.unwrap().is_ok());

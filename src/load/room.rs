@@ -148,6 +148,11 @@ impl Room {
         ((SLACK * state.budget() - state.built as f64) / state.operation_gas() as f64).ceil() as usize
     }
 
+    /// Whether this slot has more operations than room.
+    pub fn is_full(&self) -> bool {
+        self.0.lock().is_full()
+    }
+
     /// Whether a slot whose operations are still valid had more of them than room.
     pub fn is_scarce(&self) -> bool {
         self.0.lock().scarce_slots > 0

@@ -53,7 +53,10 @@ pub fn describe() {
         "ditto_operator_carried_over_total",
         "Occurrences carried over because the chain does not show their execution."
     );
-    describe_counter!("ditto_operator_put_off_total", "Due occurrences that this operator deferred for lack of time.");
+    describe_counter!(
+        "ditto_operator_put_off_total",
+        "Due occurrences that were deferred for lack of time, or finished too late."
+    );
     describe_gauge!("ditto_operator_chain_room_gas", "Gas that the chain has for one slot's operations.");
     describe_gauge!(
         "ditto_operator_waiting_for_room",

@@ -14,7 +14,7 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
-use crate::load::control::{CHAIN_FULL, DEFERRED};
+use crate::load::control::{CHAIN_FULL, DEFERRED, count_deferred};
 use crate::observe::agreement::Agreement;
 use crate::observe::failures::Failures;
 use crate::observe::history::{Event, History};
@@ -166,13 +166,19 @@ impl SlotStats {
 
     /// Counts an occurrence that was not finished in time.
     pub fn late(&self, slot: Slot) {
-        self.change(slot, |noted| noted.late += 1);
+        self.count_late(slot, 1);
+    }
+
+    /// The only source of both the check `load` and the alert `DittoOverloaded`, so that they agree.
+    fn count_late(&self, slot: Slot, count: u64) {
+        count_deferred(count as usize);
+        self.change(slot, |noted| noted.late += count);
     }
 
     /// Counts occurrences that are deferred for lack of time in a slot, and reports them to their authors.
     pub fn deferred(&self, slot: Slot, occurrences: impl IntoIterator<Item = Occurrence>) {
         let count = self.record_deferrals(slot, occurrences, DEFERRED, "");
-        self.change(slot, |noted| noted.late += count);
+        self.count_late(slot, count);
     }
 
     /// Counts occurrences that are deferred because the chain is full, and reports them to their authors.
@@ -409,6 +415,20 @@ mod tests {
         stats.note(2, |counts| counts.attests = true);
         assert_eq!(stats.recent().iter().map(|counts| counts.attests).collect::<Vec<_>>(), [false, true]);
         assert_eq!(stats.role(1), "attester", "its part in the slot is the same");
+    }
+
+    #[test]
+    fn the_alert_and_the_check_count_the_same_occurrences() {
+        let count = |name| ditto_core::telemetry::measured(name, &[]) as u64;
+        let counts = || [count("ditto_operator_put_off_total"), count("ditto_operator_due_total")];
+        let (stats, before) = (SlotStats::default(), counts());
+        let some = |count| (0..count).map(|workflow| Occurrence { workflow, slot: 7 });
+        stats.due(7, 100);
+        stats.deferred(7, some(30));
+        stats.no_room(7, some(20));
+        stats.late(7);
+        assert_eq!(counts(), [before[0] + 31, before[1] + 100]);
+        assert!(stats.overload().is_some_and(|text| text.starts_with("31 of the last 100")));
     }
 
     #[test]

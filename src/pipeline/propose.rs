@@ -37,7 +37,10 @@ const STEP_PERCENT: u64 = 25;
 /// Attesters get no results after [`SlotContext::results_until`], and need some time themselves.
 const LAST_PERCENT: u64 = 140;
 /// A later rank adds nothing to proposals that fill this much of the chain's room.
-const FILLED_PERCENT: usize = 85;
+const FILLED_PERCENT: usize = 75;
+/// On a full chain, a proposal with more batches than this leaves out an incomplete last one. It would take the place
+/// of a complete one in a block.
+const FEW_BATCHES: usize = 4;
 /// Pause before a proposal is gossiped again.
 const GOSSIP_RETRY_DELAY: Duration = Duration::from_millis(10);
 /// Longest pause between two checks of open slots, so that a changed clock is noticed.
@@ -347,6 +350,10 @@ impl Propose {
             if let Some(batch) = batches.last_mut() {
                 batch.push((task, hashes));
             }
+        }
+        let ends_short = matches!(&batches[..], [.., before, last] if last.len() < before.len());
+        if ends_short && batches.len() > FEW_BATCHES && context.room.is_full() {
+            batches.pop();
         }
         batches.iter_mut().for_each(|batch| batch.sort_unstable_by_key(|(task, _)| task.occurrence));
         batches

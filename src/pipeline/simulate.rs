@@ -156,7 +156,8 @@ impl Handler for Simulate {
         metrics::histogram!("ditto_operator_simulation_seconds").record(report.wall.as_secs_f64());
         metrics::histogram!("ditto_operator_simulation_memory_bytes").record(report.peak_memory_bytes as f64);
         self.stats.note(due.context.slot, |counts| counts.simulated += 1);
-        if due.context.results_until.remaining().is_some_and(|left| left.is_zero()) {
+        // The build stage counts late runs that have calls.
+        if due.context.results_until.expired() && !matches!(report.outcome, ditto_sandbox::Outcome::Calls(_)) {
             self.stats.late(due.context.slot);
         }
         if !matches!(report.outcome, ditto_sandbox::Outcome::Calls(_) | ditto_sandbox::Outcome::NothingToDo) {

@@ -17,7 +17,7 @@ use tracing::Instrument;
 
 use super::due::{Candidate, Occurrences, TriggerCheck, sort};
 use super::prefetch;
-use crate::load::control::{self, LoadControl};
+use crate::load::control::LoadControl;
 use crate::load::costs::Costs;
 use crate::load::offers::Offers;
 use crate::load::quota::Timing;
@@ -111,7 +111,6 @@ impl Admission {
         if context.room.is_scarce() {
             self.stats.no_room(context.slot, occurrences.iter().copied());
         } else {
-            control::count_deferred(occurrences.len());
             self.stats.deferred(context.slot, occurrences.iter().copied());
         }
     }

@@ -20,7 +20,6 @@ use tokio::sync::{Mutex, MutexGuard};
 
 use super::due::{Candidate, Checked, Occurrences, TriggerCheck, sort};
 use super::{Scheduler, funds};
-use crate::load::control;
 use crate::load::costs::Costs;
 use crate::observe::failures::Work;
 use crate::observe::slot_stats::SlotStats;
@@ -165,7 +164,6 @@ impl Search<'_> {
         let Self { finder, context, .. } = *self;
         let Some(checked) = self.results.by_ref().ready_chunks(CONCURRENT).next().await else {
             // There was no time to begin these checks, which counts as overload.
-            control::count_deferred(self.pending.len());
             finder.stats.due(context.slot, self.pending.len());
             finder.stats.deferred(context.slot, self.pending.drain());
             return None;

@@ -32,11 +32,11 @@ pub use ahead::{Ahead, plan_ahead};
 pub use find::Finder;
 pub use open::Opener;
 pub use sleep::Scheduler;
-pub use stage::{Checks, Plan};
+pub use stage::{Checks, Plan, QueuedSlot};
 
-/// Emits every slot at its start, beginning with the next one. A slot that ends before there is room is dropped,
-/// and counted by its stage. If a clock that was ahead is corrected, the slots follow it back.
-pub async fn slots(clock: SlotClock, plan: Outbox<Slot>, stopping: CancellationToken) {
+/// Emits every slot at its start, beginning with the next one. A slot that ends before there is room is
+/// missed. If a clock that was ahead is corrected, the slots follow it back.
+pub async fn slots<T: From<Slot> + Send + 'static>(clock: SlotClock, plan: Outbox<T>, stopping: CancellationToken) {
     let mut next = clock.current().map_or(0, |slot| slot + 1);
     loop {
         let current = tokio::select! {
@@ -55,7 +55,7 @@ pub async fn slots(clock: SlotClock, plan: Outbox<Slot>, stopping: CancellationT
             next = current;
         }
         metrics::histogram!("ditto_operator_slot_lag_seconds").record(clock.since_ms(next) as f64 / 1000.0);
-        if let Err(Refused::Closed(_)) = plan.send(next, Deadline::at(clock.end_of(next))).await {
+        if let Err(Refused::Closed(_)) = plan.send(next.into(), Deadline::at(clock.end_of(next))).await {
             return;
         }
         next += 1;
@@ -87,10 +87,10 @@ mod tests {
     struct Forward(mpsc::UnboundedSender<Slot>);
 
     impl Handler for Forward {
-        type Item = Slot;
+        type Item = QueuedSlot;
 
-        async fn handle(&self, slot: Slot, _deadline: Deadline) -> Outcome {
-            self.0.send(slot).ok();
+        async fn handle(&self, slot: QueuedSlot, _deadline: Deadline) -> Outcome {
+            self.0.send(slot.begin()).ok();
             "planned"
         }
     }
@@ -116,6 +116,8 @@ mod tests {
         // Slot 3 at the first reading, then slot 9.
         assert_eq!(first(&[6_500, 18_500]).await, Some(9), "slots 4 to 8 are missed");
         assert!((missed() - 5.0).abs() < 0.5, "{} missed", missed());
+        drop(QueuedSlot::from(10));
+        assert!((missed() - 6.0).abs() < 0.5, "a slot that ends in the queue is missed, too");
     }
 
     #[tokio::test]

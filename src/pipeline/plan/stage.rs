@@ -69,11 +69,38 @@ pub struct Plan {
     pub stats: Arc<SlotStats>,
 }
 
+/// A slot that waits for the stage. It counts as missed if the queue drops it, because an earlier plan took too long.
+#[derive(Debug)]
+pub struct QueuedSlot {
+    slot: Slot,
+    has_begun: bool,
+}
+
+impl From<Slot> for QueuedSlot {
+    fn from(slot: Slot) -> Self {
+        Self { slot, has_begun: false }
+    }
+}
+
+impl QueuedSlot {
+    pub(super) fn begin(mut self) -> Slot {
+        self.has_begun = true;
+        self.slot
+    }
+}
+
+impl Drop for QueuedSlot {
+    fn drop(&mut self) {
+        metrics::counter!("ditto_operator_slots_missed_total").increment(u64::from(!self.has_begun));
+    }
+}
+
 impl Handler for Plan {
-    type Item = Slot;
+    type Item = QueuedSlot;
     const OUTCOMES: &'static [Outcome] = &["planned", "no_pin", "no_set", "rpc"];
 
-    async fn handle(&self, slot: Slot, deadline: Deadline) -> Outcome {
+    async fn handle(&self, slot: QueuedSlot, deadline: Deadline) -> Outcome {
+        let slot = slot.begin();
         let planned = match self.confirm_early(slot, deadline).await {
             Ok(Some(context)) => Ok(context),
             Ok(None) => with_retries(deadline, || self.plan(slot, deadline)).await,

@@ -27,6 +27,10 @@ const ROUND_TRIP: u64 = 3;
 /// The slot in which a burst, other traffic or a higher fee begins, and the first slot that counts for the rate.
 const CHANGE: u64 = 4;
 const SETTLED: u64 = 9;
+/// The length of a long burst, and the most slots that the recovery may take.
+const BURST_SLOTS: u64 = 10;
+/// This workflow keeps its schedule in a burst, because every run must end with a working network.
+const STEADY: u64 = 9;
 /// The targets, in percent.
 const LEAST_RATE: f64 = 90.0;
 const MOST_WASTED: usize = 5;
@@ -40,6 +44,9 @@ impl Scenario {
             Self::Twice => 2 * ROUND_TRIP,
             Self::TenTimes => 10 * ROUND_TRIP,
             Self::Burst => 10,
+            Self::LongBurst => 15,
+            // The machines do about 75 in a slot.
+            Self::BusyMachines => 25,
             _ => 4 * ROUND_TRIP,
         };
         // Each operator lengthens the run.
@@ -50,15 +57,15 @@ impl Scenario {
             full_chain: Some(self),
             workflows: slots_of_work * CAPACITY,
             slots: match self {
-                Self::Burst => 26,
-                Self::NoAggregator => 12,
+                Self::Burst | Self::LongBurst | Self::BusyMachines => 26,
+                Self::NoAggregator => 13,
                 _ => 16,
             },
             block_seconds: 2,
             pin_lag: 3,
             standby: true,
             mute: self == Self::NoAggregator,
-            slower: Vec::new(),
+            slower: if self == Self::BusyMachines { vec![1; 2] } else { Vec::new() },
             ..Setting::calm(seed)
         }
     }
@@ -68,19 +75,32 @@ impl Scenario {
         if self == Self::FeeSpike && is_frugal(id) {
             workflow.sessionKey = FRUGAL_SESSION;
         }
-        // One keeps its schedule, because every run must end with a working network.
-        if self == Self::Burst && id != 9 {
-            workflow.triggers[0].data = (10 * FIRST_SLOT, FIRST_SLOT + CHANGE).abi_encode().into();
-            if !has_own_payer(id) {
+        if let Some(due) = self.only_due_slot(id).filter(|_| id != STEADY) {
+            workflow.triggers[0].data = (10 * FIRST_SLOT, FIRST_SLOT + due).abi_encode().into();
+            if self == Self::Burst && !has_own_payer(id) {
                 workflow.account = Address::repeat_byte(0xb1);
             }
+        }
+    }
+
+    /// The slot in which a workflow of a burst is due.
+    fn only_due_slot(self, id: u64) -> Option<u64> {
+        match self {
+            Self::Burst => Some(CHANGE),
+            // Every slot gets all five kinds of scripts.
+            Self::LongBurst | Self::BusyMachines => Some(CHANGE + id / 5 % BURST_SLOTS),
+            _ => None,
         }
     }
 
     /// The gas limit of blocks.
     #[must_use]
     pub fn block_gas(self) -> u64 {
-        if self == Self::HigherTips { 2 * BLOCK_GAS } else { BLOCK_GAS }
+        match self {
+            Self::HigherTips => 2 * BLOCK_GAS,
+            Self::BusyMachines => 8 * BLOCK_GAS,
+            _ => BLOCK_GAS,
+        }
     }
 
     /// Schedules the change.
@@ -109,9 +129,6 @@ impl Scenario {
         let paid: u128 = receipts.iter().map(|receipt| u128::from(receipt.gas_used) * receipt.gas_price).sum();
         let earned: u128 = receipts.iter().map(|receipt| receipt.earned).sum();
         let (all, income) = (receipts.len(), earned * 100 / paid.max(1));
-        println!(
-            "{rate:.1} per slot, {wasted} of {all} transactions wasted, {by_standbys} by standbys, income {income}% of cost {by_slot:?}"
-        );
 
         let mut successes: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
         for executed in executed.iter().filter(|executed| executed.success) {
@@ -120,21 +137,25 @@ impl Scenario {
         let slots = |id: u64| successes.get(&id).map_or(&[][..], Vec::as_slice);
         // The other scripts sometimes throw, or have nothing to do.
         let owed = || (1..=setting.workflows).filter(|id| id % 5 < 3);
-        let is_burst = self == Self::Burst;
-        // A sudden rise of fees or tips strands the transactions that are in the pool.
-        let stranded = if matches!(self, Self::FeeSpike | Self::LowerTips | Self::HigherTips) {
-            chain.market.pool_limit
-        } else {
-            0
-        };
+        let is_burst = self.only_due_slot(0).is_some();
+        let end = owed().filter_map(|id| self.only_due_slot(id)).max();
+        let recovery = end.zip(owed().flat_map(slots).max()).map(|(end, last)| last.saturating_sub(end));
+        let result = recovery.map_or(format!("{rate:.1} per slot"), |slots| format!("done {slots} slots later"));
+        println!(
+            "{result}, {wasted} of {all} transactions wasted, {by_standbys} by standbys, income {income}% of cost {by_slot:?}"
+        );
         let missed = [
-            (wasted > stranded.max(all * MOST_WASTED / 100), "too many transactions were cancelled or reverted"),
+            (wasted * 100 > all * MOST_WASTED, "too many transactions were cancelled or reverted"),
             (earned < paid, "the submitters lost money"),
             (chain.market.refused > 0, "the pool refused transactions"),
             (by_standbys > 0 && !setting.mute, "standbys added to the queue"),
-            (!is_burst && !setting.mute && rate * 100.0 < CAPACITY as f64 * LEAST_RATE, "blocks were not filled"),
+            (!is_burst && rate * 100.0 < CAPACITY as f64 * LEAST_RATE, "blocks were not filled"),
             (is_burst && owed().any(|id| slots(id).len() != 1), "a run did not execute exactly once"),
-            (is_burst && owed().any(|id| has_own_payer(id) && slots(id) != [CHANGE]), "one payer delayed the others"),
+            (self != Self::Burst && recovery > Some(BURST_SLOTS), "the recovery took longer than the burst"),
+            (
+                self == Self::Burst && owed().any(|id| has_own_payer(id) && slots(id) != [CHANGE]),
+                "one payer delayed the others",
+            ),
             (
                 self == Self::FeeSpike && owed().any(|id| is_frugal(id) && slots(id).last() > Some(&CHANGE)),
                 "an operation executed below the base fee",

@@ -65,6 +65,10 @@ pub enum Scenario {
     NoAggregator,
     /// Ten slots' worth is due once, at the same time. One payer has nine tenths of it.
     Burst,
+    /// For ten slots, half as much again is due as the chain includes. Each of these runs is owed.
+    LongBurst,
+    /// The same where the machines are the limit, and not the chain.
+    BusyMachines,
 }
 
 /// The settings of a run.

@@ -113,7 +113,11 @@ impl Actor for Confirm {
                     self.watched.waiting.forget(&id);
                 }
                 let head = self.heads.latest().map_or(0, |head| head.number);
+                let nonce = flight.submission.nonce;
                 self.watched.flights.push(Flight::new(flight, &self.config, head, self.clock.now_ms()));
+                if let Err(error) = self.end_outbid(nonce).await {
+                    tracing::warn!(nonce, %error, "cannot record that a submission has passed its nonce on");
+                }
                 "watched"
             }
             Watch::Unsent { certified, attempt, cause } => {
@@ -203,6 +207,16 @@ impl Confirm {
         self.watched.last_response = Some((head.hash, poll));
         self.send_again().await;
         failed.map_or(Ok(()), Err)
+    }
+
+    /// Ends a submission whose nonce a newer certificate has taken. If it is mined after all, its events settle its tasks.
+    async fn end_outbid(&mut self, nonce: u64) -> Result<(), PollError> {
+        let Some(mut flight) = self.watched.take_outbid(nonce) else { return Ok(()) };
+        flight.submission.stage = Stage::Expired;
+        if let Some(id) = flight.batch() {
+            self.ledger.submit(id, &flight.submission).await?;
+        }
+        self.over(&flight, &flight.submission, None).await
     }
 
     /// Whether the nodes need not be asked again about the same head.

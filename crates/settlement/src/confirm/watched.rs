@@ -111,8 +111,8 @@ impl Flight {
         Self { flight, broadcast_at, replace_at, sent: SentAt { block: head, ms: now_ms }, tracker: Tracker::default() }
     }
 
-    /// Whether the unmined transaction has waited `stuck_ms`, and a block has left it out. An expired one needs no
-    /// block: the next one would only revert it, so it is cancelled at once.
+    /// Whether a block has left the transaction out, and it has waited `stuck_ms` or half of its remaining validity, or
+    /// offers less than the base fee. An expired one needs no block: the next one would only revert it.
     pub fn needs_replacement(&self, head: Head, now_ms: u64) -> bool {
         let InFlight { certified, submission } = &self.flight;
         let is_cancelled = submission.signed.last().is_none_or(|last| last.cancels);
@@ -122,8 +122,10 @@ impl Flight {
         // The last valid block may still be on its way. Only the first try does not wait, because it may fail.
         let is_urgent =
             self.sent.ms < expiry_ms && (head.timestamp >= until || now_ms >= expiry_ms.saturating_add(LAST_BLOCK_MS));
-        (expired && is_urgent)
-            || (Instant::now() >= self.replace_at && (expired || self.sent.is_left_out(head.number, head.timestamp)))
+        let is_priced_out = submission.signed.last().is_some_and(|last| u128::from(last.max_fee) < head.base_fee);
+        let has_waited = Instant::now() >= self.replace_at;
+        let is_stuck = has_waited || is_priced_out || now_ms >= self.sent.ms.midpoint(expiry_ms);
+        (expired && (is_urgent || has_waited)) || (is_stuck && self.sent.is_left_out(head.number, head.timestamp))
     }
 
     /// Its block was reorganised away. The same transaction is sent again at this poll, and gets the full time
@@ -140,6 +142,15 @@ impl Watched {
     /// Creates the state for an operator's signer, or for an account that only submits.
     pub(crate) fn by(is_operators: bool) -> Self {
         Self { is_operators, ..Self::default() }
+    }
+
+    /// Removes an unmined submission whose nonce another one has taken over with a higher fee.
+    pub(super) fn take_outbid(&mut self, nonce: u64) -> Option<InFlight> {
+        let submissions = self.flights.iter().map(|flight| &flight.flight.submission).enumerate();
+        let rivals: Vec<_> = submissions.filter(|(_, submission)| submission.nonce == nonce).collect();
+        let (index, lowest) = rivals.iter().min_by_key(|(_, rival)| rival.signed.last().map(|last| last.max_fee))?;
+        let index = (rivals.len() > 1 && !matches!(lowest.stage, Stage::Mined { .. })).then_some(*index)?;
+        Some(self.flights.remove(index).flight)
     }
 
     /// The unmined transactions that were last sent at least this long ago, the lowest nonce first: a node may have

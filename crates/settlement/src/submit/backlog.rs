@@ -9,12 +9,16 @@ use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, U64};
-use ditto_chain::{Head, Request, Rpc, RpcError};
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+use ditto_chain::{Head, LogEntry, LogFilter, LogPager, Request, Rpc, RpcError};
 use ditto_tx::Account;
 use parking_lot::Mutex;
 use serde_json::json;
+use tokio::sync::OnceCell;
 
 use super::SubmitError;
+use super::stranded::Unmined;
 use crate::batch::{Certified, PartId};
 use crate::block_space::BlockSpace;
 
@@ -37,6 +41,7 @@ pub(super) struct ChainView {
     pub space: BlockSpace,
     /// The number of the submitter's mined transactions.
     pub mined: u64,
+    network_gas: OnceCell<u64>,
 }
 
 /// The submitter's recent transactions, and the certificates that wait for room.
@@ -48,6 +53,7 @@ pub struct Backlog {
     sent: Mutex<BTreeMap<u64, (Bid, Option<u64>)>>,
     /// With the end of their validity.
     held: Mutex<HashMap<PartId, (Bid, u64)>>,
+    pub(super) unmined: Unmined,
 }
 
 impl Backlog {
@@ -59,7 +65,7 @@ impl Backlog {
         }
         let space = BlockSpace::read(rpc, BlockNumHash::new(head.number, head.hash));
         let (space, mined) = tokio::try_join!(space, account.mined(rpc))?;
-        let view = ChainView { head, space, mined };
+        let view = ChainView { head, space, mined, network_gas: OnceCell::new() };
         self.advance(&view);
         Ok(cached.insert(Arc::new(view)).clone())
     }
@@ -70,23 +76,35 @@ impl Backlog {
             *mined_at = (*nonce < view.mined).then(|| mined_at.unwrap_or(view.head.number));
             mined_at.is_none_or(|block| block >= oldest)
         });
+        self.unmined.forget_below(view.mined);
         self.held.lock().retain(|_, (_, valid_until)| *valid_until >= view.head.timestamp);
     }
 
     /// Whether the chain has room for a transaction behind the unmined ones. It stays valid for `left`.
-    pub(super) fn has_room(&self, view: &ChainView, bid: Bid, left: Duration) -> bool {
+    /// A standby in its turn has `inherited` the gas of all submitters in the recent blocks.
+    pub(super) fn has_room(
+        &self,
+        view: &ChainView,
+        nonce: u64,
+        bid: Bid,
+        left: Duration,
+        inherited: Option<u64>,
+    ) -> bool {
         let (space, sent) = (&view.space, self.sent.lock());
-        let ahead: u64 = sent.range(view.mined..).map(|(_, (bid, _))| bid.gas_used).sum();
+        let ahead: u64 = sent.range(view.mined..nonce.max(view.mined)).map(|(_, (bid, _))| bid.gas_used).sum();
         // Gas that this submitter has used is available to it again.
         let own = sent.range(..view.mined).map(|(_, (own, _))| own);
         let knows_tips = space.blocks().iter().any(|block| !block.tips.is_empty());
         let own: u64 = own.filter(|own| !knows_tips || own.tip >= bid.tip).map(|own| own.gas_used).sum();
-        let room = space.room(bid.tip).saturating_add(own / space.blocks().len().max(1) as u64).min(space.gas_limit());
+        let with = |tip, gas: u64| space.room(tip).saturating_add(gas / space.blocks().len().max(1) as u64);
+        // The tips of other submitters are unknown, so their gas may be among that of lower tips.
+        let room = with(bid.tip, own).max(with(0, inherited.unwrap_or_default())).min(space.gas_limit());
         let blocks = space.blocks_in(left) * HORIZON;
         if !space.is_crowded() && ahead == 0 {
             return bid.gas_limit <= space.gas_limit();
         }
-        let blocks = if space.is_crowded() { blocks } else { blocks.max(1.0) };
+        // A standby's turn comes so late that the next block may be the last one.
+        let blocks = if space.is_crowded() && inherited.is_none() { blocks } else { blocks.max(1.0) };
         // A builder needs room for the whole gas limit.
         bid.gas_limit <= room && ahead.saturating_add(bid.gas_limit) as f64 <= room as f64 * blocks
     }
@@ -109,6 +127,22 @@ impl Backlog {
 }
 
 impl ChainView {
+    /// The gas of all submissions in the recent blocks.
+    pub(super) async fn network_gas(&self, rpc: &Rpc, center: Address) -> Result<u64, RpcError> {
+        let read = async || {
+            let (to, topics) = (self.head.number, vec![vec![BatchCertified::SIGNATURE_HASH]]);
+            let from = self.space.blocks().first().map_or(to, |block| block.number);
+            let filter = LogFilter { address: vec![center], topics, from, to };
+            let page = LogPager::default().page(rpc, BlockNumHash::new(to, self.head.hash), &filter).await?;
+            let mut hashes: Vec<_> =
+                page.logs.into_iter().filter_map(LogEntry::from_log).map(|log| log.transaction_hash).collect();
+            hashes.dedup();
+            let receipts = ditto_tx::receipts(rpc, &hashes).await?;
+            Ok(receipts.iter().flatten().map(|receipt| receipt.gas_used).fold(0, u64::saturating_add))
+        };
+        self.network_gas.get_or_try_init(read).await.copied()
+    }
+
     /// Whether an account has a transaction in the endpoint's pool or in the recent blocks.
     pub(super) async fn is_sending(&self, rpc: &Rpc, account: Address) -> Result<bool, RpcError> {
         let before = self.space.blocks().first().map_or(0, |block| block.number.saturating_sub(1));
@@ -129,13 +163,14 @@ mod tests {
 
     fn view(space: BlockSpace, mined: u64) -> ChainView {
         let head = Head { number: 100, hash: B256::ZERO, parent: B256::ZERO, timestamp: 100, base_fee: 1 };
-        ChainView { head, space, mined }
+        ChainView { head, space, mined, network_gas: OnceCell::new() }
     }
 
     /// The number of transactions that get a nonce with this many seconds of validity.
     fn admitted(backlog: &Backlog, view: &ChainView, seconds: u64) -> usize {
         backlog.advance(view);
-        let nonces = (view.mined..).take_while(|_| backlog.has_room(view, BID, Duration::from_secs(seconds)));
+        let nonces =
+            (view.mined..).take_while(|nonce| backlog.has_room(view, *nonce, BID, Duration::from_secs(seconds), None));
         nonces.fold(0, |count, nonce| {
             backlog.sent(nonce, BID);
             count + 1
@@ -151,6 +186,14 @@ mod tests {
         assert_eq!(with(30_000_000, &[1, 99, 99], 4), 6);
         assert_eq!(with(30_000_000, &[1, 99, 99], 0), 0);
         assert_eq!(with(26_000_000, &[99], 600), 0, "no block has room for its gas limit");
+    }
+
+    #[test]
+    fn a_standby_fills_the_next_block_as_far_as_those_before_it_did() {
+        let (backlog, view) = (Backlog::default(), view(space(27_000_000, &[99]), 0));
+        (0..20).for_each(|nonce| backlog.sent(nonce, BID));
+        let with = |gas| (0..20).filter(|nonce| backlog.has_room(&view, *nonce, BID, Duration::ZERO, gas)).count();
+        assert_eq!([None, Some(0), Some(4 * 12_000_000), Some(4 * 27_000_000)].map(with), [0, 0, 4, 9]);
     }
 
     #[test]

@@ -18,6 +18,7 @@ mod order;
 mod pricing;
 mod replace;
 mod right_of_way;
+mod stranded;
 mod trial;
 mod worth;
 
@@ -146,12 +147,16 @@ impl Submit {
         self.is_behind()?;
         let turn = self.ensure_may_submit(certified).await?;
         let view = self.view().await?;
+        if turn.is_some() {
+            self.ensure_sole_submitter(certified, &view).await?;
+        }
+        let inherited = self.inherited_gas(turn, &view).await;
         if let Some(bid) = self.backlog.held(certified.id()) {
-            self.ensure_room(certified, &view, self.account.next_nonce().unwrap_or_default(), bid)?;
+            let nonce = self.backlog.unmined.stranded().map(|(nonce, _)| nonce).or(self.account.next_nonce());
+            self.ensure_room(certified, &view, nonce.unwrap_or_default(), bid, inherited)?;
         }
         let data = call::submit(certified);
         if let Some(turn) = turn {
-            self.ensure_sole_submitter(certified, &view).await?;
             self.ensure_not_pending_elsewhere(turn, &data).await?;
         }
         for _ in 0..NONCE_TRIES {
@@ -163,17 +168,22 @@ impl Submit {
             self.is_worth_it(certified, &trial, fees)?;
             self.can_pay(gas, fees).await?;
             let guard = self.account.turn(&self.rpc).await?;
+            let outbid = |(nonce, last)| Some((nonce, self.fee_rule().replacement(fees, &last, gas)?));
+            let (nonce, fees) = self.backlog.unmined.stranded().and_then(outbid).unwrap_or((guard.nonce(), fees));
             // An endpoint without state overrides does not report the gas used.
             let bid = Bid {
                 gas_limit: gas,
                 gas_used: if trial.used == 0 { gas / 2 } else { trial.used },
                 tip: fees.priority,
             };
-            self.ensure_room(certified, &view, guard.nonce(), bid)?;
-            self.backlog.sent(guard.nonce(), bid);
-            let mut submission = Submission::prepared(guard.nonce(), gas, attempt);
+            self.ensure_room(certified, &view, nonce, bid, inherited)?;
+            self.backlog.sent(nonce, bid);
+            let mut submission = Submission::prepared(nonce, gas, attempt);
             let call = Call::new(self.contracts.attestation_center, data.clone(), gas);
-            let reply = self.push(Some(certified.id()), Some(guard), &mut submission, &call, fees).await?;
+            // A stranded nonce counts as free until the transaction is sent, so others wait for that.
+            let (guard, kept) = if nonce == guard.nonce() { (Some(guard), None) } else { (None, Some(guard)) };
+            let reply = self.push(Some(certified.id()), guard, &mut submission, &call, fees).await?;
+            drop(kept);
             if reply == NodeReply::NonceTaken && !self.is_ours(&submission).await? {
                 continue;
             }
@@ -198,11 +208,27 @@ impl Submit {
     }
 
     /// Checks that pools accept a transaction with this nonce, and that blocks have room for it in time.
-    fn ensure_room(&self, certified: &Certified, view: &ChainView, nonce: u64, bid: Bid) -> Result<(), SubmitError> {
+    fn ensure_room(
+        &self,
+        certified: &Certified,
+        view: &ChainView,
+        nonce: u64,
+        bid: Bid,
+        inherited: Option<u64>,
+    ) -> Result<(), SubmitError> {
         let left = certified.batch.valid_until().saturating_mul(1000).saturating_sub(self.clock.now_ms());
         let fits = nonce.saturating_sub(view.mined) < self.config.max_in_flight
-            && self.backlog.has_room(view, bid, Duration::from_millis(left));
+            && self.backlog.has_room(view, nonce, bid, Duration::from_millis(left), inherited);
         if fits { Ok(()) } else { Err(self.backlog.hold(certified, bid)) }
+    }
+
+    /// On a crowded chain, standbys take turns of one slot. During its own, a standby may use the gas of those before it.
+    async fn inherited_gas(&self, turn: Option<u64>, view: &ChainView) -> Option<u64> {
+        let end = turn?.saturating_add(self.clock.schedule().slot_seconds);
+        if view.head.timestamp >= end || !view.space.is_contested() {
+            return None;
+        }
+        view.network_gas(&self.rpc, self.contracts.attestation_center).await.ok()
     }
 
     /// On a crowded chain a missing batch is most likely waiting for room, and a second submitter would only lengthen
@@ -293,7 +319,11 @@ impl Submit {
     ) -> Result<NodeReply, SubmitError> {
         let (store, rule) = (Record(&self.ledger, batch), self.fee_rule());
         let transmitter = Transmitter { account: &self.account, broadcast: &self.broadcast, store, rule };
-        match transmitter.send(guard, submission, call, fees, self.clock.now_ms()).await {
+        let sent = transmitter.send(guard, submission, call, fees, self.clock.now_ms()).await;
+        if let Some(last) = submission.signed.last() {
+            self.backlog.unmined.record(submission.nonce, last);
+        }
+        match sent {
             Ok(response) => Ok(response.reply),
             Err(TransmitError::Key(error)) => {
                 tracing::warn!(%error, "cannot sign a transaction");

@@ -21,6 +21,9 @@ impl Submit {
             Some(certified) if !last.cancels => self.is_wanted(certified, flight.submission.gas).await,
             _ => None,
         };
+        if self.passes_nonce_on(flight, &last, wanted.is_none()).await {
+            return "not_replaced";
+        }
         let (call, most_tip) = wanted.unwrap_or_else(|| (Call::cancel(self.account.address()), None));
         let (batch, ceiling) = (flight.batch(), self.config.max_fee_wei);
         // All later nonces wait for this one, so it outbids the competition in one step.
@@ -79,8 +82,8 @@ impl Submit {
             }
             Ok(trial) => {
                 self.covers_base_fee(certified, &trial).ok()?;
-                let is_crowded = self.view().await.is_ok_and(|view| view.space.is_crowded());
-                let most_tip = self.earned_price(&trial).filter(|_| is_crowded);
+                let is_contested = self.view().await.is_ok_and(|view| view.space.is_contested());
+                let most_tip = self.earned_price(&trial).filter(|_| is_contested);
                 Some((Call::new(self.contracts.attestation_center, data, gas), most_tip))
             }
             // If no endpoint responds, the transaction stays unchanged.

@@ -20,6 +20,7 @@ use super::REVERTS;
 use super::past::{EndReason, Past, SETTLED_SECONDS};
 use super::{Candidate, Checked, Fired, Occurrences, TriggerCheck, Unknown, all, due_slots, pin_of};
 use crate::pipeline::hints::Hint;
+use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Events, SlotContext};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
@@ -146,17 +147,8 @@ impl Occurrences {
         if !self.has_new_values(workflow, context.slot, |first| past.whole >= Some(first)) {
             return Ok(DueState::NotNow);
         }
-        // This operator's last approved operation may execute until its validity is over or the chain shows it.
-        let every = self.network.attempt_every_in(context.slot);
-        let sent = self.in_flight.last_approved(workflow.id, past.last);
-        let is_overloaded = self.in_flight.was_overloaded(context.slot.saturating_sub(every));
-        // On a full chain, a second operation for the same nonce would take another workflow's room.
-        let takes_room = |sent: Slot| context.room.is_scarce() && (sent + 1..sent + every).contains(&context.slot);
-        if sent.is_some_and(|sent| takes_room(sent) || waits(sent, context.slot, every, is_overloaded)) {
-            return Ok(DueState::InFlight);
-        }
-        // This applies in every period. Operators that alternate get back in step once a quota leaves the workflow out.
-        if self.in_flight.was_just_attempted(workflow.id, context.slot, past.last) {
+        let (every, is_scarce) = (self.network.attempt_every_in(context.slot), context.room.is_scarce());
+        if is_in_flight(&self.in_flight, workflow.id, context.slot, past.last, every, is_scarce) {
             return Ok(DueState::InFlight);
         }
         if !workflow.allows_in(context.edition, due_slot, past.whole, past.success, &self.pace(workflow)) {
@@ -209,6 +201,16 @@ impl Occurrences {
     }
 }
 
+/// Whether this operator waits for its last operation of a workflow. `executed` is the last one that the chain shows.
+fn is_in_flight(records: &InFlight, id: u64, slot: Slot, executed: Option<Slot>, every: u64, is_scarce: bool) -> bool {
+    let is_overloaded = records.was_overloaded(slot.saturating_sub(every));
+    records.last_approved(id, executed).is_some_and(|sent| waits(sent, slot, every, is_overloaded))
+        // On a full chain, a second operation for the same nonce would take another workflow's room.
+        || (is_scarce && records.takes_room(id, slot, every))
+        // This applies in every period. Operators that alternate get back in step once a quota leaves the workflow out.
+        || records.was_just_attempted(id, slot, executed)
+}
+
 /// Whether an operator that approved an operation in slot `sent` leaves its workflow alone in a later slot.
 ///
 /// Operators may have approved in different slots, because some were late once. If all of them always waited, the
@@ -231,7 +233,28 @@ fn ended(workflow: &Workflow, past: &Past) -> Option<EndReason> {
 }
 #[cfg(test)]
 mod tests {
-    use super::waits;
+    use super::{InFlight, is_in_flight, waits};
+
+    #[test]
+    fn operators_that_are_out_of_step_on_a_full_chain_act_together_soon() {
+        let acts = |records: &InFlight, slot, every| {
+            let acts = !is_in_flight(records, 7, slot, None, every, true);
+            records.attempts(slot, [if acts { 7 } else { 8 }]);
+            if acts {
+                records.approved(7, slot);
+            }
+            acts
+        };
+        for (every, first) in (4..8).flat_map(|every| (20..20 + 2 * every).map(move |first| (every, first))) {
+            for late in 1..every {
+                let (one, other) = (InFlight::default(), InFlight::default());
+                let together = (first..first + 4 * every).find(|slot| {
+                    [acts(&one, *slot, every), *slot >= first + late && acts(&other, *slot, every)] == [true; 2]
+                });
+                assert!(together >= Some(first + every), "{together:?} after {first} and {late} more, every {every}");
+            }
+        }
+    }
 
     #[test]
     fn under_overload_at_most_one_operation_in_two_periods_is_made_while_another_is_in_flight() {
