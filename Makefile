@@ -20,6 +20,7 @@ help:
 	@echo "make guide    the founders' guide on anvil, from an empty chain to a rotated aggregator"
 	@echo "make sim      simulated networks from 200 seeds, in two minutes"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
+	@echo "make chaos    real processes under faults from SEED=1, for MINUTES=15"
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
 	@echo "make forks    the contracts and publishing, before and after Ethereum's next fork"
 	@echo "make released today's binaries on the contracts of the last release"
@@ -80,6 +81,17 @@ FROM ?= 1000
 soak: setup
 	cargo build --workspace --bins
 	target/debug/ditto-sim --seeds $(SEEDS) --from $(FROM)
+
+# Not part of `make test`: docs/chaos.md. OLD is a folder with the binaries of the release that is upgraded.
+SEED ?= 1
+MINUTES ?= 15
+.PHONY: chaos
+chaos:
+	@scripts/setup.sh chaos
+	python3 -m unittest discover --quiet --start-directory scripts/chaos
+	$(if $(OLD),,scripts/chaos/build-release.sh eb6ccadc)
+	cargo build --workspace --bins
+	scripts/chaos/main.py --seed $(SEED) --minutes $(MINUTES) --old "$(or $(OLD),target/chaos/eb6ccadc)"
 
 .PHONY: bench
 bench: setup

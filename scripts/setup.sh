@@ -3,8 +3,9 @@
 # cryptography), node and npm (for Solidity dependencies, forge, anvil, TypeScript), and the tools with which `make
 # test` checks units and documentation (systemd's tools, python). Does nothing, silently, if everything is installed.
 #
-#   scripts/setup.sh [build|lint]     build: only what compiling needs, as in packaging/Dockerfile
+#   scripts/setup.sh [PURPOSE]        build: only what compiling needs, as in packaging/Dockerfile
 #                                     lint: also shellcheck, ruff and mypy
+#                                     chaos: also iproute2 and libfaketime
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
 
@@ -21,6 +22,10 @@ if [ "${1:-}" != build ]; then
   command -v python3 >/dev/null || packages+=(python3)
   # The end-to-end tests ask the chain with it.
   command -v curl >/dev/null || packages+=(curl ca-certificates)
+fi
+if [ "${1:-}" = chaos ]; then
+  command -v ip >/dev/null || packages+=(iproute2)
+  compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || packages+=(libfaketime)
 fi
 if [ "${1:-}" = lint ]; then
   command -v shellcheck >/dev/null || packages+=(shellcheck)

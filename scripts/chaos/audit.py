@@ -1,13 +1,16 @@
 """The requirements of a run, as functions of what was observed."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from statistics import median
 
-from workload import PERIOD_SLOTS, PHASES, PRICE, Holder
+from chain import Slots
+from workload import PERIOD_SLOTS, PHASES, PRICE, Holder, Transfer
 
 RECOVERY_SLOTS = 5
+# The devnet's `validity_slots`.
+VALIDITY_SLOTS = 3
 # Service is normal from the first of this many good slots in a row.
 NORMAL_SLOTS = 3
 # Sizes count as flat within this factor and this many bytes: allocators and databases grow in steps.
@@ -20,12 +23,11 @@ class Run:
     """The amount that honest.ts mints."""
 
     price: int
-    occurrence: int
     slot: int
 
     @classmethod
     def of(cls, amount: int) -> "Run":
-        return cls(amount >> 128, *divmod(amount % 2**128, 2**64))
+        return cls(*divmod(amount, 2**64))
 
 
 @dataclass
@@ -41,9 +43,12 @@ class Executions:
         self.twice += [f"{name} {item}" for item, count in Counter(executed).items() if count > 1]
 
 
-def executions(received: dict[int, list[int]], slots: range) -> Executions:
+def executions(transfers: list[Transfer], slots: range) -> Executions:
     """Compares the token's transfers with what became due in these slots."""
     result = Executions()
+    received = defaultdict(list)
+    for transfer in transfers:
+        received[transfer.to].append(transfer.amount)
     payees = [Holder.PAYEE + phase for phase in PHASES]
     runs = {holder: list(map(Run.of, received[holder])) for holder in (Holder.HEARTBEAT, Holder.WALLET, *payees)}
     for phase, payee in zip(PHASES, payees, strict=True):
@@ -51,7 +56,7 @@ def executions(received: dict[int, list[int]], slots: range) -> Executions:
         result.compare("payment of slot", [slot for slot in slots if slot % PERIOD_SLOTS == phase], served)
     result.compare("event of slot", received[Holder.INBOX], received[Holder.OUTBOX])
     # With `overlap`, an occurrence is only owed three attempts.
-    result.compare("heartbeat of slot", [], [run.occurrence for run in runs[Holder.HEARTBEAT]])
+    result.compare("heartbeat of slot", [], [run.slot for run in runs[Holder.HEARTBEAT]])
     # The wallet begins empty, and every purchase empties it.
     purchases = len(received[Holder.SHOP])
     result.compare("top-up", list(range(purchases + 1)), [min(index, purchases) for index in range(len(runs[Holder.WALLET]))])
@@ -59,6 +64,12 @@ def executions(received: dict[int, list[int]], slots: range) -> Executions:
     result.wrong += [f"event {event} never happened" for event in received[Holder.OUTBOX] if event not in received[Holder.INBOX]]
     result.wrong += ["a call outside the policy" for _ in received[Holder.THIEF]]
     return result
+
+
+def on_time(transfers: list[Transfer], slots: Slots) -> set[int]:
+    """The slots whose heartbeat executed in its first attempt."""
+    beats = {Run.of(one.amount).slot: one.timestamp for one in transfers if one.to == Holder.HEARTBEAT}
+    return {slot for slot, timestamp in beats.items() if timestamp <= slots.start(slot + VALIDITY_SLOTS)}
 
 
 def conflict(verdicts: set[tuple[str, str]]) -> bool:

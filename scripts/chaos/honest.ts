@@ -1,4 +1,4 @@
-// Mints the amount of each event. Without events, the amount records the price that was read, the occurrence and the slot.
+// Mints the amount of each event. Without events, the amount records the price that was read, and the slot.
 import { defineWorkflow } from "@ditto/workflow";
 import { type Address, encodeFunctionData, parseAbi } from "viem";
 
@@ -10,6 +10,6 @@ export default defineWorkflow<{ chainId: number; token: Address; source: Address
     const mint = (amount: bigint) => ({ to: token, data: encodeFunctionData({ abi, functionName: "mint", args: [to, amount] }) });
     if (ctx.events.length > 0) return ctx.events.map((event) => mint(BigInt(event.data)));
     const price = await ctx.chain(chainId).readContract({ address: token, abi, functionName: "balanceOf", args: [source] });
-    return [mint(((price as bigint) << 128n) | (BigInt.asUintN(64, ctx.occurrence) << 64n) | ctx.slot)];
+    return [mint(((price as bigint) << 64n) | ctx.slot)];
   },
 });

@@ -18,6 +18,7 @@ from typing import Any
 
 import faults
 import system
+from audit import VALIDITY_SLOTS
 from chain import CHAIN_ID, Chain, Slots
 from monitor import Monitor
 from nodes import NAMES, Node, found
@@ -29,8 +30,6 @@ SLOT_SECONDS = 4
 UPGRADE_SLOTS = 4
 # After the last fault: for the recovery, and the retries of what is owed.
 FINAL_SLOTS = 20
-# A slot's operations are on the chain after this many slots.
-VALIDITY_SLOTS = 3
 MIN_MINUTES = 4
 
 
@@ -89,7 +88,7 @@ class Soak:
         for node in self.nodes.values():
             node.stop(signal.SIGKILL)
             shutil.copytree(node.state, self.options.dir / node.name)
-        return report(self.workload.received(), monitors, [upgrade, *rounds], self.due, self.last - VALIDITY_SLOTS)
+        return report(self.workload.transfers(), monitors, [upgrade, *rounds], self.due, self.last - VALIDITY_SLOTS)
 
     def use(self, stop: threading.Event) -> None:
         for slot in self.due:

@@ -12,6 +12,7 @@ from http.client import HTTPException
 
 from chain import HTTP, Slots
 from nodes import AGGREGATOR, HOSTS, HTTP_PORT, Node, children, status
+from workload import HEARTBEAT_ID
 
 
 @dataclass(frozen=True)
@@ -49,7 +50,8 @@ class Monitor:
                 self.get("health/ready")
                 self.problems[slot] = ""
             except urllib.error.HTTPError as error:
-                self.problems[slot] = error.read().decode()
+                checks = json.load(error)["checks"].items()
+                self.problems[slot] = str({name: check.get("reason") for name, check in checks if not check["ready"]})
             except (OSError, HTTPException) as error:
                 self.problems[slot] = str(error)
 
@@ -75,10 +77,10 @@ class Monitor:
                     if event["what"] == "judged":
                         key = (event["workflow"], event["slot"], event["attempt"])
                         self.verdicts[key].add((event["verdict"], event["operation"]))
-                        if event["verdict"] == "approve":
+                        if event["verdict"] == "approve" and key == (HEARTBEAT_ID, event["slot"], event["slot"]):
                             self.approved_in.add(event["attempt"])
 
     def problem(self, slot: int) -> str:
         """Why the node did not do its part in a slot, or ""."""
         has_voted = self.node.name == AGGREGATOR or slot in self.approved_in
-        return self.problems.get(slot, "not observed") or ("" if has_voted else "approved nothing")
+        return self.problems.get(slot, "not observed") or ("" if has_voted else "did not approve the heartbeat")

@@ -90,6 +90,9 @@ class Node:
             "telemetry.listen": f"{HOSTS[self.name]}:{HTTP_PORT}",
             "p2p.listen": [f"/ip4/{HOSTS[self.name]}/tcp/{P2P_PORT}"],
             "p2p.bootstrap": [f"/ip4/{HOSTS[name]}/tcp/{P2P_PORT}" for name in NAMES[:2] if name != self.name],
+            # The defaults, which the devnet shortens.
+            "p2p.redial_min_ms": 500,
+            "p2p.redial_max_ms": 15_000,
             f"chains.{CHAIN_ID}.rpc": [self.endpoint.url],
             f"chains.{CHAIN_ID}.poll_ms": 500,
             f"{table}submission.confirmations": MAX_REORG_BLOCKS,

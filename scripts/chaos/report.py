@@ -7,17 +7,17 @@ from typing import Any
 import audit
 from faults import Round
 from monitor import Monitor
-from workload import Holder
+from workload import Transfer
 
 
-def report(received: dict[int, list[int]], monitors: list[Monitor], rounds: list[Round], due: range, last: int) -> dict[str, Any]:
-    on_time = {run.slot for run in map(audit.Run.of, received[Holder.HEARTBEAT]) if run.slot == run.occurrence}
+def report(transfers: list[Transfer], monitors: list[Monitor], rounds: list[Round], due: range, last: int) -> dict[str, Any]:
+    on_time = audit.on_time(transfers, monitors[0].slots)
 
     def problems(slot: int) -> dict[str, str]:
         found = {monitor.node.name: problem for monitor in monitors if (problem := monitor.problem(slot))}
         return found if slot in on_time else found | {"heartbeat": "not executed in its first attempt"}
 
-    executions = audit.executions(received, due)
+    executions = audit.executions(transfers, due)
     recoveries = [audit.recovery(one.end, last, lambda slot: not problems(slot)) for one in rounds]
     conflicts, crashes, memory, files = [], [], {}, {}
     for monitor in monitors:

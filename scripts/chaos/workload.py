@@ -3,7 +3,7 @@
 import json
 import re
 import shutil
-from collections import defaultdict
+from dataclasses import dataclass
 from enum import IntEnum
 from pathlib import Path
 
@@ -15,6 +15,8 @@ PRICE = 0x5EED0FC4A05C0DE0
 # A schedule catches up only on its last due time, so its period is longer than any outage with its retries.
 PERIOD_SLOTS = 30
 PHASES = range(0, PERIOD_SLOTS, 5)
+# The first workflow after the devnet's own.
+HEARTBEAT_ID = 2
 MINT, TRANSFER, BALANCE_OF = "0x40c10f19", "0xa9059cbb", "0x70a08231"
 
 
@@ -32,6 +34,13 @@ class Holder(IntEnum):
     THIEF = 0x80000
     # Plus the schedule's phase.
     PAYEE = 0x90000
+
+
+@dataclass(frozen=True)
+class Transfer:
+    to: int
+    amount: int
+    timestamp: int
 
 
 class Workload:
@@ -116,9 +125,6 @@ class Workload:
         with self.chain.lock:
             return int(self.chain.ask("eth_call", {"to": self.token, "data": f"{BALANCE_OF}{holder:064x}"}, "latest"), 16)
 
-    def received(self) -> dict[int, list[int]]:
-        """The amounts that each address got, in order."""
-        amounts = defaultdict(list)
-        for log in self.chain.ask("eth_getLogs", {"address": self.token, "fromBlock": "0x0"}):
-            amounts[int(log["topics"][2], 16)].append(int(log["data"], 16))
-        return amounts
+    def transfers(self) -> list[Transfer]:
+        logs = self.chain.ask("eth_getLogs", {"address": self.token, "fromBlock": "0x0"})
+        return [Transfer(int(log["topics"][2], 16), int(log["data"], 16), int(log["blockTimestamp"], 16)) for log in logs]
