@@ -106,7 +106,7 @@ forks: setup
 # Not part of `make test`, because forge compiles everything again.
 .PHONY: coverage
 coverage: setup
-	cd contracts && $(FORGE) coverage
+	cd contracts && FOUNDRY_PROFILE=coverage $(FORGE) coverage --report summary --report lcov --report-file cache/lcov.info
 
 # Today's binaries on the contracts of the last release. It mostly waits for slots.
 .PHONY: released

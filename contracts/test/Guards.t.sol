@@ -362,6 +362,23 @@ contract GuardsTest is Network {
     }
 
     /// Limits the fee of an operation, and that of a day together with the ether that is sent.
+    function test_a_lower_bound_and_missing_arguments() public {
+        Limits memory limits = friendly();
+        limits.rules[0].budget = 0;
+        limits.rules[2].arguments[0].most = type(uint256).max;
+        vm.prank(accounts[0]);
+        module.enableSessionWithLimits(Session(SESSION_KEY, 0, 0, 0), limits);
+        bytes[3] memory calls = [
+            one(address(counter), 0, abi.encodeCall(ICounter.record, (6))),
+            one(address(counter), 0, abi.encodePacked(ICounter.record.selector, bytes1(0xff))),
+            one(address(token), 0, abi.encodePacked(IToken.transfer.selector))
+        ];
+        for (uint256 i = 0; i < calls.length; ++i) {
+            eq(bytes4(attempt(withCallData(calls[i]))), IDittoValidatorModule.CallOutOfLimits.selector, "refused");
+        }
+        eq(attempt(withCallData(one(address(counter), 0, abi.encodeCall(ICounter.record, (7))))).length, 0, "the bound");
+    }
+
     function limitFee(uint256 most) internal {
         Limits memory limits = friendly();
         CallRule[] memory rules = new CallRule[](4);

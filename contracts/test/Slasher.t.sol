@@ -46,6 +46,28 @@ contract SlasherTest is TwoChains {
         expect(twoVotes(0, 0, SLOT), ISlasher.TooOld.selector, "an old slot");
     }
 
+    function test_an_honest_proposal_proves_nothing() public {
+        SignedProposal memory own = propose(operators[0].signerKey, proposalIn(SLOT, 1));
+        SignedProposal[3] memory others = [
+            own,
+            propose(operators[0].signerKey, proposalIn(SLOT - 1, 2)),
+            propose(operators[1].signerKey, proposalIn(SLOT, 2))
+        ];
+        for (uint256 i = 0; i < others.length; ++i) {
+            bytes4 refusal = i < 2 ? ISlasher.NoContradiction.selector : ISlasher.SignatureInvalid.selector;
+            expect(abi.encodeCall(ISlasher.slashProposals, (address(center), keyOf(0), own, others[i])), refusal, "no proof");
+        }
+        bytes memory noKey = abi.encodeCall(ISlasher.slashProposals, (address(center), "", own, others[2]));
+        expect(noKey, ISlasher.OperatorUnknown.selector, "an unknown key");
+    }
+
+    function test_a_rejection_in_the_same_vote_hides_no_approval() public {
+        SignedVote memory mixed = approve(0, proposalIn(SLOT, 1), 7, 1);
+        mixed.rejected = reject(0, mixed.proposal, 3).rejected;
+        signVote(0, center, mixed);
+        expect(votesCall(0, mixed, approve(0, proposalIn(SLOT, 2), 7, 2)), 0, "slashed");
+    }
+
     function test_every_share_of_an_occurrence_is_the_same_occurrence() public {
         uint64[3] memory shares = [uint64(1 << 62 | 7), 1 << 63 | 14, 1 << 63 | 15];
         for (uint256 i = 0; i < shares.length; ++i) {
