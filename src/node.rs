@@ -182,11 +182,7 @@ impl Node {
         }
         // The zygotes start while the operator waits for its chains.
         let in_force = config.network.edition(clock.current().unwrap_or_default());
-        let sandbox = if in_force.rules().second_sdk {
-            Sandbox::start_with(ditto_sandbox::Edition::Two, config.sandbox_with_room())?
-        } else {
-            Sandbox::start(config.sandbox_with_room())?
-        };
+        let sandbox = Sandbox::start_with(ditto_workflow::slot::sdk(in_force), config.sandbox_with_room())?;
         let journal = journal(&config, &keys, &clock)?;
         let journal_failed = journal.failed();
         let neighbour = neighbour::watch(&keys.consensus, stop.clone()).await;
@@ -216,9 +212,10 @@ impl Node {
         };
         rules.adopt(stop.clone()).await;
         let sets = SetReader::new(target.clone(), contracts.obls, config.network.settling());
-        if !in_force.rules().second_sdk && config.network.later().edition_2_from.is_some() {
+        let announced = config.network.edition(u64::MAX);
+        if announced != in_force {
             // An announced edition begins without an interruption.
-            sandbox.ready(ditto_sandbox::Edition::Two);
+            sandbox.ready(ditto_workflow::slot::sdk(announced));
         }
         // Checked before anything is signed: the clock may have been wrong when the journal was opened.
         let target_heads = heads[&config.network.target_chain].clone();

@@ -22,6 +22,8 @@ contract WorkflowRegistry is IWorkflowRegistry {
     uint256 public constant MAX_POLICY = 24 * 1024;
     /// @notice Most bytes of a workflow's arguments.
     uint256 public constant MAX_ARGS = 8 * 1024;
+    /// @notice Most bytes of a workflow's state.
+    uint256 public constant MAX_STATE = 256;
     /// @notice Most triggers of a workflow.
     uint256 public constant MAX_TRIGGERS = 8;
     /// @notice Most bytes of a cron schedule.
@@ -52,6 +54,7 @@ contract WorkflowRegistry is IWorkflowRegistry {
     // Written through storage references.
     // slither-disable-next-line uninitialized-state
     mapping(bytes32 contentHash => address[]) private _content;
+    mapping(address account => mapping(address sessionKey => bytes)) private _states;
 
     /// @inheritdoc IWorkflowRegistry
     function publishCode(bytes calldata code) external returns (bytes32 codeHash) {
@@ -135,6 +138,18 @@ contract WorkflowRegistry is IWorkflowRegistry {
     /// @inheritdoc IWorkflowRegistry
     function isCancelled(uint64 id) external view returns (bool) {
         return _known(id).cancelled;
+    }
+
+    /// @inheritdoc IWorkflowRegistry
+    function saveState(address sessionKey, bytes calldata state) external {
+        require(state.length <= MAX_STATE, StateTooLarge(state.length, MAX_STATE));
+        _states[msg.sender][sessionKey] = state;
+        emit StateSaved(msg.sender, sessionKey, state);
+    }
+
+    /// @inheritdoc IWorkflowRegistry
+    function stateOf(address account, address sessionKey) external view returns (bytes memory) {
+        return _states[account][sessionKey];
     }
 
     function _known(uint64 id) private view returns (Record storage record) {

@@ -35,6 +35,20 @@ contract RegistryTest {
         }
     }
 
+    function test_state_belongs_to_one_account_and_session() public {
+        (address session, address other) = (address(1), address(2));
+        uint256[5] memory sizes = [uint256(31), 256, 32, 1, 0];
+        for (uint256 i = 0; i < sizes.length; ++i) {
+            registry.saveState(session, content(sizes[i]));
+            registry.saveState(other, "another session");
+            vm.prank(other);
+            registry.saveState(session, "another account");
+            eq(keccak256(registry.stateOf(address(this), session)), keccak256(content(sizes[i])), "state");
+        }
+        vm.expectRevert(abi.encodeWithSelector(IWorkflowRegistry.StateTooLarge.selector, 257, 256));
+        registry.saveState(session, content(257));
+    }
+
     function test_code_of_any_size() public {
         uint256[7] memory sizes = [uint256(1), 24_574, 24_575, 24_576, 49_150, 49_151, 131_072];
         for (uint256 i = 0; i < sizes.length; ++i) {

@@ -1,8 +1,11 @@
 //! The identities of this operator's JavaScript engines.
 
+use std::sync::LazyLock;
+
 use alloy::primitives::{B256, keccak256};
 use ditto_protocol::network::Edition;
 use ditto_sandbox::Limits;
+use ditto_workflow::registry::triggers::TIME_ZONE_DATA;
 
 /// The identities of this operator's engines: one for each edition of the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,9 +30,12 @@ impl Engines {
         match edition {
             Edition::One => self.one,
             Edition::Two => self.two,
-            // The SDK is the second one. With its own id, operators on older rules ignore its proposals instead of
-            // rejecting them.
-            Edition::Three => keccak256([self.two.as_slice(), b"edition 3"].concat()),
+            Edition::Three => {
+                // The second id already covers this operator's limits.
+                static SDK: LazyLock<[u8; 32]> =
+                    LazyLock::new(|| ditto_sandbox::engine_id_of(ditto_sandbox::Edition::Three, &Limits::default()));
+                keccak256([self.two.as_slice(), SDK.as_slice(), TIME_ZONE_DATA.as_bytes()].concat())
+            }
         }
     }
 }

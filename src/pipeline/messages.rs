@@ -172,6 +172,8 @@ pub struct Events {
     pub more: bool,
     /// Whether the chain must record that these were only some of the events, because the next run begins after them.
     pub part: bool,
+    /// Whether the occurrence only re-arms a crossing, so that no code runs.
+    pub rearms: bool,
     /// Whether the last run left events. Then the workflow is due in every slot until a run succeeds.
     pub follows_backlog: bool,
 }

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{B256, keccak256};
+use alloy::primitives::{Address, B256, keccak256};
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_sandbox::{Busy, Input, Job, Limits, Observed, ReadRequest, Reads, Report, Sandbox};
@@ -21,6 +21,7 @@ pub use crate::pipeline::messages::Simulated;
 use crate::pipeline::messages::{Due, Trouble};
 pub use ditto_workflow::reads::Reader;
 use ditto_workflow::registry::declared_calls;
+use ditto_workflow::state::Store;
 
 /// An attester's deadline is this many times longer, because slow hardware is no reason for a verdict.
 const ATTESTER_TIME_FACTOR: u32 = 3;
@@ -63,6 +64,8 @@ impl Runs for Sandbox {
 pub struct Simulate {
     /// The network's rules.
     pub network: Arc<NetworkConfig>,
+    /// The registry, which stores workflows' state.
+    pub registry: Address,
     /// The sandbox.
     pub sandbox: Arc<dyn Runs>,
     /// Workflows that used much processor time.
@@ -106,7 +109,8 @@ impl Handler for Simulate {
         if context.gate.is_void() {
             return DEFERRED;
         }
-        if let Some(outcome) = declared(&due.code) {
+        let rearming = due.events.rearms.then(|| ditto_sandbox::Outcome::Calls(Vec::new()));
+        if let Some(outcome) = rearming.or_else(|| declared(&due.code)) {
             let kind = outcome.kind();
             metrics::counter!("ditto_operator_simulations_total", "outcome" => kind).increment(1);
             self.stats.note(due.context.slot, |counts| counts.simulated += 1);
@@ -209,13 +213,14 @@ fn declared(code: &[u8]) -> Option<ditto_sandbox::Outcome> {
 }
 
 impl Simulate {
-    /// Workflows published before the second edition came into force keep the SDK that they were written for.
+    /// Workflows keep the SDK that they were written for: that of the edition at their publication.
     fn sdk(&self, due: &Due) -> ditto_sandbox::Edition {
-        let schedule = self.network.schedule();
-        let second = self.network.later().edition_2_from.map(|from| schedule.start_seconds(from));
-        match second {
-            Some(from) if due.workflow.published_at >= from => ditto_sandbox::Edition::Two,
-            _ => ditto_sandbox::Edition::One,
+        let published = self.network.schedule().slot_at_ms(due.workflow.published_at.saturating_mul(1_000));
+        let edition = self.network.edition(published.unwrap_or_default());
+        // The second edition gives the first SDK to publications from before the network's first slot.
+        match published.is_some() || edition.rules().third_sdk {
+            true => ditto_workflow::slot::sdk(edition),
+            false => ditto_sandbox::Edition::One,
         }
     }
 
@@ -234,7 +239,10 @@ impl Simulate {
         if !due.context.edition.rules().second_sdk {
             return first;
         }
+        let store = Store { registry: self.registry, session_key: due.workflow.session_key };
+        let state = due.workflow.keeps_state().then(|| store.addition(self.network.target_chain, None));
         Input {
+            additions: state.into_iter().collect(),
             args_json: due.workflow.script_args().to_owned(),
             edition: self.sdk(due),
             events: due.events.logs.to_vec(),

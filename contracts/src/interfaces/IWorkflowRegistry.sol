@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 /// @notice When a workflow is due. Triggers of a workflow are combined with AND.
 /// @param kind 0 interval: data = abi.encode(uint64 everySlots, uint64 phase), everySlots > 0, phase < everySlots;
-///             1 cron: data = UTF-8 schedule of five fields, UTC;
+///             1 cron: data = UTF-8 schedule of five fields, in UTC unless `@` and a time zone follow;
 ///             2 event: data = abi.encode(EventTrigger);
 ///             3 condition: data = abi.encode(ConditionTrigger);
 ///             4 limit: data = abi.encode(LimitTrigger); it never fires by itself
@@ -93,6 +93,7 @@ interface IWorkflowRegistry {
     event PolicyPublished(bytes32 indexed policyHash, uint256 size);
     event WorkflowPublished(uint64 indexed id, address indexed account, bytes32 indexed codeHash, Workflow workflow);
     event WorkflowCancelled(uint64 indexed id);
+    event StateSaved(address indexed account, address indexed sessionKey, bytes state);
 
     error EmptyContent();
     error ContentTooLarge(uint256 size, uint256 limit);
@@ -106,6 +107,7 @@ interface IWorkflowRegistry {
     error TriggerKindUnknown(uint256 index, uint8 kind);
     error TriggerMalformed(uint256 index);
     error ArgsTooLarge(uint256 size, uint256 limit);
+    error StateTooLarge(uint256 size, uint256 limit);
     error WindowEmpty(uint48 validAfter, uint48 validUntil);
 
     /// @notice Stores code on chain. Publishing the same bytes again changes nothing.
@@ -149,4 +151,10 @@ interface IWorkflowRegistry {
 
     /// @notice Whether its account cancelled it.
     function isCancelled(uint64 id) external view returns (bool);
+
+    /// @notice Stores the value that later runs of the calling account's session read. Empty bytes clear it.
+    function saveState(address sessionKey, bytes calldata state) external;
+
+    /// @notice The last saved state; empty if there is none.
+    function stateOf(address account, address sessionKey) external view returns (bytes memory);
 }

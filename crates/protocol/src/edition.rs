@@ -39,6 +39,12 @@ pub struct Rules {
     pub skips_paused_chains: bool,
     /// Runs receive their events and the priority fee, and new workflows use the second SDK.
     pub second_sdk: bool,
+    /// New workflows use the third SDK, and can keep state between runs.
+    pub third_sdk: bool,
+    /// A schedule can name a time zone and the last day of the month.
+    pub calendars: bool,
+    /// A condition can fire once for each crossing.
+    pub crossings: bool,
     /// A new version of a workflow can take over its predecessor's open due time and waiting events.
     pub takeovers: bool,
     /// A scheduled workflow's `interval` counts from the due time that a run served, however late the run was.
@@ -74,6 +80,9 @@ impl Edition {
             quotas: second,
             skips_paused_chains: second,
             second_sdk: second,
+            third_sdk: third,
+            calendars: third,
+            crossings: third,
             takeovers: third,
             interval_from_due_time: third,
             discards: third,

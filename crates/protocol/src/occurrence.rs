@@ -86,7 +86,7 @@ pub enum Share {
     Part,
     /// As many events as a run can get, without anything to do: the operation makes no call.
     Idle,
-    /// All events, which the script discarded: the operation makes no call.
+    /// All events, without acting on them: the operation discards them, only saves state, or re-arms a crossing.
     Discarded,
 }
 
@@ -96,7 +96,7 @@ impl Share {
     /// Without [`Self::SOME`], this bit is set if the operation discarded its events.
     const DISCARDED: u64 = 1 << 62;
 
-    /// Whether the operation makes calls. Only those count towards a workflow's limit.
+    /// Whether the operation makes calls, besides saving state. Only those count towards a workflow's limit.
     #[must_use]
     pub fn makes_calls(self) -> bool {
         matches!(self, Self::Whole | Self::Part)

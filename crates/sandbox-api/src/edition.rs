@@ -9,6 +9,7 @@ pub enum Edition {
     #[default]
     One,
     Two,
+    Three,
 }
 
 impl Edition {
@@ -18,11 +19,12 @@ impl Edition {
         match self {
             Edition::One => 0,
             Edition::Two => 2,
+Edition::Three => 3,
         }
     }
 
     #[doc(hidden)]
     pub fn numbered(number: u64) -> Option<Edition> {
-        [Edition::One, Edition::Two].into_iter().find(|edition| edition.number() == number)
+        [Edition::One, Edition::Two, Edition::Three].into_iter().find(|edition| edition.number() == number)
     }
 }

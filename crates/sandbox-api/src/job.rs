@@ -34,6 +34,9 @@ pub struct Input {
     pub more_events: bool,
     /// The network's priority fee, in wei per gas: `getGasPrice` adds it to the pinned block's base fee.
     pub priority_fee_wei: u64,
+    /// The input of each feature of the third SDK that the workflow uses, such as `state`.
+    #[serde(default, skip_serializing_if = "serde_json::Map::is_empty")]
+    pub additions: serde_json::Map<String, serde_json::Value>,
 }
 
 impl Default for Input {
@@ -52,6 +55,7 @@ impl Default for Input {
             events: Vec::new(),
             more_events: false,
             priority_fee_wei: 0,
+additions: serde_json::Map::new(),
         }
     }
 }

@@ -24,6 +24,8 @@ pub(crate) const LIBM: &str = "0.2.16";
 /// half, the compiler's checks, the handling of reads, or the counting of output. A test detects changed sources;
 /// only a human can tell whether results change.
 const REVISION: u32 = 1;
+/// The same for the additions in `sdk/3`.
+const THIRD_REVISION: u32 = 1;
 
 /// The description of the first edition in its release, without the limits.
 const FIRST: &str = "ditto-engine/3\nditto-sandbox 0.1.0\ndeno_core 0.413.0 quickjs 149.4.0-rc.4\noxc 0.146.0\n\
@@ -74,16 +76,17 @@ fn description(edition: Edition, limits: &Limits) -> String {
         log_lines: _,
         log_line_bytes: _,
     } = limits;
-    let limits = format!(
+    let observable = format!(
         "limits memory {memory_bytes} reads {reads} request {read_request_bytes} answer {read_answer_bytes} \
          output {output_bytes} code {code_bytes} nesting {code_nesting}\n"
     );
     match edition {
-        Edition::One => format!("{FIRST}{limits}{FIRST_SOURCES}"),
+        Edition::One => format!("{FIRST}{observable}{FIRST_SOURCES}"),
         Edition::Two => format!(
             "ditto-engine edition 2 revision {REVISION}\ndeno_core {DENO_CORE} {BACKEND} {V8X}\noxc {OXC}\n\
-             dyn-abi {DYN_ABI}\nlibm {LIBM}\n{limits}"
+             dyn-abi {DYN_ABI}\nlibm {LIBM}\n{observable}"
         ),
+        Edition::Three => format!("{}edition 3 revision {THIRD_REVISION}\n", description(Edition::Two, limits)),
     }
 }
 

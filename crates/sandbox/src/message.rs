@@ -17,6 +17,8 @@ const JOB: u8 = 1;
 const ANSWER: u8 = 2;
 /// A job of the second edition: the first one's fields, and the new ones. 3 belongs to templates.
 const JOB_TWO: u8 = 4;
+/// A job of the third edition: the second one's fields, and the additions as JSON.
+const JOB_THREE: u8 = 5;
 const READ: u8 = 1;
 const LOG: u8 = 2;
 const END: u8 = 3;
@@ -114,11 +116,15 @@ pub(crate) fn write_job(out: &mut Vec<u8>, input: &Input, limits: &Limits, code:
     match input.edition {
         // Exactly the format of the first release, so that its zygotes can read it.
         Edition::One => frame::write(out, JOB, &[&head, code]),
-        Edition::Two => {
+        Edition::Two | Edition::Three => {
             head.extend_from_slice(&input.priority_fee_wei.to_le_bytes());
             head.push(u8::from(input.more_events));
             event::write(&input.events, &mut head);
-            frame::write(out, JOB_TWO, &[&head, code]);
+            if input.edition == Edition::Two {
+                return frame::write(out, JOB_TWO, &[&head, code]);
+            }
+            let additions = serde_json::to_vec(&input.additions).unwrap_or_default();
+            frame::write(out, JOB_THREE, &[&head, &length(additions.len()), &additions, code]);
         }
     }
 }
@@ -127,6 +133,7 @@ pub(crate) fn read_job(tag: u8, payload: &[u8]) -> Option<(JobHead, &[u8])> {
     let edition = match tag {
         JOB => Edition::One,
         JOB_TWO => Edition::Two,
+JOB_THREE => Edition::Three,
         _ => return None,
     };
     let mut rest = payload;
@@ -168,10 +175,14 @@ pub(crate) fn read_job(tag: u8, payload: &[u8]) -> Option<(JobHead, &[u8])> {
         edition,
         ..Input::default()
     };
-    if edition == Edition::Two {
+    if edition >= Edition::Two {
         input.priority_fee_wei = u64::from_le_bytes(take(&mut code)?);
         input.more_events = take(&mut code)? != [0];
         input.events = event::read(&mut code)?;
+    }
+    if edition >= Edition::Three {
+        let length = u32::from_le_bytes(take(&mut code)?) as usize;
+        input.additions = serde_json::from_slice(code.split_off(..length)?).ok()?;
     }
     let limits = Limits {
         wall_ms,

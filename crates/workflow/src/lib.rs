@@ -5,6 +5,7 @@
 //! - [`slot`], [`reads`]: the inputs of a run, and its cached chain reads;
 //! - [`feeds`]: signed values from outside the chain;
 //! - [`operation`], [`dry_run`]: an operation's gas and fees, and executing it at the pin without sending it;
+//! - [`state`]: the value that a run saves for later ones;
 //! - [`history`]: the recorded results of runs.
 //!
 //! It links no JavaScript engine.
@@ -20,3 +21,4 @@ pub mod policy;
 pub mod reads;
 pub mod registry;
 pub mod slot;
+pub mod state;

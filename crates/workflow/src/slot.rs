@@ -5,8 +5,20 @@ use std::time::Duration;
 
 use alloy::primitives::{B256, keccak256};
 use ditto_chain::Batcher;
+use ditto_protocol::network::Edition;
+use ditto_sandbox_api::Edition as Sdk;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::task::WorkflowId;
+
+/// The SDK of workflows that are published in this edition.
+#[must_use]
+pub fn sdk(edition: Edition) -> Sdk {
+    match edition.rules() {
+        rules if rules.third_sdk => Sdk::Three,
+        rules if rules.second_sdk => Sdk::Two,
+        _ => Sdk::One,
+    }
+}
 
 /// Longest sleep while waiting for a slot, so that a changed clock is noticed.
 const MAX_SLEEP: Duration = Duration::from_secs(1);

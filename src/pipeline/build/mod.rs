@@ -37,6 +37,7 @@ use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
 use ditto_workflow::operation::{Draft, Prices};
 use ditto_workflow::policy::{Breach, Policy};
 use ditto_workflow::registry::declared_calls;
+use ditto_workflow::state::Store;
 
 /// Most policies kept in memory.
 const POLICIES: usize = 4_096;
@@ -183,11 +184,18 @@ impl Build {
             return Ok(self.refuse(due, Reason::Session, &"the account has no such session"));
         }
         let (session, nonce) = (state.session, state.nonce);
+        let store = Store { registry: self.contracts.registry, session_key: workflow.session_key };
+        let has_state = context.edition.rules().third_sdk;
+        if has_state && let Err(error) = store.check(calls) {
+            return Ok(self.refuse(due, Reason::Policy, &error));
+        }
+        // Saving state counts towards no limit.
+        let own_calls = if has_state && workflow.keeps_state() { store.split(calls).0 } else { calls };
         let terms = ConsentTerms {
             session_key: workflow.session_key,
             valid_after: context.head.timestamp,
             valid_until: self.network.valid_until(context.slot),
-            share: share(due, calls),
+            share: share(due, own_calls),
         };
         let open = session.sessionKey == workflow.session_key
             && session.validAfter.to::<u64>() <= terms.valid_after
@@ -367,7 +375,7 @@ fn with_events(outcome: ditto_sandbox::Outcome, due: &Due) -> ditto_sandbox::Out
         Calls(calls) if calls.is_empty() && !due.context.edition.rules().discards => {
             BadOutput { message: "\"discard\" needs the third edition".to_owned() }
         }
-        Calls(calls) if calls.is_empty() && due.events.logs.is_empty() => NothingToDo,
+        Calls(calls) if calls.is_empty() && due.events.logs.is_empty() && !due.events.rearms => NothingToDo,
         outcome => outcome,
     }
 }

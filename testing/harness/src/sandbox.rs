@@ -19,8 +19,8 @@ pub fn config(workers: usize) -> SandboxConfig {
 
 /// A sandbox for all runs of a test that have nothing to do with each other, because starting one costs more than a run.
 pub fn shared(edition: Edition) -> &'static Sandbox {
-    static SHARED: [OnceLock<Sandbox>; 2] = [const { OnceLock::new() }; 2];
-    let sandbox = &SHARED[usize::from(edition == Edition::Two)];
+    static SHARED: [OnceLock<Sandbox>; 3] = [const { OnceLock::new() }; 3];
+    let sandbox = &SHARED[edition as usize];
     sandbox.get_or_init(|| Sandbox::start_with(edition, config(1)).expect("the sandbox starts"))
 }
 

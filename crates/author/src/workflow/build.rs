@@ -35,7 +35,7 @@ pub struct BuildOptions {
 
 /// The SDK edition that authors target: the newest. `run` and `publish` report the features that are missing on a
 /// network with an earlier edition.
-pub const EDITION: Edition = Edition::Two;
+pub const EDITION: Edition = Edition::Three;
 
 /// The code in its published form.
 #[derive(Clone, Debug, PartialEq, Eq)]

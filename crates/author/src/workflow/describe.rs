@@ -81,6 +81,7 @@ pub(crate) fn with_feeds(triggers: impl Iterator<Item = String>, options: &Optio
 pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
     match Trigger::parse(kind, data) {
         Ok(Trigger::Cron(_)) => format!("by the clock: {} (UTC)", String::from_utf8_lossy(data)),
+        Ok(Trigger::Calendar(calendar)) => format!("by the clock: {} ({})", calendar.fields(), calendar.zone()),
         Ok(Trigger::Interval { every: 1, .. }) => EVERY_SLOT.to_owned(),
         Ok(Trigger::Interval { every, phase: 0 }) => format!("every {every} slots"),
         Ok(Trigger::Interval { every, phase }) => format!("every {every} slots, phase {phase}"),

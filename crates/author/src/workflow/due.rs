@@ -143,9 +143,9 @@ pub(crate) fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
 /// slots are unknown, or if only a chain decides.
 #[must_use]
 pub(crate) fn last_of(triggers: &[Trigger], schedule: SlotSchedule, (since, before): (u64, u64)) -> Option<DueSlot> {
-    let by_clock = |trigger: &&Trigger| matches!(trigger, Trigger::Cron(_) | Trigger::Interval { .. });
+    let by_clock = |trigger: &&Trigger| trigger.is_schedule();
     let clocks: Vec<&Trigger> = triggers.iter().filter(by_clock).collect();
-    let by_minutes = clocks.iter().any(|trigger| matches!(trigger, Trigger::Cron(_)));
+    let by_minutes = clocks.iter().any(|trigger| trigger.is_cron());
     let newest = schedule.slot_at_ms(before.saturating_mul(1_000)).filter(|_| !clocks.is_empty())?;
     let oldest = schedule.slot_at_ms(since.saturating_mul(1_000)).unwrap_or_default();
     let candidates: Box<dyn Iterator<Item = Slot>> = if by_minutes {

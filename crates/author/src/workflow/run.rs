@@ -382,6 +382,7 @@ async fn sandboxed(
             events: events.0,
             more_events: events.1,
             priority_fee_wei: rules.terms.priority_fee_wei,
+            additions: serde_json::Map::new(),
         },
         limits: config.limits.clone(),
         until: None,

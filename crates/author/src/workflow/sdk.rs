@@ -3,6 +3,7 @@
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::{Edition as Sdk, Limits, compile_module_of};
+pub(crate) use ditto_workflow::slot::sdk as of;
 
 use super::build::EDITION;
 use super::watch::network::Network;
@@ -16,11 +17,6 @@ const MEMBERS: [(&str, Sdk); 5] = [
     (".simulateContract", Sdk::Two),
     (".getGasPrice", Sdk::Two),
 ];
-
-/// The SDK of workflows that are published in this edition.
-pub(crate) fn of(edition: Edition) -> Sdk {
-    if edition.rules().second_sdk { Sdk::Two } else { Sdk::One }
-}
 
 /// The SDK of a published workflow; `None` if the endpoint does not show when it was published.
 pub(crate) async fn of_workflow(network: &Network, id: WorkflowId) -> Option<Sdk> {

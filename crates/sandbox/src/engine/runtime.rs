@@ -380,6 +380,9 @@ fn operands<'s>(
         operands.push(v8::String::new(scope, &input.priority_fee_wei.to_string())?.into());
         operands.push(v8::Integer::new_from_unsigned(scope, limits.output_bytes).into());
     }
+    if edition >= Edition::Three && !input.additions.is_empty() {
+        operands.push(v8::String::new(scope, &serde_json::to_string(&input.additions).ok()?)?.into());
+    }
     Some(operands)
 }
 

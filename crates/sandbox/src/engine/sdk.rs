@@ -1,5 +1,7 @@
 //! The SDK's JavaScript, by edition. `sdk/1` is frozen: operators of the first release run exactly the same.
 
+use std::sync::LazyLock;
+
 use crate::edition::Edition;
 
 /// A module's name and its source.
@@ -21,6 +23,7 @@ impl Sdk {
         match edition {
             Edition::One => &ONE,
             Edition::Two => &TWO,
+Edition::Three => &THREE,
         }
     }
 
@@ -72,6 +75,16 @@ static TWO: Sdk = Sdk {
     // The same language in both editions.
     lockdown: module!("ditto:lockdown", "1/lockdown.js"),
 };
+
+/// The second SDK, with a driver around its driver.
+static THREE: LazyLock<Sdk> = LazyLock::new(|| {
+    let added = [("ditto:second-driver", TWO.driver.1), module!("ditto:state", "3/state.js")];
+    Sdk {
+        modules: [TWO.modules, &added].concat().leak(),
+        driver: module!("ditto:driver", "3/driver.js"),
+        lockdown: TWO.lockdown,
+    }
+});
 
 #[cfg(test)]
 mod tests {

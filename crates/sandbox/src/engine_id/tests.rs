@@ -4,7 +4,7 @@ use alloy::primitives::{b256, hex};
 
 use super::*;
 
-const EDITIONS: [Edition; 2] = [Edition::One, Edition::Two];
+const EDITIONS: [Edition; 3] = [Edition::One, Edition::Two, Edition::Three];
 
 /// Everything that can change a result of the second edition, besides the versions in its id.
 const SOURCES: [&str; 12] = [

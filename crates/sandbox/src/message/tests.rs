@@ -31,6 +31,7 @@ proptest! {
         code in prop::collection::vec(any::<u8>(), 0..50),
         cut in any::<prop::sample::Index>(),
         second in any::<Option<(u64, bool, u8)>>(),
+        third in any::<Option<(String, String)>>(),
     ) {
         let [workflow, occurrence, account, args_json] = texts;
         let [slot, timestamp_ms, wall_ms, memory_bytes] = numbers;
@@ -38,6 +39,10 @@ proptest! {
         if let Some((priority_fee_wei, more_events, events)) = second {
             let events = vec![event::Event { data: vec![1; 40].into(), ..event::Event::default() }; events.into()];
             input = Input { edition: Edition::Two, priority_fee_wei, more_events, events, ..input };
+        }
+        if let Some((key, value)) = third {
+            input.edition = Edition::Three;
+            input.additions.insert(key, value.into());
         }
         let [reads, read_request_bytes, read_answer_bytes, output_bytes, code_bytes, code_nesting, log_lines, log_line_bytes] = small;
         let limits = Limits {

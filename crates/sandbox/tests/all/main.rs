@@ -10,6 +10,7 @@ mod runs;
 mod scripts;
 mod sdk_reads;
 mod second_edition;
+mod state;
 mod viem;
 
 use ditto_harness::sandbox as support;

@@ -6,7 +6,7 @@ use ditto_protocol::network::Edition;
 
 use super::Workflow;
 use super::options::Takeover;
-use super::triggers::{Span, Trigger};
+use super::triggers::{Calendar, Span, Trigger};
 
 const HOUR: u64 = 3_600;
 /// How far to search for times of a cron schedule, in minutes: a year and a day.
@@ -166,7 +166,10 @@ impl Workflow {
             let first = self.first_due_time(pace).max(success.saturating_sub(self.late_slots(schedule)));
             self.last_due_time(first, success, schedule).map_or(schedule.start_seconds(success), time)
         };
-        whole < Some(due_time) && self.keeps_interval(time(due_time), success.map(served))
+        let (now, last) = (time(due_time), success.map(served));
+        // A day of 23 hours must not cost a daily schedule its run.
+        let skipped = self.calendar().zip(last).map_or(0, |(calendar, last)| calendar.skipped_between(last, now));
+        whole < Some(due_time) && self.keeps_interval(now.saturating_add(skipped), last)
     }
 
     /// Whether a run at this Unix time is far enough from the last success.
@@ -177,7 +180,7 @@ impl Workflow {
     }
 
     fn has_cron(&self) -> bool {
-        self.triggers().iter().any(|trigger| matches!(trigger, Trigger::Cron(_)))
+        self.triggers().iter().any(Trigger::is_cron)
     }
 
     /// Whether it may execute in a slot, if it has a limit and is not serial.
@@ -246,7 +249,8 @@ impl Workflow {
             last = Some(slot);
             if limit.interval_seconds > 0 {
                 // Nothing before the interval's end is allowed, and it may be months away.
-                let end = pace.slot_from(schedule.start_seconds(due_time).saturating_add(limit.interval_seconds));
+                let pause = limit.interval_seconds.saturating_sub(self.calendar().map_or(0, |_| Calendar::MAX_SHIFT));
+                let end = pace.slot_from(schedule.start_seconds(due_time).saturating_add(pause));
                 due_times =
                     self.due_times(end.saturating_sub(period).max(due_time.saturating_add(1)), *schedule).peekable();
             }

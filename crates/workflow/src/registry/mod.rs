@@ -6,6 +6,7 @@
 //! The events are not trusted to be complete: `audit` compares the result with the contract's state.
 
 mod audit;
+pub mod crossing;
 pub mod declared;
 pub mod due_slots;
 pub mod options;

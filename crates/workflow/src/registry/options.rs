@@ -10,6 +10,7 @@ use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use super::crossing::CrossingOption;
 use crate::feeds::{self, Source};
 
 /// The arguments' key for operators.
@@ -50,6 +51,12 @@ pub struct Options {
     /// The runs that it takes over from the publications that it replaces. Invalid in the second edition.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_null")]
     pub takes_over: Option<Takeover>,
+    /// Whether its runs keep [state](crate::state). Invalid in the second edition.
+    #[serde(skip_serializing_if = "std::ops::Not::not", deserialize_with = "not_empty")]
+    pub state: bool,
+    /// The condition that fires once for each crossing. Invalid in the second edition.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
+    pub crossing: Option<CrossingOption>,
     /// Its sources of signed values, by name. Invalid in the second edition.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "not_empty")]
     pub feeds: BTreeMap<String, Source>,
@@ -114,6 +121,8 @@ impl Default for Options {
         Self {
             replaces,
             takes_over: None,
+state: false,
+crossing: None,
             earlier,
             overlap: false,
             any_event: false,
@@ -144,6 +153,9 @@ impl Options {
         if options.overlap && options.takes_over.is_some() {
             return Err(OptionsError::Shape("`takes_over` cannot be combined with `overlap`".to_owned()));
         }
+        if options.overlap && (options.state || options.crossing.is_some()) {
+            return Err(OptionsError::Shape("`state` and `crossing` cannot be combined with `overlap`".to_owned()));
+        }
         // A paymaster that cannot be encoded would not be the same for all operators.
         if options.paymaster.as_ref().is_some_and(|one| Paymaster::decode(&one.encode()).is_none()) {
             return Err(OptionsError::Paymaster);
@@ -172,12 +184,12 @@ pub fn for_script(args: &str) -> String {
     if object.remove(KEY).is_some() { Value::Object(object).to_string() } else { args.to_owned() }
 }
 
-/// As [`not_null`], for a collection.
+/// As [`not_null`], for any value that means the same as the key's absence.
 fn not_empty<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default + PartialEq>(
     deserializer: D,
 ) -> Result<T, D::Error> {
     let items = T::deserialize(deserializer)?;
-    if items == T::default() { Err(serde::de::Error::custom("leave out an empty list of feeds")) } else { Ok(items) }
+    if items == T::default() { Err(serde::de::Error::custom("leave out an option that is empty or false")) } else { Ok(items) }
 }
 
 fn arguments(args: &str) -> Option<Map<String, Value>> {
@@ -197,6 +209,8 @@ mod tests {
         let options = Options {
             replaces: vec![4, 2],
             takes_over: Some(Takeover { due_since: Some(1_790_000_060), events_since: None }),
+state: true,
+crossing: Some(CrossingOption { trigger: 1, rearm_at: None }),
             earlier,
             overlap: false,
             any_event: true,
@@ -238,6 +252,9 @@ mod tests {
                 "address",
             ),
             ("7", "invalid type"),
+            (r#"{"state":false}"#, "leave out"),
+            (r#"{"crossing":null}"#, "leave out"),
+            (r#"{"state":true,"overlap":true}"#, "cannot be combined"),
             (r#"{"takes_over":null}"#, "invalid type"),
             (r#"{"takes_over":{},"overlap":true}"#, "cannot be combined"),
         ] {

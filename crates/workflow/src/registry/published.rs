@@ -18,7 +18,7 @@ use ditto_protocol::paymaster::{Payer, Paymaster};
 use ditto_protocol::task::{Occurrence, WorkflowId};
 
 use super::options::{Options, OptionsError, for_script};
-use super::triggers::{Condition, EventFilter, Limit, Span, Trigger, TriggerError};
+use super::triggers::{Calendar, Condition, EventFilter, Limit, Span, Trigger, TriggerError};
 
 /// Depth of a reorganisation that needs no complete reread.
 const DEPTH: u64 = 64;
@@ -63,6 +63,8 @@ pub struct Publication {
     pub overlap: bool,
     /// Whether it has an event trigger.
     pub has_events: bool,
+    /// Whether it can have operations that discard events, only save state, or re-arm a crossing.
+    pub has_discards: bool,
 }
 
 impl Workflow {
@@ -92,7 +94,38 @@ impl Workflow {
     pub fn publication(&self) -> Publication {
         let overlap = self.options.as_ref().is_ok_and(|options| options.overlap);
         let has_events = self.events().next().is_some();
-        Publication { id: self.id, account: self.account, published_at: self.published_at, overlap, has_events }
+        let has_discards = has_events || self.keeps_state() || self.has_crossing();
+        Publication { id: self.id, account: self.account, published_at: self.published_at, overlap, has_events, has_discards }
+    }
+
+    /// Whether it has the option `state`.
+    #[must_use]
+    pub fn keeps_state(&self) -> bool {
+        self.options.as_ref().is_ok_and(|options| options.state)
+    }
+
+    /// Whether it has the option `crossing`.
+    #[must_use]
+    pub fn has_crossing(&self) -> bool {
+        self.options.as_ref().is_ok_and(|options| options.crossing.is_some())
+    }
+
+    /// Whether an edition has its kinds of schedule, state and crossing. Otherwise it is never due, as for operators of
+    /// earlier releases.
+    #[must_use]
+    pub fn is_known_in(&self, edition: Edition) -> bool {
+        let rules = edition.rules();
+        let knows_options = (rules.third_sdk || !self.keeps_state()) && (rules.crossings || !self.has_crossing());
+        // The first edition ignores all options.
+        (rules.calendars || self.calendar().is_none()) && (knows_options || !rules.one_in_flight)
+    }
+
+    /// Its first schedule with a time zone.
+    pub(super) fn calendar(&self) -> Option<&Calendar> {
+        self.triggers().iter().find_map(|trigger| match trigger {
+            Trigger::Calendar(calendar) => Some(&**calendar),
+            _ => None,
+        })
     }
 
     pub(super) fn set_predecessors(&mut self, predecessors: Vec<Publication>) {
@@ -168,7 +201,7 @@ impl Workflow {
     /// Whether it has an interval or a schedule, so that slots alone determine when it may be due.
     #[must_use]
     pub fn is_scheduled(&self) -> bool {
-        self.triggers().iter().any(|trigger| matches!(trigger, Trigger::Interval { .. } | Trigger::Cron(_)))
+        self.triggers().iter().any(Trigger::is_schedule)
     }
 
     /// Whether all of its schedules match a slot.
@@ -245,6 +278,12 @@ impl Workflow {
         let trigger_hash = keccak256(published.triggers.abi_encode());
         let triggers =
             Trigger::parse_all(published.triggers.iter().map(|trigger| (trigger.kind, trigger.data.as_ref())));
+        let options = Options::read(&args).and_then(|options| {
+            match options.crossing.map(|crossing| crossing.resolve(triggers.as_deref().unwrap_or_default())) {
+                Some(Err(error)) => Err(OptionsError::Shape(format!("`crossing`: {error}"))),
+                _ => Ok(options),
+            }
+        });
         Self {
             id,
             account: published.account,
@@ -252,7 +291,7 @@ impl Workflow {
             session_key: published.sessionKey,
             triggers,
             trigger_hash,
-            options: Options::read(&args),
+            options,
             args,
             script_args: OnceLock::new(),
             valid_after: published.validAfter.to(),

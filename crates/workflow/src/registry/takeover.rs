@@ -43,8 +43,8 @@ impl Workflow {
                     (every, phase) == (period, offset)
                 }
                 (Trigger::Cron(wanted), Trigger::Cron(own)) => wanted.as_str() == own.as_str(),
-                (Trigger::Interval { .. } | Trigger::Cron(_), _) => false,
-                _ => true,
+                (Trigger::Calendar(wanted), Trigger::Calendar(own)) => wanted == own,
+                _ => !wanted.is_schedule(),
             })
         };
         other.triggers().iter().all(has)

@@ -15,6 +15,7 @@
 //! If an endpoint does not answer, it is unknown whether an occurrence is due, and the operator abstains.
 
 mod blocks;
+mod crossing;
 mod due_slots;
 mod events;
 mod executions;
@@ -223,6 +224,9 @@ impl Occurrences {
 
     /// The occurrences to check for a workflow in a slot.
     fn checks_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Vec<TriggerCheck> {
+        if !workflow.is_known_in(self.network.edition(slot)) {
+            return Vec::new();
+        }
         if workflow.is_serial(self.network.edition(slot)) {
             return self.serial_check(workflow, slot).into_iter().collect();
         }

@@ -17,6 +17,7 @@ use ditto_protocol::evidence::Observation;
 use ditto_protocol::task::Occurrence;
 
 use super::REVERTS;
+use super::crossing::Phase;
 use super::past::{EndReason, Past, SETTLED_SECONDS};
 use super::{Candidate, Checked, Fired, Occurrences, TriggerCheck, Unknown, all, due_slots, pin_of};
 use crate::pipeline::hints::Hint;
@@ -130,7 +131,7 @@ impl Occurrences {
         }
         // Most watchers are idle, and then their history does not matter.
         let is_watcher = !workflow.is_scheduled() && workflow.events().next().is_none();
-        if is_watcher && self.conditions(workflow, context).await == Ok(None) {
+        if is_watcher && self.conditions(workflow, context).await == Ok(None) && self.returned(workflow, context).await == Ok(None) {
             return Ok(DueState::Nothing);
         }
         let is_served = |slot| slot < context.slot && self.executions.served_in(workflow, slot, context).is_some();
@@ -150,6 +151,16 @@ impl Occurrences {
         let (every, is_scarce) = (self.network.attempt_every_in(context.slot), context.room.is_scarce());
         if is_in_flight(&self.in_flight, workflow.id, context.slot, past.last, every, is_scarce) {
             return Ok(DueState::InFlight);
+        }
+        // `interval` does not delay re-arming.
+        match self.phase(workflow, &past, context).await? {
+            Phase::Armed => {}
+            Phase::Returned(evidence) if past.whole < Some(due_slot) => {
+                return Ok(DueState::Due(due_slot, evidence, Events { rearms: true, ..Events::default() }));
+            }
+            // A reorganisation may reopen a served due time.
+            _ if past.whole >= Some(due_slot) => return Ok(DueState::NotNow),
+            Phase::Fired | Phase::Returned(_) => return Ok(DueState::Nothing),
         }
         if !workflow.allows_in(context.edition, due_slot, past.whole, past.success, &self.pace(workflow)) {
             if let Some((success, limit)) = past.success.zip(workflow.limit()) {

@@ -30,6 +30,7 @@ use ditto_workflow::registry::triggers::{
 
 mod chain;
 mod changes;
+mod crossing;
 mod edits;
 mod executed;
 mod feeds;

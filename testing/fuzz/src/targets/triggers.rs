@@ -32,6 +32,7 @@ pub(super) fn examples() -> Vec<Vec<u8>> {
         seed(triggers::KIND_EVENT, event.abi_encode()),
         seed(triggers::KIND_CONDITION, condition.abi_encode()),
         seed(triggers::KIND_LIMIT, LimitTrigger { count: 3, interval: 60 }.abi_encode()),
+        seed(triggers::KIND_CRON, b"30 2 15,L * *@Europe/Berlin".to_vec()),
     ]
 }
 

@@ -85,7 +85,7 @@ impl Memory {
             return None;
         }
         let mut dates = Vec::new();
-        if triggers.iter().any(|trigger| matches!(trigger, Trigger::Cron(_) | Trigger::Interval { .. })) {
+        if triggers.iter().any(Trigger::is_schedule) {
             let (slot, time) = due::last_of(&triggers, schedule, (due_since.max(found.window().0).max(acted), latest))?;
             let last = status.latest().map(|last| last.slot);
             if !workflow.allows_in(network.block.rules.edition, slot, last, last, &network.pace()?) {

@@ -4,7 +4,7 @@
 //! Other features of the parser (seconds, years, `@daily`, `L`, `W`, `#`, `?`, `+`) are refused, because another
 //! version of it may interpret them differently, and then operators would disagree on what is due. If both days are
 //! restricted, either suffices, as in crontab(5). UTC has no daylight saving time: no minute is skipped or
-//! repeated.
+//! repeated. A [`Calendar`](super::Calendar) adds time zones and `L`.
 
 use chrono::{DateTime, Timelike, Utc};
 use croner::Cron;
@@ -14,12 +14,13 @@ use ditto_protocol::clock::{Slot, SlotSchedule};
 use super::Span;
 
 /// The longest cron schedule, in bytes.
-const MAX_SCHEDULE: usize = 128;
+pub(super) const MAX_SCHEDULE: usize = 128;
 const MONTHS: [&str; 12] = ["JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"];
 const WEEKDAYS: [&str; 7] = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
+const DAY_OF_MONTH: &str = "day of month";
 /// The fields, with the names allowed in them.
 const FIELDS: [(&str, &[&str]); 5] =
-    [("minute", &[]), ("hour", &[]), ("day of month", &[]), ("month", &MONTHS), ("day of week", &WEEKDAYS)];
+    [("minute", &[]), ("hour", &[]), (DAY_OF_MONTH, &[]), ("month", &MONTHS), ("day of week", &WEEKDAYS)];
 
 /// The last of these slots that contains a minute of the schedule.
 ///
@@ -40,6 +41,15 @@ pub(super) fn last_in(cron: &Cron, span: Span, schedule: &SlotSchedule) -> Optio
 
 /// Parses a schedule, or explains why it is invalid.
 pub(super) fn parse(schedule: &str) -> Result<Cron, String> {
+    parse_fields(schedule, false)
+}
+
+/// As [`parse`], but the days of the month may list `L`, the last one.
+pub(super) fn parse_with_last_day(schedule: &str) -> Result<Cron, String> {
+    parse_fields(schedule, true)
+}
+
+fn parse_fields(schedule: &str, last_day: bool) -> Result<Cron, String> {
     if schedule.len() > MAX_SCHEDULE {
         return Err(format!("it has {} bytes, {MAX_SCHEDULE} are allowed", schedule.len()));
     }
@@ -52,7 +62,9 @@ pub(super) fn parse(schedule: &str) -> Result<Cron, String> {
         let known = |word: &str| {
             word.bytes().all(|byte| byte.is_ascii_digit()) || names.iter().any(|name| name.eq_ignore_ascii_case(word))
         };
-        if let Some(word) = field.split(['*', ',', '-', '/']).find(|word| !known(word)) {
+        let is_last_day = |item: &&str| last_day && meaning == DAY_OF_MONTH && item.eq_ignore_ascii_case("L");
+        let items = field.split(',').filter(|item| !is_last_day(item));
+        if let Some(word) = items.flat_map(|item| item.split(['*', '-', '/'])).find(|word| !known(word)) {
             return Err(format!("{word:?} is not known as a {meaning}"));
         }
     }
@@ -76,7 +88,7 @@ pub(super) fn have_a_common_minute(schedules: &[&str]) -> bool {
         schedules.iter().map(|schedule| schedule.split(' ').filter(|field| !field.is_empty()).collect()).collect();
     // Minutes, hours and days are independent of each other.
     let together = |part: &dyn Fn(&[&str]) -> String, step: i64, times: i64| {
-        let parts: Vec<Cron> = fields.iter().filter_map(|fields| parse(&part(fields)).ok()).collect();
+        let parts: Vec<Cron> = fields.iter().filter_map(|fields| parse_with_last_day(&part(fields)).ok()).collect();
         let mut instants = (0..times).filter_map(|time| DateTime::<Utc>::from_timestamp(time * step, 0));
         instants.any(|instant| parts.iter().all(|part| part.is_time_matching(&instant).unwrap_or(false)))
     };

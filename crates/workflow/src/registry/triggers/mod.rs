@@ -6,6 +6,7 @@
 //! limits how often the others may. Anybody may publish triggers, so parsing and checking one must have a bounded
 //! cost.
 
+mod calendar;
 mod condition;
 mod cron;
 mod event;
@@ -15,6 +16,7 @@ use croner::Cron;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 
+pub use calendar::{Calendar, TIME_ZONE_DATA, time_zones};
 pub use condition::{Comparison, Condition, Reading};
 pub use event::EventFilter;
 
@@ -54,6 +56,8 @@ pub enum Trigger {
     },
     /// Due in the slot that contains a minute of the schedule (five fields, UTC).
     Cron(Box<Cron>),
+    /// The same in a named time zone, from the third edition on.
+    Calendar(Box<Calendar>),
     /// Due in the slot whose window contains a matching log.
     Event(Box<EventFilter>),
     /// Due in the slot at whose pin the call's result satisfies the condition.
@@ -136,10 +140,11 @@ impl Trigger {
             },
             KIND_CRON => {
                 let schedule = String::from_utf8_lossy(data).into_owned();
-                match cron::parse(&schedule) {
-                    Ok(cron) => Ok(Self::Cron(Box::new(cron))),
-                    Err(cause) => Err(TriggerError::Cron { schedule, cause }),
-                }
+                let parsed = match Calendar::split(&schedule) {
+                    Some((fields, zone)) => Calendar::parse(fields, zone).map(Box::new).map(Self::Calendar),
+                    None => cron::parse(&schedule).map(Box::new).map(Self::Cron),
+                };
+                parsed.map_err(|cause| TriggerError::Cron { schedule, cause })
             }
             KIND_EVENT => {
                 EventFilter::parse(data).map(|event| Self::Event(Box::new(event))).map_err(TriggerError::Event)
@@ -170,6 +175,18 @@ impl Trigger {
         }
     }
 
+    /// Whether it is a cron schedule, in any time zone.
+    #[must_use]
+    pub fn is_cron(&self) -> bool {
+        matches!(self, Self::Cron(_) | Self::Calendar(_))
+    }
+
+    /// Whether the slot alone decides if it fires.
+    #[must_use]
+    pub fn is_schedule(&self) -> bool {
+        self.is_cron() || matches!(self, Self::Interval { .. })
+    }
+
     /// Whether a chain decides if it fires.
     #[must_use]
     pub fn reads_a_chain(&self) -> bool {
@@ -193,6 +210,7 @@ impl Trigger {
         match self {
             Self::Interval { every, phase } => span.last_with_phase(*every, *phase),
             Self::Cron(cron) => cron::last_in(cron, span, schedule),
+Self::Calendar(calendar) => calendar.last_in(span, schedule),
             Self::Event(_) | Self::Condition(_) | Self::Limit(_) => Some(span.last),
         }
     }

@@ -152,11 +152,10 @@ impl Executions {
     /// Reads a publication's executions from all regions of the bitmap that can have some.
     async fn scan(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
         let (schedule, later) = (self.network.schedule(), self.network.later());
-        let with_events = |from: Option<u64>| from.filter(|_| publication.has_events);
         let regions = [
             (Region::Whole, Some(0)),
-            (Region::Parts, with_events(later.edition_2_from)),
-            (Region::Discards, with_events(later.edition_3_from)),
+            (Region::Parts, later.edition_2_from.filter(|_| publication.has_events)),
+            (Region::Discards, later.edition_3_from.filter(|_| publication.has_discards)),
         ];
         let reads = regions.map(|(region, from)| async move {
             let Some(from) = from else { return Ok(Executed::default()) };

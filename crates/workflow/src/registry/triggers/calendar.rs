@@ -1,0 +1,135 @@
+//! Cron schedules in a named time zone, published as `0 9 L * *@Europe/Berlin`. `L` is the month's last day.
+//!
+//! When clocks change, a skipped time fires in the first minute after the gap, and a repeated time fires only at its
+//! first occurrence. A schedule for all 24 hours simply follows the clock.
+//!
+//! The zones' rules are compiled in, so the machine's own play no part.
+
+use chrono::{DateTime, Offset, TimeZone, Timelike, Utc};
+use chrono_tz::{TZ_VARIANTS, Tz};
+use croner::Cron;
+use ditto_protocol::clock::{Slot, SlotSchedule};
+
+use super::{Span, cron};
+
+/// The release of the IANA database. Operators with different ones could disagree on what is due, so it is part of
+/// their engine's id.
+pub const TIME_ZONE_DATA: &str = chrono_tz::IANA_TZDB_VERSION;
+
+const MINUTE: i64 = 60;
+const HOUR: i64 = 60 * MINUTE;
+const DAY: i64 = 24 * HOUR;
+
+/// The names of all time zones.
+pub fn time_zones() -> impl Iterator<Item = &'static str> {
+    TZ_VARIANTS.iter().map(|zone| zone.name())
+}
+
+/// A schedule in a time zone. *Local* times here are a wall clock's reading, in seconds since 1970.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Calendar {
+    fields: String,
+    zone: Tz,
+    times: Cron,
+    /// Every minute of the schedule's days.
+    days: Cron,
+    is_hourly: bool,
+}
+
+impl Calendar {
+    /// The largest seasonal change of any zone's clocks, in seconds (Antarctica/Troll).
+    pub(crate) const MAX_SHIFT: u64 = 2 * 3_600;
+
+    /// The fields and the zone of a published schedule, if it has a zone.
+    pub(super) fn split(schedule: &str) -> Option<(&str, &str)> {
+        schedule.split_once('@').filter(|(fields, _)| !fields.is_empty())
+    }
+
+    pub(super) fn parse(fields: &str, zone: &str) -> Result<Self, String> {
+        if fields.len() + 1 + zone.len() > cron::MAX_SCHEDULE {
+            return Err(format!("with its time zone it has more than {} bytes", cron::MAX_SCHEDULE));
+        }
+        let zone = zone.parse().map_err(|_| format!("{zone:?} is not a time zone"))?;
+        let times = cron::parse_with_last_day(fields)?;
+        let days: Vec<&str> = fields.split_whitespace().skip(2).collect();
+        let days = cron::parse_with_last_day(&format!("* * {}", days.join(" ")))?;
+        let is_hourly = (0..24).all(|hour| times.pattern.hour_match(hour).unwrap_or(false));
+        Ok(Self { fields: fields.to_owned(), zone, times, days, is_hourly })
+    }
+
+    /// The five fields.
+    #[must_use]
+    pub fn fields(&self) -> &str {
+        &self.fields
+    }
+
+    /// The zone's name.
+    #[must_use]
+    pub fn zone(&self) -> &'static str {
+        self.zone.name()
+    }
+
+    /// By how many seconds two scheduled Unix times are closer together than the schedule names them.
+    #[must_use]
+    pub fn skipped_between(&self, earlier: u64, later: u64) -> u64 {
+        let shift = |time: u64| {
+            let time = i64::try_from(time).ok()?;
+            Some(self.fires_for(time)? - time)
+        };
+        let shifts = shift(earlier).zip(shift(later)).filter(|_| !self.is_hourly);
+        shifts.and_then(|(earlier, later)| u64::try_from(later - earlier).ok()).unwrap_or(0)
+    }
+
+    /// The last of these slots that contains a minute of the schedule.
+    pub(super) fn last_in(&self, span: Span, schedule: &SlotSchedule) -> Option<Slot> {
+        let start = i64::try_from(schedule.start_seconds(span.first)).ok()?;
+        let end = i64::try_from(schedule.start_seconds(span.last).saturating_add(schedule.slot_seconds)).ok()?;
+        let mut time = (end - 1).div_euclid(MINUTE) * MINUTE;
+        while time >= start {
+            if self.fires_for(time).is_some() {
+                return Some(span.first + (time - start).unsigned_abs() / schedule.slot_seconds.max(1));
+            }
+            time -= self.step_back(time)?;
+        }
+        None
+    }
+
+    /// The distance to the previous minute that may fire. Skips days and hours, but never a change of the clocks.
+    fn step_back(&self, time: i64) -> Option<i64> {
+        let local = self.local(time)?;
+        let has_hour = self.times.pattern.hour_match(date(local)?.hour()).unwrap_or(true);
+        let has_day = matches(&self.days, local);
+        let idle = [(DAY, has_day), (HOUR, has_day && has_hour)].into_iter().filter(|(_, may_fire)| !may_fire);
+        let mut steps = idle.map(|(unit, _)| local.rem_euclid(unit) + MINUTE);
+        Some(steps.find(|step| self.local(time - step) == Some(local - step)).unwrap_or(MINUTE))
+    }
+
+    /// The scheduled local time for which it fires in the minute that starts at this Unix time.
+    fn fires_for(&self, time: i64) -> Option<i64> {
+        let local = self.local(time)?;
+        if self.is_hourly {
+            return matches(&self.times, local).then_some(local);
+        }
+        // One minute, unless the clocks have just changed.
+        let passed = self.local(time - MINUTE)? + MINUTE..=local;
+        let scheduled = passed.step_by(MINUTE as usize).find(|local| matches(&self.times, *local))?;
+        let first = self.zone.from_local_datetime(&date(local)?.naive_utc()).earliest()?;
+        (first.timestamp() == time).then_some(scheduled)
+    }
+
+    fn local(&self, time: i64) -> Option<i64> {
+        let offset = self.zone.offset_from_utc_datetime(&date(time)?.naive_utc());
+        Some(time + i64::from(offset.fix().local_minus_utc()))
+    }
+}
+
+fn date(seconds: i64) -> Option<DateTime<Utc>> {
+    DateTime::from_timestamp(seconds, 0)
+}
+
+fn matches(cron: &Cron, local: i64) -> bool {
+    date(local).is_some_and(|date| cron.is_time_matching(&date).unwrap_or(false))
+}
+
+#[cfg(test)]
+mod tests;
