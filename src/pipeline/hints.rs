@@ -21,6 +21,8 @@ const MAX_PARAMS: usize = 8_192;
 pub enum Hint {
     /// It is not due before one of its event triggers matches a new log.
     NoEvents,
+    /// It is not due before the value of its crossing passes the level that re-arms it, or an operation executes.
+    NoCrossing,
     /// Its limit allows no run before this slot.
     NotBefore(Slot),
     /// Its script returns nothing as long as these reads have answers with these hashes.

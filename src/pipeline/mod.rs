@@ -325,7 +325,15 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     pipeline.source("ahead", |stopping| plan::plan_ahead(planning, stopping));
     pipeline.io(
         to_simulate,
-        Simulate { network: network.clone(), registry: contracts.registry, sandbox, costs, load: load.clone(), stats: stats.clone(), build },
+        Simulate {
+            network: network.clone(),
+            registry: contracts.registry,
+            sandbox,
+            costs,
+            load: load.clone(),
+            stats: stats.clone(),
+            build,
+        },
     );
     pipeline.io(
         to_build,

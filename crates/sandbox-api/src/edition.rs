@@ -19,7 +19,7 @@ impl Edition {
         match self {
             Edition::One => 0,
             Edition::Two => 2,
-Edition::Three => 3,
+            Edition::Three => 3,
         }
     }
 

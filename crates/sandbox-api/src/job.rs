@@ -55,7 +55,7 @@ impl Default for Input {
             events: Vec::new(),
             more_events: false,
             priority_fee_wei: 0,
-additions: serde_json::Map::new(),
+            additions: serde_json::Map::new(),
         }
     }
 }

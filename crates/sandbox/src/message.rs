@@ -133,7 +133,7 @@ pub(crate) fn read_job(tag: u8, payload: &[u8]) -> Option<(JobHead, &[u8])> {
     let edition = match tag {
         JOB => Edition::One,
         JOB_TWO => Edition::Two,
-JOB_THREE => Edition::Three,
+        JOB_THREE => Edition::Three,
         _ => return None,
     };
     let mut rest = payload;

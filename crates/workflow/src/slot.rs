@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use alloy::primitives::{B256, keccak256};
 use ditto_chain::Batcher;
-use ditto_protocol::network::Edition;
-use ditto_sandbox_api::Edition as Sdk;
 use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::network::Edition;
 use ditto_protocol::task::WorkflowId;
+use ditto_sandbox_api::Edition as Sdk;
 
 /// The SDK of workflows that are published in this edition.
 #[must_use]

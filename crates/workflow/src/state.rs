@@ -22,7 +22,8 @@ impl Store {
     /// The entry for a run's `additions`. With `bytes`, the run uses them instead of reading the chain.
     #[must_use]
     pub fn addition(self, target_chain: u64, bytes: Option<&Bytes>) -> (String, Value) {
-        let mut input = json!({ "chain": target_chain.to_string(), "registry": self.registry, "sessionKey": self.session_key });
+        let mut input =
+            json!({ "chain": target_chain.to_string(), "registry": self.registry, "sessionKey": self.session_key });
         if let Some(bytes) = bytes {
             input["bytes"] = json!(bytes);
         }
@@ -52,7 +53,8 @@ impl Store {
     /// # Errors
     /// Names the first call that does.
     pub fn check(self, calls: &[Call]) -> Result<(), DirectSave> {
-        let saves = |call: &Call| Address::from(call.to) == self.registry && call.data.starts_with(&saveStateCall::SELECTOR);
+        let saves =
+            |call: &Call| Address::from(call.to) == self.registry && call.data.starts_with(&saveStateCall::SELECTOR);
         self.split(calls).0.iter().position(saves).map_or(Ok(()), |index| Err(DirectSave(index)))
     }
 }

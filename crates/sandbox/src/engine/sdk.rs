@@ -23,7 +23,7 @@ impl Sdk {
         match edition {
             Edition::One => &ONE,
             Edition::Two => &TWO,
-Edition::Three => &THREE,
+            Edition::Three => &THREE,
         }
     }
 

@@ -129,12 +129,15 @@ mod tests {
             (OneOf, None, Err(CrossingError::OneOf)),
         ] {
             let (target, data, operands) = (Address::ZERO, Bytes::new(), vec![word(0).into()]);
-            let fire = Condition { chain_id: 1, target, data, position: 1, reading: Reading::Signed, comparison, operands };
+            let fire =
+                Condition { chain_id: 1, target, data, position: 1, reading: Reading::Signed, comparison, operands };
             let option = CrossingOption { trigger: 0, rearm_at: level.map(word) };
             let zones = option.resolve(&[Trigger::Condition(fire.clone().into())]).map(|Crossing { rearm, .. }| {
                 assert!(!rearm.holds(&[]), "a revert does not re-arm");
                 let results = (-2..=2).map(|value| [word(9).0, word(value).0].concat());
-                let zone = |result: Vec<u8>| ["-", "r", "f", "both"][2 * usize::from(fire.holds(&result)) + usize::from(rearm.holds(&result))];
+                let zone = |result: Vec<u8>| {
+                    ["-", "r", "f", "both"][2 * usize::from(fire.holds(&result)) + usize::from(rearm.holds(&result))]
+                };
                 results.map(zone).collect::<String>()
             });
             assert_eq!(zones, expected.map(str::to_owned), "{comparison:?} {level:?}");

@@ -121,8 +121,8 @@ impl Default for Options {
         Self {
             replaces,
             takes_over: None,
-state: false,
-crossing: None,
+            state: false,
+            crossing: None,
             earlier,
             overlap: false,
             any_event: false,
@@ -189,7 +189,11 @@ fn not_empty<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default + P
     deserializer: D,
 ) -> Result<T, D::Error> {
     let items = T::deserialize(deserializer)?;
-    if items == T::default() { Err(serde::de::Error::custom("leave out an option that is empty or false")) } else { Ok(items) }
+    if items == T::default() {
+        Err(serde::de::Error::custom("leave out an option that is empty or false"))
+    } else {
+        Ok(items)
+    }
 }
 
 fn arguments(args: &str) -> Option<Map<String, Value>> {
@@ -209,8 +213,8 @@ mod tests {
         let options = Options {
             replaces: vec![4, 2],
             takes_over: Some(Takeover { due_since: Some(1_790_000_060), events_since: None }),
-state: true,
-crossing: Some(CrossingOption { trigger: 1, rearm_at: None }),
+            state: true,
+            crossing: Some(CrossingOption { trigger: 1, rearm_at: None }),
             earlier,
             overlap: false,
             any_event: true,

@@ -95,7 +95,14 @@ impl Workflow {
         let overlap = self.options.as_ref().is_ok_and(|options| options.overlap);
         let has_events = self.events().next().is_some();
         let has_discards = has_events || self.keeps_state() || self.has_crossing();
-        Publication { id: self.id, account: self.account, published_at: self.published_at, overlap, has_events, has_discards }
+        Publication {
+            id: self.id,
+            account: self.account,
+            published_at: self.published_at,
+            overlap,
+            has_events,
+            has_discards,
+        }
     }
 
     /// Whether it has the option `state`.

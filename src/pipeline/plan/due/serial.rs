@@ -131,7 +131,10 @@ impl Occurrences {
         }
         // Most watchers are idle, and then their history does not matter.
         let is_watcher = !workflow.is_scheduled() && workflow.events().next().is_none();
-        if is_watcher && self.conditions(workflow, context).await == Ok(None) && self.returned(workflow, context).await == Ok(None) {
+        if is_watcher
+            && self.conditions(workflow, context).await == Ok(None)
+            && self.returned(workflow, context).await == Ok(None)
+        {
             return Ok(DueState::Nothing);
         }
         let is_served = |slot| slot < context.slot && self.executions.served_in(workflow, slot, context).is_some();
@@ -160,7 +163,7 @@ impl Occurrences {
             }
             // A reorganisation may reopen a served due time.
             _ if past.whole >= Some(due_slot) => return Ok(DueState::NotNow),
-            Phase::Fired | Phase::Returned(_) => return Ok(DueState::Nothing),
+            Phase::Idle | Phase::Returned(_) => return Ok(DueState::Nothing),
         }
         if !workflow.allows_in(context.edition, due_slot, past.whole, past.success, &self.pace(workflow)) {
             if let Some((success, limit)) = past.success.zip(workflow.limit()) {

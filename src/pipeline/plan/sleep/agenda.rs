@@ -131,6 +131,9 @@ impl Agenda {
             Hint::NoEvents if occurrences.follows_events(workflow) => {
                 entry.quiet = of_last.map(|slot| (slot, Slot::MAX))
             }
+            Hint::NoCrossing if entry.watches_crossing(&self.reads) => {
+                entry.quiet = of_last.map(|slot| (slot, Slot::MAX))
+            }
             Hint::NotBefore(until) => entry.quiet = of_last.map(|slot| (slot, until)),
             Hint::IdleScript(reads) if is_own && depends_only_on_reads(workflow, context) && is_soon() => {
                 entry.watch_script(&mut self.reads, reads, workflow.payer(context.edition));
@@ -138,7 +141,7 @@ impl Agenda {
             }
             Hint::Doubtful => entry.is_doubtful = true,
             Hint::Overslept(_) => entry.never_sleeps = true,
-            Hint::NoEvents | Hint::IdleScript(_) => {}
+            Hint::NoEvents | Hint::NoCrossing | Hint::IdleScript(_) => {}
         }
         // It may have fallen asleep for another reason meanwhile.
         self.woken.push(workflow.id);
@@ -311,6 +314,9 @@ fn may_act(entry: &mut Entry, reads: &mut Reads, target: (u64, ContractsConfig),
     entry.quiet = entry.quiet.filter(|(_, until)| context.slot < *until);
     if entry.quiet.is_some() {
         return Err(Skip::Asleep(Sleep::Trigger));
+    }
+    if entry.may_rearm(reads, target, context)? {
+        return Ok(());
     }
     entry.check_conditions(reads, context)?;
     entry.check_script(reads)

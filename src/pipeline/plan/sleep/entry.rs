@@ -5,13 +5,15 @@ use std::sync::Arc;
 use alloy::primitives::U256;
 use alloy::sol_types::SolCall;
 use ditto_chain::ContractsConfig;
-use ditto_chain::bindings::EntryPoint::balanceOfCall;
+use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::{Query, QueryId};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::paymaster::Payer;
+use ditto_protocol::userop::lane_keys;
 use ditto_sandbox::ReadRequest;
 use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::crossing::Crossing;
 use ditto_workflow::registry::triggers::Condition;
 
 use super::answer::{Answer, call, query_of};
@@ -46,8 +48,17 @@ struct Dependencies {
     funding: Box<[QueryId]>,
     /// One for each of its conditions.
     conditions: Box<[QueryId]>,
+    crossing: Option<Box<CrossingReads>>,
     /// The reads of a run that returned nothing, with the hashes of their answers.
     script: Option<Box<[ScriptRead]>>,
+}
+
+/// The reads that decide whether a crossing must be re-armed.
+struct CrossingReads {
+    rearm: Condition,
+    value: QueryId,
+    /// They change with each execution.
+    nonces: Vec<QueryId>,
 }
 
 type ScriptRead = (QueryId, [u8; 32]);
@@ -153,6 +164,37 @@ impl Entry {
         result
     }
 
+    /// Whether it has a crossing whose value may re-arm it. Then neither its conditions nor its script matter.
+    pub(super) fn may_rearm(
+        &mut self,
+        reads: &mut Reads,
+        (chain, contracts): (u64, ContractsConfig),
+        context: &SlotContext,
+    ) -> Result<bool, Skip> {
+        if self.on.crossing.is_none()
+            && let Some(Crossing { rearm, .. }) = self.workflow.crossing()
+        {
+            let payer = self.workflow.payer(context.edition);
+            let value = reads.watched.add(rearm.chain_id, call(rearm.target, rearm.data.clone()), payer);
+            let nonces = lane_keys(contracts.validator_module, self.workflow.id as u32).map(|key| {
+                let nonce = getNonceCall { sender: self.workflow.account, key: key.wrapping_to() };
+                reads.watched.add(chain, call(contracts.entry_point, nonce.abi_encode().into()), payer)
+            });
+            self.change(reads, |on| on.crossing = Some(CrossingReads { rearm, value, nonces: nonces.into() }.into()));
+        }
+        let Some(crossing) = &self.on.crossing else { return Ok(false) };
+        let current = |id: QueryId| reads.watched.current(id).ok_or(Skip::Waits(id));
+        crossing.nonces.iter().try_for_each(|id| current(*id).map(drop))?;
+        Ok(current(crossing.value)?.1.returned().is_none_or(|returned| crossing.rearm.holds(returned)))
+    }
+
+    /// Whether a change of its crossing wakes it.
+    pub(super) fn watches_crossing(&self, reads: &Reads) -> bool {
+        let is_answered =
+            |id: &QueryId| reads.watched.current(*id).is_some_and(|(_, answer)| answer.returned().is_some());
+        self.on.crossing.as_ref().is_some_and(|of| of.nonces.iter().chain([&of.value]).all(is_answered))
+    }
+
     /// Fails if the script would get the same answers as in a run that returned nothing.
     pub(super) fn check_script(&self, reads: &Reads) -> Result<(), Skip> {
         let Some(script) = &self.on.script else { return Ok(()) };
@@ -168,7 +210,11 @@ impl Entry {
     }
 
     pub(super) fn has_heavy_condition(&self, reads: &Reads) -> bool {
-        self.on.conditions.iter().any(|id| reads.watched.is_heavy(*id))
+        self.on
+            .conditions
+            .iter()
+            .chain(self.on.crossing.iter().map(|of| &of.value))
+            .any(|id| reads.watched.is_heavy(*id))
     }
 
     /// Watches the reads of a run that returned nothing.
@@ -182,7 +228,7 @@ impl Entry {
 
     /// Stops watching the reads of its conditions and script.
     pub(super) fn release_triggers(&mut self, reads: &mut Reads) {
-        self.change(reads, |on| (on.conditions, on.script) = Default::default());
+        self.change(reads, |on| (on.conditions, on.crossing, on.script) = Default::default());
     }
 
     pub(super) fn release_script(&mut self, reads: &mut Reads) {
@@ -199,6 +245,10 @@ impl Entry {
         let old: Vec<QueryId> = self.subscriptions().map(|(id, _)| id).collect();
         self.subscriptions().for_each(|(id, condition)| reads.subscribers.remove(id, condition, workflow));
         change(&mut self.on);
+        if self.workflow.has_crossing() && self.on.crossing.is_none() {
+            // Nothing would wake it.
+            self.quiet = None;
+        }
         self.subscriptions().for_each(|(id, condition)| reads.subscribers.add(id, condition, workflow));
         old.into_iter().filter(|id| !reads.subscribers.has(*id)).for_each(|id| reads.watched.remove(id));
     }
@@ -206,6 +256,11 @@ impl Entry {
     fn subscriptions(&self) -> impl Iterator<Item = (QueryId, Option<&Condition>)> {
         let conditions = self.on.conditions.iter().zip(self.workflow.conditions()).map(|(id, (_, of))| (*id, Some(of)));
         let others = self.on.funding.iter().chain(self.on.script.iter().flatten().map(|(id, _)| id));
-        conditions.chain(others.map(|id| (*id, None)))
+        let crossing = self
+            .on
+            .crossing
+            .iter()
+            .flat_map(|of| of.nonces.iter().map(|id| (*id, None)).chain([(of.value, Some(&of.rearm))]));
+        conditions.chain(crossing).chain(others.map(|id| (*id, None)))
     }
 }

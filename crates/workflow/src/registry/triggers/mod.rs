@@ -210,7 +210,7 @@ impl Trigger {
         match self {
             Self::Interval { every, phase } => span.last_with_phase(*every, *phase),
             Self::Cron(cron) => cron::last_in(cron, span, schedule),
-Self::Calendar(calendar) => calendar.last_in(span, schedule),
+            Self::Calendar(calendar) => calendar.last_in(span, schedule),
             Self::Event(_) | Self::Condition(_) | Self::Limit(_) => Some(span.last),
         }
     }

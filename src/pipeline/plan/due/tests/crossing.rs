@@ -75,11 +75,29 @@ async fn saving_state_serves_its_due_time_and_uses_up_no_limit() {
 async fn the_second_edition_runs_no_crossing_state_or_time_zone() {
     let bench = Bench::new();
     bench.chain().oracle = vec![(0, 101)];
-    let with_state = Workflow { options: Ok(Options { state: true, ..Options::default() }), ..workflow(vec![every(1)]) };
+    let with_state =
+        Workflow { options: Ok(Options { state: true, ..Options::default() }), ..workflow(vec![every(1)]) };
     let zoned = workflow(vec![(KIND_CRON, b"* * * * *@Asia/Tokyo".to_vec())]);
     for workflow in [crossing(vec![]), with_state.into(), zoned.into()] {
         let operator = bench.operator_of(NetworkConfig { edition_3_from: Some(35), ..newest() }, 1);
         assert_eq!(operator.candidates(20, &workflow).await.len(), 0);
         assert_eq!(operator.candidates(35, &workflow).await.len(), 1);
     }
+}
+
+#[tokio::test]
+async fn an_idle_crossing_sleeps_until_a_late_execution_wakes_it() {
+    let (bench, workflows) = (Bench::new(), [crossing(vec![])]);
+    // The operation of slot 10 executes when the value is already back.
+    *bench.chain() = Chain { oracle: vec![(19, 101), (20, 80)], executed: vec![(10, 27, true)], ..Chain::default() };
+    let operator = bench.operator_of(newest(), 1);
+    let mut seen = Vec::new();
+    for slot in 7..=14 {
+        let context = operator.context(slot);
+        let checks = operator.awake(&workflows, &context).await;
+        if !checks.is_empty() {
+            seen.push((slot, operator.evaluate(checks, &context).await.pop().map(|due| due.events.rearms)));
+        }
+    }
+    assert_eq!(seen, [(7, None), (10, Some(false)), (11, None), (14, Some(true))]);
 }

@@ -78,7 +78,8 @@ fn an_interval_of_a_day_drops_no_run_when_clocks_change() {
 #[test]
 fn other_zones_and_other_uses_of_l_are_refused() {
     let zones = ["", "europe/berlin", "+01:00", "UTC@UTC"].map(|zone| format!("0 9 * * *@{zone}"));
-    let days = ["L-1 * *", "1-L * *", "LW * *", "L/2 * *", "* L *", "* * L", "* * 5L"].map(|days| format!("0 9 {days}@UTC"));
+    let days =
+        ["L-1 * *", "1-L * *", "LW * *", "L/2 * *", "* L *", "* * L", "* * 5L"].map(|days| format!("0 9 {days}@UTC"));
     for schedule in zones.into_iter().chain(days) {
         assert!(Trigger::parse(KIND_CRON, schedule.as_bytes()).is_err(), "{schedule}");
     }
