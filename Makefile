@@ -53,7 +53,7 @@ test: setup
 	systemd/check.sh
 	scripts/docs.py
 
-# Four networks of real processes, one after the other.
+# Networks of real processes, one after the other.
 .PHONY: e2e
 e2e: setup
 	cargo build --workspace --bins

@@ -340,6 +340,11 @@ def sandbox():
               rates("ditto_reads_total", O, "cache") + [(f"sum by (reason) (rate(ditto_reads_failed_total{{{O}}}[$__rate_interval]))", "failed, {{reason}}")], "ops"),
         graph("Prefetched reads", "Reads made before the runs of a slot, and those of them that a run then needed.", [
             (rate("ditto_reads_prefetched_total", O), "prefetched"), (rate("ditto_reads_prefetch_used_total", O), "used")], "ops"),
+        row("Simulation workers"),
+        graph("Workers", "Workers that get work. Empty without a [workers] table.", each("ditto_workers_available", O)),
+        graph("Scripts by worker", "Scripts sent to each worker.", rates("ditto_workers_runs_total", O, "worker"), "ops"),
+        graph("Scripts by result", "Only idle ones spare the operator a run.", rates("ditto_workers_runs_total", O, "result"), "ops"),
+        graph("Time of a request", "Add workers before this reaches half a slot.", each("ditto_workers_request_seconds", O, "{{worker}}"), "s"),
     ]
 
 

@@ -7,16 +7,5 @@ if command -v prometheus >/dev/null && command -v promtool >/dev/null; then
   dirname "$(command -v prometheus)"
   exit
 fi
-tools="${CARGO_TARGET_DIR:-$PWD/target}/prometheus"
-if [ ! -x "$tools/usr/bin/prometheus" ]; then
-  mkdir -p "$tools"
-  as_root=()
-  [ "$(id -u)" -eq 0 ] || as_root=(sudo)
-  fetch() { (cd "$tools" && apt-get download -qq prometheus); }
-  # The package lists may be empty on a new machine and outdated on an old one. They are fetched only if the download
-  # fails.
-  { fetch || { "${as_root[@]}" apt-get update -qq && fetch; }; } >&2
-  dpkg-deb --extract "$tools"/prometheus_*.deb "$tools"
-  rm -f "$tools"/prometheus_*.deb
-fi
-echo "$tools/usr/bin"
+program=$(scripts/unpack-deb.sh prometheus usr/bin/prometheus)
+dirname "$program"

@@ -20,6 +20,8 @@ if [ "${1:-}" != build ]; then
   # Only its tools are used; systemd need not run.
   command -v systemd-analyze >/dev/null || packages+=(systemd)
   command -v python3 >/dev/null || packages+=(python3)
+  # For the certificate of the workers' broker.
+  command -v openssl >/dev/null || packages+=(openssl)
   # The end-to-end tests ask the chain with it.
   command -v curl >/dev/null || packages+=(curl ca-certificates)
 fi

@@ -2,6 +2,7 @@
 
 mod stake;
 mod watchers;
+mod workers;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -27,6 +28,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::stake::StakeConfig;
 pub use self::watchers::WatchersConfig;
+pub use self::workers::WorkersConfig;
 use crate::duties::standby::StandbyConfig;
 use crate::feeds::FeedsConfig;
 use crate::observe::history::HistoryConfig;
@@ -67,6 +69,9 @@ pub struct OperatorConfig {
     /// Limits on signed values from outside the chain.
     #[serde(default)]
     pub feeds: FeedsConfig,
+    /// Simulation workers on other machines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub workers: Option<WorkersConfig>,
     /// The journal's writer.
     #[serde(default)]
     pub journal: WriterConfig,
@@ -220,6 +225,7 @@ impl OperatorConfig {
             let id = self.network.target_chain;
             return Err(("chains", format!("[chains.{id}.contracts] is missing: the target chain's table names them")));
         }
+        self.workers.iter().try_for_each(WorkersConfig::check)?;
         if let Err((key, cause)) = self.standby.submission.check() {
             return Err(("standby.submission", format!("`standby.{key}`: {cause}")));
         }

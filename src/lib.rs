@@ -6,6 +6,7 @@
 //!
 //! - [`pipeline`]: the stages of that work; start reading here;
 //! - [`load`]: how much of it the operator takes on;
+//! - [`workers`]: running idle scripts on other machines;
 //! - [`slashing_protection`]: the journal that prevents contradictory signatures;
 //! - [`duties`]: work beside the pipeline, such as standing by for the aggregator;
 //! - [`observe`]: history, statistics, status and readiness checks;
@@ -25,6 +26,7 @@ pub mod pipeline;
 mod released;
 pub mod slashing_protection;
 pub mod transactions;
+pub mod workers;
 
 #[doc(hidden)]
 pub use released::*;

@@ -16,6 +16,7 @@ use ditto_operator::commands::journal::{self, JournalCommand};
 use ditto_operator::commands::keys::{entry_point, epoch};
 use ditto_operator::commands::source::Source;
 use ditto_operator::commands::trace::{self, TraceOptions};
+use ditto_operator::commands::worker::{self, WorkerOptions};
 use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, stake, status, top};
 use ditto_operator::observe::metrics;
 
@@ -35,6 +36,13 @@ enum Command {
         source: Source,
         #[command(flatten)]
         options: run::RunOptions,
+    },
+    /// Run scripts for an operator on another machine. Needs its configuration with [workers], but no keys
+    Worker {
+        #[command(flatten)]
+        source: Source,
+        #[command(flatten)]
+        options: WorkerOptions,
     },
     /// Check or show the configuration, without running anything
     Config {
@@ -228,6 +236,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
             Some(target) => executor::run(&target, source.overrides(), options.auto_deactivate)?,
             None => run::run(&options, || source.load())?,
         },
+        Command::Worker { source, options } => worker::run(options, || source.load())?,
         Command::Journal { source, what } => journal::act(&source.load()?, &what)?,
         Command::Trace { source, options } => return trace::act(&options, &source.load()?),
         Command::Metrics => print!("{}", table(&catalog(metrics::describe_all))),

@@ -49,6 +49,7 @@ use crate::pipeline::plan::Checks;
 use crate::pipeline::values::Deliveries;
 use crate::pipeline::{self, Deps};
 use crate::slashing_protection::{Journal, rollback_guard};
+use crate::workers::Fleet;
 use ditto_author::author_api::page::Pages;
 use ditto_author::author_api::server::{self, Shown};
 use ditto_workflow::slot::Chains;
@@ -183,6 +184,7 @@ impl Node {
         // The zygotes start while the operator waits for its chains.
         let in_force = config.network.edition(clock.current().unwrap_or_default());
         let sandbox = Sandbox::start_with(ditto_workflow::slot::sdk(in_force), config.sandbox_with_room())?;
+        let workers = Fleet::start(&config, || readiness.check("workers"), stop.clone())?;
         let journal = journal(&config, &keys, &clock)?;
         let journal_failed = journal.failed();
         let neighbour = neighbour::watch(&keys.consensus, stop.clone()).await;
@@ -412,6 +414,7 @@ impl Node {
             admitted,
             set_changed,
             sandbox: Arc::new(sandbox.clone()),
+            workers,
             consensus: keys.consensus,
             signer: keys.signer,
             journal,

@@ -27,10 +27,11 @@ for program in bin/kill usr/bin/install; do
 done
 cp "$here"/*.service "$root/etc/systemd/system/"
 for name in operator aggregator; do
-	unit=ditto-$name.service
 	[ -x "$bin/ditto-$name" ] || fail "$bin/ditto-$name is not there"
 	printf '#!/bin/sh\n' >"$root/usr/bin/ditto-$name"
 	chmod 755 "$root/usr/bin/ditto-$name"
+done
+for unit in ditto-operator.service ditto-aggregator.service ditto-worker.service; do
 	said=$(systemd-analyze verify --man=no --recursive-errors=no --root="$root" "$root/etc/systemd/system/$unit" 2>&1) ||
 		fail "$unit: systemd-analyze verify: $said"
 	[ -z "$said" ] || fail "$unit: systemd-analyze verify says: $said"

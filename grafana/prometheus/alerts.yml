@@ -329,6 +329,32 @@ groups:
           summary: "The sandbox zygotes of {{ $labels.instance }} are failing"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittosandboxfailing"
 
+      - alert: DittoWorkerDown
+        expr: ditto_workers_up == 0 and on (job, instance, worker) (max_over_time(ditto_workers_up[1h]) == 1)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Worker {{ $labels.worker }} of {{ $labels.instance }} gets no work"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoworkerdown"
+
+      - alert: DittoWorkersUnusable
+        expr: ditto_warning{check="workers"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has no broker or no worker, or refuses one"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoworkersunusable"
+
+      - alert: DittoWorkerLate
+        expr: |
+          sum by (job, instance, worker) (rate(ditto_workers_runs_total{result=~"late|failed"}[10m]))
+          > 0.05 * sum by (job, instance, worker) (rate(ditto_workers_runs_total[10m]))
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Worker {{ $labels.worker }} of {{ $labels.instance }} does not complete its scripts"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoworkerlate"
+
       - alert: DittoOtherEngine
         expr: sum by (job, instance) (increase(ditto_stage_items_total{stage="judge",outcome="other_engine"}[30m])) > 3
         for: 30m

@@ -1706,6 +1706,61 @@ tests:
             exp_annotations:
               summary: "bad lost 0.600000 coins on submissions to chain 1 in the last hour"
               runbook: docs/runbook.md#dittosubmittingloses
+  - name: DittoWorkerDown
+    interval: 1m
+    input_series:
+      - series: ditto_workers_up{job="ditto-operator",instance="bad",worker="a"}
+        values: 1 0x20
+      - series: ditto_workers_up{job="ditto-operator",instance="good",worker="a"}
+        values: 1x21
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: DittoWorkerDown
+      - eval_time: 15m
+        alertname: DittoWorkerDown
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ditto-operator, instance: bad, worker: a }
+            exp_annotations:
+              summary: "Worker a of bad gets no work"
+              runbook: docs/runbook.md#dittoworkerdown
+  - name: DittoWorkersUnusable
+    interval: 1m
+    input_series:
+      - series: ditto_warning{job="ditto-operator",instance="bad",check="workers"}
+        values: 1x21
+      - series: ditto_warning{job="ditto-operator",instance="good",check="workers"}
+        values: 0x21
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: DittoWorkersUnusable
+      - eval_time: 15m
+        alertname: DittoWorkersUnusable
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ditto-operator, instance: bad, check: workers }
+            exp_annotations:
+              summary: "bad has no broker or no worker, or refuses one"
+              runbook: docs/runbook.md#dittoworkersunusable
+  - name: DittoWorkerLate
+    interval: 1m
+    input_series:
+      - series: ditto_workers_runs_total{job="ditto-operator",instance="bad",worker="a",result="late"}
+        values: 0+20x21
+      - series: ditto_workers_runs_total{job="ditto-operator",instance="good",worker="a",result="late"}
+        values: 0+1x21
+      - series: ditto_workers_runs_total{job="ditto-operator",instance="bad",worker="a",result="idle"}
+        values: 0+100x21
+      - series: ditto_workers_runs_total{job="ditto-operator",instance="good",worker="a",result="idle"}
+        values: 0+100x21
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: DittoWorkerLate
+      - eval_time: 15m
+        alertname: DittoWorkerLate
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ditto-operator, instance: bad, worker: a }
+            exp_annotations:
+              summary: "Worker a of bad does not complete its scripts"
+              runbook: docs/runbook.md#dittoworkerlate
   - name: 'DittoSubmissionsHindered: by what somebody has to mend; waiting for a turn is no hindrance to act on'
     interval: 1m
     input_series:

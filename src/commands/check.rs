@@ -12,6 +12,7 @@ use ditto_core::telemetry::log;
 use super::executor::{ExecutorTarget, NotConnected};
 use crate::config::OperatorConfig;
 use crate::keyring::NodeKeys;
+use crate::workers::broker::Dialer;
 
 /// Reads everything that the start reads, and compares it with the network's contract and nodes unless `offline`. Prints
 /// problems, and then returns `false`.
@@ -23,6 +24,7 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
     let config = &loaded.value;
     log::check(&config.telemetry.log)?;
     config.sandbox.check()?;
+    config.workers.as_ref().map(Dialer::new).transpose()?;
     let keys = NodeKeys::open(config)?;
     let chains: Vec<Rpc> =
         config.chains.iter().map(|(chain, table)| Rpc::new(*chain, table)).collect::<Result<_, _>>()?;

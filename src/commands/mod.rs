@@ -15,3 +15,4 @@ pub mod stake;
 pub mod status;
 pub mod top;
 pub mod trace;
+pub mod worker;

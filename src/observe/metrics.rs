@@ -136,6 +136,7 @@ pub fn describe() {
     crate::observe::income::describe();
     crate::observe::governance::describe();
     crate::duties::stake::describe();
+    crate::workers::describe();
     ditto_sandbox::describe_metrics();
     ditto_chain::describe();
     zero();

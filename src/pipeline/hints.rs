@@ -81,6 +81,11 @@ impl Hints {
         self.0.lock().sleepers.insert(workflow, sleep);
     }
 
+    /// Whether a workflow is evaluated although it sleeps.
+    pub fn is_rechecked(&self, workflow: WorkflowId) -> bool {
+        self.0.lock().sleepers.contains_key(&workflow)
+    }
+
     /// Whether an occurrence is added to the slot's plan for the first time.
     pub fn is_new(&self, occurrence: Occurrence) -> bool {
         self.0.lock().added.insert(occurrence)

@@ -62,6 +62,7 @@ pub mod gate;
 pub mod gossip;
 pub mod hints;
 pub mod in_flight;
+pub mod input;
 pub mod messages;
 pub mod plan;
 pub mod propose;
@@ -92,7 +93,7 @@ use self::build::Build;
 use self::engines::Engines;
 use self::in_flight::InFlight;
 use self::plan::due::{IndexOptions, Occurrences, open_index};
-use self::plan::{Admission, Ahead, Checks, Finder, Opener, Plan, Scheduler};
+use self::plan::{Admission, Ahead, Checks, Delegation, Finder, Opener, Plan, Scheduler};
 use self::propose::Propose;
 use self::simulate::{Runs, Simulate};
 use self::values::{Deliveries, Verify};
@@ -105,6 +106,7 @@ use crate::load::costs::Costs;
 use crate::load::offers::Offers;
 use crate::observe::slot_stats::{self, SlotStats};
 use crate::slashing_protection::Journal;
+use crate::workers::Fleet;
 use ditto_workflow::dry_run::{self, DryRuns};
 use ditto_workflow::reads::{ReadCache, prefetch};
 use ditto_workflow::registry::Registry;
@@ -138,6 +140,8 @@ pub struct Deps {
     pub set_changed: Arc<Notify>,
     /// The sandbox.
     pub sandbox: Arc<dyn Runs>,
+    /// Simulation workers, if the configuration has `[workers]`.
+    pub workers: Option<Arc<Fleet>>,
     /// The consensus key.
     pub consensus: SecretKey,
     /// The delegated signer.
@@ -266,6 +270,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let (unplanned, proposed) = mpsc::channel(plan::PROPOSED_QUEUE);
     let planning = Arc::new(Plan {
         unplanned,
+        workers: deps.workers.map(|fleet| Delegation { fleet, in_flight: in_flight.clone() }),
         finder: Finder {
             costs: costs.clone(),
             network: network.clone(),

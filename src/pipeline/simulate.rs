@@ -17,11 +17,11 @@ use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral, LoadControl};
 pub use crate::load::costs::Costs;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::input::SlotInput;
 pub use crate::pipeline::messages::Simulated;
 use crate::pipeline::messages::{Due, Trouble};
 pub use ditto_workflow::reads::Reader;
 use ditto_workflow::registry::declared_calls;
-use ditto_workflow::state::Store;
 
 /// An attester's deadline is this many times longer, because slow hardware is no reason for a verdict.
 const ATTESTER_TIME_FACTOR: u32 = 3;
@@ -213,43 +213,9 @@ fn declared(code: &[u8]) -> Option<ditto_sandbox::Outcome> {
 }
 
 impl Simulate {
-    /// Workflows keep the SDK that they were written for: that of the edition at their publication.
-    fn sdk(&self, due: &Due) -> ditto_sandbox::Edition {
-        let published = self.network.schedule().slot_at_ms(due.workflow.published_at.saturating_mul(1_000));
-        let edition = self.network.edition(published.unwrap_or_default());
-        // The second edition gives the first SDK to publications from before the network's first slot.
-        match published.is_some() || edition.rules().third_sdk {
-            true => ditto_workflow::slot::sdk(edition),
-            false => ditto_sandbox::Edition::One,
-        }
-    }
-
     fn input(&self, due: &Due) -> Input {
-        let first = Input {
-            workflow: due.workflow.id.to_string(),
-            occurrence: due.occurrence.number().to_string(),
-            account: due.workflow.account.to_string(),
-            slot: due.occurrence.slot,
-            timestamp_ms: due.context.start_seconds.saturating_mul(1_000),
-            seed: due.context.seed(due.workflow.id).0,
-            args_json: due.workflow.args.clone(),
-            chains: due.context.reads.chain_ids(),
-            ..Input::default()
-        };
-        if !due.context.edition.rules().second_sdk {
-            return first;
-        }
-        let store = Store { registry: self.registry, session_key: due.workflow.session_key };
-        let state = due.workflow.keeps_state().then(|| store.addition(self.network.target_chain, None));
-        Input {
-            additions: state.into_iter().collect(),
-            args_json: due.workflow.script_args().to_owned(),
-            edition: self.sdk(due),
-            events: due.events.logs.to_vec(),
-            more_events: due.events.more,
-            priority_fee_wei: due.context.terms.priority_fee_wei,
-            ..first
-        }
+        let input = SlotInput::new(&self.network, self.registry, &due.context).of(&due.workflow, due.occurrence);
+        Input { events: due.events.logs.to_vec(), more_events: due.events.more, ..input }
     }
 }
 

@@ -11,6 +11,7 @@ mod registry;
 mod sandbox;
 mod stake;
 mod vaults;
+mod workers;
 
 use clap::Args;
 use ditto_core::config::Loaded;
@@ -134,6 +135,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
     if let Some(keys) = registered.filter(|_| node_answers) {
         both_chains::examine(&mut findings, &config, keys).await;
     }
+    workers::examine(&mut findings, &config).await;
     if let Some(target) = ExecutorTarget::of(&config) {
         let signer = keys.as_ref().filter(|_| !wrong_signer).map(|keys| keys.signer.address());
         vaults::examine(&mut findings, &target, &config.executor, signer, heads.get(&target.chain), counted.as_ref())

@@ -135,7 +135,7 @@ fn registration(findings: &mut Findings, l1: &L1State, keys: Option<&NodeKeys>) 
 }
 
 /// Whether L1 knows a registered operator's signer, in networks where that matters.
-async fn signer(findings: &mut Findings, rpc: &Rpc, governance: Address, l1: &L1State, keys: &Keys) {
+async fn signer(findings: &mut Findings, rpc: &Rpc, governance: Address, l1: &L1State, keys: &NodeKeys) {
     let (what, key, signer) = ("signer on L1", own_key(&keys.consensus.public()), keys.signer.address());
     let is_known = match L1Signers::find(rpc, governance, l1.block).await {
         Ok(Some(signers)) if l1.stakes.iter().any(|stake| stake.key == key) => signers.knows(key, signer).await,

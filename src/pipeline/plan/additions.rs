@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 use super::Plan;
 use super::due::TriggerCheck;
 use super::find::Search;
-use crate::pipeline::messages::{LocalResult, Note, SlotContext, Unplanned};
+use crate::pipeline::messages::{LocalResult, Note, SlotContext, Trouble, Unplanned};
 
 /// Proposed batches that wait for the evaluation of their unplanned occurrences. The judge abstains from further ones.
 pub const PROPOSED_QUEUE: usize = 512;
@@ -52,6 +52,9 @@ impl Plan {
             let of_workflow = self.finder.occurrences.open_checks(&workflow, &context);
             checks.extend(of_workflow.into_iter().filter(|check| open.remove(&check.occurrence)));
         }
+        let unknown: Vec<Occurrence> =
+            open.extract_if(.., |occurrence| self.may_rest_on_worker(*occurrence, &context)).collect();
+        self.admission.report(&context, unknown, LocalResult::Trouble(Trouble::Trigger)).await;
         self.admission.report(&context, open, LocalResult::Refused(Reason::NotDue)).await;
         self.complete(self.finder.search(checks, &context), &context, false).await;
     }

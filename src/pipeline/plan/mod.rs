@@ -11,6 +11,7 @@
 mod additions;
 mod admission;
 mod ahead;
+mod delegate;
 pub mod due;
 mod find;
 mod funds;
@@ -29,6 +30,7 @@ use ditto_workflow::slot::begins;
 pub use additions::{PROPOSED_QUEUE, evaluate_proposed};
 pub use admission::Admission;
 pub use ahead::{Ahead, plan_ahead};
+pub use delegate::Delegation;
 pub use find::Finder;
 pub use open::Opener;
 pub use sleep::Scheduler;

@@ -24,7 +24,7 @@ use tokio::sync::mpsc;
 use super::due::{Candidate, TriggerCheck};
 use super::find::collect_until;
 use super::open::{NoPlan, Opened};
-use super::{Admission, Ahead, Finder, Opener};
+use super::{Admission, Ahead, Delegation, Finder, Opener};
 use crate::load::control::LoadControl;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::gate::Gate;
@@ -51,6 +51,8 @@ pub struct Plan {
     pub opener: Opener,
     /// Step 2: finds the due occurrences.
     pub finder: Finder,
+    /// Runs scripts on other machines first.
+    pub workers: Option<Delegation>,
     /// Step 3: admits them to simulation.
     pub admission: Admission,
     /// Receives proposed occurrences that are not in their slots' plans.
@@ -188,6 +190,10 @@ impl Plan {
         }
         opener.record_role(&context);
         let (sender, mut woken) = mpsc::unbounded_channel();
+        let delegating = self.workers.as_ref().filter(|_| context.unplanned.is_some()).map(|workers| {
+            let (local, remaining) = mpsc::unbounded_channel();
+            self.delegate(workers, std::mem::replace(&mut woken, remaining), local, &context).boxed()
+        });
         // `poll_recv` alone would end a burst after tokio's budget of 128 items.
         let woken = stream::poll_fn(move |task| {
             woken.try_recv().map_or_else(|_| woken.poll_recv(task), |check| Poll::Ready(Some(check)))
@@ -195,6 +201,7 @@ impl Plan {
         let woken = woken.boxed().fuse();
         tokio::join!(
             scheduler.run(&finder.occurrences, &context, sender).boxed(),
+            OptionFuture::from(delegating),
             self.evaluate(woken, &context, &rule).boxed()
         );
         Ok(context)

@@ -60,6 +60,7 @@ pub mod transactions;
 pub mod triggers;
 pub mod vaults;
 pub mod watch;
+pub mod workers;
 pub mod wrong_node;
 
 // Released names.

@@ -2,7 +2,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use ditto_devnet::options::Options;
-use ditto_devnet::{limit, overload, run};
+use ditto_devnet::{limit, overload, run, workers};
 
 // The devnet itself needs few threads: most of the machine is for its child processes.
 #[tokio::main(worker_threads = 2)]
@@ -16,6 +16,8 @@ async fn main() -> ExitCode {
     let options = Options::parse();
     let outcome = if options.find_limit {
         limit::find(&options).await
+    } else if let Some(scripts) = options.measure_workers {
+        workers::measure::show(&options, scripts).await
     } else if options.overload {
         overload::show(&options).await
     } else {

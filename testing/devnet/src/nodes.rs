@@ -179,6 +179,10 @@ pub fn start(
         let node = written.write(&operator.name(), release, free_port()?, Some(table), &keys)?;
         let node = Node { byzantine: operator.conduct != Conduct::Honest, ..node };
         let config = dir.join(format!("{}.toml", node.name));
+        if let Some(workers) = options.workers.get(operators.len()) {
+            let table = toml::to_string(&BTreeMap::from([("workers", workers)]))?;
+            std::fs::write(&config, std::fs::read_to_string(&config)? + &table)?;
+        }
         let made = std::process::Command::new(bin_dir.join("ditto-operator"))
             .args(["journal", "--config"])
             .arg(&config)

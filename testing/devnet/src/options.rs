@@ -37,6 +37,11 @@ pub struct Options {
     #[arg(long, conflicts_with_all = ["find_limit", "vaults", "keep", "setup_only", "kill_elected_at", "kill_aggregator"])]
     #[arg(conflicts_with_all = ["standby", "lose_aggregator_at", "move_stake_at", "mute_aggregator", "rest_at"])]
     pub overload: bool,
+    /// Measure the processor time of one operator with 1, 2, 4 and 8 simulation workers, each for --slots slots, on this
+    /// many idle scripts that read the clock.
+    #[arg(long, value_name = "SCRIPTS", conflicts_with_all = ["find_limit", "overload", "keep", "setup_only"])]
+    #[arg(value_parser = clap::value_parser!(u64).range(100..=1_000_000))]
+    pub measure_workers: Option<u64>,
     /// Give the operators only the processor time that the chain and the aggregator leave, as if these had machines of their own.
     /// Otherwise overloaded operators slow the chain down. Other programs on this machine come first, too.
     #[arg(long)]
@@ -184,6 +189,9 @@ pub struct Options {
     /// More of the operators' `[sandbox]` table, for tests.
     #[arg(skip)]
     pub sandbox: toml::Table,
+    /// The first operators' `[workers]` tables.
+    #[arg(skip)]
+    pub workers: Vec<toml::Table>,
 }
 
 impl Options {

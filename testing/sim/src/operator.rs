@@ -163,6 +163,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
     let stats = Arc::new(SlotStats::new(History::default()));
     let performances = stats.performances.clone();
     let pipeline = pipeline::start(Deps {
+        workers: None,
         contracts,
         domain,
         clock,

@@ -323,6 +323,6 @@ fn may_act(entry: &mut Entry, reads: &mut Reads, target: (u64, ContractsConfig),
 }
 
 /// Whether a run that returns nothing has no other input than its reads, and no effect.
-fn depends_only_on_reads(workflow: &Workflow, context: &SlotContext) -> bool {
+pub(crate) fn depends_only_on_reads(workflow: &Workflow, context: &SlotContext) -> bool {
     workflow.is_serial(context.edition) && workflow.events().next().is_none() && !workflow.uses_feeds()
 }

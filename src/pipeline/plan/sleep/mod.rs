@@ -40,6 +40,7 @@ use crate::config::WatchersConfig;
 use crate::observe::failures::{Failures, Work};
 use crate::pipeline::hints::{Hint, Hints, Sleep};
 use crate::pipeline::messages::SlotContext;
+pub(super) use agenda::depends_only_on_reads;
 use agenda::{Agenda, Now, Visited};
 use refresh::Refresh;
 

@@ -21,9 +21,20 @@ const GREATER: u8 = 1;
 /// # Errors
 /// Names the transaction that failed.
 pub async fn publish(network: &mut Network, count: u64) -> anyhow::Result<()> {
+    let token = network.demo.token;
+    publish_each(network, CODE, count, |number, account| watcher(number, account, token)).await
+}
+
+/// Publishes a script, and `count` numbered workflows.
+pub(crate) async fn publish_each(
+    network: &mut Network,
+    code: &str,
+    count: u64,
+    workflow: impl Fn(u64, &Account) -> WorkflowRegistry::Workflow,
+) -> anyhow::Result<()> {
     let registry = network.contracts.registry;
     let mut group = TxGroup::new(&network.chain);
-    let code = WorkflowRegistry::publishCodeCall { code: CODE.as_bytes().to_vec().into() }.abi_encode();
+    let code = WorkflowRegistry::publishCodeCall { code: code.as_bytes().to_vec().into() }.abi_encode();
     group
         .add(network.bundler.call("publish the watchers' code", registry, U256::ZERO, code, PUBLISH_GAS).await?)
         .await?;
@@ -34,7 +45,7 @@ pub async fn publish(network: &mut Network, count: u64) -> anyhow::Result<()> {
         let numbers: Vec<u64> = (first..count).step_by(network.accounts.len()).collect();
         for some in numbers.chunks((LARGEST_GAS / PUBLISH_GAS) as usize) {
             let publish = |number: &u64| {
-                let call = WorkflowRegistry::publishCall { workflow: watcher(*number, account, network.demo.token) };
+                let call = WorkflowRegistry::publishCall { workflow: workflow(*number, account) };
                 (registry, U256::ZERO, Bytes::from(call.abi_encode()))
             };
             // ERC-7579's mode for a batch of calls.

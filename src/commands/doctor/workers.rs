@@ -1,0 +1,54 @@
+//! Checks the broker, and lists the simulation workers that answer there.
+
+use std::collections::BTreeSet;
+use std::future::ready;
+use std::time::Duration;
+
+use ditto_core::doctor::Findings;
+use futures::StreamExt;
+
+use crate::config::OperatorConfig;
+use crate::workers::broker::Dialer;
+use crate::workers::wire::{DISCOVERY, Hello, Identity, Refusal};
+
+const SECTION: &str = "workers";
+/// How long workers have to answer.
+const PATIENCE: Duration = Duration::from_secs(2);
+/// Most answers that are read.
+const LISTED: usize = 1_024;
+
+pub(super) async fn examine(findings: &mut Findings, config: &OperatorConfig) {
+    let Some(workers) = &config.workers else { return };
+    if workers.is_exposed() {
+        let fix = "Give the broker a certificate, and write tls:// in `workers.broker`.";
+        findings.warn(SECTION, "encryption", "the token may cross the network in plain text", fix);
+    }
+    let broker = match async { Dialer::new(workers)?.connect().await }.await {
+        Ok(broker) => broker,
+        Err(error) => {
+            let fix = "Check that nats-server runs, and compare its configuration with [workers]: see workers.md.";
+            return findings.fail(SECTION, "broker", error.to_string(), fix);
+        }
+    };
+    findings.ok(SECTION, "broker", "accepts the token");
+    let own = Identity::of(config);
+    let replies = futures::stream::iter(broker.ask(DISCOVERY.into(), &own).await).flatten();
+    let replies = replies.take_until(tokio::time::sleep(PATIENCE)).take(LISTED);
+    let mut hellos: Vec<Hello> = replies.filter_map(|message| ready(Hello::decode(&message.payload))).collect().await;
+    hellos.sort_by(|one, other| one.name.cmp(&other.name));
+    if hellos.is_empty() {
+        let fix = "Start `ditto-operator worker` with the same [workers] table.";
+        findings.warn(SECTION, "workers", "none answers, so all scripts run locally", fix);
+    }
+    let mut names = BTreeSet::new();
+    for Hello { name, identity, is_ready, .. } in hellos {
+        let unique = if names.insert(name.clone()) { Ok(()) } else { Err(Refusal::Name) };
+        match own.accepts(&identity).and(unique) {
+            Ok(()) if is_ready => findings.ok(SECTION, name, "ready, with this operator's engine"),
+            Ok(()) => findings.warn(SECTION, name, "does not follow the chain", "Its /health/ready gives the reason."),
+            Err(refusal) => {
+                findings.warn(SECTION, name, format!("refused: {refusal}"), "Correct that, and restart it.")
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+//! The input of a script's run, built alike by the simulate stage and by workers.
+
+use alloy::primitives::{Address, B256};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::task::Occurrence;
+use ditto_sandbox::{Edition, Input};
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::slot::seed;
+use ditto_workflow::state::Store;
+use serde::{Deserialize, Serialize};
+
+use crate::pipeline::messages::SlotContext;
+
+/// The part of the input that all runs of a slot share.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct SlotInput {
+    pub slot: Slot,
+    start_seconds: u64,
+    pins_hash: B256,
+    chains: Vec<u64>,
+    target_chain: u64,
+    registry: Address,
+    priority_fee_wei: u64,
+    /// Workflows keep the SDK that they were written for. These are the later ones in force, each with the time of
+    /// publication from which it applies, the newest first.
+    sdks: Vec<(Edition, u64)>,
+}
+
+impl SlotInput {
+    #[must_use]
+    pub fn new(network: &NetworkConfig, registry: Address, context: &SlotContext) -> Self {
+        let (schedule, later, rules) = (network.schedule(), network.later(), context.edition.rules());
+        let second = later.edition_2_from.filter(|_| rules.second_sdk);
+        let third = later.edition_3_from.max(second).filter(|_| rules.third_sdk);
+        // Unlike the second SDK, the third also covers publications from before the network's first slot.
+        let third = third.map(|from| (Edition::Three, if from == 0 { 0 } else { schedule.start_seconds(from) }));
+        Self {
+            slot: context.slot,
+            start_seconds: context.start_seconds,
+            pins_hash: context.pins_hash,
+            chains: context.reads.chain_ids(),
+            target_chain: network.target_chain,
+            registry,
+            priority_fee_wei: context.terms.priority_fee_wei,
+            sdks: third.into_iter().chain(second.map(|from| (Edition::Two, schedule.start_seconds(from)))).collect(),
+        }
+    }
+
+    /// An occurrence's input, without events and values of feeds.
+    #[must_use]
+    pub fn of(&self, workflow: &Workflow, occurrence: Occurrence) -> Input {
+        let first = Input {
+            workflow: workflow.id.to_string(),
+            occurrence: occurrence.number().to_string(),
+            account: workflow.account.to_string(),
+            slot: occurrence.slot,
+            timestamp_ms: self.start_seconds.saturating_mul(1_000),
+            seed: seed(self.slot, workflow.id, self.pins_hash).0,
+            chains: self.chains.clone(),
+            ..Input::default()
+        };
+        if self.sdks.is_empty() {
+            return Input { args_json: workflow.args.clone(), ..first };
+        }
+        let sdk = self.sdks.iter().find(|(_, from)| workflow.published_at >= *from);
+        let store = Store { registry: self.registry, session_key: workflow.session_key };
+        Input {
+            additions: workflow.keeps_state().then(|| store.addition(self.target_chain, None)).into_iter().collect(),
+            args_json: workflow.script_args().to_owned(),
+            edition: sdk.map_or(Edition::One, |(sdk, _)| *sdk),
+            priority_fee_wei: self.priority_fee_wei,
+            ..first
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! The operator's end: discovers workers, sends them scripts, and takes back what they do not answer in time.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use ditto_core::telemetry::Check;
+use ditto_protocol::task::WorkflowId;
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
+use parking_lot::Mutex;
+use tokio::time::{sleep_until, timeout_at};
+use tokio_util::sync::CancellationToken;
+
+use super::assign::assign;
+use super::broker::{Broker, BrokerError, Connection, Dialer};
+use super::roster::{Roster, Worker};
+use super::wire::{self, Hello, Identity, Idle, Reply, Request, SlotView};
+use crate::config::OperatorConfig;
+
+/// How often workers are asked to announce themselves.
+const DISCOVERY_PERIOD: Duration = Duration::from_secs(1);
+/// Workers reply this many times in a slot,
+const REPLIES_PER_SLOT: u32 = 25;
+/// and lose their work when this many replies in a row are missing.
+const MISSED_REPLIES: u32 = 5;
+/// Length of the pause of a worker that completes nothing, in slots.
+const PAUSE_SLOTS: u32 = 10;
+/// A request of fewer scripts pauses no worker, because the scripts themselves may be the cause.
+const TELLING_SCRIPTS: usize = 8;
+
+/// An operator's simulation workers.
+pub struct Fleet {
+    connection: Connection,
+    roster: Mutex<Roster>,
+    slot: Duration,
+    /// The time after a slot's start until which workers may answer.
+    pub deadline: Duration,
+}
+
+impl Fleet {
+    /// Starts looking for workers, if any are configured. `check` only warns, because the operator works without them.
+    ///
+    /// # Errors
+    /// When the token or the certificates cannot be read.
+    pub fn start(
+        config: &OperatorConfig,
+        check: impl FnOnce() -> Check,
+        stop: CancellationToken,
+    ) -> Result<Option<Arc<Self>>, BrokerError> {
+        let Some(workers) = &config.workers else { return Ok(None) };
+        let (connection, slot) =
+            (Dialer::new(workers)?.keep_connected(), Duration::from_secs(config.network.slot_seconds));
+        let fleet = Arc::new(Self {
+            connection,
+            roster: Mutex::default(),
+            slot,
+            deadline: slot * workers.deadline_percent / 100,
+        });
+        tokio::spawn(stop.run_until_cancelled_owned(fleet.clone().discover(Identity::of(config), check())));
+        Ok(Some(fleet))
+    }
+
+    async fn discover(self: Arc<Self>, own: Identity, check: Check) {
+        check.ready();
+        // Gives the first connection its time, so that a normal start has no warning.
+        drop(tokio::time::timeout(DISCOVERY_PERIOD, self.connection.clone().changed()).await);
+        loop {
+            let next = (Instant::now() + DISCOVERY_PERIOD).into();
+            let listen = async {
+                let mut replies = self.broker()?.ask(wire::DISCOVERY.into(), &own).await?;
+                while let Some(message) = replies.next().await {
+                    if let Some(hello) = Hello::decode(&message.payload) {
+                        self.roster.lock().hear(&own, &hello, Instant::now());
+                    }
+                }
+                Some(())
+            };
+            if timeout_at(next, listen).await.is_ok() {
+                sleep_until(next).await;
+            }
+            let problem = self.roster.lock().report(Instant::now());
+            let lost = self.connection.borrow().as_ref().err().map(|why| format!("{why}; scripts run locally"));
+            lost.or(problem).map_or_else(|| check.ready(), |problem| check.warn(problem));
+        }
+    }
+
+    fn broker(&self) -> Option<Broker> {
+        self.connection.borrow().as_ref().ok().filter(|broker| broker.is_usable()).cloned()
+    }
+
+    /// Has the scripts of these distinct workflows run. Passes each item to `done` once, at the latest at `until`:
+    /// with its run if that returned nothing, and otherwise with `None`.
+    pub async fn run<T>(
+        &self,
+        slot: &SlotView,
+        mut items: Vec<(WorkflowId, T)>,
+        until: Instant,
+        done: &impl Fn(T, Option<Idle>),
+    ) {
+        let mut workers = self.roster.lock().available(Instant::now());
+        let mut requests = FuturesUnordered::new();
+        loop {
+            match self.broker().filter(|_| !workers.is_empty() && Instant::now() < until) {
+                Some(broker) => {
+                    let seeds: Vec<u64> = workers.iter().map(|worker| worker.seed).collect();
+                    for (worker, mut share) in workers.iter().zip(assign(&seeds, items)) {
+                        while !share.is_empty() {
+                            let part = share.drain(share.len().saturating_sub(wire::MAX_WORKFLOWS)..).collect();
+                            requests.push(self.request(broker.clone(), worker.clone(), slot, part, until, done));
+                        }
+                    }
+                }
+                None => items.into_iter().for_each(|(_, item)| done(item, None)),
+            }
+            let Some((instance, unanswered)) = requests.next().await else { return };
+            items = unanswered;
+            if !items.is_empty() {
+                workers.retain(|worker| worker.instance != instance);
+            }
+        }
+    }
+
+    /// Returns the worker's instance, and the items that were unanswered at the deadline or when it fell silent.
+    async fn request<T>(
+        &self,
+        broker: Broker,
+        worker: Worker,
+        slot: &SlotView,
+        mut pending: HashMap<WorkflowId, T>,
+        until: Instant,
+        done: &impl Fn(T, Option<Idle>),
+    ) -> (u64, Vec<(WorkflowId, T)>) {
+        let (began, interval) = (Instant::now(), self.slot / REPLIES_PER_SLOT);
+        let ms = |time: Duration| u32::try_from(time.as_millis()).unwrap_or(u32::MAX);
+        let workflows = pending.keys().copied().collect();
+        let request = Request { slot: slot.clone(), workflows, within_ms: ms(until - began), reply_ms: ms(interval) };
+        let patience = || (Instant::now() + interval * MISSED_REPLIES).min(until).into();
+        let exchange = async {
+            let mut replies =
+                timeout_at(patience(), broker.ask(wire::requests(worker.instance), &request)).await.ok()??;
+            while !pending.is_empty() && Instant::now() < until {
+                let message = timeout_at(patience(), replies.next()).await.ok()??;
+                if settle(&worker, serde_json::from_slice(&message.payload).ok()?, &mut pending, done) {
+                    self.roster.lock().delivered(&worker.name, Instant::now());
+                }
+            }
+            Some(())
+        };
+        if exchange.await.is_none() && Instant::now() < until {
+            self.roster.lock().fell_silent(&worker.name);
+        } else if request.workflows.len() >= TELLING_SCRIPTS && until - began >= interval * MISSED_REPLIES {
+            self.roster.lock().pause_if_stuck(&worker.name, began, until + self.slot * PAUSE_SLOTS);
+        }
+        worker.count("late", pending.len());
+        metrics::gauge!("ditto_workers_request_seconds", "worker" => worker.name).set(began.elapsed());
+        (worker.instance, pending.into_iter().collect())
+    }
+}
+
+/// Passes on a reply's results, as far as they were asked for. Returns whether a run was completed.
+fn settle<T>(
+    worker: &Worker,
+    reply: Reply,
+    pending: &mut HashMap<WorkflowId, T>,
+    done: &impl Fn(T, Option<Idle>),
+) -> bool {
+    let mut pass = |id, idle| pending.remove(&id).map(|item| done(item, idle));
+    let idle = reply.idle.into_iter().filter_map(|(id, idle)| pass(id, Some(idle))).count();
+    let [active, failed] =
+        [reply.active, reply.failed].map(|ids| ids.into_iter().filter_map(|id| pass(id, None)).count());
+    for (result, runs) in [("idle", idle), ("active", active), ("failed", failed)] {
+        worker.count(result, runs);
+    }
+    idle + active > 0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_worker_settles_only_its_own_scripts_and_each_once() {
+        let worker = Worker { name: "a".into(), instance: 1, seed: 1 };
+        let (mut pending, seen) = ((1..=4).map(|id| (id, id)).collect(), Mutex::new(Vec::new()));
+        let reply = serde_json::from_str(r#"{"idle":[[1,{}],[1,{}],[9,{}]],"active":[1,2],"failed":[3]}"#).unwrap();
+        assert!(settle(&worker, reply, &mut pending, &|id, idle| seen.lock().push((id, idle.is_some()))));
+        assert_eq!((seen.into_inner(), pending), (vec![(1, true), (2, false), (3, false)], [(4, 4)].into()));
+    }
+}

@@ -1,0 +1,158 @@
+//! Runs a request's scripts on a worker, with its own copy of the registry and its own reads.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use ditto_chain::{Batcher, Head, RpcError};
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_runtime::stage::Deadline;
+use ditto_sandbox::{Job, Observed, Outcome, Report, Sandbox};
+use ditto_workflow::reads::{ReadCache, Reader};
+use ditto_workflow::registry::{Code, Registry, Workflow, declared_calls};
+use tokio::runtime::Handle;
+use tokio::sync::{Mutex, Semaphore, mpsc};
+use tracing::Span;
+
+use super::assign::mix;
+use super::wire::{Idle, Request, SlotView};
+use crate::load::costs::{CHEAP_CPU_TIME, Costs};
+
+/// Workflows whose code is fetched together. Runs begin before a new worker has all of it.
+const CODE_CHUNK: usize = 256;
+/// Most bytes of a run's read parameters that are reported. A script with more does not sleep.
+const MAX_READ_BYTES: usize = 32 << 10;
+
+/// The result of one script.
+pub(super) enum Ran {
+    Idle(Idle),
+    Active,
+    Failed,
+}
+
+/// Has room for all results of a request.
+pub(super) type Results = mpsc::Sender<(WorkflowId, Ran)>;
+
+pub(super) struct Runner {
+    pub target: Batcher,
+    /// With the block at which it is known.
+    pub registry: Mutex<(Registry, Option<Head>)>,
+    pub reads: Arc<ReadCache>,
+    pub sandbox: Sandbox,
+    /// Runs in the sandbox, over all requests.
+    pub room: Arc<Semaphore>,
+    pub costs: Arc<Costs>,
+}
+
+impl Runner {
+    /// Brings the registry to this block or a descendant. Publications never change, so either has the same workflows,
+    /// except those cancelled since.
+    pub(super) async fn sync(&self, head: Head) -> Result<(), RpcError> {
+        let (registry, synced) = &mut *self.registry.lock().await;
+        let rpc = self.target.rpc();
+        if let Some(last) = synced.filter(|last| last.number >= head.number)
+            && matches!(
+                rpc.is_ancestor((head.number, head.hash).into(), (last.number, last.hash).into()).await,
+                Ok(true)
+            )
+        {
+            return Ok(());
+        }
+        *synced = None;
+        registry
+            .sync(&self.target, Pin { chain_id: rpc.chain(), number: head.number, hash: head.hash }, |_| {})
+            .await?;
+        // Only a scheduler needs them.
+        drop(registry.take_changes());
+        *synced = Some(head);
+        Ok(())
+    }
+
+    /// Starts the request's runs, until its deadline. Returns early if the registry cannot be read.
+    pub(super) async fn run(&self, Request { slot, workflows, within_ms, .. }: Request, results: Results) {
+        let until = Deadline::after(Duration::from_millis(within_ms.into()));
+        let report = |id, ran| drop(results.try_send((id, ran)));
+        if let Err(error) = self.sync(slot.head).await {
+            tracing::warn!(%error, block = slot.head.number, "cannot read the registry at the operator's pin");
+            return workflows.into_iter().for_each(|id| report(id, Ran::Failed));
+        }
+        let mut known = Vec::with_capacity(workflows.len());
+        {
+            let (registry, _) = &*self.registry.lock().await;
+            for id in workflows {
+                registry.workflow(id).map_or_else(|| report(id, Ran::Failed), |workflow| known.push(workflow.clone()));
+            }
+        }
+        let reads = Arc::new(self.reads.slot(slot.input.slot, &slot.pins));
+        let reader = Arc::new(Reader { reads, runtime: Handle::current(), span: Span::current() });
+        for chunk in self.in_turns(known, &slot).chunks(CODE_CHUNK) {
+            let hashes = chunk.iter().map(|workflow| workflow.code_hash).collect();
+            let codes =
+                self.registry.lock().await.0.running(&self.target, hashes, (&slot.head, slot.edition), until).await;
+            for workflow in chunk {
+                match codes.get(&workflow.code_hash) {
+                    _ if until.expired() => return,
+                    Some(Ok(code)) if declared_calls(&code.bytes).is_some() => report(workflow.id, Ran::Active),
+                    Some(Ok(code)) => self.submit(workflow, code, &slot, &reader, until, results.clone()).await,
+                    _ => report(workflow.id, Ran::Failed),
+                }
+            }
+        }
+    }
+
+    /// Orders workflows so that payers take turns, and slow scripts take several.
+    fn in_turns(&self, mut workflows: Vec<Arc<Workflow>>, slot: &SlotView) -> Vec<Arc<Workflow>> {
+        let mut turns = HashMap::new();
+        workflows.sort_by_cached_key(|workflow| {
+            let payer = workflow.payer(slot.edition);
+            let turn: &mut u64 = turns.entry(payer).or_default();
+            *turn += self.costs.weight(payer, workflow.id);
+            (*turn, mix(slot.input.slot, workflow.id))
+        });
+        workflows
+    }
+
+    async fn submit(
+        &self,
+        workflow: &Workflow,
+        code: &Code,
+        slot: &SlotView,
+        reader: &Arc<Reader>,
+        until: Deadline,
+        results: Results,
+    ) {
+        let Ok(permit) = self.room.clone().acquire_owned().await else { return };
+        let (id, payer, costs) = (workflow.id, workflow.payer(slot.edition), self.costs.clone());
+        let input = slot.input.of(workflow, Occurrence { workflow: id, slot: slot.input.slot });
+        let limits = self.sandbox.limits_of(&input.workflow);
+        let job = Job { code: code.bytes.clone(), input, limits, until: until.instant() };
+        // A curator's code may change, so its followers do not sleep.
+        let is_own = code.hash == workflow.code_hash;
+        let sender = results.clone();
+        let done = Box::new(move |report: Report, observed: Observed| {
+            drop(permit);
+            // A run that the deadline cut short says nothing about its cost.
+            if !until.expired() {
+                costs.charge(payer, id, report.cpu);
+                drop(sender.try_send((id, Ran::of(report, is_own && observed == Observed::ReadsOnly))));
+            }
+        });
+        if self.sandbox.submit_observed(job, reader.clone(), done).is_err() {
+            drop(results.try_send((id, Ran::Failed)));
+        }
+    }
+}
+
+impl Ran {
+    fn of(Report { outcome, reads, cpu, .. }: Report, may_sleep: bool) -> Self {
+        if outcome != Outcome::NothingToDo {
+            return if outcome.trouble() { Self::Failed } else { Self::Active };
+        }
+        let may_sleep = may_sleep
+            && reads.iter().map(|(read, _)| read.method.len() + read.params.len()).sum::<usize>() <= MAX_READ_BYTES;
+        let reads = reads.into_iter().map(|(read, answer)| (read.chain_id, read.method, read.params, answer.into()));
+        let cpu_ms = u16::try_from(cpu.as_millis()).ok().filter(|_| cpu > CHEAP_CPU_TIME);
+        Self::Idle(Idle { cpu_ms, reads: may_sleep.then(|| reads.collect()) })
+    }
+}

@@ -1,0 +1,205 @@
+//! The worker's end: follows the registry, announces itself to operators, and answers their requests.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use async_nats::Message;
+use ditto_chain::{Batcher, Clients, Heads, first_block};
+use ditto_core::telemetry::{Check, Readiness, supervisor};
+use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_sandbox::{Edition, Sandbox, SandboxConfig};
+use ditto_workflow::reads::ReadCache;
+use ditto_workflow::registry::Registry;
+use ditto_workflow::slot::Chains;
+use futures::StreamExt;
+use tokio::sync::{Mutex, Semaphore, mpsc};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
+use tokio_util::sync::CancellationToken;
+
+use super::broker::{Broker, Connection, Dialer};
+use super::runner::{Ran, Runner};
+use super::wire::{self, Hello, Identity, Reply, Request};
+use crate::config::{OperatorConfig, WorkersConfig};
+use crate::load::costs::Costs;
+
+/// Requests in progress at once. The operator gives further ones to other workers.
+const REQUESTS: usize = 256;
+/// A reply is sent when it has about this many bytes, well below NATS' default limit of 1 MB.
+const REPLY_BYTES: usize = 256 << 10;
+/// An upper bound for the JSON of a result or a read, besides the read's texts.
+const ITEM_BYTES: usize = 100;
+/// Operators ask every second. After this long without one, the worker is not ready.
+const LONELY: Duration = Duration::from_secs(5);
+/// The registry is followed at this pace between requests,
+const FOLLOW: Duration = Duration::from_secs(10);
+/// and at this one after a failure.
+const RETRY: Duration = Duration::from_millis(500);
+
+struct Service {
+    hello: Hello,
+    runner: Runner,
+    chain: Check,
+    operator: Check,
+}
+
+/// Works until the future is dropped. `stop` ends its background tasks.
+///
+/// # Errors
+/// Names a problem that the owner must fix. It waits for unavailable endpoints and brokers.
+pub async fn serve(
+    name: String,
+    (config, workers): (&OperatorConfig, &WorkersConfig),
+    clients: Clients,
+    readiness: Readiness,
+    stop: CancellationToken,
+) -> anyhow::Result<()> {
+    let (chain, operator) = (readiness.check("chain"), readiness.check("operator"));
+    let dialer = Dialer::new(workers)?;
+    let contracts = config.contracts().context("the target chain names no contracts")?;
+    let mut chains = Chains::new();
+    for (id, settings) in &config.chains {
+        chains.insert(*id, Batcher::start(clients.start(*id, settings)?, settings.batch));
+    }
+    clients.watch(readiness.check("endpoints"), stop.clone()).await?;
+    let target = chains[&config.network.target_chain].clone();
+    let poll = Duration::from_millis(config.chains[&config.network.target_chain].poll_ms);
+    let heads = Heads::follow(target.rpc().clone(), poll, stop.clone());
+    let room = config.sandbox.workers.saturating_mul(config.sandbox.children_per_worker);
+    let sandbox = Sandbox::start_with(Edition::Three, SandboxConfig { queue: room, ..config.sandbox.clone() })?;
+    supervisor::up(readiness, stop);
+
+    let first = loop {
+        match heads.latest() {
+            Some(head) => match first_block(
+                target.rpc(),
+                &contracts,
+                config.registry_first_block,
+                (head.number, head.hash).into(),
+            )
+            .await
+            {
+                Ok(block) => break block,
+                Err(error) => chain.not_ready(format!("cannot find `registry_first_block`; set it ({error})")),
+            },
+            None => chain.not_ready(heads.lacking(SystemClock.now_ms())),
+        }
+        sleep(RETRY).await;
+    };
+    let runner = Runner {
+        target,
+        registry: Mutex::new((Registry::new(contracts.registry, first), None)),
+        reads: ReadCache::new(Arc::new(chains), &config.reads),
+        sandbox,
+        room: Arc::new(Semaphore::new(room)),
+        costs: Arc::new(Costs::new(config.sandbox.workers)),
+    };
+    chain.not_ready("reading the registry");
+    let hello = Hello { name, instance: rand::random(), identity: Identity::of(config), is_ready: false };
+    let service = Arc::new(Service { hello, runner, chain, operator });
+    tokio::join!(service.follow(heads), service.listen(dialer.keep_connected()));
+    Ok(())
+}
+
+impl Service {
+    async fn follow(&self, heads: Heads) {
+        loop {
+            let problem = match heads.latest() {
+                Some(head) => {
+                    self.runner.sync(head).await.err().map(|error| format!("cannot read the registry: {error}"))
+                }
+                None => Some(heads.lacking(SystemClock.now_ms())),
+            };
+            let problem = problem.or_else(|| heads.stalled(SystemClock.now_ms()));
+            let pause = if problem.is_some() { RETRY } else { FOLLOW };
+            self.chain.set(problem);
+            self.runner.registry.lock().await.0.forget_unused_code();
+            sleep(pause).await;
+        }
+    }
+
+    /// Reports why this worker gets no work. A check by itself logs only the change from ready to not ready.
+    fn report(&self, problem: Option<String>) {
+        if let (Some(reason), Some(last)) = (&problem, self.operator.failure())
+            && *reason != last
+        {
+            tracing::warn!(reason, "waiting for work");
+        }
+        self.operator.set(problem);
+    }
+
+    /// Serves each connection until the next one.
+    async fn listen(self: &Arc<Self>, mut connection: Connection) {
+        loop {
+            let current = connection.borrow_and_update().clone();
+            let serving = async {
+                match &current {
+                    Ok(broker) => _ = self.serve(broker).await,
+                    Err(why) => self.report(Some(why.to_string())),
+                }
+                std::future::pending().await
+            };
+            tokio::select! {
+                () = serving => {}
+                Ok(()) = connection.changed() => {}
+            }
+        }
+    }
+
+    async fn serve(self: &Arc<Self>, broker: &Broker) -> Option<()> {
+        let requests = broker.subscribe(wire::requests(self.hello.instance)).await?;
+        let answering =
+            requests.for_each_concurrent(REQUESTS, |message| async move { _ = self.answer(broker, message).await });
+        tokio::join!(answering, self.announce(broker)).1
+    }
+
+    async fn announce(&self, broker: &Broker) -> Option<()> {
+        let mut questions = broker.subscribe(wire::DISCOVERY.into()).await?;
+        loop {
+            let Ok(question) = timeout(LONELY, questions.next()).await else {
+                self.report(Some("no operator uses this broker: is it running, with a [workers] table?".into()));
+                continue;
+            };
+            let Message { payload, reply, .. } = question?;
+            let (Ok(operator), Some(inbox)) = (serde_json::from_slice::<Identity>(&payload), reply) else { continue };
+            self.report(operator.accepts(&self.hello.identity).err().map(|refusal| format!("refused: {refusal}")));
+            broker
+                .send(inbox.to_string(), &Hello { is_ready: self.chain.failure().is_none(), ..self.hello.clone() })
+                .await?;
+        }
+    }
+
+    /// Runs a request, and replies at its interval until the last run has ended.
+    async fn answer(self: &Arc<Self>, broker: &Broker, message: Message) -> Option<()> {
+        let (request, inbox): (Request, _) = (serde_json::from_slice(&message.payload).ok()?, message.reply?);
+        let interval = Duration::from_millis(request.reply_ms.max(1).into());
+        let (sender, mut results) = mpsc::channel(request.workflows.len().max(1));
+        let service = self.clone();
+        // Its own task, so that a lost connection does not interrupt an update of the registry.
+        tokio::spawn(async move { service.runner.run(request, sender).await });
+        let mut is_running = true;
+        while is_running {
+            let (mut reply, mut bytes, next) = (Reply::default(), 0, Instant::now() + interval);
+            while is_running && bytes < REPLY_BYTES {
+                bytes += ITEM_BYTES;
+                match timeout_at(next, results.recv()).await {
+                    Ok(Some((id, Ran::Idle(idle)))) => {
+                        bytes += idle
+                            .reads
+                            .iter()
+                            .flatten()
+                            .map(|(_, method, params, _)| ITEM_BYTES + method.len() + params.len())
+                            .sum::<usize>();
+                        reply.idle.push((id, idle));
+                    }
+                    Ok(Some((id, Ran::Active))) => reply.active.push(id),
+                    Ok(Some((id, Ran::Failed))) => reply.failed.push(id),
+                    Ok(None) => is_running = false,
+                    Err(_) => break,
+                }
+            }
+            broker.send(inbox.to_string(), &reply).await?;
+        }
+        Some(())
+    }
+}
