@@ -18,8 +18,8 @@ use serde_json::{Value, json};
 use super::nodes::Block;
 
 /// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for
-/// validation, nonce and payment, and 17,100 for recording the run if it is the first in 256 slots. The gas limit for
-/// this is several times higher, because session limits may need it.
+/// validation, nonce and payment, and the rest for a new word of spent occurrences. Older modules need one for every daily
+/// run, today's for every tenth. The gas limit for this is several times higher, because session limits may need it.
 const AROUND: u64 = 52_000;
 /// Data of a script's calls, if it is not known, in bytes: several calls with a few arguments.
 const USUAL_DATA: usize = 1_024;
