@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes};
-use ditto_protocol::task::WorkflowId;
 use ditto_workflow::feeds::signed::MAX_PERIOD_SECONDS;
 use ditto_workflow::feeds::{Feed, Held, Invalid, Missing, Source, Value, only};
 use ditto_workflow::registry::Workflow;
@@ -32,8 +31,6 @@ pub struct Feeds {
 #[derive(Debug, Default)]
 struct State {
     declared: HashMap<B256, Arc<(String, Source)>>,
-    /// The workflows that declare them.
-    workflows: HashMap<WorkflowId, Arc<Workflow>>,
     /// The feeds that have values.
     active: HashMap<B256, Active>,
     /// The pin time of the last planned slot.
@@ -100,12 +97,10 @@ impl Feeds {
 
     /// Accepts values only for the feeds of these workflows.
     pub fn declare<'a>(&self, workflows: impl Iterator<Item = &'a Arc<Workflow>>) {
-        let using = workflows.filter(|workflow| workflow.uses_feeds());
-        let workflows: HashMap<_, _> = using.map(|workflow| (workflow.id, workflow.clone())).collect();
-        let feeds = workflows.values().flat_map(|workflow| workflow.feeds());
+        let feeds = workflows.flat_map(|workflow| workflow.feeds());
         let declared = feeds.map(|feed| (feed.id(), Arc::new((feed.name.to_owned(), feed.source.clone())))).collect();
         let state = &mut *self.state.lock();
-        (state.declared, state.workflows) = (declared, workflows);
+        state.declared = declared;
         state.active.retain(|id, _| state.declared.contains_key(id));
     }
 
@@ -189,14 +184,7 @@ impl Feeds {
         }
     }
 
-    /// Stores the values of a proposed task that this operator did not plan. Returns whether all were valid.
-    pub fn learn(&self, workflow: WorkflowId, carried: &[Bytes], now: Instant) -> bool {
-        let Some(workflow) = self.state.lock().workflows.get(&workflow).cloned() else { return false };
-        workflow.feeds().zip(carried).all(|(feed, bytes)| self.add(feed.id(), bytes, now).is_ok())
-    }
-
     /// Verifies and stores the values in a proposal. Returns them if they apply to the time, and no other value does.
-    #[must_use]
     pub fn proposed(&self, workflow: &Workflow, time: u64, carried: &[Bytes], now: Instant) -> Option<Inputs> {
         if carried.len() != workflow.feeds().count() {
             return None;

@@ -139,7 +139,8 @@ impl SlotContext {
 #[derive(Debug)]
 pub struct Unplanned {
     pub context: Arc<SlotContext>,
-    pub occurrences: Vec<Occurrence>,
+    /// Each with the signed values of its task.
+    pub occurrences: Vec<(Occurrence, Vec<Bytes>)>,
 }
 
 /// A due workflow in its slot, for the sandbox.
@@ -376,8 +377,6 @@ pub enum ValueInput {
     Gossiped { bytes: Vec<u8>, token: MessageToken },
     /// From a proposal, for an occurrence that is to run with them.
     Proposed { due: Box<Due>, inputs: Vec<Bytes> },
-    /// From a proposal, for a workflow that this operator did not run.
-    Unplanned { workflow: WorkflowId, inputs: Vec<Bytes> },
 }
 
 impl From<Note> for JudgeInput {

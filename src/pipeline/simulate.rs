@@ -214,7 +214,8 @@ fn declared(code: &[u8]) -> Option<ditto_sandbox::Outcome> {
 
 impl Simulate {
     fn input(&self, due: &Due) -> Input {
-        let input = SlotInput::new(&self.network, self.registry, &due.context).of(&due.workflow, due.occurrence);
+        let mut input = SlotInput::new(&self.network, self.registry, &due.context).of(&due.workflow, due.occurrence);
+        input.additions.extend(due.events.inputs.for_script(&due.workflow));
         Input { events: due.events.logs.to_vec(), more_events: due.events.more, ..input }
     }
 }

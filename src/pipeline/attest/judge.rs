@@ -136,8 +136,8 @@ impl OpenSlot {
     fn request_unplanned(&mut self, batch: &ProposedBatch) {
         let Some(context) = &self.context else { return };
         let Some(plan) = &context.unplanned else { return };
-        let proposed = batch.tasks.iter().map(|task| task.occurrence);
-        let occurrences: Vec<Occurrence> = proposed.filter(|occurrence| self.due.insert(*occurrence)).collect();
+        let unplanned = batch.tasks.iter().filter(|task| self.due.insert(task.occurrence));
+        let occurrences: Vec<_> = unplanned.map(|task| (task.occurrence, task.inputs.clone())).collect();
         if !occurrences.is_empty() && plan.try_send(Unplanned { context: context.clone(), occurrences }).is_err() {
             tracing::warn!("no room to evaluate a batch's unplanned occurrences; abstaining from them");
         }
@@ -475,7 +475,6 @@ impl Judge {
             open.waiting = waiting;
             let ready: Vec<_> = ready;
             for Checked { batch, id, hashes } in ready {
-                open.reruns.learn(&batch, &self.values);
                 let hashes: Arc<[B256]> = hashes.iter().map(|task| task.operation).collect();
                 let verdict = |(task, hash): (&Task, &B256)| {
                     let result = open.results.get(&task.occurrence).map(AsRef::as_ref);

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use alloy::primitives::Address;
 use ditto_protocol::proposal::ProposedBatch;
 use ditto_protocol::task::Occurrence;
-use ditto_runtime::stage::{Deadline, Outbox};
+use ditto_runtime::stage::Outbox;
 
 use crate::pipeline::messages::{Due, ValueInput};
 
@@ -42,15 +42,6 @@ impl Reruns {
             entry.performers.push(performer);
             let request = ValueInput::Proposed { due: entry.due.clone(), inputs: task.inputs.clone() };
             entry.is_running = verify.try_send(request, entry.due.context.results_until).is_ok();
-        }
-    }
-
-    /// Passes on the values of tasks that this operator did not run. A new one makes its workflow due in the next slot.
-    pub(super) fn learn(&self, batch: &ProposedBatch, verify: &Outbox<ValueInput>) {
-        for task in batch.tasks.iter().filter(|task| !task.inputs.is_empty() && !self.0.contains_key(&task.occurrence))
-        {
-            let values = ValueInput::Unplanned { workflow: task.occurrence.workflow, inputs: task.inputs.clone() };
-            verify.offer_now(values, Deadline::none());
         }
     }
 

@@ -44,8 +44,18 @@ impl Plan {
     }
 
     async fn add_proposed(&self, Unplanned { context, occurrences }: Unplanned) {
-        let mut open: BTreeSet<Occurrence> =
-            occurrences.into_iter().filter(|occurrence| context.hints.is_new(*occurrence)).collect();
+        let mut open: BTreeSet<Occurrence> = BTreeSet::new();
+        for (occurrence, inputs) in occurrences {
+            if !inputs.is_empty()
+                && let Some(workflow) = self.finder.scheduler.workflow(occurrence.workflow)
+                && occurrence.slot == context.slot
+            {
+                self.finder.occurrences.learn_values(&workflow, &inputs, context.slot);
+                // Verifying a batch's signatures can take a second.
+                tokio::task::yield_now().await;
+            }
+            open.extend(context.hints.is_new(occurrence).then_some(occurrence));
+        }
         let ids: BTreeSet<_> = open.iter().map(|occurrence| occurrence.workflow).collect();
         let mut checks = Vec::new();
         for workflow in ids.into_iter().filter_map(|id| self.finder.scheduler.workflow(id)) {

@@ -56,13 +56,6 @@ impl Handler for Verify {
                 self.transport.report(token, acceptance);
                 added.as_ref().map_or("invalid", outcome)
             }
-            ValueInput::Unplanned { workflow, inputs } => {
-                if self.feeds.learn(workflow, &inputs, now) {
-                    "stored"
-                } else {
-                    "unusable"
-                }
-            }
             ValueInput::Proposed { due, inputs } => self.rerun(*due, &inputs, now),
         }
     }

@@ -367,7 +367,7 @@ async fn sandboxed(
         true => (publication::args(manifest)?, events),
         false => (publication::published_args(manifest, publication::Beside::default())?, (Vec::new(), false)),
     };
-    let job = Job {
+    let mut job = Job {
         code: project.code.as_bytes().into(),
         input: Input {
             workflow: options.id.to_string(),
@@ -387,7 +387,7 @@ async fn sandboxed(
         limits: config.limits.clone(),
         until: None,
     };
-    drop(options.feeds.for_script(manifest, pinned.seconds).await?);
+    job.input.additions.extend(options.feeds.for_script(manifest, pinned.seconds).await?);
     let recorder = Arc::new(Recorder::new(Arc::new(Reader { reads, runtime: Handle::current(), span: Span::none() })));
     let answers = recorder.clone();
     let report = tokio::task::spawn_blocking(move || -> anyhow::Result<Report> {

@@ -78,7 +78,11 @@ static TWO: Sdk = Sdk {
 
 /// The second SDK, with a driver around its driver.
 static THREE: LazyLock<Sdk> = LazyLock::new(|| {
-    let added = [("ditto:second-driver", TWO.driver.1), module!("ditto:state", "3/state.js")];
+    let added = [
+        ("ditto:second-driver", TWO.driver.1),
+        module!("ditto:state", "3/state.js"),
+        module!("ditto:feeds", "3/feeds.js"),
+    ];
     Sdk {
         modules: [TWO.modules, &added].concat().leak(),
         driver: module!("ditto:driver", "3/driver.js"),

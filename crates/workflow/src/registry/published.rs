@@ -122,7 +122,9 @@ impl Workflow {
     #[must_use]
     pub fn is_known_in(&self, edition: Edition) -> bool {
         let rules = edition.rules();
-        let knows_options = (rules.third_sdk || !self.keeps_state()) && (rules.crossings || !self.has_crossing());
+        let knows_options = (rules.third_sdk || !self.keeps_state())
+            && (rules.crossings || !self.has_crossing())
+            && (rules.feeds || !self.uses_feeds());
         // The first edition ignores all options.
         (rules.calendars || self.calendar().is_none()) && (knows_options || !rules.one_in_flight)
     }

@@ -269,7 +269,7 @@ async fn an_unplanned_occurrence_is_evaluated_before_its_verdict() {
     bench.judge.open.get_mut(&SLOT).unwrap().context = Some(Arc::new(context));
     bench.find(task(1)).await;
     assert_eq!(bench.hear(bench.batch(0, vec![task(1), task(99)], |_| {})).await, "taken");
-    assert_eq!(requests.try_recv().unwrap().occurrences, [task(99).occurrence]);
+    assert_eq!(requests.try_recv().unwrap().occurrences, [(task(99).occurrence, Vec::new())]);
     bench.find(task(99)).await;
     assert_eq!(bench.verdicts().await, [vec![Verdict::Approve; 2]]);
 }

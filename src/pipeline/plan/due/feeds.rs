@@ -1,7 +1,9 @@
 //! The signed values of a slot, and the triggers that wait for a new one.
 
 use std::sync::Arc;
+use std::time::Instant;
 
+use alloy::primitives::Bytes;
 use ditto_protocol::clock::Slot;
 use ditto_workflow::registry::Workflow;
 
@@ -25,6 +27,11 @@ impl Occurrences {
         self.feeds.declare(workflows);
     }
 
+    /// Stores the valid values of a proposed task, which may make its workflow due.
+    pub(crate) fn learn_values(&self, workflow: &Workflow, carried: &[Bytes], slot: Slot) {
+        self.feeds.proposed(workflow, self.feed_time(slot), carried, Instant::now());
+    }
+
     pub(super) fn inputs(&self, workflow: &Workflow, slot: Slot) -> Inputs {
         self.feeds.inputs(workflow, self.feed_time(slot))
     }
@@ -33,16 +40,15 @@ impl Occurrences {
     /// or later.
     pub(super) fn has_new_values(&self, workflow: &Workflow, slot: Slot, is_served: impl Fn(Slot) -> bool) -> bool {
         workflow.feed_triggers().all(|feed| {
-            let (schedule, time) = (self.network.schedule(), self.feed_time(slot));
-            let Ok(value) = self.feeds.at(feed, time) else { return false };
-            let first = slot.saturating_sub((time - value.from) / schedule.slot_seconds.max(1));
+            let Ok(value) = self.feeds.at(feed, self.feed_time(slot)) else { return false };
+            let first = self.pin_times(self.network.target_chain).first_showing(value.from);
             !self.in_flight.is_over(workflow.id, first) && !is_served(first)
         })
     }
 
     /// Whether only new values decide when a workflow is checked. Such a value stays new while its other triggers do not fire.
     pub(super) fn follows_values(&self, workflow: &Workflow, due_slot: Slot) -> bool {
-        workflow.feed_triggers().next().is_some() && workflow.schedule_names(due_slot + 1, &self.network.schedule())
+        workflow.feed_triggers().next().is_some() && self.is_continuous(workflow, due_slot)
     }
 
     /// The target chain's pin time. No operator plans a slot before it, so a value that is delivered by then is in time.

@@ -56,8 +56,7 @@ impl Occurrences {
         if !self.is_attempted(workflow, due_slot, slot) || self.ended.contains(workflow.id) {
             return None;
         }
-        let lacks_feeds = workflow.uses_feeds() && !self.network.edition(slot).rules().feeds;
-        if lacks_feeds || !self.has_new_values(workflow, slot, |_| false) {
+        if !self.has_new_values(workflow, slot, |_| false) {
             return None;
         }
         let occurrence = Occurrence { workflow: workflow.id, slot };

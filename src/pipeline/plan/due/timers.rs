@@ -70,8 +70,12 @@ impl Occurrences {
     /// Whether a skipped slot needs no record, because no due time of the workflow stays open until a retry.
     pub(crate) fn is_continuous(&self, workflow: &Workflow, slot: Slot) -> bool {
         let triggers = workflow.triggers.as_deref().unwrap_or_default().iter();
-        let mut schedules = triggers
-            .filter(|trigger| !matches!(trigger, Trigger::Event(_) | Trigger::Condition(_) | Trigger::Limit(_)));
+        let mut schedules = triggers.filter(|trigger| {
+            !matches!(
+                trigger,
+                Trigger::Event(_) | Trigger::Condition(_) | Trigger::Limit(_) | Trigger::Interval { every: 1, .. }
+            )
+        });
         match (schedules.next(), schedules.next()) {
             (None, _) => true,
             (Some(Trigger::Interval { every, .. }), None) if *every <= self.network.attempt_every_in(slot) => true,

@@ -59,6 +59,9 @@ pub fn a_run_waits_for_an_api_and_for_pyth(shared: &SharedDevnet) {
         shared.eventually(&problem, || status(shared)["hindrances"].to_string().contains(&problem).then_some(()));
     };
     waits_for("eth");
+    let watched =
+        super::said(&shared.sh("paid", &format!("ditto-operator workflow watch --once --operator {}", shared.page)));
+    assert!(watched.contains("deferred its last run"), "{watched}");
 
     let hermes = async |Path(time): Path<u64>| {
         Json(

@@ -62,6 +62,11 @@ impl Hazard {
 pub(crate) fn of(project: &Project) -> Vec<Hazard> {
     let mut found = written::of(&project.manifest, &project.manifest_path);
     found.extend(repeats::of(&project.manifest));
+    if project.manifest.feeds.is_empty() && ["ctx.feed(", "ctx.pyth("].iter().any(|call| project.code.contains(call)) {
+        let problem =
+            "the code reads a feed, but workflow.toml declares none: add a table [feeds.NAME] with `signer` or `pyth`";
+        found.push(Hazard::new(Severity::Doubtful, problem));
+    }
     match &project.declared {
         Some(declared) => found.extend(swaps::of_steps(&project.manifest, &declared.calls)),
         None => found.extend(code::with_libraries(&project.code, &|line| project.is_library(line))),

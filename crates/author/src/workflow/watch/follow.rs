@@ -28,7 +28,7 @@ use super::trouble::{Kind, Message, Open};
 use super::vaults::troubles;
 use super::webhook::Webhook;
 use super::withdraw::address;
-use super::{governance, index};
+use super::{governance, index, operator};
 use crate::workflow::curators::following::Following;
 use crate::workflow::decoder::Decoder;
 use crate::workflow::nodes::RpcFlag;
@@ -66,6 +66,9 @@ pub struct WatchOptions {
     /// Send messages to this http(s) URL as JSON, with the text in `text` and `content`. Default: print them only
     #[arg(long, env = "DITTO_WEBHOOK_URL", hide_env_values = true, value_name = "URL")]
     pub webhook: Option<String>,
+    /// Ask this operator about workflows with feeds. The chain does not show when their runs are deferred or fail
+    #[arg(long, env = "DITTO_OPERATOR_URL", value_name = "URL")]
+    pub operator: Option<String>,
     /// Seconds between two checks
     #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..=86_400))]
     pub every: u64,
@@ -303,6 +306,23 @@ impl<'a> Watcher<'a> {
         Ok(messages)
     }
 
+    /// Without its values, no dry run can show whether a workflow with feeds has missed a run.
+    async fn feed_trouble(&self, status: &WorkflowStatus) -> Option<(Kind, String)> {
+        if status.found.options().feeds.is_empty() {
+            return None;
+        }
+        let Some(url) = &self.options.operator else {
+            return Some((Kind::Blind, "uses feeds, so only `--operator URL` can show its missed runs".into()));
+        };
+        match operator::report(url, status.found.id).await {
+            Ok(report) => {
+                let runs = operator::Report { failing_checks: Vec::new(), ..report };
+                runs.problems().pop().map(|problem| (Kind::Missed, format!("does not run: {problem}")))
+            }
+            Err(error) => Some((Kind::Blind, format!("cannot be checked: {}", with_causes(&error)))),
+        }
+    }
+
     async fn troubles(&mut self, network: &Network, status: &WorkflowStatus) -> Vec<(Kind, String)> {
         let mut found = Vec::new();
         if let Some(last) = status.executions.first().filter(|last| last.ended == Ended::Reverted) {
@@ -322,6 +342,7 @@ impl<'a> Watcher<'a> {
                 published: self.published.get(&status.found.id).copied().unwrap_or_default(),
             };
             found.extend(self.memory.missed(&look, status).await.map(|text| (Kind::Missed, text)));
+            found.extend(self.feed_trouble(status).await);
         }
         let left = status.runs_left().filter(|left| *left < U256::from(self.options.low));
         if let Some(left) = left.filter(|_| !status.state.is_over()) {

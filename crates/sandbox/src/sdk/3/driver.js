@@ -1,4 +1,5 @@
 // Extends the second edition's `ctx` and results. A run without additions is left to that driver.
+import { feedsOf } from "ditto:feeds";
 import { raw } from "ditto:native";
 import { drive as driveSecond, prepare as prepareSecond } from "ditto:second-driver";
 import { callsOf, load } from "ditto:state";
@@ -24,7 +25,7 @@ export function prepare(...operands) {
 }
 
 function contextOf(base) {
-  const context = { ...base };
+  const context = { ...base, ...(additions.feeds && feedsOf(additions.feeds)) };
   // A getter, because the value arrives after `ctx` is frozen.
   if (additions.state) defineProperty(context, "state", { get: () => saved.value, enumerable: true });
   return context;

@@ -43,7 +43,7 @@ async fn judge(
     let mut bench = Bench::new().await;
     let feeds = Arc::new(Feeds::new(1, Default::default()));
     feeds.declare([&workflow].into_iter());
-    assert!(own.iter().all(|value| feeds.learn(1, &[(*value).clone()], Instant::now())));
+    assert!(own.iter().all(|value| feeds.add(workflow.feeds().next().unwrap().id(), value, Instant::now()).is_ok()));
     let (domain, occurrence, size) = (bench.judge.domain, task(1).occurrence, StageConfig::waiting(16, 1));
     let run = move |due: Due| -> JudgeInput {
         let task = due.events.inputs.missing.is_none().then(|| Box::new(task_with(due.events.inputs.bytes())));
@@ -116,7 +116,11 @@ async fn a_signer_that_equivocates_causes_no_rejection_and_at_most_one_approval(
     for (own, expected) in [(&[][..], [yes, no]), (&[a], [yes, no]), (&[b], [no, yes]), (&[a, b], [no, no])] {
         let (verdicts, feeds) = judge(workflow(1), true, own, &[a, b]).await;
         assert_eq!(verdicts, expected);
-        assert!(feeds.inputs(&workflow(1), TIME).missing.is_some(), "later slots use neither");
+        assert_eq!(
+            feeds.inputs(&workflow(1), TIME).missing.is_some(),
+            expected[0] == no,
+            "a known conflict stops the feed"
+        );
     }
 }
 
@@ -133,10 +137,8 @@ async fn of_two_copies_of_a_price_the_first_proposed_one_is_approved() {
 }
 
 #[tokio::test]
-async fn a_missed_trigger_is_learned_from_the_proposal() {
-    let value = signed(1, 100, 110, "a");
-    let (verdicts, feeds) = judge(workflow(1), false, &[], &[&value]).await;
-    assert_eq!((verdicts, feeds.inputs(&workflow(1), TIME).bytes()), (vec![Verdict::Abstain], vec![value]));
+async fn a_task_with_values_is_not_rejected_as_not_due() {
+    assert_eq!(judge(workflow(1), false, &[], &[&signed(1, 100, 110, "a")]).await.0, [Verdict::Abstain]);
 }
 
 #[tokio::test]

@@ -12,14 +12,12 @@ fn with_feed(is_trigger: bool) -> Arc<Workflow> {
 
 /// An operator with one value for the slots 302 to 304, and another for 305 and 306.
 fn operator(bench: &Bench, network: NetworkConfig) -> Operator {
-    let feeds = Arc::new(Feeds::new(1, Default::default()));
-    feeds.declare([with_feed(true)].iter());
+    let mut operator = bench.operator_of(network, 1);
+    operator.occurrences.feeds = Arc::new(Feeds::new(1, Default::default()));
     let pin_time = |slot| GENESIS + slot * SLOT_SECONDS - 1;
     for (from, until) in [(pin_time(301) + 1, pin_time(305)), (pin_time(305), pin_time(307))] {
-        assert!(feeds.learn(ID, &[signed(1, from, until, "a")], std::time::Instant::now()));
+        operator.occurrences.learn_values(&with_feed(true), &[signed(1, from, until, "a")], 302);
     }
-    let mut operator = bench.operator_of(network, 1);
-    operator.occurrences.feeds = feeds;
     operator
 }
 
