@@ -6,6 +6,7 @@
 
 pub mod config;
 pub mod doctor;
+mod head_check;
 mod identity;
 pub mod node;
 mod old_names;

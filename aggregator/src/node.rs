@@ -131,6 +131,9 @@ pub async fn run_with_signer(
     };
     // Not awaited: health and metrics must answer while the endpoint is down.
     tokio::spawn(follower.start(|_| (), around.clone()));
+    let max_age = config.submission.max_head_age_seconds;
+    let head = crate::head_check::watch(heads.clone(), clock.clone(), max_age, readiness.check("head"));
+    tokio::spawn(around.clone().run_until_cancelled_owned(head));
     if config.standby.rank == 0 {
         let term = watch_term(config.network.clone(), signer.address(), clock.clone(), readiness.check("term"));
         tokio::spawn(around.clone().run_until_cancelled_owned(term));
