@@ -53,6 +53,9 @@ struct Opening {
     last: Slot,
     /// Whether a block has been compared with the clock.
     compared: AtomicBool,
+    /// The latest slots that the clock and a block have shown.
+    clock: AtomicU64,
+    block: AtomicU64,
 }
 
 impl Since {
@@ -62,7 +65,8 @@ impl Since {
         if first > 0 {
             tracing::info!(last, from = first, "no recent signature: signing resumes in a few slots");
         }
-        Self(Arc::new(Opening { first: AtomicU64::new(first), last, compared: AtomicBool::new(false) }))
+        let [first, clock, block] = [first, now, 0].map(AtomicU64::new);
+        Self(Arc::new(Opening { first, last, compared: AtomicBool::new(false), clock, block }))
     }
 
     pub fn first(&self) -> Slot {
@@ -91,11 +95,16 @@ impl Since {
                 self.pause(block);
             }
         }
+        let was_set_back = self.0.clock.fetch_max(clock, Ordering::SeqCst) > clock;
+        let is_new_block = (1..block).contains(&self.0.block.fetch_max(block, Ordering::SeqCst));
         if block > clock.saturating_add(MAX_CLOCK_GAP) {
             self.pause(block);
             return Err(ClockBehind { clock, block });
         }
-        let latest = latest(clock, block);
+        // A new block that confirms a corrected clock is as much evidence as an opening has. One more slot lets copies of
+        // this operator meet.
+        let is_confirmed = was_set_back && is_new_block && block == clock;
+        let latest = if is_confirmed { clock.saturating_add(AHEAD + 1) } else { latest(clock, block) };
         if self.0.first.fetch_min(latest, Ordering::SeqCst) > latest {
             tracing::warn!(
                 from = latest,
@@ -186,6 +195,14 @@ mod tests {
         }
         let restarted = Since::opened(99, 100);
         assert_eq!((restarted.update_time(100, 94), restarted.first()), (Ok(()), 0), "a restart costs no vote");
+    }
+
+    #[test]
+    fn only_a_new_block_of_the_same_slot_confirms_a_corrected_clock() {
+        let since = Since::opened(90, 1_000);
+        let first = |(clock, block)| since.update_time(clock, block).map(|()| since.first());
+        let times = [(100, 100), (100, 100), (102, 101), (102, 102), (103, 103), (95, 94), (95, 95)];
+        assert_eq!(times.map(first), [116, 116, 116, 105, 105, 105, 105].map(Ok));
     }
 
     /// Opened in slot 100 with a restored journal: signatures up to slot 101 are forgotten.
