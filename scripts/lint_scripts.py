@@ -93,10 +93,10 @@ def lint_shell(files: list[Path]) -> dict[str, bool]:
     return {"shellcheck": run("shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *files)}
 
 
-def check_types(files: list[Path], directory: Path) -> bool:
-    """Runs tsc with the workflows' settings and Node's types, and ignores errors in other files that these import."""
+def check_types(files: list[Path], directory: Path, settings: str) -> bool:
+    """Runs tsc with these settings and Node's types, and ignores errors in other files that these import."""
     project = {
-        "extends": str(ROOT / "workflows/tsconfig.json"),
+        "extends": str(ROOT / settings),
         "compilerOptions": {"checkJs": True, "jsx": "preserve", "moduleDetection": "force", "types": ["node"]},
         "include": [],
         "files": [str(ROOT / file) for file in files],
@@ -120,7 +120,8 @@ def lint_javascript(files: list[Path]) -> dict[str, bool]:
     CACHE.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=CACHE) as temporary:
         directory = Path(temporary).relative_to(ROOT)
-        linted, sources = [], []
+        linted = []
+        sources: dict[str, list[Path]] = defaultdict(list)
         for file in files:
             named = file
             # Both tools need a suffix, so they get a copy of a script that has none.
@@ -130,10 +131,13 @@ def lint_javascript(files: list[Path]) -> dict[str, bool]:
                 shutil.copyfile(file, named)
             linted.append(named)
             if not is_test(file):
-                sources.append(named)
+                # The npm package uses the real viem, and workflows the sandbox's subset.
+                is_package = file.is_relative_to("workflows/sdk")
+                sources["testing/npm/tsconfig.json" if is_package else "workflows/tsconfig.json"].append(named)
+        typed = [check_types(group, directory, settings) for settings, group in sources.items()]
         return {
             "biome": run(NPM_TOOLS / "biome", "lint", "--error-on-warnings", "--colors=off", *linted),
-            "tsc": not sources or check_types(sources, directory),
+            "tsc": all(typed),
         }
 
 

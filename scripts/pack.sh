@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Packs the npm package @ditto/workflow into target/npm, and prints the tarball's path.
+set -euo pipefail
+root="$(cd "$(dirname "$0")/.." && pwd)"
+package="$(mktemp -d)"
+trap 'rm -rf "$package"' EXIT
+
+# crates/author/build.rs embeds the same directories for `workflow new`.
+cp -r "$root/workflows/sdk/." "$root"/LICENSE-* "$package"
+cp -r "$root/crates/sandbox/src/sdk" "$package/runtime"
+mkdir -p "$root/target/npm"
+name="$(npm pack --silent --pack-destination "$root/target/npm" "$package")"
+echo "$root/target/npm/$name"

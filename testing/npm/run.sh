@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# Installs the packed @ditto/workflow in an empty project, and runs its tests and the examples' there. Then repeats every
+# run of the harness in the real sandbox. Needs the debug binaries. Arguments go to vitest: `run.sh harness`.
+set -euo pipefail
+root="$(cd "$(dirname "$0")/../.." && pwd)"
+# Outside the repository, so that no import finds the repository's node_modules.
+project="$(mktemp -d)"
+trap 'rm -rf "$project"' EXIT
+export DITTO_ROOT="$root" DITTO_RECORD="$project/runs.jsonl" PATH="$root/target/debug:$PATH"
+export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=false npm_config_loglevel=error
+
+tarball="$("$root/scripts/pack.sh")"
+cp -r "$root/testing/npm/." "$root/workflows/examples" "$project"
+cd "$project"
+npm install "$tarball" </dev/null
+node_modules/.bin/vitest run "$@"
+if [ $# -eq 0 ] || [ -e "$DITTO_RECORD" ]; then
+  ditto-operator workflow replay "$DITTO_RECORD"
+fi

@@ -1,0 +1,126 @@
+// run.sh repeats every run of this file in the real sandbox, and compares outcome, calls, reads and log.
+import { readFileSync, readdirSync } from "node:fs";
+import { Revert, RunError, type Scenario, runWorkflow, testAccount } from "@ditto/workflow/testing";
+import { erc20Abi, toHex } from "viem";
+import { expect, test } from "vitest";
+
+const sandbox = `${process.env.DITTO_ROOT}/crates/sandbox`;
+const read = (path: string) => readFileSync(`${sandbox}/${path}`, "utf8");
+const token = "0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48";
+const transfer = (value: bigint, to = testAccount) => ({ address: token, abi: erc20Abi, eventName: "Transfer", args: { from: token, to, value } }) as const;
+
+function run(body: string, scenario?: Scenario) {
+  const head = `import { erc20Abi as abi, parseEventLogs, getAbiItem } from "viem"; const address = "${token}";`;
+  return runWorkflow({ code: `${head} export default { async run(ctx: any) {\n${body}\n} };` }, scenario);
+}
+
+test("time and chance come from the scenario, in UTC", async () => {
+  const body = "ctx.log(ctx.timestamp, new Date().getHours(), ctx.slot, ctx.args); ctx.log(Math.random(), ctx.occurrence, ctx.account)";
+  const [first, same, next] = await Promise.all([7, 7, 8].map((slot) => run(body, { slot, time: "2027-03-01T12:00:00+02:00", args: { a: 5n } })));
+  expect(first.logs[0]).toBe('1803895200000 10 7n {"a":"5"}');
+  expect(same.logs).toEqual(first.logs);
+  expect(parseFloat(next.logs[1])).not.toBe(parseFloat(first.logs[1]));
+});
+
+test("every kind of read is answered", async () => {
+  const returns = { balanceOf: async (owner: string) => (owner === testAccount ? 5n : 0n), symbol: new Revert("no symbol") };
+  const chain = {
+    block: { number: 100n, baseFeePerGas: 7n },
+    contracts: [{ address: token, abi: erc20Abi, returns }],
+    balances: { [token]: 9n },
+    code: { [token]: "0x60AB" },
+    storage: { [token]: { 3: 4n } },
+    history: { 99: { balances: { [token]: 8n } } },
+    logs: [transfer(1n), transfer(2n, token), { ...transfer(3n), blockNumber: 95n }, { ...transfer(4n), blockNumber: 10n }],
+  } as const;
+  const { logs } = await run(
+    `const chain = ctx.chain(1), balance = { address, abi, functionName: "balanceOf", args: [ctx.account] }, symbol = { address, abi, functionName: "symbol" };
+    ctx.log(await chain.readContract(balance), (await chain.simulateContract(balance)).result, await chain.readContract(symbol).catch((error) => error.cause.reason));
+    ctx.log((await chain.multicall({ contracts: [balance, symbol] })).map((one) => one.result ?? one.status));
+    ctx.log(...await Promise.all([100, 99, 35, 101].map((blockNumber) => chain.getBalance({ address, blockNumber }).catch((error) => error.name))));
+    ctx.log(await chain.getCode(address), await chain.getStorageAt({ address, slot: 3n }), await chain.getBlockNumber(), await chain.getGasPrice());
+    ctx.log((await chain.getLogs({ address, event: getAbiItem({ abi, name: "Transfer" }), args: { to: ctx.account }, fromBlock: 90n })).map((log) => log.args.value));`,
+    { chains: { 1: chain } },
+  );
+  expect(logs).toEqual(["5n 5n no symbol", '["5","failure"]', "9n 8n ReadRefused ReadRefused", `0x60ab ${toHex(4, { size: 32 })} 100n 1000000007n`, '["3","1"]']);
+});
+
+test("events are decoded and can be discarded", async () => {
+  const body = 'ctx.log(parseEventLogs({ abi, logs: ctx.events }).map((log) => log.args.value), ctx.moreEvents); ctx.log(ctx.events[0]); return "discard"';
+  const { logs, discarded } = await run(body, { events: [transfer(1n), transfer(2n)], moreEvents: true });
+  expect([logs[0], discarded]).toEqual(['["1","2"] true', true]);
+});
+
+test("state and feeds reach the run", async () => {
+  const body = 'ctx.log(ctx.feed("nav"), ctx.pyth("eth")); return { state: { sum: ctx.state.sum + ctx.pyth("eth").price, text: ctx.feed("nav").value } }';
+  const { state, calls } = await run(body, { state: { sum: 2n ** 200n }, feeds: { nav: "5n", eth: { price: 3n } } });
+  expect([state, calls]).toEqual([{ sum: 2n ** 200n + 3n, text: "5n" }, []]);
+});
+
+test("the log is cut", async () => {
+  const { logs } = await run('for (let i = 0; i < 70; i++) console.log("é".repeat(600))');
+  expect(logs).toEqual(Array(64).fill(`${"é".repeat(510)}...`));
+});
+
+test.each([
+  ["fetch('x')", "threw"],
+  ["new Intl.NumberFormat()", "threw"],
+  ["Array.prototype.extra = 1", "threw"],
+  ["ctx.args.a = 1", "threw"],
+  ["await new Promise(() => {})", "threw"],
+  ["Promise.reject(new Error('lost'))", "threw"],
+  ["const f = () => 1 + f(); f()", "threw"],
+  ["return [{ to: address, value: 1 }]", "bad_output"],
+  ["return { state: 1 }", "bad_output"],
+  ["return [{ to: address, data: '0x' + '00'.repeat(140_000) }]", "output_too_large"],
+  ["try { ctx.chain(5) } catch {}", "unsupported_chain"],
+  ["for (;;) await ctx.chain(1).getBlock().catch(() => {})", "too_many_reads"],
+  ["await import('viem')", "forbidden_import"],
+  ["for (;;);", "timed_out"],
+  ["new Uint8Array(100 << 20)", "out_of_memory"],
+])("%s ends as %s", async (body, outcome) => {
+  await expect(run(body, { chains: { 1: {} } })).rejects.toMatchObject({ outcome });
+});
+
+test("an error has the author's line and the log", async () => {
+  const error = await run("ctx.log('before');\n\nthrow new Error('here')").catch((error) => error);
+  expect(error).toMatchObject({ message: "here", logs: ["before"], stack: expect.stringContaining("workflow.ts:4:") });
+});
+
+test("a name outside the viem subset is refused", async () => {
+  await expect(runWorkflow({ code: 'import { http } from "viem"; export default { run() { http(); } };' })).rejects.toThrow("http");
+});
+
+test.each([
+  [{ chains: { 1: { contracts: [{ address: token, abi: erc20Abi, returns: {} }] } } }, "`chains.1.contracts`: the run calls decimals"],
+  [{ chains: { 1: { contracts: [{ address: token, abi: erc20Abi, returns: { decimals: 256 } }] } } }, "returns.decimals`"],
+  [{ chain: {} }, "`scenario.chain`"],
+  [{ time: 1_800_000_000_000 }, "not milliseconds"],
+  [{ time: "2027-01-31T12:00:00" }, "`time`"],
+  [{ time: "2027-02-30T12:00:00Z" }, "`time`"],
+  [{ args: { amount: 1e18 } }, "`args.amount`"],
+  [{ events: [{ ...transfer(1n), args: { to: token } }] }, "`events[0].args.from`"],
+  [{ state: "x".repeat(300) }, "256 bytes"],
+  [{ feeds: { nav: 5 } }, "`feeds.nav`"],
+])("a mistake in a scenario is named, and the script cannot catch it: %#", async (scenario, message) => {
+  await expect(run('await ctx.chain(1).readContract({ address, abi, functionName: "decimals" }).catch(() => {})', scenario as Scenario)).rejects.toThrow(message);
+});
+
+test("the viem subset answers the sandbox's table", async () => {
+  const { rows } = JSON.parse(read("tests/viem/table.json")) as { rows: { code: string; result?: string; stricter?: string }[] };
+  const names = read("src/sdk/2/viem.js").match(/^ {2}\w+,$/gm)?.join("");
+  const wrong = [];
+  expect(rows.length).toBeGreaterThan(3000);
+  while (rows.length > 0) {
+    const cases = rows.splice(0, 200).map((row) => `[() => (${row.code}), ${JSON.stringify(row.stricter ? undefined : row.result)}, ${JSON.stringify(row.code.slice(0, 200))}]`);
+    const body = `for (const [row, expected, code] of [${cases.join(",\n")}]) { let found; try { found = encode(row()); } catch {} if (found !== expected) ctx.log(code, found); }`;
+    wrong.push(...(await runWorkflow({ code: `import { ${names} } from "viem"; ${read("tests/viem/generate/encode.js")} export default { run(ctx) { ${body} } };` })).logs);
+  }
+  expect(wrong).toEqual([]);
+});
+
+test.each(["output", "throws"].flatMap((kind) => readdirSync(`${sandbox}/tests/corpus/${kind}`).map((file) => `${kind}/${file}`)))("%s of the sandbox's corpus", async (file) => {
+  const code = read(`tests/corpus/${file}`);
+  const ended = await runWorkflow({ code }, { chains: { 1: {} } }).catch((error) => (error instanceof RunError ? error : Promise.reject(error)));
+  expect(code.split("\n")[0]).toContain(ended instanceof RunError ? ended.outcome : ended.calls.length > 0 ? "calls" : "nothing_to_do");
+});
