@@ -17,6 +17,7 @@ help:
 	@echo "make test     everything that CI checks"
 	@echo "make lint     only the linters: Rust, Python, shell, TypeScript and JavaScript"
 	@echo "make e2e      only the end-to-end tests, in a debug build"
+	@echo "make npm      the package @ditto/workflow from its tarball, and the examples on Uniswap and Aave"
 	@echo "make guide    the founders' guide on anvil, from an empty chain to a rotated aggregator"
 	@echo "make sim      simulated networks from 200 seeds, in two minutes"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
@@ -49,6 +50,7 @@ test: setup
 	$(MAKE) --no-print-directory --jobs=2 sim guide released
 	$(MAKE) --no-print-directory forks
 	$(MAKE) --no-print-directory e2e
+	$(MAKE) --no-print-directory npm
 	tests/released/check target/debug
 	systemd/check.sh
 	scripts/docs.py
@@ -60,6 +62,12 @@ e2e: setup
 	scripts/metrics.sh --check
 	scripts/monitoring.sh cargo $(TEST) -p ditto-devnet --test end_to_end --test shared_devnet $(IGNORED)
 	scripts/monitoring.sh --faults
+
+# Leaves the tested tarball in target/npm.
+.PHONY: npm
+npm: setup
+	cargo build --workspace --bins
+	testing/npm/run.sh
 
 # Whole networks in one thread each, made from seeds: docs/contributing.md.
 .PHONY: sim

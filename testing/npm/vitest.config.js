@@ -1,2 +1,12 @@
-// Without isolation, each worker loads viem once. The tests with a network mostly wait for slots.
-export default { test: { isolate: false, maxWorkers: 2, testTimeout: 300_000, hookTimeout: 300_000 } };
+// Without isolation, each worker loads viem once.
+const shared = { isolate: false, testTimeout: 300_000, hookTimeout: 300_000 };
+
+export default {
+  test: {
+    maxWorkers: 2,
+    projects: [
+      { test: { ...shared, name: "network", include: ["tests/{actions,examples}.test.ts"], globalSetup: "tests/support/setup.ts" } },
+      { test: { ...shared, name: "offline", include: ["tests/{harness,project}.test.ts", "examples/*/*.test.ts"] } },
+    ],
+  },
+};

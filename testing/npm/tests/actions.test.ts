@@ -1,0 +1,194 @@
+// Every action is planned twice at the same block, by the package and by the command line, and the bytes must be equal.
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import * as actions from "@ditto/workflow/actions";
+import { parse, stringify } from "smol-toml";
+import { createWalletClient, custom, parseAbi, toHex, zeroHash } from "viem";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { directory, workflow, workflowJson } from "./support/commands";
+import { type Devnet, type User, connect, fork, keyOf } from "./support/devnet";
+
+const [payee, other, token, second] = ["2", "3", "4", "5"].map((digit) => `0x${digit.repeat(40)}` as const);
+const script = "export default { run() {} };\n";
+const transfer = { target: token, call: "transfer(address to, uint256 amount)" };
+const daily = (target: string) => ({ ...transfer, target, budget: { amount: "amount", per_day: 100 } });
+const policy = (allow: object[], more = {}) => ({ policy: { max_fee_per_gas: "100 gwei", allow, ...more } });
+const event = { signature: "Sent(address indexed from, string indexed memo, int8 indexed kind, uint value)", contractAddress: token, chainId: 31337 };
+const onchain = (abi: string, condition: string, value: unknown, more = {}) => ({ onchain: { target: token, chainId: 31337, abi, onchainCondition: { condition, value }, ...more } });
+
+const chain = await fork();
+let devnet: Devnet;
+let network: actions.Network;
+let user: User;
+
+/** Gives an address code that returns eight words of zeros. */
+const giveCode = (address: `0x${string}`) => user.client.setCode({ address, bytecode: "0x6101006000f3" });
+
+beforeAll(async () => {
+  devnet = await connect(chain.file);
+  network = devnet.network;
+  const client = await devnet.wallet("miner");
+  // Ten past ten, so that the tests of schedules see the same due times in every run.
+  await client.setNextBlockTimestamp({ timestamp: BigInt(Date.UTC(new Date().getUTCFullYear() + 1, 0, 15, 10, 10) / 1000) });
+  user = await devnet.user("actions");
+  for (const address of [token, second]) await giveCode(address);
+});
+afterAll(chain.stop);
+
+const manifestOf = (fields: object) => ({ name: "test", account: user.account, triggers: [{ cron: "0 9 * * *" }], ...policy([transfer]), ...fields, ...devnet.tables }) as actions.Manifest;
+
+async function expectSame(plan: actions.Plan, dir: string, ...command: string[]) {
+  const file = `${directory({ unsigned: '{ "transactions": [] }' })}/unsigned`;
+  await workflowJson(dir, ...command, "--unsigned", file);
+  const words = ({ from, to, value, data }: Record<string, string>) => [from.toLowerCase(), to.toLowerCase(), value, data.slice(0, 10), ...(data.slice(10).match(/.{1,64}/g) ?? [])];
+  expect(plan.transactions.map((call) => words({ ...call, from: plan.from, value: toHex(call.value) }))).toEqual(JSON.parse(readFileSync(file, "utf8")).transactions.map(words));
+}
+
+async function publish(fields: object, { client } = user, ...flags: string[]) {
+  const manifest = manifestOf(fields);
+  const dir = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
+  const code = "code" in fields ? readFileSync(resolve(dir, (await workflowJson(dir, "build")).file), "utf8") : manifest.steps ? undefined : script;
+  await expectSame(await actions.preparePublish(client, { network, manifest, code }), dir, "publish", "--beside", ...flags);
+  return actions.publishWorkflow(client, { network, manifest, code });
+}
+
+async function change(command: "pause" | "resume" | "cancel", id: bigint, { client } = user, until?: string) {
+  const prepare = { pause: actions.preparePause, resume: actions.prepareResume, cancel: actions.prepareCancel }[command];
+  await expectSame(await prepare(client, { network, id, until }), ".", command, `${id}`, "--network", devnet.file, ...(until ? ["--until", until] : []));
+  return actions[`${command}Workflow`](client, { network, id, until });
+}
+
+async function wait(seconds: number) {
+  await user.client.increaseTime({ seconds });
+  await user.client.mine({ blocks: 1 });
+}
+
+test.each(["dca", "stop-loss", "trailing-stop", "aave-rescue", "payroll", "pyth-update"])("publishes the example %s", async (name) => {
+  const text = readFileSync(`examples/${name}/workflow.toml`, "utf8").replaceAll(`0x${"1".repeat(40)}`, user.account).replaceAll("chainId = 1", "chainId = 31337");
+  for (const [, target] of text.matchAll(/target = "(0x\w+)"/g)) await giveCode(target as `0x${string}`);
+  await publish({ ...parse(text), code: resolve(`examples/${name}/workflow.ts`) });
+});
+
+test.each(
+  Object.entries({
+    "arguments \"é\"": { args: { b: [1, 2.5, { z: true, a: "é\n\"" }], a: "5", 10: 1, 9: 2, B: -1 }, count: 3, interval: 60, late_hours: 0, earlier: { count: 1, last: "2026-01-01T00:00:00+01:00" } },
+    window: { valid_after: "2090-01-01T00:00:00Z", valid_until: 4_000_000_000, triggers: [{ cron: "@weekly" }, { every: 3, phase: 2 }], overlap: true },
+    schedules: { triggers: [{ cron: " 0  9 */2 jan-jun MON-SUN", time_zone: "Asia/Kolkata" }, { cron: "* * 1,L * *" }] },
+    events: { any_event: true, triggers: [{ event: { ...event, filter: { memo: "rent", kind: [1, "-2"] } } }, { event: { ...event, filter: { from: [other, payee] } } }] },
+    conditions: {
+      triggers: [
+        onchain("name() returns (string)", "ONE_OF", ["a", "b"]),
+        { onchain: { target: token, chainId: 31337, abi: "ready()" } },
+        { ...onchain("f((address a, uint b), bytes[]) returns (uint[2], bytes, int24 tick)", "GREATER_THAN", "-5", { result: "tick", args: [{ a: payee, b: 1 }, ["0xAB"]] }), once_per_crossing: true, rearm_at: "-9" },
+      ],
+    },
+    feeds: { feeds: { nav: { signer: payee }, eth: { pyth: keyOf("eth"), signers: [other, payee], threshold: 2 } }, triggers: [{ feed: "nav" }, { feed: "eth" }] },
+    limits: policy(
+      [
+        { target: token, call: "f(bytes, uint8[2], address a, address b, (uint n, bool y) s)", where: { b: [other, payee], a: [other, payee, other], s: { n: { min: 1, max: 5 }, y: [true, false] } } },
+        { target: token, call: "0x12345678", max_value: "1_000 gwei" },
+        { target: payee, max_value: "0.1 ether", budget: { per_run: "0.1 ether", per_day: "1 ether" } },
+      ],
+      { max_value: "1 ether", max_call_gas: 90_000, max_fees_per_day: "0.5 ether" },
+    ),
+    "too many rules for the chain": policy(Array.from({ length: 33 }, (_, index) => ({ target: token, call: `f${index}()` }))),
+    "state and paymaster": { state: true, paymaster: { address: second, verification_gas: 60_000, data: "0xAB" } },
+    "state without limits": { state: true, ...policy([transfer], { enforce_on_chain: false }) },
+    steps: {
+      steps: [...[payee, other, payee].map((to) => ({ target: token, abi: transfer.call, args: [to, "7"] })), { target: payee, abi: "", value: "5" }],
+      ...policy([transfer, { target: payee, max_value: 5 }], { max_value: 5 }),
+    },
+  }),
+)("publishes %s once", async (name, fields) => {
+  const { id } = await publish({ name, ...fields });
+  const again = await actions.publishWorkflow(user.client, { network, manifest: manifestOf({ name, ...fields }), code: "steps" in fields ? undefined : `\uFEFF${script.replace("\n", "\r\n")}` });
+  expect(again).toMatchObject({ id, hashes: [] });
+});
+
+test("edits keep budgets and pauses, and take over the same runs", async () => {
+  const name = "edited";
+  await publish({ name, ...policy([daily(token)]) });
+  await wait(86_400);
+  await publish({ name, ...policy([daily(second), daily(token)]) });
+  const inBerlin = await publish({ name, triggers: [{ cron: "0 10,18 * * *", time_zone: "Europe/Berlin" }], ...policy([daily(second)]) });
+  expect(inBerlin.warnings.join()).toContain("taken over");
+  const moved = await publish({ name, triggers: [{ cron: "0 10 * * *" }, { event }] });
+  expect(moved.warnings.join()).toContain("dropped");
+  await change("pause", moved.id);
+  const { id } = await publish({ name, triggers: [{ event }], valid_until: 4_000_000_000, ...policy([transfer], { enforce_on_chain: false }) });
+  await change("pause", id, user, "2090-01-01T00:00:00Z");
+  await change("resume", id);
+  await change("cancel", id);
+  await change("cancel", (await publish({ name })).id);
+});
+
+test("the eighteenth version names sixteen earlier ones", async () => {
+  for (let n = 0; n < 17; n++) await actions.publishWorkflow(user.client, { network, manifest: manifestOf({ name: "often", args: { n } }), code: script });
+  await publish({ name: "often" });
+});
+
+test("a wallet that delegates publishes, pauses and cancels; a full account makes room", async () => {
+  const client = await devnet.wallet("delegating");
+  const wallet = { client, account: client.account.address, key: `${directory({ key: keyOf("delegating") })}/key` };
+  await workflow(".", "account", "prepare", wallet.account, "--network", devnet.file, "--key", wallet.key, "--yes");
+  const abi = parseAbi(["function enableSession((address, uint48, uint48, bytes32))"]);
+  for (let n = 1; n <= 64; n++) {
+    await client.writeContractSync({ address: network.validatorModule as `0x${string}`, abi, functionName: "enableSession", args: [[toHex(n, { size: 20 }), 0, n === 9 ? 1 : 0, zeroHash]] });
+  }
+  const { id } = await publish({ account: wallet.account }, wallet);
+  await expect(actions.preparePublish(client, { network, manifest: manifestOf({ account: wallet.account, name: "more" }), code: script })).rejects.toThrow("all of its 64 sessions");
+  await change("pause", id, wallet);
+  await change("cancel", id, wallet);
+});
+
+test("lists what the command line lists", async () => {
+  await change("pause", (await publish({ name: "paused" })).id);
+  await publish({ name: "expires", triggers: [{ every: 1 }], valid_until: Number((await user.client.getBlock()).timestamp) + 3600 });
+  await publish({ name: "waits", valid_after: 4_000_000_000 });
+  await wait(4000);
+  const listed = await actions.listWorkflows(user.client, { network, account: user.account, all: true });
+  const { workflows } = await workflowJson(".", "list", "--all", "--no-run", "--account", user.account, "--network", devnet.file);
+  expect(workflows).toMatchObject(listed.map(({ id, name, state }) => ({ workflow: Number(id), name, state })));
+  expect(listed.map(({ state }) => state)).toEqual(expect.arrayContaining(["paused", "expired", "waiting"]));
+});
+
+test("an endpoint's limits and failures never cause a second publication", async () => {
+  const { id } = await publish({ name: "endpoints" });
+  const parameters = { network, manifest: manifestOf({ name: "endpoints" }), code: script };
+  const through = (intercept: (method: string, first: Record<string, string>) => unknown) =>
+    createWalletClient({ transport: custom({ request: async (request) => intercept(request.method, request.params?.[0]) || user.client.request(request) }, { retryCount: 0 }) });
+  const failure = () => Promise.reject({ code: -32603, message: "internal error" });
+  const paging = through((method, filter) => method === "eth_getLogs" && Number(filter.toBlock) - Number(filter.fromBlock) > 9 && failure());
+  expect(await actions.preparePublish(paging, parameters)).toMatchObject({ id, transactions: [] });
+  const pruned = through((method) => method === "eth_getLogs" && []);
+  await expect(actions.preparePublish(pruned, parameters)).rejects.toThrow("pruned");
+  expect((await actions.prepareCancel(pruned, { network, id })).calls).toHaveLength(1);
+  await expect(actions.preparePause(through((method) => method === "eth_call" && failure()), { network, id })).rejects.toThrow("internal error");
+  await expect(actions.preparePublish(through((method) => method === "eth_chainId" && "0x1"), parameters)).rejects.toThrow("switch to chain 31337");
+  await expect(actions.pauseWorkflow(await devnet.wallet("stranger"), { network, id })).rejects.toThrow(`connect ${user.client.account.address}`);
+});
+
+test.each([
+  ["manifest.cuont", { cuont: 1 }],
+  ["account", { account: payee }],
+  ["valid_until", { valid_until: 1_900_000_000_000 }],
+  ["args.amount", { args: { amount: 1e18 } }],
+  ["args.to", { args: { to: "0xA0B86991c6218b36c1d19D4a2e9Eb0cE3606eB48" } }],
+  ["args", { args: { text: "x".repeat(9000) } }],
+  ...["61 * * * *", "0 0 * *", "5/10 * * * *", "*/0 * * * *", "0 22-2 * * *", "0 0 * * 1#2", "0 0 * FOO *"].map((cron) => ["triggers[0].cron", { triggers: [{ cron }] }]),
+  ["triggers[0].time_zone", { triggers: [{ cron: "@daily", time_zone: "Berlin" }] }],
+  ["triggers", { triggers: [{ cron: "0 0 30 2 *" }] }],
+  ["triggers", { triggers: [{ cron: "0 9 * * *" }, { cron: "0 18 * * *" }] }],
+  ["triggers[0].event.filter.value", { triggers: [{ event: { ...event, filter: { value: 1 } } }] }],
+  ["triggers[0].onchain.result", { triggers: [onchain("f() returns (uint80 round, int answer)", "LESS_THAN", 5)] }],
+  ["triggers[0].rearm_at", { triggers: [{ ...onchain("f() returns (int)", "LESS_THAN", 5), once_per_crossing: true, rearm_at: "4" }] }],
+  ["feeds.nav", { triggers: [{ feed: "nav" }] }],
+  ["overlap", { overlap: true, state: true }],
+  ["policy.max_fee_per_gas", policy([transfer], { max_fee_per_gas: "1,5 gwei" })],
+  ["policy.allow[0].where.too", policy([{ ...transfer, where: { too: payee } }])],
+  ["policy.allow[0].budget.per_day", policy([{ ...transfer, budget: { amount: 1, per_day: 0 } }])],
+] as [string, object][])("both refuse a mistake in %s (%#)", async (field, fields) => {
+  const manifest = manifestOf(fields);
+  await expect(actions.preparePublish(user.client, { network, manifest, code: script })).rejects.toMatchObject({ field });
+  await expect(workflow(directory({ "workflow.toml": stringify(manifest), "workflow.ts": script }), "publish", "--dry-run")).rejects.toThrow();
+});

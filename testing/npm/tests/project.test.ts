@@ -1,0 +1,96 @@
+// The types, `workflow new`, and `workflow build` with libraries.
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { runWorkflow } from "@ditto/workflow/testing";
+import { expect, onTestFinished, test } from "vitest";
+import { directory, exec, root, workflow, workflowJson } from "./support/commands";
+
+const tsc = (dir: string) => exec(dir, `${root}/node_modules/.bin/tsc`, "--project", ".");
+const manifest = `name = "n"\ntarget_chain = 1\ntriggers = [{ every = 9 }]\npolicy = { max_fee_per_gas = "1 gwei", allow = [{ target = "0x${"2".repeat(40)}" }] }`;
+const script = (imports: string, logged: string) => `${imports}\nexport default { run(ctx: any) { ctx.log(${logged}); } };\n`;
+
+async function build(files: Record<string, string>) {
+  const dir = directory({ "workflow.toml": manifest, ...files });
+  const built = await workflowJson(dir, "build");
+  return { dir, ...built, code: readFileSync(`${dir}/${built.file}`, "utf8") };
+}
+
+test("a new project's test passes, and fails when the script is wrong", async () => {
+  const dir = mkdtempSync(`${tmpdir()}/ditto-new-`);
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  await workflow(".", "new", dir);
+  await exec(dir, "npm", "install");
+  expect(await exec(dir, "npm", "test")).toContain("2 passed");
+  expect((await workflowJson(dir, "check")).findings).toContainEqual(expect.objectContaining({ what: "types", status: "ok" }));
+  writeFileSync(`${dir}/workflow.ts`, readFileSync(`${dir}/workflow.ts`, "utf8").replace("balance >=", "balance >"));
+  await expect(exec(dir, "npm", "test")).rejects.toThrow("1 failed");
+});
+
+test("the types fit the examples, their tests and a dapp, which bundles for browsers", async () => {
+  await tsc(".");
+  expect(await exec(".", "node_modules/.bin/esbuild", "--bundle", "--format=esm", "--external:viem", "tests/dapp.ts")).not.toContain("quickjs");
+});
+
+test("the package's tsconfig.json allows only what a run has", async () => {
+  const dir = directory({ "tsconfig.json": '{ "extends": "@ditto/workflow/tsconfig.json" }', "workflow.ts": 'import { parseAbi, http } from "viem";\nfetch("");' });
+  await expect(tsc(dir)).rejects.toThrow(/no exported member 'http'[\s\S]*Cannot find name 'fetch'/);
+});
+
+test("libraries are bundled, with the same hash in every directory", async () => {
+  const files = {
+    "workflow.ts": script('// Mine.\nimport JSBI from "jsbi";\nimport { root, chunk } from "./math";', "root(2), String(JSBI.exponentiate(JSBI.BigInt(2), JSBI.BigInt(70))), chunk([1, 2, 3], 2)"),
+    "math.ts": 'import Decimal from "decimal.js";\nexport { chunk } from "lodash-es";\nexport const root = (n: Decimal.Value) => new Decimal(n).sqrt().toFixed(10);',
+  };
+  const [built, again] = [await build(files), await build(files)];
+  expect(again.code_hash).toBe(built.code_hash);
+  expect(built.code).toContain("// Mine.");
+  for (const form of [{ code: built.code }, `${built.dir}/workflow.ts`]) expect((await runWorkflow(form)).logs).toEqual([`1.4142135624 ${2n ** 70n} [[1,2],[3]]`]);
+  expect(await workflow(built.dir, "check")).toContain("to its end");
+});
+
+test.each([
+  ['import { sum, template } from "lodash-es";', "sum([1, 2])"],
+  ['import * as _ from "lodash-es";', "_.sum([1, 2])"],
+])("only the used part is published: %s", async (imports, logged) => {
+  const { code, bytes } = await build({ "workflow.ts": script(imports, logged) });
+  expect(bytes).toBeLessThan(2000);
+  expect((await runWorkflow({ code })).logs).toEqual(["3"]);
+});
+
+test("a library can use viem, be CommonJS or only have an effect, and errors keep the author's lines", async () => {
+  const files = {
+    "node_modules/units/index.js": 'import { parseEther } from "viem"; export const one = parseEther("1"), plugins = [];',
+    "node_modules/plugin/index.js": 'import { plugins } from "units"; import common from "common"; plugins.push(common);',
+    "node_modules/common/index.js": 'module.exports = require("viem").toHex(7);',
+    "lib.ts": 'import "plugin";\nexport const fail = () => { throw new Error("mine"); };',
+  };
+  const imports = 'import { one, plugins, Unit } from "units"; import { fail } from "./lib";';
+  const { code } = await build({ ...files, "workflow.ts": script(imports, "one as Unit, plugins") });
+  expect((await runWorkflow({ code })).logs).toEqual(['1000000000000000000n ["0x7"]']);
+  const { dir } = await build({ ...files, "workflow.ts": script(imports, "one, fail()") });
+  expect(await workflow(dir, "check").catch(String)).toContain("lib.ts:2");
+});
+
+test("a script that imports only a library's types is published as it is", async () => {
+  const text = script('import Decimal from "decimal.js";', "1 as Decimal.Value");
+  expect((await build({ "workflow.ts": text })).code).toBe(text);
+});
+
+test.each([
+  ["is not installed", undefined, "npm install"],
+  ["needs Node", 'export { readFileSync as f } from "node:fs";', 'Could not resolve "node:fs"'],
+  ["lacks the name", "export const g = 1;", "No matching export"],
+  ["needs all of viem", 'import { http } from "viem"; export const f = () => http();', '"http"'],
+  ["is too large", `export const f = "${"x".repeat(140_000)}";`, "import fewer names"],
+  ["reads differently as TypeScript", "export const f = (g, a, b, c) => g(a < b, c > (a | b));", "means something else"],
+])("a library that %s is refused", async (_, code, message) => {
+  await expect(build({ "workflow.ts": script('import { f } from "library";', "f"), ...(code && { "node_modules/library/index.js": code }) })).rejects.toThrow(message);
+});
+
+test("replay reports a result that differs from the sandbox's", async () => {
+  await runWorkflow({ code: script("", "'replayed', 6 * 7") });
+  const record = readFileSync(process.env.DITTO_RECORD as string, "utf8").split("\n").find((line) => line.includes("replayed 42")) as string;
+  const dir = directory({ changed: record.replace("replayed 42", "replayed 43"), cut: record.slice(0, 99), empty: "" });
+  await expect(workflow(dir, "replay", "changed")).rejects.toThrow('logs in the sandbox: ["replayed 42"]');
+  for (const file of ["cut", "empty"]) await expect(workflow(dir, "replay", file)).rejects.toThrow("DITTO_RECORD");
+});
