@@ -6,7 +6,7 @@ root="$(cd "$(dirname "$0")/../.." && pwd)"
 # Outside the repository, so that no import finds the repository's node_modules.
 project="$(mktemp -d)"
 trap 'rm -rf "$project"' EXIT
-export DITTO_ROOT="$root" DITTO_RECORD="$project/runs.jsonl" PATH="$root/target/debug:$PATH"
+export REPOSITORY="$root" RECORD_RUNS="$project/runs.jsonl" PATH="$root/target/debug:$PATH"
 export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=false npm_config_loglevel=error
 
 tarball="$("$root/scripts/pack.sh")"
@@ -14,6 +14,6 @@ cp -r "$root/testing/npm/." "$root/workflows/examples" "$project"
 cd "$project"
 npm install "$tarball" </dev/null
 node_modules/.bin/vitest run "$@"
-if [ $# -eq 0 ] || [ -e "$DITTO_RECORD" ]; then
-  ditto-operator workflow replay "$DITTO_RECORD"
+if [ $# -eq 0 ] || [ -e "$RECORD_RUNS" ]; then
+  ditto-operator workflow replay "$RECORD_RUNS"
 fi

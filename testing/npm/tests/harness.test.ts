@@ -4,7 +4,7 @@ import { Revert, RunError, type Scenario, runWorkflow, testAccount } from "@ditt
 import { erc20Abi, toHex } from "viem";
 import { expect, test } from "vitest";
 
-const sandbox = `${process.env.DITTO_ROOT}/crates/sandbox`;
+const sandbox = `${process.env.REPOSITORY}/crates/sandbox`;
 const read = (path: string) => readFileSync(`${sandbox}/${path}`, "utf8");
 const token = "0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48";
 const transfer = (value: bigint, to = testAccount) => ({ address: token, abi: erc20Abi, eventName: "Transfer", args: { from: token, to, value } }) as const;

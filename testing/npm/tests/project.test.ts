@@ -89,8 +89,8 @@ test.each([
 
 test("replay reports a result that differs from the sandbox's", async () => {
   await runWorkflow({ code: script("", "'replayed', 6 * 7") });
-  const record = readFileSync(process.env.DITTO_RECORD as string, "utf8").split("\n").find((line) => line.includes("replayed 42")) as string;
+  const record = readFileSync(process.env.RECORD_RUNS as string, "utf8").split("\n").find((line) => line.includes("replayed 42")) as string;
   const dir = directory({ changed: record.replace("replayed 42", "replayed 43"), cut: record.slice(0, 99), empty: "" });
   await expect(workflow(dir, "replay", "changed")).rejects.toThrow('logs in the sandbox: ["replayed 42"]');
-  for (const file of ["cut", "empty"]) await expect(workflow(dir, "replay", file)).rejects.toThrow("DITTO_RECORD");
+  for (const file of ["cut", "empty"]) await expect(workflow(dir, "replay", file)).rejects.toThrow("RECORD_RUNS");
 });

@@ -1,6 +1,6 @@
 //! `workflow replay`: repeats the runs of unit tests in the real sandbox, and compares the results.
 //!
-//! The test harness of `@ditto/workflow` appends a line for each run to the file that `DITTO_RECORD` names.
+//! The test harness of `@ditto/workflow` appends a line for each run to the file that `RECORD_RUNS` names.
 
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
@@ -27,7 +27,7 @@ const PATIENCE: u32 = 20;
 
 #[derive(Args)]
 pub struct ReplayOptions {
-    /// The file that `DITTO_RECORD=FILE npm test` wrote
+    /// The file that `RECORD_RUNS=FILE npm test` wrote
     pub file: PathBuf,
 }
 
@@ -68,7 +68,7 @@ impl Reads for Recorded {
 /// When the file is not a recording, or the sandbox does not start.
 pub fn run(options: &ReplayOptions) -> anyhow::Result<bool> {
     let path = options.file.display();
-    let remedy = "record a new file with `DITTO_RECORD=FILE npm test`, using this release's @ditto/workflow";
+    let remedy = "record a new file with `RECORD_RUNS=FILE npm test`, using this release's @ditto/workflow";
     let mut file = BufReader::new(File::open(&options.file).with_context(|| format!("cannot read {path}; {remedy}"))?);
     let mut config = SandboxConfig { workers: 1, ..SandboxConfig::default() };
     config.limits = config.limits.times(PATIENCE);

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
-export const root = process.env.DITTO_ROOT as string;
+export const root = process.env.REPOSITORY as string;
 export const anvil = `${root}/node_modules/@foundry-rs/anvil-linux-amd64/bin/anvil`;
 
 /** Resolves to the standard output; an error has both outputs. */
