@@ -18,7 +18,7 @@ const README: &str = include_str!("template/README.md");
 const TEST: &str = include_str!("template/workflow.test.ts");
 /// The project's own npm files. The dependency on `sdk/` matches this program, and needs no registry.
 const NPM: [(&str, &str); 2] =
-    [("package.json", include_str!("template/package.json")), (".gitignore", "node_modules/\ndist/\n*.key\n")];
+    [("package.json", include_str!("template/package.json")), (".gitignore", "node_modules/\ndist/\n*.key\n.feed-*\n")];
 /// The files of the package `@ditto/workflow`, under `sdk/`. `build.rs` lists them.
 const PACKAGE: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/package.rs"));
 /// The chain's endpoint if no network is named: a local anvil.

@@ -116,7 +116,9 @@ fn key_itself(tree: &Value, origins: &BTreeMap<String, Origin>) -> Option<String
     };
     let is_secret = |key: &&String| {
         let text = get(tree, key).and_then(Value::as_str).unwrap_or_default();
-        !is_checked_elsewhere(key) && (is_key(text) || is_phrase(text))
+        // The id of a Pyth price has 32 bytes too.
+        let is_price_id = key.starts_with("feeds.") && key.ends_with(".pyth");
+        !is_checked_elsewhere(key) && !is_price_id && (is_key(text) || is_phrase(text))
     };
     origins.keys().find(is_secret).cloned()
 }

@@ -64,8 +64,8 @@ pub enum Invalid {
     Signature(u8),
     #[error("the update is not from Pyth's emitter")]
     Emitter,
-    #[error("the update does not contain price {0}")]
-    OtherPrice(B256),
+    #[error("the update does not contain the price that `pyth` names")]
+    OtherPrice,
     #[error("the price's Merkle proof does not lead to the signed root")]
     Proof,
 }

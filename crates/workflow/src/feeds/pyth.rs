@@ -73,7 +73,7 @@ impl Pyth {
             let bytes = [&HEADER[..], signed, &[1], reader.since(start)].concat().into();
             return Ok(Value { from, until, content: Content::Price(price), bytes });
         }
-        Err(Invalid::OtherPrice(self.id))
+        Err(Invalid::OtherPrice)
     }
 
     /// The Merkle root in a Wormhole message.

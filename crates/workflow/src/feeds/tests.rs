@@ -66,7 +66,7 @@ fn a_pyth_update_needs_distinct_declared_signers_and_the_emitter() {
     assert_eq!(by(&[0, 1, 1], EMITTER), Invalid::Signature(1));
     assert_eq!(by(&[0, 1, 5], EMITTER), Invalid::Signature(5));
     assert_eq!(by(&[0, 1, 2], &[7; 32]), Invalid::Emitter);
-    assert_eq!(of_pyth(10, &update(B256::ZERO, 1, 99, 100)), Err(Invalid::OtherPrice(ID)));
+    assert_eq!(of_pyth(10, &update(B256::ZERO, 1, 99, 100)), Err(Invalid::OtherPrice));
 }
 
 #[test]

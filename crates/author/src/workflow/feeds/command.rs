@@ -28,6 +28,8 @@ use crate::workflow::project::Project;
 const KEY_VARIABLE: &str = "FEED_PRIVATE_KEY";
 /// Seconds that an API may take without causing a gap between two periods.
 const FETCH: u64 = 3;
+/// Seconds after its time at which a price is requested. In Pyth's examples, Hermes has the proof after two.
+const HERMES_LAG: u64 = 3;
 /// The first and the longest pause after a failure, in seconds.
 const RETRY: (u64, u64) = (1, 16);
 
@@ -153,13 +155,12 @@ async fn sign_answer(api: &Api, courier: &Courier, signer: &Signer) -> anyhow::R
 }
 
 async fn relay_price(hermes: &Api, courier: &Courier, pyth: &Pyth) -> anyhow::Result<u64> {
-    // Hermes needs about a second to have a price.
-    let time = (SystemClock.now_ms() / 1_000 - 1) / pyth.every_seconds * pyth.every_seconds;
+    let time = (SystemClock.now_ms() / 1_000 - HERMES_LAG) / pyth.every_seconds * pyth.every_seconds;
     let mut url = hermes.endpoint.below(&format!("v2/updates/price/{time}"));
     url.query_pairs_mut().append_pair("ids[]", &format!("{:x}", pyth.id));
     let value = pyth_update(courier.feed(), courier.chain_id, &hermes.get(url).await?).context("--url")?;
     courier.deliver(&value).await.unwrap_or_else(warn);
-    Ok(time + pyth.every_seconds + 1)
+    Ok(time + pyth.every_seconds + HERMES_LAG)
 }
 
 struct Api {

@@ -174,3 +174,25 @@ impl FeedStatus {
         (self.state == "conflict").then(|| format!("feed `{}`: {}", self.name, self.detail))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::workflow::manifest::tests::{GOOD, load};
+
+    #[tokio::test]
+    async fn the_guides_feeds_load_and_take_invented_values() {
+        let blocks = include_str!("../../../../../docs/feeds.md").split("```");
+        let tables: String = blocks.filter_map(|block| block.strip_prefix("toml")).collect();
+        let manifest = load(&format!("{GOOD}{tables}")).unwrap();
+        let values = async |price: &str| {
+            let values = vec![("nav".into(), "12.5\r\n".into()), ("btc".into(), price.into())];
+            FeedFlags { values, operator: None }.for_script(&manifest, 100).await.map(|entry| entry.unwrap().1)
+        };
+        let good = values("95000.5").await.unwrap();
+        assert_eq!([&good["nav"]["value"], &good["btc"]["price"]], ["12.5", "9500050000000"].map(serde_json::Value::from).each_ref());
+        for wrong in ["", "95,000", "1e3", "0x10", "100000000000"] {
+            assert!(format!("{:#}", values(wrong).await.unwrap_err()).starts_with("--feed btc: write a price"), "{wrong}");
+        }
+    }
+}
