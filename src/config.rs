@@ -332,6 +332,12 @@ mod tests {
     }
 
     #[test]
+    fn a_token_in_place_of_its_location_is_not_shown() {
+        let error = load(&format!("{GOOD}\n[workers]\nbroker = \"b\"\ntoken = \"SECRET\"\n")).unwrap_err();
+        assert!(error.contains("workers.token") && !error.contains("SECRET"), "{error}");
+    }
+
+    #[test]
     fn invalid_values_are_named() {
         for (from, to, named) in [
             ("slot_seconds = 2", "slot_seconds = 0", "network.slot_seconds"),

@@ -2,7 +2,7 @@
 # Runs a unit as systemd does on a server, but in separate namespaces: a systemd as process 1 on a temporary root,
 # with this machine's /usr and network. The node works for a while, reloads its configuration, and is stopped.
 #
-#   systemd/try.sh operator|aggregator DIRECTORY [SECONDS]
+#   systemd/try.sh operator|aggregator|worker DIRECTORY [SECONDS]
 #
 # DIRECTORY becomes /etc/ditto. It contains operator.toml or aggregator.toml, the keys and, if these are keystores,
 # keystore-password, for a running network (systemd/try-devnet.sh creates one). The configuration must not set
@@ -10,6 +10,8 @@
 # created if that does not exist. BIN names the directory of the binaries, target/debug by default. Needs root. The
 # only change to this machine is /sys/fs/cgroup/unified/ditto-try or, if only version 2 is available,
 # /sys/fs/cgroup/ditto-try.
+#
+# A worker's DIRECTORY contains worker.toml and workers-token, for an operator that has idle scripts.
 #
 # These settings have no effect here, because the controllers or BPF may be missing: MemoryMax, TasksMax,
 # IPAddressDeny, DevicePolicy.
@@ -27,7 +29,7 @@ if [ "${1:-}" = --inside ]; then
 	mount -t overlay overlay -o "lowerdir=/usr,upperdir=$root/.upper,workdir=$root/.work" usr
 	for name in bin sbin lib lib64; do ln -s usr/$name $name; done
 	ln -s /run var/run
-	cp "$bin/$unit" usr/bin/
+	cp "$bin/${unit/worker/operator}" usr/bin/
 	cp "$here/ditto-operator-as-service" usr/sbin/
 	cp "$here/$unit.service" etc/systemd/system/
 	cp "$etc"/* etc/ditto/
@@ -69,7 +71,7 @@ if [ "${1:-}" = --inside ]; then
 		/lib/systemd/systemd --system --unit=try.target --log-target=journal --show-status=no
 fi
 
-[ $# -ge 2 ] || { sed -n '2,14s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+[ $# -ge 2 ] || { sed -n '2,17s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 unit=ditto-$1
 etc=$(cd "$2" && pwd)
 seconds=${3:-30}
@@ -147,6 +149,10 @@ if [ "$1" = operator ]; then
 	[ "$runs" -gt 0 ] || fail "nothing was simulated"
 	[ "$votes" -gt 0 ] || fail "no vote was taken"
 	did="$runs runs in the sandbox, $votes votes taken"
+elif [ "$1" = worker ]; then
+	runs=$(total ditto_sandbox_forks_)
+	[ "$runs" -gt 0 ] || fail "nothing was simulated"
+	did="$runs runs in the sandbox"
 else
 	certificates=$(total ditto_aggregator_certificates_total) executed=$(total 'ditto_aggregator_tasks_total{state="executed"}')
 	[ "$certificates" -gt 0 ] && [ "$executed" -gt 0 ] || fail "$certificates certificates, $executed tasks executed"

@@ -330,7 +330,7 @@ groups:
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittosandboxfailing"
 
       - alert: DittoWorkerDown
-        expr: ditto_workers_up == 0 and on (job, instance, worker) (max_over_time(ditto_workers_up[1h]) == 1)
+        expr: ditto_workers_up == 0 and max_over_time(ditto_workers_up[1h]) == 1
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -65,7 +65,6 @@ impl Dialer {
     pub async fn connect(&self) -> Result<Broker, BrokerError> {
         let mut options = ConnectOptions::with_token(self.token.clone())
             .ignore_discovered_servers()
-            .max_reconnects(1)
             .ping_interval(PING)
             .client_capacity(QUEUE)
             .subscription_capacity(QUEUE);

@@ -130,6 +130,8 @@ impl Service {
 
     /// Serves each connection until the next one.
     async fn listen(self: &Arc<Self>, mut connection: Connection) {
+        // Until the first attempt has ended, there is nothing to report.
+        drop(connection.changed().await);
         loop {
             let current = connection.borrow_and_update().clone();
             let serving = async {

@@ -191,7 +191,8 @@ fn explain(
     }
     let origin = origin(origins, &key);
     // serde quotes the value. Under `keys`, that may be a private key.
-    let mut cause = if key.split('.').next() == Some("keys") { unquoted(&text) } else { redacted(&text) };
+    let is_secret = key.split('.').next() == Some("keys") || key == "workers.token";
+    let mut cause = if is_secret { unquoted(&text) } else { redacted(&text) };
     if let Some(remedy) = written.and_then(|value| remedy::of_value(&key, value, &text)) {
         cause = format!("{cause}; {remedy}");
     }

@@ -42,14 +42,15 @@ pub async fn show(options: &Options, scripts: u64) -> anyhow::Result<bool> {
 async fn measure(options: &Options, scripts: u64, dir: &Path, children: &mut Children) -> anyhow::Result<bool> {
     let chain = anvil::start(children, options.anvil.as_deref(), dir).await?;
     chain.set_block_gas(options.block_gas).await?;
-    let workers = vec![super::broker(children, dir, "broker")?];
-    let options = Options { operators: 1, workers, log: "info".into(), ..options.clone() };
+    let mut table = super::broker(children, dir, "broker")?;
+    // All workers share this machine's processors.
+    table.insert("deadline_percent".into(), 75.into());
+    let options = Options { operators: 1, workers: vec![table], log: "info".into(), ..options.clone() };
     let mut network = setup::prepare(chain, &options).await?;
     super::publish(&mut network, scripts, |_| None).await?;
     let nodes = nodes::start(children, &options, dir, &network, None)?;
     let (operator, clock) = (&nodes.operators[0], SlotClock::new(network.config.schedule(), Arc::new(SystemClock)));
-    let idle_after = async |slots: u64| {
-        let slot = clock.current().unwrap_or_default() + slots;
+    let idle_after = async |slot: u64| {
         tokio::time::sleep(clock.until(slot, options.slot_seconds * SAMPLE_PERMILLE)).await;
         super::runs(operator, "idle").await
     };
@@ -62,18 +63,20 @@ async fn measure(options: &Options, scripts: u64, dir: &Path, children: &mut Chi
             names.push(super::start(children, &options, dir, &format!("worker-{number}"), operator, &[])?.name);
         }
         nodes::ready(children, &nodes, Duration::from_secs(options.ready_seconds)).await?;
-        let mut before = idle_after(0).await;
-        for slot in 0.. {
-            ensure!(slot < WARM_UP_SLOTS, "{count} workers do not keep up: raise --slot-seconds");
+        let mut slot = clock.current().unwrap_or_default();
+        let mut before = idle_after(slot).await;
+        for waited in 0.. {
+            slot += 1;
+            ensure!(waited < WARM_UP_SLOTS, "{count} workers do not keep up: raise --slot-seconds");
             let have_joined =
                 super::page(operator, "/metrics").await.contains(&format!("ditto_workers_available {count}\n"));
-            let earlier = std::mem::replace(&mut before, idle_after(1).await);
+            let earlier = std::mem::replace(&mut before, idle_after(slot).await);
             if have_joined && before.saturating_sub(earlier) * 100 >= scripts * ANSWERED_PERCENT {
                 break;
             }
         }
         let began = CpuSnapshot::now(children);
-        let runs = idle_after(options.slots).await.saturating_sub(before);
+        let runs = idle_after(slot + options.slots).await.saturating_sub(before);
         let seconds = Time::since(&began, children).by_process;
         let per_run = |name: &str| seconds.get(name).copied().unwrap_or_default() * 1e6 / runs as f64;
         let each = || names.iter().map(|name| per_run(name));
