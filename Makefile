@@ -67,7 +67,7 @@ e2e: setup
 .PHONY: npm
 npm: setup
 	cargo build --workspace --bins
-	testing/npm/run.sh
+	workflows/package-tests/run.sh
 
 # Whole networks in one thread each, made from seeds: docs/contributing.md.
 .PHONY: sim

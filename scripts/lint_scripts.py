@@ -133,7 +133,7 @@ def lint_javascript(files: list[Path]) -> dict[str, bool]:
             if not is_test(file):
                 # The npm package uses the real viem, and workflows the sandbox's subset.
                 is_package = file.is_relative_to("workflows/sdk")
-                sources["testing/npm/tsconfig.json" if is_package else "workflows/tsconfig.json"].append(named)
+                sources["workflows/package-tests/tsconfig.json" if is_package else "workflows/tsconfig.json"].append(named)
         typed = [check_types(group, directory, settings) for settings, group in sources.items()]
         return {
             "biome": run(NPM_TOOLS / "biome", "lint", "--error-on-warnings", "--colors=off", *linted),

@@ -190,9 +190,15 @@ mod tests {
             FeedFlags { values, operator: None }.for_script(&manifest, 100).await.map(|entry| entry.unwrap().1)
         };
         let good = values("95000.5").await.unwrap();
-        assert_eq!([&good["nav"]["value"], &good["btc"]["price"]], ["12.5", "9500050000000"].map(serde_json::Value::from).each_ref());
+        assert_eq!(
+            [&good["nav"]["value"], &good["btc"]["price"]],
+            ["12.5", "9500050000000"].map(serde_json::Value::from).each_ref()
+        );
         for wrong in ["", "95,000", "1e3", "0x10", "100000000000"] {
-            assert!(format!("{:#}", values(wrong).await.unwrap_err()).starts_with("--feed btc: write a price"), "{wrong}");
+            assert!(
+                format!("{:#}", values(wrong).await.unwrap_err()).starts_with("--feed btc: write a price"),
+                "{wrong}"
+            );
         }
     }
 }
