@@ -6,7 +6,7 @@ export default {
     maxWorkers: 2,
     projects: [
       { test: { ...shared, name: "network", include: ["tests/{actions,examples}.test.ts"], globalSetup: "tests/support/setup.ts" } },
-      { test: { ...shared, name: "offline", include: ["tests/{harness,project}.test.ts", "examples/*/*.test.ts"] } },
+      { test: { ...shared, name: "offline", include: ["tests/{harness,parts,project}.test.ts", "examples/*/*.test.ts"] } },
     ],
   },
 };

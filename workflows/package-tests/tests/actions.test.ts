@@ -6,7 +6,7 @@ import { parse, stringify } from "smol-toml";
 import { createWalletClient, custom, parseAbi, toHex, zeroHash } from "viem";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { directory, workflow, workflowJson } from "./support/commands";
-import { type Devnet, type User, connect, fork, keyOf } from "./support/devnet";
+import { type Devnet, type User, connect, copyChain, keyOf } from "./support/devnet";
 
 const [payee, other, token, second] = ["2", "3", "4", "5"].map((digit) => `0x${digit.repeat(40)}` as const);
 const script = "export default { run() {} };\n";
@@ -16,7 +16,7 @@ const policy = (allow: object[], more = {}) => ({ policy: { max_fee_per_gas: "10
 const event = { signature: "Sent(address indexed from, string indexed memo, int8 indexed kind, uint value)", contractAddress: token, chainId: 31337 };
 const onchain = (abi: string, condition: string, value: unknown, more = {}) => ({ onchain: { target: token, chainId: 31337, abi, onchainCondition: { condition, value }, ...more } });
 
-const chain = await fork();
+const chain = await copyChain();
 let devnet: Devnet;
 let network: actions.Network;
 let user: User;
@@ -27,9 +27,6 @@ const giveCode = (address: `0x${string}`) => user.client.setCode({ address, byte
 beforeAll(async () => {
   devnet = await connect(chain.file);
   network = devnet.network;
-  const client = await devnet.wallet("miner");
-  // Ten past ten, so that the tests of schedules see the same due times in every run.
-  await client.setNextBlockTimestamp({ timestamp: BigInt(Date.UTC(new Date().getUTCFullYear() + 1, 0, 15, 10, 10) / 1000) });
   user = await devnet.user("actions");
   for (const address of [token, second]) await giveCode(address);
 });
@@ -79,7 +76,7 @@ test.each(
       triggers: [
         onchain("name() returns (string)", "ONE_OF", ["a", "b"]),
         { onchain: { target: token, chainId: 31337, abi: "ready()" } },
-        { ...onchain("f((address a, uint b), bytes[]) returns (uint[2], bytes, int24 tick)", "GREATER_THAN", "-5", { result: "tick", args: [{ a: payee, b: 1 }, ["0xAB"]] }), once_per_crossing: true, rearm_at: "-9" },
+        { ...onchain("f((address a, uint b), bytes[]) returns (uint[2], bytes, int24 tick)", "GREATER_THAN", "-5", { result: "tick", args: [{ a: payee, b: 1 }, ["0xAB"]] }), rearm_at: "-9" },
       ],
     },
     feeds: { feeds: { nav: { signer: payee }, eth: { pyth: keyOf("eth"), signers: [other, payee], threshold: 2 } }, triggers: [{ feed: "nav" }, { feed: "eth" }] },
@@ -96,7 +93,7 @@ test.each(
     "state without limits": { state: true, ...policy([transfer], { enforce_on_chain: false }) },
     steps: {
       steps: [...[payee, other, payee].map((to) => ({ target: token, abi: transfer.call, args: [to, "7"] })), { target: payee, abi: "", value: "5" }],
-      ...policy([transfer, { target: payee, max_value: 5 }], { max_value: 5 }),
+      ...policy([{ ...transfer, where: { amount: { max: 9 } } }, { target: payee, max_value: 5 }], { max_value: 5 }),
     },
   }),
 )("publishes %s once", async (name, fields) => {
@@ -107,12 +104,15 @@ test.each(
 
 test("edits keep budgets and pauses, and take over the same runs", async () => {
   const name = "edited";
-  await publish({ name, ...policy([daily(token)]) });
-  await wait(86_400);
-  await publish({ name, ...policy([daily(second), daily(token)]) });
-  const inBerlin = await publish({ name, triggers: [{ cron: "0 10,18 * * *", time_zone: "Europe/Berlin" }], ...policy([daily(second)]) });
-  expect(inBerlin.warnings.join()).toContain("taken over");
-  const moved = await publish({ name, triggers: [{ cron: "0 10 * * *" }, { event }] });
+  const due = new Date(Number((await user.client.getBlock()).timestamp + 600n) * 1000);
+  const [minute, hour] = [due.getUTCMinutes(), due.getUTCHours()];
+  const triggers = [{ cron: `${minute} ${hour} * * *` }];
+  await publish({ name, triggers, ...policy([daily(token)]) });
+  await wait(900);
+  await publish({ name, triggers, ...policy([daily(second), daily(token)]) });
+  const inTokyo = await publish({ name, triggers: [{ cron: `${minute} ${(hour + 9) % 24} * * *`, time_zone: "asia/tokyo" }], ...policy([daily(second)]) });
+  expect(inTokyo.warnings.join()).toContain("taken over");
+  const moved = await publish({ name, triggers: [{ cron: `${(minute + 1) % 60} * * * *` }, { event }] });
   expect(moved.warnings.join()).toContain("dropped");
   await change("pause", moved.id);
   const { id } = await publish({ name, triggers: [{ event }], valid_until: 4_000_000_000, ...policy([transfer], { enforce_on_chain: false }) });
@@ -130,7 +130,7 @@ test("the eighteenth version names sixteen earlier ones", async () => {
 test("a wallet that delegates publishes, pauses and cancels; a full account makes room", async () => {
   const client = await devnet.wallet("delegating");
   const wallet = { client, account: client.account.address, key: `${directory({ key: keyOf("delegating") })}/key` };
-  await workflow(".", "account", "prepare", wallet.account, "--network", devnet.file, "--key", wallet.key, "--yes");
+  await workflow(".", "account", "prepare", "--account", wallet.account, "--network", devnet.file, "--key", wallet.key, "--yes");
   const abi = parseAbi(["function enableSession((address, uint48, uint48, bytes32))"]);
   for (let n = 1; n <= 64; n++) {
     await client.writeContractSync({ address: network.validatorModule as `0x${string}`, abi, functionName: "enableSession", args: [[toHex(n, { size: 20 }), 0, n === 9 ? 1 : 0, zeroHash]] });
@@ -143,9 +143,9 @@ test("a wallet that delegates publishes, pauses and cancels; a full account make
 
 test("lists what the command line lists", async () => {
   await change("pause", (await publish({ name: "paused" })).id);
-  await publish({ name: "expires", triggers: [{ every: 1 }], valid_until: Number((await user.client.getBlock()).timestamp) + 3600 });
+  await publish({ name: "expires", triggers: [{ every: 1 }], valid_until: Number((await user.client.getBlock()).timestamp) + 600 });
   await publish({ name: "waits", valid_after: 4_000_000_000 });
-  await wait(4000);
+  await wait(700);
   const listed = await actions.listWorkflows(user.client, { network, account: user.account, all: true });
   const { workflows } = await workflowJson(".", "list", "--all", "--no-run", "--account", user.account, "--network", devnet.file);
   expect(workflows).toMatchObject(listed.map(({ id, name, state }) => ({ workflow: Number(id), name, state })));
@@ -190,5 +190,5 @@ test.each([
 ] as [string, object][])("both refuse a mistake in %s (%#)", async (field, fields) => {
   const manifest = manifestOf(fields);
   await expect(actions.preparePublish(user.client, { network, manifest, code: script })).rejects.toMatchObject({ field });
-  await expect(workflow(directory({ "workflow.toml": stringify(manifest), "workflow.ts": script }), "publish", "--dry-run")).rejects.toThrow();
+  await expect(workflow(directory({ "workflow.toml": stringify(manifest), "workflow.ts": script }), "publish", "--dry-run")).rejects.toThrow(field.replace("manifest.", "").split(/\W/)[0]);
 });

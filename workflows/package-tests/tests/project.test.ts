@@ -21,7 +21,7 @@ test("a new project's test passes, and fails when the script is wrong", async ()
   await workflow(".", "new", dir);
   await exec(dir, "npm", "install");
   expect(await exec(dir, "npm", "test")).toContain("2 passed");
-  expect((await workflowJson(dir, "check")).findings).toContainEqual(expect.objectContaining({ what: "types", status: "ok" }));
+  expect((await workflowJson(dir, "check")).checks).toContainEqual(expect.objectContaining({ what: "types", status: "ok" }));
   writeFileSync(`${dir}/workflow.ts`, readFileSync(`${dir}/workflow.ts`, "utf8").replace("balance >=", "balance >"));
   await expect(exec(dir, "npm", "test")).rejects.toThrow("1 failed");
 });
@@ -61,6 +61,7 @@ test("a library can use viem, be CommonJS or only have an effect, and errors kee
   const files = {
     "node_modules/units/index.js": 'import { parseEther } from "viem"; export const one = parseEther("1"), plugins = [];',
     "node_modules/plugin/index.js": 'import { plugins } from "units"; import common from "common"; plugins.push(common);',
+    "node_modules/common/package.json": "{}",
     "node_modules/common/index.js": 'module.exports = require("viem").toHex(7);',
     "lib.ts": 'import "plugin";\nexport const fail = () => { throw new Error("mine"); };',
   };

@@ -69,13 +69,16 @@ function withDefaults(own, { policy, options: { paymaster }, chainId }) {
 /** Requires the exact arguments of steps, as far as there is room. @param {Limits} limits @param {Call[]} steps @param {number} gas */
 function withSteps(limits, steps, gas) {
   return limits.rules.reduceRight((before, rule, index) => {
-    const calls = new Set(steps.filter(({ to, data }) => to === rule.target && data.startsWith(rule.selector)).map(({ data }) => data));
-    if (calls.size === 0 || rule.arguments.length + rule.recipients.length > 0) return before;
-    const exact = [...calls].map((data) => {
+    const limited = [...rule.arguments.map(({ number }) => number), ...(rule.recipients.length > 0 ? [rule.recipientArgument] : [])];
+    /** @type {Map<string, Rule>} */
+    const exact = new Map();
+    for (const { data } of steps.filter(({ to, data }) => to === rule.target && data.startsWith(rule.selector))) {
       const words = (data.slice(rule.selector.length).match(/.{64}/g) ?? []).map((digits) => BigInt(`0x${digits}`));
-      return { ...rule, arguments: words.map((word, number) => ({ number, least: word, most: word })) };
-    });
-    const narrower = { budgets: before.budgets, rules: before.rules.toSpliced(index, 1, ...exact) };
+      const fixed = words.map((word, number) => ({ number, least: word, most: word })).filter(({ number }) => !limited.includes(number));
+      exact.set(`${fixed.map(({ least }) => least)}`, { ...rule, arguments: [...rule.arguments, ...fixed] });
+    }
+    if (exact.size === 0) return before;
+    const narrower = { budgets: before.budgets, rules: before.rules.toSpliced(index, 1, ...exact.values()) };
     const words = narrower.rules.reduce((sum, one) => sum + one.arguments.length + one.recipients.length, 0);
     return narrower.rules.length <= MAX_RULES && words <= MAX_WORDS && validationGas(narrower) <= gas ? narrower : before;
   }, limits);

@@ -20,6 +20,7 @@ export async function bundle(script) {
     format: "esm",
     platform: "browser",
     target: "es2023",
+    define: { global: "globalThis" },
     external: [...PROVIDED, "node:*"],
     tsconfigRaw: {},
     outfile: "workflow.js",

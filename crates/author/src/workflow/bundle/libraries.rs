@@ -20,12 +20,14 @@ pub(crate) const PIECE: &str = "node_modules";
 const PROVIDED: [&str; 2] = ["viem", "@ditto/workflow"];
 /// Minifying also removes file paths, so the hash is the same in every directory. Builds for browsers are those that
 /// need no Node modules.
-const FLAGS: [&str; 11] = [
+const FLAGS: [&str; 12] = [
     "--bundle",
     "--minify",
     "--format=esm",
     "--platform=browser",
     "--target=es2023",
+    // Otherwise lodash and others find the global object with `Function("return this")`, which a run refuses.
+    "--define:global=globalThis",
     "--line-limit=120",
     "--legal-comments=inline",
     "--tsconfig-raw={}",
