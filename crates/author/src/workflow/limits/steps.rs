@@ -15,8 +15,8 @@ const MAX_WORDS: usize = 64;
 const PAYMENTS: [(&str, u16); 3] =
     [("transfer(address,uint256)", 0), ("approve(address,uint256)", 0), ("transferFrom(address,address,uint256)", 1)];
 
-/// Replaces each rule without `where` by one for every different step that it allows, with that step's arguments. A rule
-/// stays as it is if the result would be too large, or take more than `verification_gas`.
+/// Replaces each rule by one for every different step that it allows, which fixes the arguments that `where` leaves open.
+/// A rule stays as it is if the result would be too large, or take more than `verification_gas`.
 pub(super) fn fix_arguments(limits: &mut Limits, manifest: &Manifest, verification_gas: u64) {
     let Ok(Some(declared)) = publication::declared(manifest) else { return };
     // Backwards, so that a replacement moves no rule that is still to come.
@@ -32,18 +32,21 @@ pub(super) fn fix_arguments(limits: &mut Limits, manifest: &Manifest, verificati
 }
 
 fn exact_rules(rule: &CallRule, calls: &[Call]) -> Option<Vec<CallRule>> {
-    if !rule.arguments.is_empty() || !rule.recipients.is_empty() {
-        return None;
-    }
     let mut rules = Vec::new();
     for call in calls.iter().filter(|call| Address::from(call.to) == rule.target) {
         let Some(data) = call.data.strip_prefix(rule.selector.as_slice()) else { continue };
-        let exact = CallRule { arguments: arguments_of(data), ..rule.clone() };
+        let mut exact = rule.clone();
+        exact.arguments.extend(arguments_of(data).into_iter().filter(|argument| !is_limited(rule, argument.number)));
         if !rules.contains(&exact) {
             rules.push(exact);
         }
     }
     (!rules.is_empty()).then_some(rules)
+}
+
+fn is_limited(rule: &CallRule, word: u16) -> bool {
+    rule.arguments.iter().any(|argument| argument.number == word)
+        || (!rule.recipients.is_empty() && rule.recipientArgument == word)
 }
 
 /// Fixes every word after the selector, including the offsets and lengths of dynamic arguments.
@@ -67,9 +70,7 @@ pub(crate) fn are_fixed(limits: &Limits, manifest: &Manifest) -> bool {
 pub(crate) fn open_recipients(limits: &Limits) -> Vec<String> {
     let open = |rule: &CallRule| {
         let (function, index) = PAYMENTS.iter().find(|(function, _)| keccak256(function)[..4] == rule.selector[..])?;
-        let is_limited = rule.arguments.iter().any(|argument| argument.number == *index)
-            || (!rule.recipients.is_empty() && rule.recipientArgument == *index);
-        (!is_limited).then(|| {
+        (!is_limited(rule, *index)).then(|| {
             format!("ANY recipient for {function} of {}; list yours with `where.{index} = [\"0x…\"]`", rule.target)
         })
     };
@@ -114,9 +115,15 @@ mod tests {
     }
 
     #[test]
+    fn a_bound_on_the_amount_does_not_open_the_recipient() {
+        let (_, limits) = paying([7], "where.1.min = 5", 200_000);
+        assert!(allows(&limits, 7, 5) && !allows(&limits, 7, 4) && !allows(&limits, 8, 7));
+    }
+
+    #[test]
     fn an_open_recipient_is_reported() {
         let (script, many) = (paying([], "", 200_000), paying(1..=40, "", 900_000));
-        for (manifest, limits) in [script, many, paying([7], "", 83_000), paying([7], "where.1.max = 9", 200_000)] {
+        for (manifest, limits) in [script, many, paying([7], "", 83_000)] {
             assert!(allows(&limits, 99, 1) && !are_fixed(&limits, &manifest));
             assert!(open_recipients(&limits)[0].contains("`where.0 = "));
         }
