@@ -129,12 +129,9 @@ impl InFlight {
         known.under_way.get(&workflow).map(|(_, last)| *last)
     }
 
-    /// Whether an approved operation of a workflow may still take room on the chain, where it shows within `every` slots.
-    ///
-    /// Only the first one for a nonce counts. If that has not executed, operators may have approved in different slots,
-    /// and would never be a quorum if each waited for its own.
-    pub(super) fn takes_room(&self, workflow: WorkflowId, slot: Slot, every: u64) -> bool {
-        self.known().under_way.get(&workflow).is_some_and(|(first, _)| (first + 1..first + every).contains(&slot))
+    /// The slot of the first approved operation with the same nonce as the [last one](Self::last_approved).
+    pub(super) fn first_approved(&self, workflow: WorkflowId) -> Option<Slot> {
+        self.known().under_way.get(&workflow).map(|(first, _)| *first)
     }
 
     /// Records that there was nothing to do for a workflow at a due time.

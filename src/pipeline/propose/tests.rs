@@ -297,7 +297,10 @@ async fn a_proposal_and_its_batches_fit_the_chains_room() {
         bench.find(task).await;
     }
     let batches = bench.batches();
-    assert!(batches.iter().flat_map(|batch| &batch.tasks).map(|task| task.occurrence.workflow).eq(1..=30));
+    // There is room for 30, and an incomplete batch is left out.
+    let proposed = 30 - 30 % batches[0].tasks.len() as u64;
+    assert!((24..30).contains(&proposed));
+    assert!(batches.iter().flat_map(|batch| &batch.tasks).map(|task| task.occurrence.workflow).eq(1..=proposed));
     assert!(batches.iter().all(|batch| NetworkConfig::transaction_gas(&batch.tasks) < 4_000_000));
 }
 

@@ -206,7 +206,9 @@ async fn drive(
         let spike_at =
             options.congestion.fee_spike_at.map(|index| network.config.schedule().start_seconds(window.first + index));
         let builder = Builder::new(network.chain.clone(), pool, options.congestion, network.contracts.entry_point);
-        AbortOnDropHandle::new(tokio::spawn(builder.run(spike_at, stop.clone()))).await?.map(Some)
+        AbortOnDropHandle::new(tokio::spawn(builder.run(options.block_seconds, spike_at, stop.clone())))
+            .await?
+            .map(Some)
     };
     let (submissions, ()) = tokio::try_join!(building, async { watch.run(children).await.map(|()| stop.cancel()) })?;
     if let Some(steps) = watch.steps() {

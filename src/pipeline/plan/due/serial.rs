@@ -217,10 +217,16 @@ impl Occurrences {
 /// Whether this operator waits for its last operation of a workflow. `executed` is the last one that the chain shows.
 fn is_in_flight(records: &InFlight, id: u64, slot: Slot, executed: Option<Slot>, every: u64, is_scarce: bool) -> bool {
     let is_overloaded = records.was_overloaded(slot.saturating_sub(every));
-    records.last_approved(id, executed).is_some_and(|sent| waits(sent, slot, every, is_overloaded))
-        // On a full chain, a second operation for the same nonce would take another workflow's room.
-        || (is_scarce && records.takes_room(id, slot, every))
-        // This applies in every period. Operators that alternate get back in step once a quota leaves the workflow out.
+    let last = records.last_approved(id, executed);
+    let age = records.first_approved(id).map_or(0, |first| slot.saturating_sub(first));
+    // An operation that did not execute may mean that operators are out of step. All act when a second period begins.
+    if age >= every && slot % (2 * every) == every {
+        return false;
+    }
+    // On a full chain, a second operation for the same nonce would take another workflow's room.
+    let takes_room = is_scarce && (1..every).contains(&age);
+    takes_room
+        || last.is_some_and(|sent| waits(sent, slot, every, is_overloaded))
         || records.was_just_attempted(id, slot, executed)
 }
 

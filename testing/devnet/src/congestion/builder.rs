@@ -1,4 +1,4 @@
-//! Makes a block every second: higher tips first, then the pool's transactions that fit, then lower tips.
+//! Makes the blocks: higher tips first, then the pool's transactions that fit, then lower tips.
 
 use std::fmt;
 use std::sync::Arc;
@@ -86,7 +86,12 @@ impl Builder {
     ///
     /// # Errors
     /// When anvil refuses.
-    pub async fn run(mut self, spike_at: Option<u64>, stop: CancellationToken) -> anyhow::Result<Submissions> {
+    pub async fn run(
+        mut self,
+        block_seconds: u64,
+        spike_at: Option<u64>,
+        stop: CancellationToken,
+    ) -> anyhow::Result<Submissions> {
         let usual_gas = self.chain.block_gas().await?;
         let block_gas = self.options.full_chain.unwrap_or(usual_gas);
         for sender in (0..=LOW_FILLERS).map(filler_account) {
@@ -95,8 +100,9 @@ impl Builder {
         }
         self.chain.stop_mining().await?;
         self.chain.set_block_gas(block_gas).await?;
+        let block_ms = block_seconds * 1_000;
         while !stop.is_cancelled() {
-            tokio::time::sleep(Duration::from_millis(1_010 - SystemClock.now_ms() % 1_000)).await;
+            tokio::time::sleep(Duration::from_millis(block_ms + 10 - SystemClock.now_ms() % block_ms)).await;
             let has_spiked = spike_at.is_some_and(|second| SystemClock.now_ms() / 1_000 >= second);
             self.build(block_gas, if has_spiked { SPIKE * BASE_FEE } else { BASE_FEE }).await?;
         }
