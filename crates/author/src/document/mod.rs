@@ -35,6 +35,7 @@ use ditto_workflow::registry::triggers::{
     cron_names_a_day,
 };
 use field::Field;
+pub(crate) use schedule::mistake as schedule_mistake;
 
 /// A value as the word that represents it in call data; `None` for types without such a word.
 ///
@@ -343,7 +344,7 @@ fn cron(params: &Field<'_>) -> Result<PublishedTrigger, ImportError> {
     // The registry requires single spaces between fields.
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     Trigger::parse(KIND_CRON, text.as_bytes()).map_err(|error| {
-        let example = "write minute, hour, day of month, month and day of week, in UTC: \"*/5 * * * *\"";
+        let example = "write minute, hour, day of month, month and day of week: \"*/5 * * * *\"";
         field.wrong(match schedule::mistake(&text) {
             Some(mistake) => format!("{text:?}: {mistake}"),
             None => format!("{error}; {example}"),

@@ -10,7 +10,7 @@ const FIELDS: [(&str, u64, u64, &[&str]); 5] = [
 ];
 
 /// The first mistake that has a known correction.
-pub(super) fn mistake(schedule: &str) -> Option<String> {
+pub(crate) fn mistake(schedule: &str) -> Option<String> {
     // With another number of fields, each could be mistaken for the next.
     let fields: Vec<&str> = schedule.split_whitespace().collect();
     if fields.len() != FIELDS.len() {

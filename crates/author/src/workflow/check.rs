@@ -317,6 +317,7 @@ fn start(project: &Project) -> Finding {
             args_json: manifest.args_json(),
             chains: manifest.chain_ids().into_iter().collect(),
             edition: EDITION,
+            additions: super::state::additions(manifest, Some(Default::default())),
             events,
             ..Input::default()
         },

@@ -23,7 +23,7 @@ const SHOWN_BYTES: usize = 32;
 
 /// Functions of tokens, vaults and wrapped ether (ERC-20, 721, 4626). Scripts import these from a package, so their
 /// own strings do not contain them.
-const STANDARD: [&str; 33] = [
+const STANDARD: [&str; 35] = [
     "function name() view returns (string)",
     "function symbol() view returns (string)",
     "function decimals() view returns (uint8)",
@@ -50,6 +50,9 @@ const STANDARD: [&str; 33] = [
     "error ERC20InsufficientAllowance(address spender, uint256 allowance, uint256 needed)",
     "error ERC20InvalidReceiver(address receiver)",
     "error SafeERC20FailedOperation(address token)",
+    // The SDK's own calls to the registry.
+    "function stateOf(address account, address sessionKey) view returns (bytes)",
+    "function saveState(address sessionKey, bytes state)",
     // Of OpenZeppelin's other contracts, which most projects use.
     "error OwnableUnauthorizedAccount(address account)",
     "error AccessControlUnauthorizedAccount(address account, bytes32 neededRole)",

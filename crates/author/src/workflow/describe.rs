@@ -1,6 +1,8 @@
 //! Describes triggers and limits as text.
 
 use alloy::primitives::{I256, U256};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_workflow::registry::options::Options;
 use serde_json::Value;
 
 use super::decoder::{Decoder, bytes};
@@ -9,7 +11,6 @@ use super::publication;
 use super::rehearsal::Unit;
 use super::tokens::counts_token;
 use super::units::{counted, date};
-use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Comparison, Condition, PublishedTrigger, Reading, Trigger};
 
 const EVERY_SLOT: &str = "in every slot";
@@ -51,6 +52,7 @@ pub(crate) fn window((after, until): (u64, u64)) -> Option<String> {
 fn trigger(table: &TriggerTable, published: &PublishedTrigger) -> String {
     match (table, Trigger::parse(published.kind, &published.data)) {
         (TriggerTable { published: Some(one), .. }, _) => self::published(one.kind, &one.data, &Decoder::standard()),
+        (_, Ok(Trigger::Calendar(_))) => self::published(published.kind, &published.data, &Decoder::default()),
         (TriggerTable { cron: Some(schedule), .. }, _) => format!("by the clock: {schedule} (UTC)"),
         (TriggerTable { every: Some(every), phase, .. }, _) => match phase {
             None | Some(0) if *every == 1 => EVERY_SLOT.to_owned(),
@@ -60,7 +62,7 @@ fn trigger(table: &TriggerTable, published: &PublishedTrigger) -> String {
         (TriggerTable { feed: Some(name), .. }, _) => new_value(name),
         (TriggerTable { event: Some(params), .. }, _) => event(params),
         (TriggerTable { onchain: Some(params), .. }, Ok(Trigger::Condition(condition))) => {
-            format!("while {} {}", called(params), wanted(params, condition.comparison))
+            format!("while {} {}{}", called(params), wanted(params, condition.comparison), crossing(table))
         }
         _ => String::new(),
     }
@@ -74,6 +76,30 @@ fn new_value(feed: &str) -> String {
 pub(crate) fn with_feeds(triggers: impl Iterator<Item = String>, options: &Options) -> Vec<String> {
     let others = triggers.filter(|text| options.feed_triggers.is_empty() || text != EVERY_SLOT);
     options.feed_triggers.iter().map(|name| new_value(name)).chain(others).collect()
+}
+
+/// The addition to a condition's description if it fires once for each crossing.
+pub(crate) fn crossing(table: &TriggerTable) -> String {
+    if table.is_crossing() { once_until(table.rearm_at.as_ref().map(|level| text(Some(level)))) } else { String::new() }
+}
+
+fn once_until(level: Option<String>) -> String {
+    format!(", once per crossing{}", level.map(|level| format!(" (re-armed at {level})")).unwrap_or_default())
+}
+
+/// Describes the triggers of a published workflow.
+pub(crate) fn all_published(workflow: &WorkflowRegistry::Workflow, known: &Decoder) -> impl Iterator<Item = String> {
+    let crossing = Options::read(&String::from_utf8_lossy(&workflow.args)).unwrap_or_default().crossing;
+    (0..=u8::MAX).zip(&workflow.triggers).map(move |(index, one)| {
+        let mut text = published(one.kind, &one.data, known);
+        if let Some(crossing) = crossing.filter(|crossing| crossing.trigger == index)
+            && let Ok(condition) = Condition::parse(&one.data)
+        {
+            text +=
+                &once_until(crossing.rearm_at.map(|level| value(condition.reading, &level.0, unit(&condition, known))));
+        }
+        text
+    })
 }
 
 /// Describes a published trigger, in hexadecimal if its signature is unknown.

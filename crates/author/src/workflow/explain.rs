@@ -103,11 +103,16 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
             ),
         ),
         Outcome::ReadFailed => of_read(facts),
+        Outcome::BadOutput { message } if message.starts_with("state") => (
+            format!("The state cannot be saved: {message}"),
+            None,
+            "Keep only what later runs need: numbers, bigints, strings, booleans, arrays and plain objects.".into(),
+        ),
         Outcome::BadOutput { message } => (
             format!("The value that `run` returned is not a list of calls: {message}"),
             None,
             "Return `[{ to, value, data }]` with `to` an address, `value` a bigint of wei and `data` 0x-hexadecimal \
-             (both may be left out), or return nothing."
+             (both may be left out), or return nothing. `{ calls, state }` needs `state = true` in workflow.toml."
                 .into(),
         ),
         Outcome::Crashed => (

@@ -14,7 +14,7 @@ const INSTEAD: [(&[&str], &str); 6] = [
     ),
     (
         &["node-cron", "cron", "node-schedule", "croner"],
-        "The schedule is set in workflow.toml, in UTC: `cron = \"0 9 * * *\"` under [[triggers]]. The code is what one run does.",
+        "The schedule is set in workflow.toml: `cron = \"0 9 * * *\"` under [[triggers]]. The code is what one run does.",
     ),
     (
         &["axios", "node-fetch", "got", "ky", "undici", "http", "https", "node:http", "node:https"],

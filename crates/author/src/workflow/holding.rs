@@ -62,7 +62,7 @@ pub(crate) async fn triggers(
             _ => None,
         };
         if unit.is_some() {
-            words = describe::published(one.kind, &one.data, known);
+            words = describe::published(one.kind, &one.data, known) + &describe::crossing(table);
         }
         let at = |chain: u64| chains.get(&chain).zip(blocks.get(&chain));
         let (holds, detail) = match &trigger {

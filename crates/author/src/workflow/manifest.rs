@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, keccak256};
+use alloy::sol_types::SolCall;
 use chrono::DateTime;
+use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
 use ditto_protocol::clock::SlotSchedule;
@@ -14,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use super::amount::Amount;
 use ditto_workflow::feeds::Source;
 use ditto_workflow::registry::triggers::PublishedTrigger;
+use ditto_workflow::state::Store;
 
 /// Variables with this prefix override the file. RPC URLs with passwords belong there.
 const PREFIX: &str = "WORKFLOW_";
@@ -63,6 +66,9 @@ pub struct Manifest {
     /// Whether one of the event triggers is enough. Default: all triggers must be due.
     #[serde(default)]
     pub any_event: bool,
+    /// Whether runs can save a value that later runs read as `ctx.state`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub state: bool,
     /// For how many hours a missed run is still made. Default: 24.
     #[serde(default)]
     pub late_hours: Option<u64>,
@@ -137,8 +143,11 @@ pub enum Form {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct TriggerTable {
-    /// Cron schedule with five fields, in UTC.
+    /// Cron schedule with five fields.
     pub cron: Option<String>,
+    /// Only with `cron`: an IANA name such as `Europe/Berlin`. Default: UTC.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
     /// Slots between two runs.
     pub every: Option<u64>,
     /// Only with `every`: runs in the slots whose number has this remainder.
@@ -151,6 +160,12 @@ pub struct TriggerTable {
     /// A condition on the result of a view function: `target`, `abi`, `args`, `chainId`, `onchainCondition`, as in
     /// Ditto's documents.
     pub onchain: Option<serde_json::Value>,
+    /// Only with `onchain`: after a success, the condition must become false before it fires again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub once_per_crossing: Option<bool>,
+    /// The value that the result must reach before it fires again. Implies `once_per_crossing`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rearm_at: Option<serde_json::Value>,
     /// The triggers from the registry, which replace the ones above. Only manifests that are created from a published
     /// workflow have them.
     #[serde(skip)]
@@ -290,7 +305,39 @@ impl Default for PolicyTable {
     }
 }
 
+impl TriggerTable {
+    /// Whether it fires once for each crossing.
+    pub(crate) fn is_crossing(&self) -> bool {
+        self.once_per_crossing == Some(true) || self.rearm_at.is_some()
+    }
+}
+
 impl Manifest {
+    /// Where its state is stored, if it has any and the contracts are known.
+    pub(crate) fn store(&self) -> Option<Store> {
+        let (registry, session_key) = (self.contracts()?.registry, self.session_key(self.account.unwrap_or_default()));
+        self.state.then_some(Store { registry, session_key })
+    }
+
+    /// The allowed calls: the author's, and the one that saves this workflow's state. A follower without calls of its
+    /// own leaves that one to its curator, too.
+    pub(crate) fn allowed(&self) -> Vec<AllowTable> {
+        let mut allowed = self.policy.allow.clone();
+        if let Some(store) = self.store().filter(|_| self.follow.is_none() || !allowed.is_empty()) {
+            // A policy that was read from the chain has it already, by its selector.
+            let selector = Some(alloy::hex::encode_prefixed(saveStateCall::SELECTOR));
+            allowed.retain(|allow| allow.target != store.registry || allow.call != selector);
+            allowed.push(AllowTable {
+                target: store.registry,
+                call: Some("saveState(address sessionKey, bytes state)".into()),
+                max_value: Amount::default(),
+                bounds: [("sessionKey".to_owned(), store.session_key.to_string().into())].into_iter().collect(),
+                budget: None,
+            });
+        }
+        allowed
+    }
+
     /// Path of the TypeScript, relative to the file.
     #[must_use]
     pub fn code(&self) -> &Path {

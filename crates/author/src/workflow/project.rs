@@ -173,7 +173,8 @@ fn plain(text: &str) -> String {
 /// Adds advice to an error in the manifest, for the most common mistakes.
 fn advised(error: &str) -> String {
     /// Top-level keys, which must precede the first table in TOML.
-    const TOP: [&str; 11] = [
+    const TOP: [&str; 12] = [
+        "state",
         "count",
         "interval",
         "valid_after",
@@ -192,6 +193,9 @@ fn advised(error: &str) -> String {
             "{error}\n`{key}` belongs at the top of the file, before the first [table]: in TOML what follows a table's name \
              belongs to it"
         );
+    }
+    if ["`time_zone`:", "`timezone`:"].iter().any(|key| error.contains(key)) {
+        return format!("{error}\nWrite `time_zone` in the [[triggers]] table, next to `cron`");
     }
     for list in ["triggers", "policy.allow", "steps"] {
         if error.contains(&format!("`{list}`")) && (error.contains("sequence") || error.contains("list")) {

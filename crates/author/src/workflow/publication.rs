@@ -5,16 +5,18 @@ use std::collections::BTreeSet;
 use alloy::json_abi::Function;
 use alloy::primitives::{Address, FixedBytes};
 use alloy::sol_types::SolValue;
+use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
 use ditto_protocol::task::WorkflowId;
 
-use super::limits;
 use super::manifest::{AllowTable, Manifest, TriggerTable};
 use super::project::Declared;
 use super::schedule;
+use super::{calendar, crossing, limits};
 use crate::document::signature::{self, Structs};
 use crate::document::{self, Options, TriggerKind};
 use ditto_workflow::policy::{Policy, Rule, rule_of_paymaster};
+use ditto_workflow::registry::crossing::CrossingOption;
 use ditto_workflow::registry::options;
 use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT, MAX_TRIGGERS, PublishedTrigger, Trigger};
 
@@ -97,12 +99,12 @@ fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<Publ
     let wrong = |problem: String| ManifestError::new(format!("triggers[{index}]"), problem);
     let documented = |kind: TriggerKind, name: &str, params: &serde_json::Value| {
         let path = format!("triggers[{index}].{name}");
-        document::single_trigger(kind, params, &path, options).map_err(|error| match kind {
-            // In a document, a schedule is one of several parameters; in a manifest it is the whole value.
-            TriggerKind::Cron => ManifestError::new(path, error.problem),
-            _ => ManifestError::new(error.path, error.problem),
-        })
+        document::single_trigger(kind, params, &path, options)
+            .map_err(|error| ManifestError::new(error.path, error.problem))
     };
+    if table.time_zone.is_some() && table.cron.is_none() {
+        return Err(wrong("only a schedule has a `time_zone`: move it next to `cron`".into()));
+    }
     match table {
         TriggerTable { published: Some(published), .. } => Ok(published.clone()),
         // Operators look for a new value in every slot. The options name the feed.
@@ -111,11 +113,8 @@ fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<Publ
         }
         TriggerTable { feed: Some(_), .. } => Err(wrong("`feed` needs a [[triggers]] table of its own".into())),
         TriggerTable { cron: Some(schedule), every: None, phase: None, event: None, onchain: None, .. } => {
-            if schedule.split_whitespace().nth(2).is_some_and(|days| days.split(',').any(|day| day.eq_ignore_ascii_case("L"))) {
-let problem = "`L` is not supported. To run as a month ends, write `0 0 1 * *`: midnight after its last day";
-return Err(wrong(problem.into()));
-}
-documented(TriggerKind::Cron, "cron", &serde_json::json!({ "schedule": schedule }))
+            calendar::trigger(schedule, table.time_zone.as_deref())
+                .map_err(|(key, problem)| ManifestError::new(format!("triggers[{index}].{key}"), problem))
         }
         TriggerTable { cron: None, every: Some(0), event: None, onchain: None, .. } => Err(wrong(
             "`every` is 0, and no slot comes after 0 slots: write `every = 1` for each slot, and `count = 1` at the top of the file \
@@ -148,6 +147,9 @@ pub fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> 
     if manifest.code.is_some() {
         return Err(ManifestError::new("code", "there are [[steps]] as well: keep the script or the steps"));
     }
+    if manifest.state {
+        return Err(ManifestError::new("state", "only a script can use it, and there are [[steps]]: remove the key"));
+    }
     if !manifest.args.is_empty() {
         let problem = "the [[steps]] are made as they are written, nothing reads arguments: remove the table";
         return Err(ManifestError::new("args", problem));
@@ -164,12 +166,13 @@ pub fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> 
 /// Names the rule.
 pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
     let table = &manifest.policy;
-    if table.allow.is_empty() && manifest.follow.is_none() {
+    let allowed = manifest.allowed();
+    if allowed.is_empty() && manifest.follow.is_none() {
         let problem = "nothing is allowed, so every run would be refused: add a [[policy.allow]] table";
         return Err(ManifestError::new("policy.allow", problem));
     }
     let mut rules: Vec<Rule> = Vec::with_capacity(table.allow.len());
-    for (index, allow) in table.allow.iter().enumerate() {
+    for (index, allow) in allowed.iter().enumerate() {
         let key = format!("policy.allow[{index}]");
         let selector = selector(allow).map_err(|problem| ManifestError::new(format!("{key}.call"), problem))?;
         if allow.call.is_some() && selector == FixedBytes::ZERO {
@@ -232,8 +235,11 @@ pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
 pub fn policy_so_far(manifest: &Manifest) -> Result<Policy, ManifestError> {
     let table = &manifest.policy;
     if table.allow.is_empty() {
+        let rule = |allow: &AllowTable| {
+            Some(Rule { target: allow.target, selector: selector(allow).ok()?, maxValue: allow.max_value.0 })
+        };
         return Ok(Policy {
-            rules: Vec::new(),
+            rules: manifest.allowed().iter().filter_map(rule).collect(),
             maxValuePerOp: table.max_value.0,
             maxCallGas: table.max_call_gas.into(),
             maxFeePerGas: u128::try_from(table.max_fee_per_gas.0).unwrap_or(u128::MAX),
@@ -291,6 +297,33 @@ pub(super) fn feed_triggers(manifest: &Manifest) -> Result<BTreeSet<String>, Man
     checked.map(|()| names).map_err(|error| ManifestError::new("feeds", error.to_string()))
 }
 
+/// The option for the trigger that fires once for each crossing.
+pub(super) fn crossing_option(manifest: &Manifest) -> Result<Option<CrossingOption>, ManifestError> {
+    if !manifest.triggers.iter().any(TriggerTable::is_crossing) {
+        return Ok(None);
+    }
+    crossing::option(&manifest.triggers, &triggers(manifest)?)
+        .map_err(|(key, problem)| ManifestError::new(key, problem))
+}
+
+/// Refuses state, crossings and calendars on a network whose operators would never run them.
+pub(super) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(), ManifestError> {
+    let rules = edition.rules();
+    let is_calendar = |one: &PublishedTrigger| matches!(Trigger::parse(one.kind, &one.data), Ok(Trigger::Calendar(_)));
+    let (key, what, instead) = if manifest.state && !rules.third_sdk {
+        ("state", "state between runs", "keep the value in a contract")
+    } else if !rules.crossings && manifest.triggers.iter().any(TriggerTable::is_crossing) {
+        ("triggers", "`once_per_crossing` or `rearm_at`", "limit the runs with `count` or `interval`")
+    } else if !rules.calendars && triggers(manifest).unwrap_or_default().iter().any(is_calendar) {
+        ("triggers", "`time_zone` or `L`", "write the schedule in UTC, and `0 0 1 * *` for a month's end")
+    } else {
+        return Ok(());
+    };
+    let problem =
+        format!("{what} needs the third edition, which this network does not follow yet. Until then, {instead}");
+    Err(ManifestError::new(key, problem))
+}
+
 /// Values of a publication that the manifest does not contain.
 #[derive(Clone, Debug, Default)]
 pub struct Beside {
@@ -338,6 +371,12 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
     };
     let (feeds, feed_triggers) = (manifest.feeds.clone(), feed_triggers(manifest)?);
     let options_wanted = options::Options { feeds, feed_triggers, ..options_wanted };
+    let (state, crossing) = (manifest.state, crossing_option(manifest)?);
+    if overlap && (state || crossing.is_some()) {
+        let problem = "with `state` or `once_per_crossing`, each run must see the result of the last one: remove it";
+        return Err(ManifestError::new("overlap", problem));
+    }
+    let options_wanted = options::Options { state, crossing, ..options_wanted };
     let with_name = options::Options { name: manifest.name.clone(), ..options_wanted.clone() };
     // Leaves the name out if there is no room for it.
     if let Some(written) = with_name.write(&args).filter(|written| named && written.len() <= MAX_ARGS) {
@@ -414,6 +453,41 @@ mod tests {
         assert_eq!(triggers(&manifest).unwrap()[0].kind, ditto_workflow::registry::triggers::KIND_EVENT);
         let elsewhere = load(&GOOD.replace("cron = \"0 * * * *\"", &event.replace('\n', " ").replace("31337", "10")));
         assert!(triggers(&elsewhere.unwrap()).unwrap_err().problem.contains("chain 10"));
+    }
+
+    const BELOW: &str = "onchain = { target = \"0x0000000000000000000000000000000000000002\", abi = \"f() returns (int256)\", \
+                         args = [], chainId = 31337, onchainCondition = { condition = \"LESS_THAN\", value = -5 } }";
+
+    fn with(top: &str, trigger: &str) -> Manifest {
+        load(&format!("{top}\n{}", GOOD.replace("cron = \"0 * * * *\"", trigger))).unwrap()
+    }
+
+    #[test]
+    fn a_crossing_names_its_trigger_and_level() {
+        let manifest = with("", &format!("every = 2\n[[triggers]]\n{BELOW}\nrearm_at = -1"));
+        let options = options::Options::read(&published_args(&manifest, Beside::default()).unwrap()).unwrap();
+        assert_eq!(options.crossing, Some(CrossingOption { trigger: 1, rearm_at: Some(U256::MAX.into()) }));
+        for (top, trigger, expected) in [
+            ("", format!("{BELOW}\nrearm_at = -6"), "`triggers[0].rearm_at`: the condition still holds"),
+            ("", format!("{BELOW}\nrearm_at = \"5%\""), "`triggers[0].rearm_at`"),
+            ("", format!("{BELOW}\nrearm_at = 1\nonce_per_crossing = false"), "remove one"),
+            ("", format!("{BELOW}\nrearm_at = 1\n[[triggers]]\n{BELOW}\nrearm_at = 1"), "only one"),
+            ("", "every = 1\nonce_per_crossing = true".into(), "only an `onchain` trigger"),
+            ("overlap = true", format!("{BELOW}\nonce_per_crossing = true"), "`overlap`"),
+            ("overlap = true\nstate = true", "every = 1".into(), "`overlap`"),
+        ] {
+            let error = published_args(&with(top, &trigger), Beside::default()).unwrap_err().to_string();
+            assert!(error.contains(expected), "{trigger}: {error}");
+        }
+    }
+
+    #[test]
+    fn earlier_editions_refuse_state_crossings_and_calendars() {
+        let crossing = format!("{BELOW}\nrearm_at = 1");
+        for manifest in [with("state = true", "every = 1"), with("", &crossing), with("", "cron = \"0 9 L * *\"")] {
+            assert_eq!(Edition::ALL.map(|edition| check_edition(&manifest, edition).is_ok()), [false, false, true]);
+        }
+        assert_eq!(check_edition(&load(GOOD).unwrap(), Edition::One), Ok(()));
     }
 
     #[test]

@@ -14,6 +14,7 @@ use super::nodes::Block;
 use super::recorder::RecordedRead;
 use super::rehearsal::{Change, Log};
 use super::sponsor::Sponsor;
+pub use super::state::StateChange;
 use super::units::digits;
 
 /// The result of a run.
@@ -36,6 +37,9 @@ pub struct RunReport {
     pub outcome: &'static str,
     /// Whether a run with nothing to do discards its events.
     pub discards: bool,
+    /// The state before and after the run, if the workflow keeps one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state: Option<StateChange>,
     /// The problem and its fix, if the run failed.
     pub problem: Option<Problem>,
     /// The calls that the run returned.

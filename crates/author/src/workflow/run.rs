@@ -34,6 +34,7 @@ use super::recorder::Recorder;
 use super::report::{self, ChainBlock, Cost, Problem, RunReport, Trial, Used};
 use super::sdk;
 use super::sponsor::{self, Sponsor};
+use super::state::{self, StateChange};
 use super::tokens::Units;
 use super::{cost, hazards, holding, limits, publication, show, trial, verdict};
 use ditto_workflow::dry_run::with_margin;
@@ -62,6 +63,9 @@ pub struct RunOptions {
     /// Use this JSON object for `ctx.args` instead of the manifest's
     #[arg(long, value_name = "JSON")]
     pub args: Option<String>,
+    /// Use this JSON for `ctx.state` instead of the saved state: a bigint is written "5n", and `null` is no state
+    #[arg(long, value_name = "JSON", allow_hyphen_values = true)]
+    pub state: Option<String>,
     /// The workflow's id in the registry, for `ctx.workflow`, `ctx.occurrence` and the seed of `Math.random`
     #[arg(long, default_value_t = 1)]
     pub id: WorkflowId,
@@ -143,6 +147,9 @@ pub(super) async fn simulate_with(
         blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
     let edition = blocks[&manifest.target_chain].rules.edition;
     feeds::check_edition(manifest, edition)?;
+    publication::check_edition(manifest, edition)?;
+    let (rpc, block) = (&chains[&manifest.target_chain], &blocks[&manifest.target_chain]);
+    let state = state::initial(manifest, options.state.as_deref(), rpc, block.hash).await?;
     let sdk = published_sdk.unwrap_or_else(|| sdk::of(edition));
     let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
 
@@ -156,6 +163,7 @@ pub(super) async fn simulate_with(
             sandboxed(project, options, (&pinned, &pins), events, reads.clone(), config.clone()).await?
         }
     };
+    let state = state.map(|before| StateChange::of(manifest, &before, &mut made.report.outcome));
     // The sandbox reports `return "discard"` as a run without calls.
     let discards = matches!(&made.report.outcome, Outcome::Calls(calls) if calls.is_empty());
     if discards {
@@ -167,8 +175,7 @@ pub(super) async fn simulate_with(
     }
     let mut described = described(project, &made, &pinned, &known, notes, &limits);
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
-    let (rpc, block) = (&chains[&manifest.target_chain], &blocks[&manifest.target_chain]);
-    described.discards = discards;
+    (described.discards, described.state) = (discards, state);
     if !edition.rules().discards && (discards || sdk::may_discard(&project.code)) {
         let problem =
             "`return \"discard\"` needs the third edition: this network refuses such a run, and keeps its events";
@@ -180,7 +187,8 @@ pub(super) async fn simulate_with(
         }
     }
     // Without a trigger that can be read, the report has no line about any.
-    described.warnings.extend(publication::triggers(manifest).err().map(|error| error.to_string()));
+    let triggers = publication::triggers(manifest).and_then(|_| publication::crossing_option(manifest));
+    described.warnings.extend(triggers.err().map(|error| error.to_string()));
     for hazard in hazards::of(project) {
         let words = hazard.in_words(project);
         if hazard.severity == Severity::Wrong {
@@ -382,7 +390,7 @@ async fn sandboxed(
             events: events.0,
             more_events: events.1,
             priority_fee_wei: rules.terms.priority_fee_wei,
-            additions: serde_json::Map::new(),
+            additions: state::additions(manifest, options.state.as_deref().map(state::parse).transpose()?),
         },
         limits: config.limits.clone(),
         until: None,
@@ -497,6 +505,7 @@ fn described(
         timestamp_ms: pinned.seconds.saturating_mul(1_000),
         outcome: report.outcome.kind(),
         discards: false,
+        state: None,
         problem,
         used: Used {
             wall_ms: report.wall.as_secs_f64() * 1_000.0,

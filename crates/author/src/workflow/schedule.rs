@@ -1,5 +1,7 @@
 //! Finds schedules that do not mean what most people expect: by crontab(5), or because all triggers must hold at once.
 
+use std::collections::BTreeMap;
+
 use super::manifest::{Manifest, TriggerTable};
 use crate::document;
 use ditto_workflow::registry::triggers::{KIND_CRON, Trigger, crons_have_a_common_minute};
@@ -36,15 +38,21 @@ fn split(table: &TriggerTable) -> Option<Vec<TriggerTable>> {
 /// Why published triggers never hold at once, and what to write instead; `None` if they may.
 #[must_use]
 pub(crate) fn never_together<'a>(published: impl IntoIterator<Item = (u8, &'a [u8])>) -> Option<String> {
-    let (mut schedules, mut intervals) = (Vec::new(), Vec::new());
+    let (mut by_zone, mut intervals) = (BTreeMap::<&str, Vec<&str>>::new(), Vec::new());
     for (kind, data) in published {
         match Trigger::parse(kind, data) {
-            Ok(Trigger::Cron(_)) => schedules.extend(std::str::from_utf8(data)),
+            Ok(trigger) if trigger.is_cron() => {
+                let text = std::str::from_utf8(data).unwrap_or_default();
+                let (fields, zone) = text.split_once('@').unwrap_or((text, "UTC"));
+                by_zone.entry(zone).or_default().push(fields);
+            }
             Ok(Trigger::Interval { every, phase }) => intervals.push((every, phase)),
             _ => {}
         }
     }
-    let (named, merged) = if schedules.len() > 1 && !crons_have_a_common_minute(&schedules) {
+    let disjoint =
+        by_zone.into_values().find(|schedules| schedules.len() > 1 && !crons_have_a_common_minute(schedules));
+    let (named, merged) = if let Some(schedules) = disjoint {
         let named: Vec<String> = schedules.iter().map(|schedule| format!("`{schedule}`")).collect();
         (named, document::any_of(&schedules))
     } else {
@@ -78,7 +86,10 @@ fn meet((every, phase): (u64, u64), (other, other_phase): (u64, u64)) -> bool {
 pub(crate) fn doubts(manifest: &Manifest) -> Vec<String> {
     let schedules = manifest.triggers.iter().filter_map(|table| table.cron.as_deref());
     // Invalid schedules are rejected elsewhere.
-    schedules.filter(|schedule| Trigger::parse(KIND_CRON, schedule.as_bytes()).is_ok()).flat_map(of).collect()
+    schedules
+        .filter(|schedule| Trigger::parse(KIND_CRON, format!("{schedule}@UTC").as_bytes()).is_ok())
+        .flat_map(of)
+        .collect()
 }
 
 fn of(schedule: &str) -> Vec<String> {
@@ -106,13 +117,13 @@ fn of(schedule: &str) -> Vec<String> {
     let (last, latest) = (listed().min().unwrap_or_default(), listed().max().unwrap_or_default());
     if last < 28 && latest > 28 && *months == "*" && *weekdays == "*" {
         found.push(format!(
-            "the run on day {latest} is left out in months without that day: for every month, write at most 28"
+            "the run on day {latest} is left out in months without that day: for every month, write `L` (its last day) or at most 28"
         ));
     }
     if last > 28 && *months == "*" && *weekdays == "*" {
         let without = if last == 31 { "months of 30 days and February are" } else { "February is" };
         found.push(format!(
-            "{without} left out, because they have no day {last}: for every month, write at most 28{}",
+            "{without} left out, because they have no day {last}: for every month, write `L` (its last day) or at most 28{}",
             if last == 29 { ", except in leap years" } else { "" }
         ));
     }

@@ -10,7 +10,8 @@ use super::watch::network::Network;
 use super::watch::recent;
 
 /// Members that a script can use without an import, each with the first SDK that has it.
-const MEMBERS: [(&str, Sdk); 5] = [
+const MEMBERS: [(&str, Sdk); 6] = [
+    ("ctx.state", Sdk::Three),
     ("ctx.events", Sdk::Two),
     (".moreEvents", Sdk::Two),
     (".multicall", Sdk::Two),

@@ -44,6 +44,9 @@ pub(crate) fn run(project: &Project, report: &RunReport) {
         println!();
         report.calls.iter().for_each(call);
     }
+    if let Some(state) = &report.state {
+        entry("state", &state.in_words());
+    }
     for log in report.events.iter().filter(|log| log.address != ETHER).take(LOGS) {
         let words = log.decoded.clone().unwrap_or_else(|| match log.topics.first() {
             Some(topic) => format!("event {topic}"),
@@ -152,6 +155,9 @@ fn headline(report: &RunReport) {
 fn ended(report: &RunReport) -> (bool, String) {
     let (name, calls) = (&report.workflow, || counted(report.calls.len(), "call"));
     let (good, ended) = match (report.outcome, report.good()) {
+        (_, true) if report.state.as_ref().is_some_and(|state| state.only_saves) => {
+            (true, format!("{name} only saves its state"))
+        }
         ("calls", true) => (true, format!("{name} makes {}", calls())),
         ("calls", false) => (false, format!("{name} returned {}, which operators would refuse", calls())),
         ("nothing_to_do", _) if report.discards => (true, format!("{name} discards its events")),

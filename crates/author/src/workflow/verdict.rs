@@ -43,6 +43,7 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
             breach => breach.to_string(),
         });
     }
+    breaches.extend(manifest.store().and_then(|store| store.check(calls).err()).map(|error| error.to_string()));
     // Errors in the limits are reported where the policy is read.
     let limits = limits::of(manifest).ok().flatten();
     let limits = limits.map(|limits| limits.in_units(&known.units.all_here()));

@@ -21,6 +21,7 @@ mod payments;
 mod published;
 mod registration;
 mod sponsored;
+mod state;
 mod submissions;
 
 use std::path::PathBuf;
@@ -46,7 +47,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 19] = [
+static STORIES: [Story; 22] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -56,6 +57,9 @@ static STORIES: [Story; 19] = [
     ("watched", after_publishing::a_published_workflow_is_paused_explained_and_watched),
     ("edited", after_publishing::an_edit_reports_its_due_time_and_operations_in_flight),
     ("upkeep", after_publishing::an_automation_compatible_contract_works_unchanged),
+    ("state: saved", state::a_trailing_stop_remembers_its_high_and_sells_once),
+    ("state: crossing", state::a_condition_pays_once_for_each_crossing),
+    ("state: time zone", state::a_schedule_follows_its_time_zone),
     ("money", money::an_owner_knows_what_is_signed_and_can_end_all_of_it),
     ("resting", money::a_suspended_workflow_runs_again_when_republished),
     ("curated", curated::an_update_reaches_followers_after_their_notice_period),

@@ -108,7 +108,7 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
         let steps = announcing(&project, &rpc, registry, &block, name, &versions).await?;
         if !steps.is_empty() {
             warnings = waiting(&versions, block.timestamp);
-            warnings.extend(expected::of(&everywhere, &block, Default::default()).await.warnings);
+            warnings.extend(expected::of(&everywhere, &block, Default::default(), false).await.warnings);
         }
         steps
     };

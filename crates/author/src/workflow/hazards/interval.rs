@@ -1,7 +1,7 @@
 //! Finds an `interval` that is meant as a safeguard for a schedule, but drops some of its runs.
 
 use ditto_protocol::network::Edition;
-use ditto_workflow::registry::triggers::{KIND_CRON, KIND_INTERVAL};
+use ditto_workflow::registry::triggers::{KIND_CRON, KIND_INTERVAL, Trigger};
 
 use crate::workflow::manifest::Manifest;
 use crate::workflow::{due, publication};
@@ -18,8 +18,18 @@ pub(crate) fn warning(manifest: &Manifest, edition: Option<Edition>, now: u64) -
     let mut times = times_from(now)?;
     // A search covers one year, which has only eleven gaps between monthly runs.
     times.extend(times_from(times.last()?.1.timestamp().unsigned_abs() + 1)?);
-    let gaps: Vec<_> =
-        times.windows(2).map(|pair| ((pair[1].1 - pair[0].1).num_seconds().unsigned_abs(), pair[1].1)).collect();
+    // Operators do not count an hour that the clocks skip against the interval.
+    let calendar = schedules.iter().find_map(|one| match Trigger::parse(one.kind, &one.data) {
+        Ok(Trigger::Calendar(calendar)) if !manifest.overlap => Some(calendar),
+        _ => None,
+    });
+    let gap = |pair: &[due::DueSlot]| {
+        let [earlier, later] = [0, 1].map(|index| pair[index].1.timestamp().unsigned_abs());
+        let skipped =
+            calendar.as_ref().map(|of| of.skipped_between(earlier.next_multiple_of(60), later.next_multiple_of(60)));
+        (later - earlier + skipped.unwrap_or(0), pair[1].1)
+    };
+    let gaps: Vec<_> = times.windows(2).map(gap).collect();
     let (shortest, longest) = (gaps.iter().min()?.0, gaps.iter().max()?.0);
     let remedy = format!("Remove it, or write {}", shortest / 2);
     if interval > longest {

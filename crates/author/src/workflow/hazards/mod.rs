@@ -67,6 +67,10 @@ pub(crate) fn of(project: &Project) -> Vec<Hazard> {
             "the code reads a feed, but workflow.toml declares none: add a table [feeds.NAME] with `signer` or `pyth`";
         found.push(Hazard::new(Severity::Doubtful, problem));
     }
+    if !project.manifest.state && project.code.contains("ctx.state") {
+        let problem = "`ctx.state` is always undefined: write `state = true` at the top of workflow.toml";
+        found.push(Hazard::new(Severity::Doubtful, problem));
+    }
     match &project.declared {
         Some(declared) => found.extend(swaps::of_steps(&project.manifest, &declared.calls)),
         None => found.extend(code::with_libraries(&project.code, &|line| project.is_library(line))),

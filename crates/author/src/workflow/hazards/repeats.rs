@@ -9,12 +9,14 @@ use ditto_workflow::registry::triggers::KIND_CONDITION;
 pub(super) fn of(manifest: &Manifest) -> Option<Hazard> {
     // `interval` and `count` are published as a trigger, too.
     let published = publication::triggers(manifest).ok()?;
-    if published.is_empty() || published.iter().any(|trigger| trigger.kind != KIND_CONDITION) {
+    let is_crossing = manifest.triggers.iter().any(|table| table.is_crossing());
+    if is_crossing || published.is_empty() || published.iter().any(|trigger| trigger.kind != KIND_CONDITION) {
         return None;
     }
     let problem = format!(
         "it runs again and again {}, one run right after the other. If a run does not end that by itself, set `interval` \
-         (least seconds between two runs) or `count` (most runs) at the top of workflow.toml",
+         (least seconds between two runs) or `count` (most runs) at the top of workflow.toml, or `once_per_crossing = true` \
+         in the trigger",
         describe::triggers(manifest).join(" and ")
     );
     Some(Hazard::new(Severity::Doubtful, problem))

@@ -130,7 +130,8 @@ pub(crate) fn of(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestE
 /// # Errors
 /// As [`of`].
 pub(crate) fn of_all(manifest: &Manifest) -> Result<SessionLimits, ManifestError> {
-    let entries = manifest.policy.allow.iter().enumerate();
+    let allowed = manifest.allowed();
+    let entries = allowed.iter().enumerate();
     let entries: Vec<Entry> =
         entries.map(|(at, allow)| entry(&format!("policy.allow[{at}]"), allow)).collect::<Result<_, _>>()?;
     let fees = manifest.policy.max_fees_per_day.map(|most| most.0);

@@ -34,8 +34,8 @@ pub(crate) struct Expected {
 }
 
 /// Runs the workflow as of now.
-pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags) -> Expected {
-    let options = RunOptions { id: 1, feeds, ..RunOptions::default() };
+pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags, resets_state: bool) -> Expected {
+    let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
     let units = BTreeMap::new();
     let mut threw = false;
     let (cost, changes, warnings) = match run::simulate(project, &options, &Notes::default()).await {

@@ -99,6 +99,9 @@ pub struct PublishOptions {
     /// Publish an unchanged workflow again if it runs with the SDK of an earlier edition
     #[arg(long)]
     pub renew: bool,
+    /// Clear the saved state, which otherwise stays with the workflow's name
+    #[arg(long)]
+    pub reset_state: bool,
     /// Keep earlier versions of the workflow next to the new one
     #[arg(long)]
     pub keep_earlier: bool,
@@ -142,6 +145,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let (chain, slots) = (&project.manifest.chains[&target], json!(project.manifest.network));
     block.rules = cost::Rules::of(&rpc, chain, &slots, &block).await;
     feeds::check_edition(&project.manifest, block.rules.edition)?;
+    publication::check_edition(&project.manifest, block.rules.edition)?;
     let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
     if followed.is_some() {
         let manifest = Manifest { chains: everywhere.manifest.chains, ..project.manifest.clone() };
@@ -236,7 +240,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let permits = if plan.steps.is_empty() {
         None
     } else {
-        let mut expected = expected::of(&everywhere, &block, options.feeds.clone()).await;
+        let mut expected = expected::of(&everywhere, &block, options.feeds.clone(), options.reset_state).await;
         let edition = block.rules.edition;
         if expected.threw
             && plan.publishes.is_some()

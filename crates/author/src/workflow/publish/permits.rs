@@ -85,7 +85,7 @@ impl Permits {
         };
         Self {
             account,
-            calls: manifest.policy.allow.iter().map(|allow| allowed(allow, known)).collect(),
+            calls: manifest.allowed().iter().map(|allow| allowed(allow, known)).collect(),
             value: manifest.policy.max_value,
             changes: expected.changes.clone(),
             limits: on_chain,

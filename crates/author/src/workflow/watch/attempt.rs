@@ -207,6 +207,11 @@ fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Proj
     };
     manifest.triggers = triggers.map(published).collect();
     manifest.feeds = found.options().feeds;
+    (manifest.state, manifest.session_key) = (options.state, Some(workflow.sessionKey));
+    if let Some(table) = options.crossing.and_then(|crossing| manifest.triggers.get_mut(usize::from(crossing.trigger)))
+    {
+        table.once_per_crossing = Some(true);
+    }
     manifest.policy = found.policy.as_ref().map(policy).unwrap_or_default();
     manifest.paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
     let (text, declared) = text_or_calls(code)?;

@@ -26,6 +26,7 @@ pub(crate) async fn current_attempt(
     nodes: &[RpcFlag],
 ) -> anyhow::Result<Attempt> {
     let mut attempt = attempt::attempt(network, &status.found, code, nodes, None).await?;
+    attempt.tells &= status.is_armed() != Some(false);
     let mut triggers = status.found.triggers().unwrap_or_default();
     triggers.retain(|trigger| !matches!(trigger, Trigger::Limit(_)));
     if triggers.iter().any(|trigger| matches!(trigger, Trigger::Event(_)))

@@ -70,9 +70,20 @@ pub async fn occurrences(
     network: &Network,
     account: Address,
     workflow: WorkflowId,
+    slots: (Slot, Slot),
+) -> Result<Vec<Occurrence>, RpcError> {
+    occurrences_in(&[Region::Whole, Region::Parts], network, account, workflow, slots).await
+}
+
+/// As [`occurrences`], from these parts of the bitmap.
+pub(super) async fn occurrences_in(
+    regions: &[Region],
+    network: &Network,
+    account: Address,
+    workflow: WorkflowId,
     (first, last): (Slot, Slot),
 ) -> Result<Vec<Occurrence>, RpcError> {
-    let starts = [Region::Whole, Region::Parts].into_iter().flat_map(|region| {
+    let starts = regions.iter().copied().flat_map(|region| {
         let starts = (first / region.slots()..=last / region.slots()).step_by(WORDS as usize);
         starts.map(move |start| (region, start))
     });

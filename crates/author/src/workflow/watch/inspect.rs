@@ -3,11 +3,11 @@
 
 use alloy::primitives::{Address, U256};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::task::{Occurrence, Region, WorkflowId};
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 
-use super::executions::{Ended, Execution, Operations, occurrences};
+use super::executions::{Ended, Execution, Operations, occurrences, occurrences_in};
 use super::list::Publication;
 use super::network::Network;
 use super::published::{self, Found, Past};
@@ -62,13 +62,28 @@ pub struct WorkflowStatus {
     pub hindrances: Vec<String>,
     /// The successes, also of earlier versions.
     done: Done,
+    /// The operations of all versions that count towards no limit.
+    pub(crate) uncounted: Uncounted,
     /// The cost of a run, estimated from the latest ones.
     pub run_wei: U256,
     /// The funds that a run needs at its start.
     prefund: U256,
 }
 
+/// Operations that only saved state, re-armed a crossing or discarded events.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Uncounted {
+    pub count: u64,
+    pub last: Option<Slot>,
+}
+
 impl WorkflowStatus {
+    /// Whether its crossing can fire; `None` without one.
+    pub(crate) fn is_armed(&self) -> Option<bool> {
+        let workflow = self.found.for_operators();
+        workflow.has_crossing().then(|| workflow.is_armed(self.done.last, self.uncounted.last))
+    }
+
     /// The next scheduled due times, at most `count`. Call this just before displaying them, because some may pass in
     /// the meantime.
     #[must_use]
@@ -160,6 +175,7 @@ struct ExecutionHistory {
     occurrences: Vec<Occurrence>,
     /// The executions in an earlier deployment of the contracts.
     elsewhere: u64,
+    uncounted: Uncounted,
 }
 
 impl ExecutionHistory {
@@ -170,14 +186,22 @@ impl ExecutionHistory {
         let options = found.options();
         // In the first edition, versions do not continue each other.
         let replaces = if network.is_in_second_edition() { options.replaces } else { Vec::new() };
-        let mut acted = Vec::new();
-        for earlier in replaces {
-            acted.extend(occurrences(network, account, earlier, (0, now)).await?);
+        let has_discards =
+            network.block.rules.edition.rules().discards && found.for_operators().publication().has_discards;
+        let mut versions: Vec<_> = replaces.into_iter().map(|earlier| (earlier, 0)).collect();
+        versions.push((found.id, slot_at(found.window().0)));
+        let (mut acted, mut uncounted) = (Vec::new(), Uncounted::default());
+        for (id, first) in versions {
+            acted.extend(occurrences(network, account, id, (first, now)).await?);
+            if has_discards {
+                let discards = occurrences_in(&[Region::Discards], network, account, id, (first, now)).await?;
+                uncounted.count += discards.len() as u64;
+                uncounted.last = uncounted.last.max(discards.last().map(|last| last.slot));
+            }
         }
-        acted.extend(occurrences(network, account, found.id, (slot_at(found.window().0), now)).await?);
         acted.sort_unstable_by_key(|occurrence| occurrence.slot);
         let elsewhere = if network.is_in_second_edition() { options.earlier.count } else { 0 };
-        Ok(Self { occurrences: acted, elsewhere })
+        Ok(Self { occurrences: acted, elsewhere, uncounted })
     }
 
     /// The latest executions, whose results are read.
@@ -218,7 +242,9 @@ fn evaluate(
     let own = |execution: &Execution| execution.workflow == found.id;
     let executed = acted.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
     let executed_earlier = acted.occurrences.len() as u64 - executed + acted.elsewhere;
-    let past = past(found.id, (executed, executed_earlier), &looked_into, network.is_in_second_edition());
+    let mut past = past(found.id, (executed, executed_earlier), &looked_into, network.is_in_second_edition());
+    // Any success ends a series of reverts.
+    past.rests &= acted.uncounted.last < looked_into.get(MAX_REVERTS - 1).map(|first| first.slot);
     let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = looked_into.into_iter().partition(own);
     executions.truncate(shown);
     earlier.truncate(shown);
@@ -235,6 +261,7 @@ fn evaluate(
         earlier,
         hindrances: blockers,
         done,
+        uncounted: acted.uncounted,
         run_wei,
         prefund,
     }

@@ -317,16 +317,12 @@ fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -> Line {
         _ => None,
     };
     let WorkflowStatus { found, state, executed, executed_earlier, hindrances: blockers, .. } = status;
-    let triggers = found.workflow.triggers.iter();
     Line {
         workflow: found.id,
         name: nearby.name(&found),
         state,
         code_hash: found.workflow.codeHash,
-        triggers: describe::with_feeds(
-            triggers.map(|one| describe::published(one.kind, &one.data, &nearby.known)),
-            &found.options(),
-        ),
+        triggers: describe::with_feeds(describe::all_published(&found.workflow, &nearby.known), &found.options()),
         next: next.first().map(|next| next.at),
         valid_until: Some(found.window().1).filter(|until| *until != 0),
         executed,

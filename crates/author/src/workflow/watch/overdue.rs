@@ -71,6 +71,10 @@ impl Memory {
         let (network, found) = (look.network, &status.found);
         let (schedule, now) = (network.schedule?, network.block.timestamp);
         let triggers = found.triggers().ok()?;
+        if status.is_armed() == Some(false) {
+            seen.since = None;
+            return None;
+        }
         // One execution covers all earlier due times.
         let acted = status.latest().map_or(0, |last| last.due.max(last.at.unwrap_or_default()));
         let (workflow, interval) = (found.for_operators(), found.limit().interval_seconds);
@@ -78,6 +82,9 @@ impl Memory {
         // `due_since` may itself be a due time.
         let due_since = takeover.due_since.map_or(look.published, |since| since.saturating_sub(1));
         let rested = if acted == 0 { 0 } else { acted.saturating_add(interval) };
+        // An operation without calls covers them too, but starts no interval.
+        let served = status.uncounted.last.map_or(0, |slot| schedule.start_seconds(slot));
+        let (acted, rested) = (acted.max(served), rested.max(served));
         let since = takeover.events_since.unwrap_or(look.published).max(found.window().0).max(rested);
         let latest = now.checked_sub(look.patience)?;
         // A version that takes a run over needs time for it, too.

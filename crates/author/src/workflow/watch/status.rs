@@ -30,10 +30,12 @@ use crate::workflow::feeds::FeedStatus;
 use crate::workflow::nodes::{Block, RpcFlag};
 use crate::workflow::notes::Notes;
 use crate::workflow::sponsor::Sponsor;
+use crate::workflow::state;
 use crate::workflow::units::{date, digits, maybe_digits};
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_workflow::history::recent::Run;
 use ditto_workflow::registry::triggers::Trigger;
+use ditto_workflow::state::Store;
 
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
@@ -105,6 +107,14 @@ pub struct Status {
     pub executed_earlier: u64,
     /// The last of them, the newest first.
     pub earlier_executions: Vec<Execution>,
+    /// The number of operations that only saved state, re-armed a crossing or discarded events.
+    pub uncounted: u64,
+    /// Its state as the stored JSON text, if it has saved one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub saved_state: Option<String>,
+    /// Whether its crossing can fire, if it has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub armed: Option<bool>,
     /// The run that it missed since its last execution, and why; only checked with a dry run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub missed: Option<String>,
@@ -223,8 +233,10 @@ async fn inspect_with_names(
     if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
         known.learn_code(text);
     }
+    let saved = saved_state(network, &found).await;
     let mut follows = Following::of_workflow(network, &found).await;
     let mut status = inspect::at(network, found, last, &known).await?;
+    status.hindrances.extend(saved.as_ref().err().map(ToString::to_string));
     status.hindrances.extend(diagnosis::last_revert(&status));
     let nodes = nodes.filter(|_| !status.state.is_over());
     for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
@@ -247,7 +259,26 @@ async fn inspect_with_names(
     status.hindrances.extend(feeds.iter().filter_map(FeedStatus::problem));
     let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
     let congestion = space.ok().and_then(|space| space.congestion());
-    Ok((Status { feeds, follows, missed, congestion, ..assemble(network, status, &known, nearby, attempt) }, known))
+    let saved_state = saved.unwrap_or_default();
+    Ok((
+        Status {
+            saved_state,
+            feeds,
+            follows,
+            missed,
+            congestion,
+            ..assemble(network, status, &known, nearby, attempt)
+        },
+        known,
+    ))
+}
+
+async fn saved_state(network: &Network, found: &Found) -> anyhow::Result<Option<String>> {
+    if !found.options().state {
+        return Ok(None);
+    }
+    let store = Store { registry: network.contracts.registry, session_key: found.workflow.sessionKey };
+    Ok(state::text(&state::read(&network.rpc, network.block.hash, found.workflow.account, store).await?))
 }
 
 /// Dry-runs the curator's version that is in force at a later time, so that the owner can preview it.
@@ -270,6 +301,7 @@ fn assemble(
     attempt: Option<anyhow::Result<Attempt>>,
 ) -> Status {
     let (runs_left, next) = (status.runs_left(), status.next(network, 3));
+    let (uncounted, armed) = (status.uncounted.count, network.schedule.and(status.is_armed()));
     let WorkflowStatus {
         found, state, executed, executions, executed_earlier, earlier, hindrances: mut blockers, ..
     } = status;
@@ -284,7 +316,6 @@ fn assemble(
     let (after, until) = found.window();
     let open = |session: &&Session| Opening::of(session, network.block.timestamp).goes_on();
     let session = found.session.as_ref().filter(open);
-    let triggers = found.workflow.triggers.iter();
     Status {
         workflow: found.id,
         name: nearby.name(&found),
@@ -294,10 +325,7 @@ fn assemble(
         session_key: found.workflow.sessionKey,
         session_open: session.is_some(),
         session_until: session.map(|session| session.validUntil.to::<u64>()).filter(|end| *end != 0),
-        triggers: describe::with_feeds(
-            triggers.map(|trigger| describe::published(trigger.kind, &trigger.data, known)),
-            &found.options(),
-        ),
+        triggers: describe::with_feeds(describe::all_published(&found.workflow, known), &found.options()),
         feeds: Vec::new(),
         valid_after: (after != 0).then_some(after),
         valid_until: (until != 0).then_some(until),
@@ -308,6 +336,9 @@ fn assemble(
         executions,
         executed_earlier,
         earlier_executions: earlier,
+        uncounted,
+        saved_state: None,
+        armed,
         missed: None,
         congestion: None,
         hindrances: blockers,
@@ -372,6 +403,17 @@ fn show(network: &Network, status: &Status) {
     for execution in &status.earlier_executions {
         let text = format!("{} {DIM}(workflow {}){DIM:#}", ending(execution), execution.workflow);
         println!("{:INDENT$} {}", "", hanging(&text, INDENT + 1));
+    }
+    if status.uncounted > 0 {
+        entry("uncounted", &format!("{}, only to save state, re-arm or discard events", times(status.uncounted)));
+    }
+    if let Some(saved) = &status.saved_state {
+        entry("state", saved);
+    }
+    match status.armed.filter(|_| !status.state.is_over()) {
+        Some(true) => entry("crossing", "armed: it acts when the condition holds"),
+        Some(false) => entry("crossing", "fired: it waits for the value to return"),
+        None => {}
     }
     if let Some(missed) = &status.missed {
         entry("missed", &format!("{BAD}{missed}{BAD:#}"));

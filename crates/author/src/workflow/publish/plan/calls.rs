@@ -15,9 +15,29 @@ use crate::workflow::limits::numbering;
 use crate::workflow::publication::{self, Beside};
 use crate::workflow::publish::onchain::Earlier;
 use crate::workflow::publish::{gas, operation, room, session, succession};
+use crate::workflow::state;
 use crate::workflow::watch::network::Network;
 
 impl Plan {
+    /// The call for `--reset-state`. Without the flag, warns about the state that a new version inherits.
+    async fn state(&mut self, inputs: Inputs<'_>) -> anyhow::Result<Option<Call>> {
+        let Inputs { network, manifest, options, found, .. } = inputs;
+        let Some(store) = manifest.store() else {
+            anyhow::ensure!(!options.reset_state, "--reset-state: workflow.toml has no `state = true`");
+            return Ok(None);
+        };
+        anyhow::ensure!(
+            !options.keep_earlier || found.earlier.is_empty(),
+            "--keep-earlier: the versions would overwrite each other's state; give the new one another `name`"
+        );
+        let saved = state::read(&network.rpc, network.block.hash, self.wanted.account, store).await?;
+        let Some(saved) = state::text(&saved) else { return Ok(None) };
+        if !options.reset_state && self.publishes.is_some() {
+            self.warnings.push(format!("it continues with the saved state {saved}; `--reset-state` clears it"));
+        }
+        Ok(options.reset_state.then(|| store.save(Default::default())))
+    }
+
     /// The calls that open or change the session, and their purposes.
     async fn session(&mut self, inputs: Inputs<'_>) -> anyhow::Result<(Vec<Call>, Vec<String>)> {
         let Inputs { network, found, known, .. } = inputs;
@@ -100,6 +120,10 @@ impl Plan {
                 calls.push(call_to(contracts.registry, publish.abi_encode()));
                 parts.push("publish the workflow".into());
             }
+        }
+        if let Some(clear) = self.state(inputs).await? {
+            calls.push(clear);
+            parts.push("clear the saved state".into());
         }
         if calls.is_empty() {
             return Ok(());
