@@ -49,6 +49,8 @@ pub struct Rules {
     pub takeovers: bool,
     /// A scheduled workflow's `interval` counts from the due time that a run served, however late the run was.
     pub interval_from_due_time: bool,
+    /// Operators act for Kernel accounts, which have their own layout of the nonce.
+    pub kernel_accounts: bool,
     /// A script can discard its events with an operation that makes no call.
     pub discards: bool,
     /// A workflow can use signed values from outside the chain.
@@ -85,6 +87,7 @@ impl Edition {
             crossings: third,
             takeovers: third,
             interval_from_due_time: third,
+            kernel_accounts: third,
             discards: third,
             feeds: third,
             fair_order: third,

@@ -53,11 +53,11 @@ impl Task {
     /// mark.
     #[must_use]
     pub fn is_of_its_occurrence(&self) -> bool {
-        // The sequence, and then the key. The lane is the key's last 32 bits, or the first 24, before a zero byte
-        // (`lane_keys`).
+        // The sequence, and then the key. The lane is the key's last 32 bits, the first 24 before a zero byte, or the last
+        // 16 of a key that begins with 0x0001 (`nonce_keys`).
         let [_, last, _, first] = *self.op.nonce.as_limbs();
         let ([last, _], [_, first]) = (halves(last), halves(first));
-        let is_in = |lane: u32| last == lane || first == lane << 8;
+        let is_in = |lane: u32| last == lane || first == lane << 8 || (first >> 16 == 1 && last << 16 == lane << 16);
         let marked = self.op.verification_gas % MARK == self.occurrence.slot % MARK;
         // The occurrence's own lane is a hash, so it comes last.
         (marked && is_in(self.occurrence.workflow_lane())) || is_in(self.occurrence.lane())

@@ -69,7 +69,7 @@ impl ConsentTerms {
 pub struct UserOperation {
     /// The smart account.
     pub sender: Address,
-    /// EntryPoint nonce: a key with validator module and lane (192 bits, [`lane_keys`]), and a sequence (64).
+    /// EntryPoint nonce: a key with validator module and lane (192 bits, [`nonce_keys`]), and a sequence (64).
     pub nonce: U256,
     /// Data with which the EntryPoint calls the account.
     pub call_data: Bytes,
@@ -172,19 +172,35 @@ pub fn lane_key(module: Address, lane: u32) -> U256 {
     (U256::from_be_slice(module.as_slice()) << 32) | U256::from(lane)
 }
 
-/// The keys that accounts may have for a lane. Most find the validator module in the key's first 20 bytes. Nexus finds it
-/// in the last 20, after 3 bytes for the lane and one for its mode of validation, which is zero.
+/// The keys that accounts may have for a lane: the common one, Nexus's and Kernel's.
+///
+/// Nexus has 3 bytes of the lane, the mode 0 and the module. Kernel has the mode 0, the type 1, the module and 2 bytes
+/// of the lane.
 #[must_use]
-pub fn lane_keys(module: Address, lane: u32) -> [U256; 2] {
+pub fn nonce_keys(module: Address, lane: u32) -> [U256; 3] {
     let of_nexus = (U256::from(lane & 0xff_ffff) << 168) | U256::from_be_slice(module.as_slice());
-    [lane_key(module, lane), of_nexus]
+    [lane_key(module, lane), of_nexus, kernel_key(module, lane)]
 }
 
-/// The lane in a nonce key of either [layout](lane_keys); `None` if the key does not name the module.
+/// A Kernel account's nonce key for a lane.
+#[must_use]
+pub fn kernel_key(module: Address, lane: u32) -> U256 {
+    (U256::ONE << 176) | (U256::from_be_slice(module.as_slice()) << 16) | U256::from(lane & 0xffff)
+}
+
+// Released, before Kernel's layout.
+#[doc(hidden)]
+#[must_use]
+pub fn lane_keys(module: Address, lane: u32) -> [U256; 2] {
+    let [common, of_nexus, _] = nonce_keys(module, lane);
+    [common, of_nexus]
+}
+
+/// The lane in a nonce key, as far as its [layout](nonce_keys) holds it; `None` if the key does not name the module.
 #[must_use]
 pub fn lane_of(module: Address, key: U256) -> Option<u32> {
-    let lanes: [u32; 2] = [key.wrapping_to(), (key >> 168_usize).wrapping_to()];
-    (0..lanes.len()).find(|layout| lane_keys(module, lanes[*layout])[*layout] == key).map(|layout| lanes[layout])
+    let lanes: [u32; 3] = [key.wrapping_to(), (key >> 168_usize).wrapping_to(), key.wrapping_to::<u16>().into()];
+    (0..lanes.len()).find(|layout| nonce_keys(module, lanes[*layout])[*layout] == key).map(|layout| lanes[layout])
 }
 
 fn pair(high: u128, low: u128) -> B256 {
@@ -192,4 +208,17 @@ fn pair(high: u128, low: u128) -> B256 {
     bytes[..16].copy_from_slice(&high.to_be_bytes());
     bytes[16..].copy_from_slice(&low.to_be_bytes());
     bytes.into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_layout_keeps_the_low_bits_of_the_lane() {
+        let module = Address::repeat_byte(0xab);
+        let keys = nonce_keys(module, 0x0102_0304);
+        assert_eq!(keys.map(|key| lane_of(module, key)), [0x0102_0304, 0x02_0304, 0x0304].map(Some));
+        assert_eq!(keys.map(|key| lane_of(Address::repeat_byte(1), key)), [None; 3]);
+    }
 }

@@ -51,7 +51,7 @@ mod tests {
     use super::*;
     use alloy::primitives::{Address, U256};
     use ditto_protocol::evidence::{Observation, Observed};
-    use ditto_protocol::userop::lane_keys;
+    use ditto_protocol::userop::nonce_keys;
 
     fn observation() -> Observation {
         Observation {
@@ -80,7 +80,7 @@ mod tests {
     #[test]
     fn accounts_may_have_the_lane_anywhere_in_their_nonces() {
         let (module, hash) = (Address::repeat_byte(0x77), B256::repeat_byte(9));
-        for key in lane_keys(module, task().occurrence.lane()) {
+        for key in nonce_keys(module, task().occurrence.lane()) {
             let mut proposed = task();
             proposed.op.nonce = (key << 64) | U256::from(3);
             let own = LocalResult::Operation { task: Box::new(proposed.clone()), hash };

@@ -191,6 +191,10 @@ impl Build {
         }
         // Saving state counts towards no limit.
         let own_calls = if has_state && workflow.keeps_state() { store.split(calls).0 } else { calls };
+        let of_kernel = ditto_protocol::userop::kernel_key(self.contracts.validator_module, lane);
+        if nonce >> 64 == of_kernel && !context.edition.rules().kernel_accounts {
+            return Ok(self.refuse(due, Reason::Session, &"Kernel accounts need the protocol's third edition"));
+        }
         let terms = ConsentTerms {
             session_key: workflow.session_key,
             valid_after: context.head.timestamp,

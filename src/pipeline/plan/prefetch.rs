@@ -4,7 +4,7 @@ use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_chain::{ContractsConfig, Rpc, Sender};
 use ditto_evm::StateKey;
-use ditto_protocol::userop::lane_keys;
+use ditto_protocol::userop::nonce_keys;
 
 use super::due::Candidate;
 use crate::pipeline::messages::SlotContext;
@@ -18,7 +18,7 @@ pub(super) fn expect(node: &Rpc, contracts: ContractsConfig, due: &[Candidate], 
     let entries = due.iter().flat_map(|Candidate { workflow, occurrence, .. }| {
         let lane = workflow.lane(*occurrence, context.edition);
         let nonce = |key| StateKey::Slot(contracts.entry_point, nonce_slot(workflow.account, key));
-        let nonces = lane_keys(contracts.validator_module, lane).map(nonce);
+        let nonces = nonce_keys(contracts.validator_module, lane).map(nonce);
         nonces.into_iter().chain([StateKey::Account(workflow.account)])
     });
     let senders = due.iter().map(|due| Sender { account: due.workflow.account, key: due.workflow.session_key });

@@ -13,7 +13,7 @@ use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::{LogEntry, LogFilter, OutcomeDecoder};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
-use ditto_protocol::userop::lane_keys;
+use ditto_protocol::userop::nonce_keys;
 use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 use parking_lot::Mutex;
 
@@ -209,7 +209,7 @@ impl Occurrences {
     fn outcome_in(&self, log: &LogEntry, occurrence: Occurrence) -> Option<bool> {
         let outcome = OutcomeDecoder::default().decode(&log.topics, &log.data)?;
         let key: U256 = outcome.nonce >> 64;
-        let is_in = |lane| lane_keys(self.module, lane).contains(&key);
+        let is_in = |lane| nonce_keys(self.module, lane).contains(&key);
         (is_in(occurrence.workflow_lane()) || is_in(occurrence.lane())).then_some(outcome.failure.is_none())
     }
 }

@@ -10,7 +10,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall
 use ditto_chain::mirror::{Query, QueryId};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::paymaster::Payer;
-use ditto_protocol::userop::lane_keys;
+use ditto_protocol::userop::nonce_keys;
 use ditto_sandbox::ReadRequest;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::crossing::Crossing;
@@ -176,7 +176,7 @@ impl Entry {
         {
             let payer = self.workflow.payer(context.edition);
             let value = reads.watched.add(rearm.chain_id, call(rearm.target, rearm.data.clone()), payer);
-            let nonces = lane_keys(contracts.validator_module, self.workflow.id as u32).map(|key| {
+            let nonces = nonce_keys(contracts.validator_module, self.workflow.id as u32).map(|key| {
                 let nonce = getNonceCall { sender: self.workflow.account, key: key.wrapping_to() };
                 reads.watched.add(chain, call(contracts.entry_point, nonce.abi_encode().into()), payer)
             });

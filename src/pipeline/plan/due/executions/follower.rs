@@ -25,7 +25,8 @@ use super::records::{Execution, Key, Records, Source};
 use crate::observe::failures::Failures;
 use crate::pipeline::plan::due::blocks::REORG_DEPTH;
 
-/// Lanes below this number are workflow ids in every account's layout. Other operations have random lanes.
+/// Lanes below this number are workflow ids; other operations have random lanes. A Kernel cuts ids to 16 bits. The
+/// module does not confirm an operation under a cut id, so that workflow's executions come from the bitmap.
 pub(super) const LANES: u64 = 1 << 24;
 /// Blocks between two writes. After a restart, one request reads them again.
 const SAVE_BLOCKS: u64 = 256;

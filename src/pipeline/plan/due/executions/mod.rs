@@ -20,7 +20,7 @@ use ditto_chain::{Batcher, ContractsConfig};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Region;
-use ditto_protocol::userop::lane_keys;
+use ditto_protocol::userop::nonce_keys;
 use ditto_runtime::store::Writer;
 use ditto_workflow::registry::{Publication, Workflow};
 use tokio::sync::watch;
@@ -141,12 +141,12 @@ impl Executions {
             self.node.call(self.contracts.entry_point, &call, context.head.hash, None).await
         };
         // An account may change its layout.
-        let [one, other] = lane_keys(self.contracts.validator_module, publication.id as u32).map(read);
-        let (one, other) = tokio::try_join!(one, other).map_err(|error| {
+        let reads = nonce_keys(self.contracts.validator_module, publication.id as u32).map(read);
+        let nonces = futures::future::try_join_all(reads).await.map_err(|error| {
             self.failures.explain("cannot read a workflow's nonce", &error);
             Unknown
         })?;
-        Ok(one.wrapping_to::<u64>().saturating_add(other.wrapping_to()))
+        Ok(nonces.iter().map(U256::wrapping_to::<u64>).fold(0, u64::saturating_add))
     }
 
     /// Reads a publication's executions from all regions of the bitmap that can have some.
