@@ -169,7 +169,8 @@ impl Node {
         if let Some(listen) = config.authors.listen {
             let (network, first_block) = (config.network.clone(), config.registry_first_block);
             let lag = config.chains[&network.target_chain].pin_lag_seconds;
-            let page = || Pages::new(network, target.clone(), contracts, first_block, lag);
+            let vaults = config.executor.entry_point.map(|at| (config.chains[&network.target_chain].clone(), at));
+            let page = || Pages::new(network, target.clone(), contracts, first_block, lag).with_vaults(vaults);
             let shown = Shown { recent, pages: config.authors.page.then(|| Arc::new(page())) };
             let served = server::serve_with_readiness(
                 listen,

@@ -5,6 +5,11 @@
 //! workflows, peers, keys or endpoints. Resource use is bounded: [`ditto_workflow::history::recent`] keeps a fixed
 //! number of runs, and [`page`] queries the chain for a few visitors at a time.
 
+mod actions;
+mod detail;
+mod directory;
 pub mod html;
+mod layout;
+mod overview;
 pub mod page;
 pub mod server;

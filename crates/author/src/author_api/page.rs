@@ -1,43 +1,37 @@
-//! The web page: an account's workflows and their states, as `workflow list` and `workflow status` show them.
+//! The routes of the web page: an owner's workflows, one workflow, and the transactions that pause and revoke.
 //!
-//! The server renders it without any script, so untrusted text cannot run one. Each visit makes this operator's
+//! The server renders all text. The only script talks to the browser's wallet. Each visit makes this operator's
 //! endpoint work, so only a few visitors are served at a time, and recent answers are cached.
 
 use std::collections::HashMap;
-use std::fmt::Write;
 use std::str::FromStr;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{Address, B256, U256};
+use alloy::primitives::{Address, B256};
 use alloy::transports::http::reqwest;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::{StatusCode, header};
-use axum::response::{IntoResponse, Redirect, Response};
-use ditto_chain::{ContractsConfig, Rpc, StoragePrice};
+use axum::response::{IntoResponse, Json, Redirect, Response};
+use ditto_chain::{ChainConfig, ContractsConfig, Rpc, StoragePrice};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
 use parking_lot::Mutex;
+use serde_json::json;
 use tokio::sync::Semaphore;
 
+use super::directory::Directory;
 use super::html::Text;
+use super::layout::whole;
 use super::server::Shown;
-use crate::workflow::amount::Amount;
+use super::{actions, detail, overview};
 use crate::workflow::cost::Rules;
 use crate::workflow::nodes::{self, At};
-use crate::workflow::units::date;
-use crate::workflow::watch::executions::{Ended, Execution};
-use crate::workflow::watch::list::{self, Line};
-use crate::workflow::watch::nearby::Nearby;
 use crate::workflow::watch::network::Network;
-use crate::workflow::watch::operator::Report;
-use crate::workflow::watch::state::State as WorkflowState;
-use crate::workflow::watch::status::{self, Status};
 use ditto_core::terminal::with_causes;
-use ditto_workflow::history::recent::Run;
 
 /// Maximum number of visitors for whom the chain is queried at the same time.
 const MAX_CONCURRENT: usize = 2;
@@ -49,11 +43,9 @@ const STORAGE_TTL: Duration = Duration::from_secs(600);
 const MAX_CACHED: usize = 256;
 /// How long a visitor waits at most.
 const MAX_WAIT: Duration = Duration::from_secs(20);
-/// Maximum number of executions on a page.
-const EXECUTIONS: usize = 10;
-/// The page may only load its style sheet and send its form.
-const POLICY: &str =
-    "default-src 'none'; style-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+/// The page may only use its own style sheet, script and routes.
+const POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; form-action 'self'; \
+                      base-uri 'none'; frame-ancestors 'none'";
 
 /// The data for pages.
 pub struct Pages {
@@ -69,6 +61,9 @@ pub struct Pages {
     made: Mutex<HashMap<String, CachedPage>>,
     /// The price of storage, and when it was read.
     storage: Mutex<Option<(StoragePrice, Instant)>>,
+    directory: Directory,
+    /// The endpoints, and the DittoEntryPoint whose vaults are listed.
+    vaults: Option<(ChainConfig, Address)>,
 }
 
 /// A cached page.
@@ -98,7 +93,15 @@ impl Pages {
             at_once,
             made,
             storage: Mutex::default(),
+            directory: Directory::default(),
+            vaults: None,
         }
+    }
+
+    /// Also lists an owner's vaults at this DittoEntryPoint.
+    #[must_use]
+    pub fn with_vaults(self, vaults: Option<(ChainConfig, Address)>) -> Self {
+        Self { vaults, ..self }
     }
 
     async fn now(&self) -> anyhow::Result<Network> {
@@ -201,49 +204,63 @@ pub async fn home(RawQuery(query): RawQuery) -> Response {
     let refused = if typed.is_empty() {
         String::new()
     } else {
-        format!("<p class=bad>{} is neither a workflow's id nor an account's address.</p>", Text(&typed))
+        format!(
+            "<p class=bad>{} is neither a workflow's id nor an address: write a number, or 0x and 40 hexadecimal digits.</p>",
+            Text(&typed)
+        )
     };
     let body = format!(
-        "<h1>Workflows</h1>{refused}{FORM}<p class=quiet>Shows an account's published workflows, or the state of one \
-         workflow.</p>"
+        "<h1>Your workflows</h1>{refused}<p>Enter the address of your wallet or smart account to see what its workflows \
+         do, and to pause or revoke them.</p><p><button data-connect>Use my browser wallet</button></p>"
     );
     answer(StatusCode::OK, whole("Workflows", &body))
 }
 
-const FORM: &str = "<form action=\"/\"><input name=q placeholder=\"A workflow's number, or an account's address\" \
-                    aria-label=\"A workflow's number, or an account's address\"><button>Show</button></form>";
-
 /// The page about one workflow.
 pub async fn workflow(State(shown): State<Shown>, Path(id): Path<WorkflowId>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
-    let make = || async {
-        let mut status = status::look(&pages.now().await?, id, EXECUTIONS, &Nearby::nothing(), None).await?;
-        status.add_report(report(&shown, id));
-        let page = whole(&format!("Workflow {id}"), &of_workflow(&status, &status.runs));
-        Ok((page, status.next.first().map(|next| next.at)))
-    };
+    let make = || async { detail::page(&pages.now().await?, id, &shown.recent).await };
     pages.make(format!("workflow {id}"), make).await
 }
 
-/// The page about an account's workflows.
+/// The page about the workflows of an address, and of the accounts that it owns.
 pub async fn account(State(shown): State<Shown>, Path(account): Path<Address>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
     let make = || async {
-        let mut lines = list::lines(&pages.now().await?, account, &Nearby::nothing()).await?;
-        for line in lines.iter_mut().filter(|line| line.state == WorkflowState::Active) {
-            let problems = report(&shown, line.workflow).problems();
-            line.failing |= !problems.is_empty();
-            line.hindrances.extend(problems);
-        }
-        let next = lines.iter().filter_map(|line| line.next).min();
-        Ok((whole("Workflows of an account", &of_account(account, &lines)), next))
+        overview::page(&pages.now().await?, account, &pages.directory, pages.vaults.as_ref(), &shown.recent).await
     };
     pages.make(format!("account {account}"), make).await
 }
 
-/// This operator's runs replace a dry run, which visitors must not be able to start.
-fn report(shown: &Shown, id: WorkflowId) -> Report {
-    Report { runs: shown.recent.of(id), failing_checks: Vec::new() }
+/// The next request to a wallet for an action. It is never cached: an outdated pause would reopen a revoked session.
+pub(super) async fn action(State(shown): State<Shown>, Json(request): Json<actions::Request>) -> Response {
+    let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
+    let step = tokio::time::timeout(MAX_WAIT, async {
+        let _permit = pages.at_once.acquire().await?;
+        actions::next(&pages.now().await?, &request).await
+    });
+    match step.await.unwrap_or_else(|elapsed| Err(elapsed.into())) {
+        Ok(step) => {
+            if matches!(step, actions::Step::Done) {
+                let account = request.account.to_string();
+                pages.made.lock().retain(|_, made| !made.page.contains(&account));
+            }
+            Json(step).into_response()
+        }
+        Err(error) => {
+            tracing::debug!(error = with_causes(&error), "cannot prepare an owner's action");
+            let reason =
+                "This operator cannot prepare the transaction now. Try again, or use `ditto-operator workflow`.";
+            (StatusCode::SERVICE_UNAVAILABLE, Json(json!({ "step": "refused", "reason": reason }))).into_response()
+        }
+    }
+}
+
+pub(super) async fn script() -> impl IntoResponse {
+    (
+        [(header::CONTENT_TYPE, "text/javascript; charset=utf-8"), (header::CACHE_CONTROL, "no-cache")],
+        include_str!("wallet.js"),
+    )
 }
 
 /// The style sheet.
@@ -264,133 +281,8 @@ fn answer(status: StatusCode, page: String) -> Response {
     (status, headers, page).into_response()
 }
 
-fn whole(title: &str, body: &str) -> String {
-    format!(
-        "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content=\"width=device-width, initial-scale=1\">\
-         <title>{}</title><link rel=stylesheet href=\"/style.css\"><body>{body}</body></html>",
-        Text(title)
-    )
-}
-
-fn style_of(state: WorkflowState, failing: bool) -> &'static str {
-    match state {
-        _ if failing => "bad",
-        WorkflowState::Active | WorkflowState::Waiting => "good",
-        WorkflowState::Done => "quiet",
-        _ => "warn",
-    }
-}
-
-fn of_account(account: Address, lines: &[Line]) -> String {
-    let going = lines.iter().filter(|line| line.state.goes_on() && !line.failing).count();
-    let mut body =
-        format!("{FORM}<h1>{going} of {} workflows are running</h1><p class=quiet>{account}</p><ul>", lines.len());
-    for line in lines.iter().rev() {
-        let Line { workflow, state, executed, executed_earlier, .. } = line;
-        let name = line.name.as_deref().map_or_else(String::new, |name| format!(" {}", Text(name)));
-        let due = Text(line.triggers.join(", and "));
-        let next = line.next.map_or_else(String::new, |next| format!("<br>next {}", date(next.unsigned_abs())));
-        let class = style_of(*state, line.failing);
-        let blockers: String =
-            line.hindrances.iter().map(|why| format!("<br><span class=bad>{}</span>", Text(why))).collect();
-        let blockers = if state.is_over() { String::new() } else { blockers };
-        // Writing to a string cannot fail.
-        let _written = write!(
-            body,
-            "<li><a href=\"/workflow/{workflow}\"><b>{workflow}{name}</b></a> <span class={class}>{}</span><br>{due}{next}<br>\
-             <small>executed {}</small>{blockers}</li>",
-            state.label(line.failing),
-            list::executed(*executed, *executed_earlier)
-        );
-    }
-    body + "</ul>"
-}
-
-fn of_workflow(status: &Status, runs: &[Run]) -> String {
-    let name = status.name.as_deref().map_or_else(String::new, |name| format!(" {}", Text(name)));
-    let (id, class, word) =
-        (status.workflow, style_of(status.state, status.is_failing()), status.state.label(status.is_failing()));
-    let mut body = format!("{FORM}<h1>{id}{name} <span class={class}>{word}</span></h1>");
-    for blocker in &status.hindrances {
-        let class = if status.state == WorkflowState::Done { "quiet" } else { "bad" };
-        let _written = write!(body, "<p class={class}>{}</p>", Text(blocker));
-    }
-    let next: Vec<String> = status.next.iter().map(|next| date(next.at.unsigned_abs())).collect();
-    let next = match status.state.goes_on() {
-        true if next.is_empty() => "when an event or condition on a chain makes it due".to_owned(),
-        true => next.join("<br>"),
-        false => "not as it is".to_owned(),
-    };
-    let has = match status.paymaster {
-        Some(paymaster) => {
-            format!("{} deposited by paymaster {}", Amount(paymaster.deposit_wei).rounded(), paymaster.address)
-        }
-        None => {
-            let (deposit, balance) = (Amount(status.deposit_wei).rounded(), Amount(status.balance_wei).rounded());
-            format!("{deposit} deposited, {balance} of its own")
-        }
-    };
-    let left = match status.runs_left {
-        Some(left) if left > U256::from(1_000_000) => "enough for more than a million runs".to_owned(),
-        Some(left) => format!("enough for about {left} runs"),
-        None => String::new(),
-    };
-    let _written = write!(
-        body,
-        "<dl><dt>due</dt><dd>{}</dd><dt>next</dt><dd>{next}</dd><dt>account</dt><dd><a href=\"/account/{account}\">{account}</a></dd>\
-         <dt>gas money</dt><dd>{has}: {left}</dd><dt>executed</dt><dd>{}</dd></dl>",
-        Text(status.triggers.join(", and ")),
-        list::executed(status.executed, status.executed_earlier),
-        account = status.account,
-    );
-    if !status.executions.is_empty() {
-        body += "<h2>Last executions</h2><ul>";
-        body.extend(status.executions.iter().map(execution));
-        body += "</ul>";
-    }
-    if !status.earlier_executions.is_empty() {
-        body += "<h2>Last executions of earlier versions</h2><ul>";
-        body.extend(status.earlier_executions.iter().map(execution));
-        body += "</ul>";
-    }
-    if !runs.is_empty() {
-        body += "<h2>Last runs, as this operator saw them</h2><ul>";
-        body.extend(runs.iter().map(run));
-        body += "</ul>";
-    }
-    body
-}
-
-fn execution(execution: &Execution) -> String {
-    let (class, ended) = match execution.ended {
-        Ended::Succeeded => ("good", "succeeded"),
-        Ended::Reverted => ("bad", "reverted"),
-        Ended::Unknown => ("quiet", "executed; its result is no longer known"),
-    };
-    let reason = execution.reason.as_deref().map_or_else(String::new, |reason| format!(": {}", Text(reason)));
-    let cost = execution.cost_wei.map_or_else(String::new, |wei| format!("for {} of gas", Amount(wei).rounded()));
-    let hash = execution.transaction.map_or_else(String::new, |hash| hash.to_string());
-    format!(
-        "<li>{} <span class={class}>{ended}</span>{reason}<br><small>{cost} {hash}</small></li>",
-        date(execution.due)
-    )
-}
-
-fn run(run: &Run) -> String {
-    let class = match run.state.as_str() {
-        "executed" => "good",
-        "refused" | "reverted" => "bad",
-        _ => "quiet",
-    };
-    let reason = run.reason.as_deref().map_or_else(String::new, |reason| format!(": {}", Text(reason)));
-    let state = run.state.replace('_', " ");
-    format!("<li>{} <span class={class}>{}</span>{reason}</li>", date(run.at), Text(state))
-}
-
 #[cfg(test)]
 mod tests {
-    use alloy::primitives::B256;
-
     use super::*;
 
     #[test]
@@ -404,31 +296,5 @@ mod tests {
         assert_eq!(fresh_for(Some(1_000), 997_500), Duration::from_millis(2_500));
         assert_eq!(fresh_for(Some(1_000), 1_000_500), Duration::ZERO);
         assert_eq!((fresh_for(Some(9_000), 997_500), fresh_for(None, 0)), (CACHE_TTL, CACHE_TTL));
-    }
-
-    #[test]
-    fn untrusted_text_is_escaped_in_pages() {
-        let evil = "<img src=x onerror=alert(1)>".to_owned();
-        let line = Line {
-            workflow: 5,
-            name: Some(evil.clone()),
-            state: WorkflowState::Active,
-            code_hash: B256::ZERO,
-            triggers: vec![evil.clone()],
-            next: Some(1_700_000_000),
-            valid_until: None,
-            executed: 2,
-            executed_earlier: 0,
-            ended: None,
-            hindrances: vec![evil.clone()],
-            session_left_open: false,
-            failing: true,
-        };
-        let shown = of_account(Address::ZERO, &[line]);
-        assert!(shown.contains("0 of 1 workflows") && !shown.contains("class=good"), "{shown}");
-        let text = run(&Run { slot: 1, attempt: 1, at: 1, state: evil.clone(), reason: Some(evil) });
-        for page in [shown, text] {
-            assert!(page.contains("&lt;img") && !page.contains("<img"), "{page}");
-        }
     }
 }

@@ -4,10 +4,10 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::{Extension, Path, State};
+use axum::extract::{DefaultBodyLimit, Extension, Path, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Json};
-use axum::routing::get;
+use axum::routing::{get, post};
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::health::Readiness;
 use serde_json::json;
@@ -16,6 +16,9 @@ use tokio_util::sync::CancellationToken;
 
 use super::page::{self, Pages};
 use ditto_workflow::history::recent::Recent;
+
+/// Enough for two addresses and the signature of a contract wallet.
+const MAX_ACTION_BYTES: usize = 8 * 1024;
 
 /// The served data.
 #[derive(Clone)]
@@ -53,6 +56,8 @@ pub async fn serve_with_readiness(
             .route("/", get(page::home))
             .route("/workflow/{id}", get(page::workflow))
             .route("/account/{address}", get(page::account))
+            .route("/action", post(page::action).layer(DefaultBodyLimit::max(MAX_ACTION_BYTES)))
+            .route("/wallet.js", get(page::script))
             .route("/style.css", get(page::style));
     }
     let router = router.layer(Extension(readiness)).with_state(shown).merge(more_routes);

@@ -178,6 +178,25 @@ impl Decoder {
         text.split(' ').map(|word| named(word).unwrap_or_else(|| word.to_owned())).collect::<Vec<_>>().join(" ")
     }
 
+    /// The name and type of each word after a selector, as far as positions are fixed.
+    pub(crate) fn words(&self, selector: [u8; 4]) -> Vec<(String, String)> {
+        fn add(inputs: &[Param], words: &mut Vec<(String, String)>) -> Option<()> {
+            for input in inputs {
+                match DynSolType::parse(&input.selector_type()).ok()? {
+                    kind @ DynSolType::Tuple(_) if !kind.is_dynamic() => add(&input.components, words)?,
+                    DynSolType::FixedArray(..) => return None,
+                    _ => words.push((input.name.clone(), input.ty.clone())),
+                }
+            }
+            Some(())
+        }
+        let mut words = Vec::new();
+        if let Some(function) = self.functions.get(&selector) {
+            add(&function.inputs, &mut words);
+        }
+        words
+    }
+
     /// The name of a function.
     #[must_use]
     pub fn name(&self, selector: [u8; 4]) -> Option<&str> {

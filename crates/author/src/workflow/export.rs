@@ -11,8 +11,9 @@ use ditto_tx::safe::Batch;
 use ditto_tx::sender::Intent;
 use serde_json::{Value, json};
 
+use super::owners;
+use super::publish::operation;
 use super::publish::wallet::Wallet;
-use super::publish::{operation, owner};
 use super::units::counted;
 use super::watch::network::Network;
 
@@ -36,12 +37,29 @@ impl SigningFlags {
         self.unsigned.as_deref().or(self.safe_file.as_deref())
     }
 
+    /// Removes the file of an earlier command when there is nothing to write, so that it is not sent by mistake.
+    pub(crate) fn discard(&self) -> anyhow::Result<()> {
+        let Some(path) = self.file().filter(|path| path.is_file() && has_transactions(path)) else { return Ok(()) };
+        std::fs::remove_file(path).with_context(|| format!("cannot remove the outdated {}", path.display()))
+    }
+
     /// Writes the transactions, which `from` must send in this order.
     pub(crate) fn write(&self, chain: u64, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
+        self.write_delegating(chain, (from, None), calls, quiet)
+    }
+
+    /// As [`Self::write`]. With a `delegate`, the last transaction asks the wallet to authorize it (EIP-7702).
+    pub(crate) fn write_delegating(
+        &self,
+        chain: u64,
+        (from, delegate): (Address, Option<Address>),
+        calls: &[Intent],
+        quiet: bool,
+    ) -> anyhow::Result<()> {
         let Some(path) = self.file() else { return Ok(()) };
         let written = match self.safe_file {
             Some(_) => Batch { chain, safe: from, name: "Ditto workflow", calls }.write(path).map_err(Into::into),
-            None => write_unsigned(path, chain, from, calls),
+            None => write_unsigned(path, chain, from, delegate, calls),
         };
         written.with_context(|| format!("cannot write {}", path.display()))?;
         if !quiet {
@@ -56,21 +74,21 @@ impl SigningFlags {
     }
 }
 
-/// The sender and the transactions that make an account's calls without an operation: one of a DittoAccount's owner,
-/// or else the calls themselves, for the account's own wallet.
+/// The sender and the transactions that make an account's calls without an operation: one of the owner of a
+/// DittoAccount or Kernel, or else the calls themselves, for the account's own wallet.
 pub(crate) async fn account_calls(
     network: &Network,
     account: Address,
     what: &str,
     calls: &[Call],
-) -> (Address, Vec<Intent>) {
+) -> anyhow::Result<(Address, Vec<Intent>)> {
     let (rpc, block) = (&network.rpc, network.block.hash);
-    if Wallet::of(rpc, account, block).await.is_ok_and(|wallet| wallet.obeys_owner())
-        && let Some(owner) = owner::of(rpc, account, block).await
+    if Wallet::of(rpc, account, block).await?.obeys_owner()
+        && let Some(owner) = owners::direct(rpc, block, &[account]).await?.concat().first()
     {
         let execute =
             || Intent { what: what.to_owned(), to: account, value: U256::ZERO, data: operation::call_data(calls) };
-        return (owner, (!calls.is_empty()).then(execute).into_iter().collect());
+        return Ok((owner.address, (!calls.is_empty()).then(execute).into_iter().collect()));
     }
     let intents = calls.iter().zip(1..).map(|(call, number)| Intent {
         what: format!("{what} ({number} of {})", calls.len()),
@@ -78,19 +96,31 @@ pub(crate) async fn account_calls(
         value: U256::from_be_bytes(call.value),
         data: call.data.clone().into(),
     });
-    (account, intents.collect())
+    Ok((account, intents.collect()))
 }
 
-fn write_unsigned(path: &Path, chain: u64, from: Address, calls: &[Intent]) -> anyhow::Result<()> {
+fn write_unsigned(
+    path: &Path,
+    chain: u64,
+    from: Address,
+    delegate: Option<Address>,
+    calls: &[Intent],
+) -> anyhow::Result<()> {
     // A mistyped path may be a keystore's.
     if path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0) {
-        let existing = serde_json::from_reader::<_, Value>(std::io::BufReader::new(std::fs::File::open(path)?));
-        ensure!(
-            existing.is_ok_and(|existing| existing["transactions"].is_array()),
-            "the file exists, and has other content"
-        );
+        ensure!(has_transactions(path), "the file exists, and has other content");
     }
     let transaction = |call: &Intent| json!({ "chainId": U256::from(chain), "from": from, "to": call.to, "value": call.value, "data": call.data });
-    let file = json!({ "transactions": calls.iter().map(transaction).collect::<Vec<_>>() });
+    let mut transactions: Vec<Value> = calls.iter().map(transaction).collect();
+    if let Some((last, delegate)) = transactions.last_mut().zip(delegate) {
+        last["type"] = json!("0x4");
+        last["authorizationList"] = json!([{ "chainId": U256::from(chain), "address": delegate }]);
+    }
+    let file = json!({ "transactions": transactions });
     Ok(std::fs::write(path, format!("{file:#}\n"))?)
+}
+
+fn has_transactions(path: &Path) -> bool {
+    let read = |file| serde_json::from_reader::<_, Value>(std::io::BufReader::new(file)).ok();
+    std::fs::File::open(path).ok().and_then(read).is_some_and(|content| content["transactions"].is_array())
 }

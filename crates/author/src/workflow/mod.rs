@@ -16,7 +16,7 @@ pub(crate) mod cost;
 mod crossing;
 pub mod curators;
 mod dapp;
-mod decoder;
+pub(crate) mod decoder;
 mod describe;
 mod due;
 mod erc20;
@@ -35,6 +35,7 @@ pub mod manifest;
 mod no_address;
 pub mod nodes;
 mod notes;
+pub(crate) mod owners;
 pub mod project;
 pub mod publication;
 pub mod publish;
@@ -49,10 +50,10 @@ mod sample;
 pub mod scaffold;
 mod schedule;
 mod sdk;
-mod show;
+pub(crate) mod show;
 mod sponsor;
 mod state;
-mod tokens;
+pub(crate) mod tokens;
 mod trial;
 mod typecheck;
 pub(crate) mod units;
@@ -64,7 +65,7 @@ use clap::Subcommand;
 
 #[derive(Subcommand)]
 pub enum WorkflowCommand {
-    /// Create a smart account, or take ether or tokens out of one
+    /// Create a smart account, prepare an existing wallet, or take ether or tokens out of one
     #[command(subcommand)]
     Account(account::AccountCommand),
     /// Create a directory with a workflow to start from

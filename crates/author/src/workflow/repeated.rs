@@ -12,7 +12,7 @@ use alloy::sol_types::{SolCall, SolEvent};
 use anyhow::{Context, ensure};
 use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_protocol::userop::handleOpsCall;
+use ditto_protocol::userop::{handleOpsCall, lane_of};
 use ditto_tx::sender::Intent;
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Deserialize;
@@ -83,9 +83,9 @@ pub(crate) async fn earlier_operation(
 ) -> anyhow::Result<Option<B256>> {
     let search = async {
         let mut found = operations(network, account, window(network).await?).await?;
-        // The owner's nonces have the key zero.
+        let is_owners = |nonce: U256| lane_of(network.contracts.validator_module, nonce >> 64).is_none();
         found.retain(|log| {
-            UserOperationEvent::decode_log(&log.inner).is_ok_and(|event| event.success && event.nonce.bit_len() <= 64)
+            UserOperationEvent::decode_log(&log.inner).is_ok_and(|event| event.success && is_owners(event.nonce))
         });
         let is_same = |transaction: &Transaction| {
             handleOpsCall::abi_decode(&transaction.input)

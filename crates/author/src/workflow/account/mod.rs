@@ -1,17 +1,24 @@
-//! `workflow account`: creates a DittoAccount, and takes ether or tokens out of an account.
+//! `workflow account`: creates a DittoAccount, prepares an existing wallet, and takes ether or tokens out of an account.
 
 mod create;
+mod delegation;
+mod modules;
+mod prepare;
+mod safe;
 mod send;
 
 use clap::Subcommand;
 
 pub use create::{NewAccount, NewOptions};
+pub use prepare::PrepareOptions;
 pub use send::SendOptions;
 
 #[derive(Subcommand)]
 pub enum AccountCommand {
     /// Create a smart account with the network's validator module, or show the one that exists
     New(NewOptions),
+    /// Prepare a wallet that you have: a plain one (EIP-7702), a Safe, a Kernel 3 or a Nexus
+    Prepare(PrepareOptions),
     /// Send the account's ether or tokens to an address
     Send(SendOptions),
 }
@@ -19,6 +26,7 @@ pub enum AccountCommand {
 pub(super) async fn run(command: &AccountCommand) -> anyhow::Result<()> {
     match command {
         AccountCommand::New(options) => create::run(options).await,
+        AccountCommand::Prepare(options) => prepare::run(options).await,
         AccountCommand::Send(options) => send::run(options).await,
     }
 }

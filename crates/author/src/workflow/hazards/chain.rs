@@ -25,8 +25,6 @@ const LEAST_FEE: u128 = 1_000_000_000;
 
 /// Precompiled contracts have no code. Their addresses are below this one, on all chains that we know.
 const PRECOMPILED: u32 = 0x1_0000;
-/// The beginning of a delegated wallet's code (EIP-7702).
-const DELEGATION: [u8; 3] = [0xef, 0x01, 0x00];
 
 /// Finds features that the workflow uses but its network does not announce: chains, and options of later editions.
 pub(crate) async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> Vec<String> {
@@ -111,20 +109,18 @@ pub(crate) async fn of_targets(rpc: &Rpc, block: &Block, targets: impl IntoItera
 
 /// Finds out whether the account is a smart account: only a contract can act for its owner.
 pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<String> {
-    let code = rpc.ask_for::<Bytes>(Request::new("eth_getCode", &json!([account, at(block.hash)]))).await.ok()?;
-    if code.starts_with(&DELEGATION) && !wallet::is_modular(rpc, account, block.hash).await {
-        return Some(format!(
-            "`account`: {account} is a wallet that delegates (EIP-7702) to code that is no ERC-7579 account, so \
-             operators could do nothing for it. `ditto-operator workflow account new` creates a smart account"
-        ));
-    }
-    code.is_empty().then(|| {
-        format!(
-            "`account`: there is no smart account at {account} on chain {}, so operators could do nothing for it, and `publish` \
-             refuses it. Is it an ordinary wallet? Its owner's smart account is wanted, an ERC-7579 contract",
-            rpc.chain()
-        )
-    })
+    let wallet = wallet::Wallet::of(rpc, account, block.hash).await.ok()?;
+    let problem = match wallet.delegate {
+        _ if !wallet.has_code => format!("there is no smart account at {account} on chain {}", rpc.chain()),
+        _ if wallet.is_modular => return None,
+        Some(_) => format!("{account} is a wallet that delegates (EIP-7702) to code that is no ERC-7579 account"),
+        None if wallet.maker == wallet::Maker::Safe => format!("{account} is a Safe without the ERC-7579 adapter"),
+        None => return None,
+    };
+    Some(format!(
+        "`account`: {problem}, so operators could do nothing for it, and `publish` refuses it. `ditto-operator workflow \
+         account prepare` prepares an ordinary wallet or a Safe, and `workflow account new` creates a smart account"
+    ))
 }
 
 fn is_precompiled(address: Address) -> bool {

@@ -26,7 +26,7 @@ use super::tokens::counts_token;
 use crate::document;
 
 /// Stands for the ether that a call sends, in place of an argument's position.
-const ETHER: u16 = u16::MAX;
+pub(crate) const ETHER: u16 = u16::MAX;
 
 /// The limits of a workflow's session.
 #[derive(Clone, Debug)]

@@ -9,9 +9,10 @@ use crate::workflow::amount::Amount;
 /// The call that the module would reject; `None` if it accepts all calls. `today` is each budget's spending since
 /// midnight (UTC).
 #[must_use]
-pub(crate) fn refused<'a>(
+pub(crate) fn refused_in_units<'a>(
     limits: &Limits,
     today: &[U256],
+    shown: impl Fn(&CallRule, U256) -> String,
     calls: impl Iterator<Item = (Address, U256, &'a [u8])>,
 ) -> Option<String> {
     // A session without rules has no limits.
@@ -30,20 +31,30 @@ pub(crate) fn refused<'a>(
             if *spent > limit.maxPerOperation {
                 return Some(format!(
                     "call {index}: it exceeds the session's budget of {} a run",
-                    limit.maxPerOperation
+                    shown(rule, limit.maxPerOperation)
                 ));
             }
             let before = today.get(budget).copied().unwrap_or_default();
             if !limit.maxPerDay.is_zero() && spent.saturating_add(before) > limit.maxPerDay {
+                let (before, spent) = (shown(rule, before), shown(rule, *spent));
                 return Some(format!(
                     "call {index}: the session's budget of {} a day is used up: {before} were spent since 00:00 UTC, and this run \
                      spends {spent}. The budget restarts at 00:00 UTC",
-                    limit.maxPerDay
+                    shown(rule, limit.maxPerDay)
                 ));
             }
         }
     }
     None
+}
+
+#[cfg(test)]
+pub(crate) fn refused<'a>(
+    limits: &Limits,
+    today: &[U256],
+    calls: impl Iterator<Item = (Address, U256, &'a [u8])>,
+) -> Option<String> {
+    refused_in_units(limits, today, |_, amount| amount.to_string(), calls)
 }
 
 /// Why the module would reject an operation that offers this much wei for gas.

@@ -11,9 +11,9 @@ pub(super) mod expected;
 mod gas;
 mod in_flight;
 mod onchain;
-pub(super) mod operation;
+pub(crate) mod operation;
 pub(super) mod owner;
-pub(super) mod permits;
+pub(crate) mod permits;
 pub(super) mod plan;
 mod purpose;
 mod renewal;
@@ -25,7 +25,7 @@ mod succession;
 mod summary;
 mod suspended;
 mod twins;
-pub(super) mod wallet;
+pub(crate) mod wallet;
 
 use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -152,10 +152,12 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         everywhere = Project { manifest, ..project.clone() };
     }
     let mut warnings = warnings(&mut project, &rpc, &contracts, &block).await?;
-    let wallet = match project.manifest.account {
+    let mut wallet = match project.manifest.account {
         Some(account) => Wallet::of(&rpc, account, block.hash).await?,
         None => Wallet::default(),
     };
+    wallet.check(contracts.entry_point, block.rules.edition)?;
+    wallet.try_key(&rpc, owner.as_ref(), block.hash).await?;
     let wanted = plan::wanted(&project, followed, wallet)?;
     let base_fee = block.base_fee_per_gas.unwrap_or_default();
     let sender = match payer_key.or_else(|| owner.clone()) {
@@ -263,7 +265,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     };
 
     // If the account does not expose its owner, there is no balance to read.
-    let balance = match payer.address() == plan.wanted.account {
+    let balance = match sender.is_none() && payer.address() == plan.wanted.account {
         true => None,
         false => Some(payer.balance().await?),
     };
@@ -540,7 +542,7 @@ async fn write_file(
             Step::Operation { what, calls, .. } => operation = (what, calls),
         }
     }
-    let (from, calls) = export::account_calls(network, plan.wanted.account, operation.0, operation.1).await;
+    let (from, calls) = export::account_calls(network, plan.wanted.account, operation.0, operation.1).await?;
     intents.extend(calls);
     signing.write(network.rpc.chain(), from, &intents, quiet)
 }

@@ -87,14 +87,19 @@ pub(crate) async fn look(
     ] {
         let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &json!([address, at(block.hash)]))).await?;
         if code.is_empty() {
-            bail!("`{what}`: there is no contract at {address} on chain {}", rpc.chain());
+            let fix = if address == account {
+                ". `ditto-operator workflow account prepare` prepares a plain wallet"
+            } else {
+                ""
+            };
+            bail!("`{what}`: there is no contract at {address} on chain {}{fix}", rpc.chain());
         }
     }
     let installed = DittoValidatorModule::isInitializedCall { account };
     if !rpc.call(contracts.validator_module, &installed, block.hash).await? {
         bail!(
-            "account {account} has not installed the DittoValidatorModule {}; install it as an ERC-7579 validator first \
-             (a Safe needs the Safe7579 adapter), or create an account with `workflow account new`",
+            "account {account} has not installed the DittoValidatorModule {}; `ditto-operator workflow account prepare` \
+             installs it",
             contracts.validator_module
         );
     }

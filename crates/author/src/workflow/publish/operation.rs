@@ -1,24 +1,25 @@
 //! Operations of the account itself: ERC-4337 operations that the owner signs and the publisher submits to the
 //! EntryPoint.
 //!
-//! The owner signs the plain userOpHash with ECDSA, in the nonce lane without a validator module: DittoAccount and
-//! OpenZeppelin's accounts with an ECDSA signer accept this.
+//! The owner signs the plain userOpHash with ECDSA. DittoAccount, OpenZeppelin's accounts and Kernel check that under
+//! the nonce key zero. A Nexus has the owner's validator in the key.
 
-use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::primitives::{Address, B256, Bytes, U64, U256, keccak256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 
-use alloy::sol_types::{SolCall, SolError};
+use alloy::sol_types::{SolCall, SolError, SolValue};
 use anyhow::{Context, bail};
 use ditto_chain::bindings::EntryPoint as EntryPointReads;
-use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Request, Rpc, RpcError, StoragePrice};
+use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Request, Rpc, RpcError, StoragePrice, at};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::userop::{UserOperation, handleOpsCall};
 use ditto_sandbox::Call;
 use serde_json::json;
 
 use crate::workflow::decoder::Decoder;
+use crate::workflow::owners::{self, optional};
 use crate::workflow::watch::network::Network;
 use ditto_tx::Fees;
 use ditto_tx::sender::Intent;
@@ -30,6 +31,9 @@ const VERIFICATION_GAS: u64 = 150_000;
 const PRE_VERIFICATION_GAS: u64 = 60_000;
 /// Gas that the EntryPoint itself uses for each operation.
 const HANDLING_GAS: u64 = 100_000;
+
+/// The selector of an account's `validateUserOp`.
+const VALIDATE: [u8; 4] = [0x19, 0x82, 0x2f, 0x7c];
 
 /// A signed operation.
 pub(crate) struct Signed {
@@ -102,40 +106,100 @@ pub(crate) async fn sign(
     call_gas: u64,
     fees: Fees,
 ) -> anyhow::Result<Signed> {
-    let (rpc, entry_point, storage) = (&network.rpc, network.contracts.entry_point, network.block.rules.storage);
-    // Lane 0 without a module belongs to the owner.
-    let lane = EntryPointReads::getNonceCall { sender: account, key: alloy::primitives::Uint::ZERO };
-    let request = json!([{ "to": entry_point, "data": Bytes::from(lane.abi_encode()) }, "latest"]);
-    let nonce: U256 =
-        rpc.ask_for(Request::new("eth_call", &request)).await.context("cannot fetch the nonce from the EntryPoint")?;
-    let operation = unsigned(storage, (account, nonce), data, call_gas, fees);
-    let hash = operation.hash(entry_point, rpc.chain());
-    let signature = owner.sign_hash_sync(&hash).context("the owner's key does not sign")?;
-    let packed = operation.signed(signature.as_bytes().to_vec().into());
-    let call = handleOpsCall { ops: vec![packed], beneficiary: submitter };
-    let intent = Intent { what, to: entry_point, value: U256::ZERO, data: call.abi_encode().into() };
-    let gas = with_handling(storage, call_gas, NetworkConfig::calldata_gas(&intent.data));
-    Ok(Signed { intent, gas, hash, entry_point })
+    let (rpc, entry_point) = (&network.rpc, network.contracts.entry_point);
+    // If no lane accepts the key, the EntryPoint's refusal explains it.
+    let lane = lane_for(rpc, (account, entry_point), owner, network.block.hash).await?.unwrap_or_default();
+    let operation = unsigned(network, (account, lane), data, call_gas, fees).await?;
+    let signature =
+        owner.sign_hash_sync(&operation.hash(entry_point, rpc.chain())).context("the owner's key does not sign")?;
+    Ok(with_signature(network, &operation, signature.as_bytes().to_vec().into(), submitter, what))
 }
 
-fn unsigned(
-    storage: StoragePrice,
-    (sender, nonce): (Address, U256),
+/// The nonce key under which the account accepts this key's signature, as a validator's address or zero.
+pub(crate) async fn lane_for(
+    rpc: &Rpc,
+    (account, entry_point): (Address, Address),
+    key: &PrivateKeySigner,
+    block: B256,
+) -> anyhow::Result<Option<Address>> {
+    // This is the hash of no operation, so the endpoint can do nothing with the signature.
+    let hash = keccak256("Ditto: does this key own the account?");
+    let signature =
+        Bytes::from(key.sign_hash_sync(&hash).context("the owner's key does not sign")?.as_bytes().to_vec());
+    for lane in [Address::ZERO].into_iter().chain(owners::validators(rpc, block, account).await?) {
+        let (nonce, free) = (U256::from_be_slice(lane.as_slice()) << 64, Fees { max: 0, priority: 0 });
+        let data = account::executeCall::SELECTOR.to_vec().into();
+        let trial = build(account, nonce, data, (0, 0), free).signed(signature.clone());
+        let data = Bytes::from([&VALIDATE[..], &(trial, hash, U256::ZERO).abi_encode_params()].concat());
+        if optional(call_from(rpc, entry_point, account, &data, block).await)?
+            .is_some_and(|answer| answer[..] == [0; 32])
+        {
+            return Ok(Some(lane));
+        }
+    }
+    Ok(None)
+}
+
+/// `eth_call` with a sender.
+pub(crate) async fn call_from(
+    rpc: &Rpc,
+    from: Address,
+    to: Address,
+    data: &Bytes,
+    block: B256,
+) -> Result<Bytes, RpcError> {
+    rpc.ask_for(Request::new("eth_call", &json!([{ "from": from, "to": to, "data": data }, at(block)]))).await
+}
+
+/// The account's next operation under a nonce key of its owner.
+pub(crate) async fn unsigned(
+    network: &Network,
+    (account, lane): (Address, Address),
     data: Bytes,
     call_gas: u64,
+    fees: Fees,
+) -> anyhow::Result<UserOperation> {
+    let next =
+        EntryPointReads::getNonceCall { sender: account, key: alloy::primitives::Uint::from_be_slice(lane.as_slice()) };
+    let request = json!([{ "to": network.contracts.entry_point, "data": Bytes::from(next.abi_encode()) }, "latest"]);
+    let nonce = network.rpc.ask_for(Request::new("eth_call", &request)).await;
+    let nonce = nonce.context("cannot fetch the nonce from the EntryPoint")?;
+    Ok(build(account, nonce, data, (verification_gas(network.block.rules.storage), call_gas), fees))
+}
+
+fn build(
+    sender: Address,
+    nonce: U256,
+    call_data: Bytes,
+    (verification_gas, call_gas): (u64, u64),
     fees: Fees,
 ) -> UserOperation {
     UserOperation {
         sender,
         nonce,
-        verification_gas: verification_gas(storage),
+        pre_verification_gas: PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(&call_data),
+        call_data,
+        verification_gas,
         call_gas,
-        pre_verification_gas: PRE_VERIFICATION_GAS + NetworkConfig::calldata_gas(&data),
-        call_data: data,
         max_fee: fees.max.into(),
         max_priority_fee: fees.priority.into(),
         paymaster: None,
     }
+}
+
+/// The submission of an operation with its owner's signature.
+pub(crate) fn with_signature(
+    network: &Network,
+    operation: &UserOperation,
+    signature: Bytes,
+    submitter: Address,
+    what: String,
+) -> Signed {
+    let entry_point = network.contracts.entry_point;
+    let call = handleOpsCall { ops: vec![operation.signed(signature)], beneficiary: submitter };
+    let intent = Intent { what, to: entry_point, value: U256::ZERO, data: call.abi_encode().into() };
+    let gas = with_handling(network.block.rules.storage, operation.call_gas, NetworkConfig::calldata_gas(&intent.data));
+    Signed { intent, gas, hash: operation.hash(entry_point, network.rpc.chain()), entry_point }
 }
 
 impl Signed {

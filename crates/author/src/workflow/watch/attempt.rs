@@ -8,18 +8,18 @@ use std::path::PathBuf;
 use alloy::primitives::{Bytes, U256};
 use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_protocol::clock::Slot;
 use ditto_workflow::dry_run::with_margin;
 use serde::Serialize;
 use serde_json::json;
 
 use super::network::Network;
+use super::permissions::Permissions;
 use super::published::Found;
 use crate::workflow::amount::Amount;
 use crate::workflow::curators::following::{self, Following};
+use crate::workflow::decoder::Decoder;
 use crate::workflow::feeds::FeedFlags;
-use crate::workflow::limits::numbering;
 use crate::workflow::limits::onchain;
 use crate::workflow::manifest::{AllowTable, Manifest, PolicyTable, TriggerTable};
 use crate::workflow::nodes::{self, RpcFlag};
@@ -131,7 +131,7 @@ pub async fn attempt(
             report.warnings.push(format!("its trigger cannot be evaluated: {}: {}", held.trigger, held.detail));
         }
     }
-    let refused = of_session(network, found, &report).await;
+    let refused = of_session(network, found, &project.code, &report).await;
     let mut attempt = summarize(report, conclusive, network.rpc.chain());
     // The current value may be handled already.
     attempt.tells &= found.options().feed_triggers.is_empty();
@@ -141,22 +141,19 @@ pub async fn attempt(
 }
 
 /// Checks the calls against the session's limits. The module of the first deployment has none.
-async fn of_session(network: &Network, found: &Found, report: &RunReport) -> Option<String> {
-    let (account, session_key) = (found.workflow.account, found.workflow.sessionKey);
-    let request = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
-    let Network { rpc, contracts, block, .. } = network;
-    let limits = rpc.call(contracts.validator_module, &request, block.hash).await.ok()?;
-    let spent =
-        numbering::spent_today(rpc, contracts.validator_module, block, (account, session_key), limits.budgets.len());
-    let today = spent.await.unwrap_or_default();
-    onchain::refused(&limits, &today, report.calls.iter().map(|call| (call.to, call.value, &call.data[..]))).or_else(
-        || {
-            let (gas, policy) = (report.trial.as_ref()?.gas?, found.policy.as_ref()?);
-            let operation = cost::operation(block, with_margin(gas), &[], found.options().paymaster.as_ref());
-            let fee = U256::from(operation.gas()) * U256::from(operation.max_fee.min(policy.maxFeePerGas));
-            onchain::refused_fee(&limits, &today, fee)
-        },
-    )
+async fn of_session(network: &Network, found: &Found, code: &str, report: &RunReport) -> Option<String> {
+    let (block, session) = (&network.block, (found.workflow.account, found.workflow.sessionKey));
+    let mut known = Decoder::standard();
+    known.learn_code(code);
+    let permissions = Permissions::read(network, session, known).await.ok()?;
+    let Permissions { limits, today, .. } = &permissions;
+    let calls = report.calls.iter().map(|call| (call.to, call.value, &call.data[..]));
+    onchain::refused_in_units(limits, today, |rule, amount| permissions.spending(rule, amount), calls).or_else(|| {
+        let (gas, policy) = (report.trial.as_ref()?.gas?, found.policy.as_ref()?);
+        let operation = cost::operation(block, with_margin(gas), &[], found.options().paymaster.as_ref());
+        let fee = U256::from(operation.gas()) * U256::from(operation.max_fee.min(policy.maxFeePerGas));
+        onchain::refused_fee(limits, today, fee)
+    })
 }
 
 fn summarize(report: RunReport, conclusive: bool, chain: u64) -> Attempt {

@@ -147,10 +147,7 @@ impl Operations {
         session_key: Address,
         known: &Decoder,
     ) -> Execution {
-        let marks = [Share::Whole, Share::Part].map(|share| {
-            let terms = ConsentTerms { session_key, valid_after: 0, valid_until: 0, share };
-            terms.encode(occurrence)[..52].to_vec()
-        });
+        let marks = marks(occurrence, session_key);
         let found = self.inputs.iter().find_map(|(hash, input)| {
             let of = || self.outcomes.iter().filter(|(log, _)| log.transaction_hash == Some(*hash));
             marks.iter().find_map(|mark| operation(input, mark, self.account, of()))
@@ -173,6 +170,32 @@ impl Operations {
         }
         execution
     }
+}
+
+/// The possible beginnings of the signature of an occurrence's operation.
+fn marks(occurrence: Occurrence, session_key: Address) -> [Vec<u8>; 2] {
+    [Share::Whole, Share::Part].map(|share| {
+        let terms = ConsentTerms { session_key, valid_after: 0, valid_until: 0, share };
+        terms.encode(occurrence)[..52].to_vec()
+    })
+}
+
+/// Where an occurrence's operation begins in its transaction's input, and the EntryPoint's log that ended it.
+pub(super) fn locate(
+    input: &[u8],
+    logs: Vec<Log>,
+    (account, session_key): (Address, Address),
+    occurrence: Occurrence,
+) -> Option<(usize, Log)> {
+    let mut outcomes = outcomes(logs);
+    outcomes.retain(|(_, outcome)| outcome.sender == account);
+    let (log, outcome) =
+        marks(occurrence, session_key).iter().find_map(|mark| operation(input, mark, account, outcomes.iter()))?;
+    Some((start(input, account, outcome)?, log.clone()))
+}
+
+fn start(input: &[u8], account: Address, outcome: &OperationOutcome) -> Option<usize> {
+    find(input, &[account.into_word().as_slice(), &outcome.nonce.to_be_bytes::<32>()].concat())
 }
 
 /// The outcomes in the EntryPoint's logs, each with the log that ended its operation.
@@ -220,10 +243,7 @@ fn operation<'a>(
     outcomes: impl Iterator<Item = &'a (Log, OperationOutcome)>,
 ) -> Option<&'a (Log, OperationOutcome)> {
     let signed = find(input, mark)?;
-    let before = outcomes.filter_map(|found| {
-        let head = [account.into_word().as_slice(), &found.1.nonce.to_be_bytes::<32>()].concat();
-        Some((find(input, &head).filter(|at| *at < signed)?, found))
-    });
+    let before = outcomes.filter_map(|found| Some((start(input, account, &found.1).filter(|at| *at < signed)?, found)));
     before.max_by_key(|(at, _)| *at).map(|(_, found)| found)
 }
 

@@ -131,7 +131,12 @@ async fn events(rpc: &Rpc, registry: Address, topics: Value, range: (u64, u64)) 
     Ok(events.collect())
 }
 
-async fn call_all<C: SolCall>(rpc: &Rpc, to: Address, block: &Block, calls: Vec<C>) -> anyhow::Result<Vec<C::Return>> {
+pub(crate) async fn call_all<C: SolCall>(
+    rpc: &Rpc,
+    to: Address,
+    block: &Block,
+    calls: Vec<C>,
+) -> anyhow::Result<Vec<C::Return>> {
     let requests = calls.into_iter().map(|call| Request::call(to, &call.abi_encode(), block.hash)).collect();
     let answers = rpc.ask_all(requests).await.into_iter();
     answers.map(|answer| Ok(C::abi_decode_returns(&serde_json::from_str::<Bytes>(answer?.get())?)?)).collect()

@@ -3,11 +3,19 @@
 
 use std::time::Duration;
 
+use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::SolCall;
 use alloy::transports::http::reqwest;
 use anyhow::{Context, bail};
-use ditto_protocol::task::WorkflowId;
+use ditto_chain::Request;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
+use ditto_protocol::task::{Share, WorkflowId};
 use serde::Deserialize;
+use serde_json::json;
 
+use super::network::Network;
+use super::permissions::Permissions;
+use crate::workflow::decoder::Decoder;
 use ditto_workflow::history::recent::Run;
 
 /// The longest time for the request.
@@ -26,6 +34,26 @@ pub(crate) struct Report {
 }
 
 impl Report {
+    /// Adds what only the chain and the code show: names, token units, and which operations were no executions.
+    pub(crate) async fn explain(
+        &mut self,
+        network: &Network,
+        id: WorkflowId,
+        session: (Address, Address),
+        known: &Decoder,
+    ) {
+        let is_budget = self.runs.iter().filter_map(|run| run.reason.as_ref()).any(|reason| reason.contains("Budget"));
+        let permissions = if is_budget { Permissions::read(network, session, known.clone()).await.ok() } else { None };
+        for run in &mut self.runs {
+            let named = run.reason.as_ref().map(|reason| known.with_names(reason));
+            run.reason = named.map(|text| permissions.as_ref().map_or_else(|| text.clone(), |of| of.with_units(&text)));
+            if run.state == "executed" && is_uncounted(network, session.0, id, run).await == Some(true) {
+                run.state = "nothing_to_do".into();
+                run.reason = Some("its operation only discarded events or saved state, which is no execution".into());
+            }
+        }
+    }
+
     /// The reasons for which this operator does not execute the workflow.
     pub(crate) fn problems(&self) -> Vec<String> {
         let checks = self
@@ -44,6 +72,17 @@ impl Report {
         // Text from the network must not control the terminal.
         checks.chain(refused).map(|text| text.replace(char::is_control, " ")).collect()
     }
+}
+
+/// Whether the run's operation spent a number that does not count. The report may be newer than the network's block.
+async fn is_uncounted(network: &Network, account: Address, id: WorkflowId, run: &Run) -> Option<bool> {
+    let number = |share: Share| (U256::from(id) << 64) | U256::from(share.code(run.slot));
+    let call =
+        spentCall { accounts: vec![account; 2], sessionNonces: [Share::Discarded, Share::Idle].map(number).into() };
+    let request =
+        json!([{ "to": network.contracts.validator_module, "data": Bytes::from(call.abi_encode()) }, "latest"]);
+    let answer: Bytes = network.rpc.ask_for(Request::new("eth_call", &request)).await.ok()?;
+    Some(spentCall::abi_decode_returns(&answer).ok()?.contains(&true))
 }
 
 /// Operators publish only the names of checks, because their reasons can contain private addresses.

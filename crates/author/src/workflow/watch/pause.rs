@@ -115,7 +115,7 @@ fn session(found: &Found) -> anyhow::Result<&Session> {
 }
 
 /// The same session with another start. Its limits stay the same.
-fn opened(network: &Network, session: &Session, begin: u64) -> Call {
+pub(crate) fn opened(network: &Network, session: &Session, begin: u64) -> Call {
     let session = Session { validAfter: Uint::from(begin), ..session.clone() };
     let data = enableSessionCall { session }.abi_encode();
     Call { to: network.contracts.validator_module.into(), value: [0; 32], data }

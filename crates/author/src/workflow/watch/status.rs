@@ -188,9 +188,7 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     let (status, runs) = tokio::join!(inspect_with_names(&network, id, options.last.into(), &nearby, nodes), runs);
     let (mut status, known) = status?;
     if let Some(mut report) = runs? {
-        for reason in report.runs.iter_mut().filter_map(|run| run.reason.as_mut()) {
-            *reason = known.with_names(reason);
-        }
+        report.explain(&network, id, (status.account, status.session_key), &known).await;
         status.add_report(report);
     }
     status.warnings.extend(index::pruning_warning(&network).await);
@@ -220,7 +218,7 @@ pub async fn look(
 }
 
 /// Like [`look`], with the names that the workflow's code contains.
-async fn inspect_with_names(
+pub(crate) async fn inspect_with_names(
     network: &Network,
     id: WorkflowId,
     last: usize,

@@ -24,7 +24,7 @@ use super::{published, scheduled, withdraw};
 use crate::workflow::amount::Amount;
 use crate::workflow::decoder::Decoder;
 use crate::workflow::export::{self, SigningFlags};
-use crate::workflow::publish::wallet::Wallet;
+use crate::workflow::publish::wallet::{Maker, Wallet};
 use crate::workflow::publish::{confirmed, operation, owner, plan};
 use crate::workflow::repeated;
 use crate::workflow::units::{counted, grouped};
@@ -140,6 +140,7 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
     let active = scheduled::active(&network, &flags.network, account).await;
     if keys.is_empty() {
         let ids: Option<Vec<U256>> = active.as_ref().map(|all| all.iter().map(|one| one.workflow).collect());
+        flags.signing.discard()?;
         let warning = scheduled::warning(ids.as_deref());
         if flags.json {
             let output = json!({
@@ -180,6 +181,7 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
 
 /// Reports that there is nothing to do.
 pub(crate) fn nothing(flags: &OwnerFlags, text: &str, account: Address) -> anyhow::Result<()> {
+    flags.signing.discard()?;
     if flags.json {
         println!("{}", serde_json::to_string_pretty(&json!({ "account": account, "transaction": Value::Null }))?);
     } else {
@@ -189,7 +191,7 @@ pub(crate) fn nothing(flags: &OwnerFlags, text: &str, account: Address) -> anyho
 }
 
 /// Prints the operation, and sends it unless only printing was requested.
-pub(super) async fn send(
+pub(crate) async fn send(
     network: &Network,
     flags: &OwnerFlags,
     account: Address,
@@ -252,14 +254,21 @@ async fn send_and_report(
     Extras { fields: further, once }: Extras<'_>,
 ) -> anyhow::Result<()> {
     let Network { rpc, contracts, block, .. } = network;
-    let owner = match Wallet::of(rpc, account, block.hash).await {
-        Ok(Wallet::Own { .. }) if flags.dry_run || flags.signing.file().is_some() => None,
-        Ok(Wallet::Own { name, .. }) => bail!(
-            "nothing was sent: account {account} is a {name}, so its own wallet must {what}. Replace `--key` with \
-             `--safe-file FILE` or `--unsigned FILE`, and send that file's transactions"
-        ),
+    let mut wallet = Wallet::of(rpc, account, block.hash).await?;
+    let mut owner = match wallet.maker {
+        Maker::Safe => None,
         _ => owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?,
     };
+    wallet.try_key(rpc, owner.as_ref(), block.hash).await?;
+    owner.take_if(|_| !wallet.signs_here());
+    if owner.is_none() && !flags.dry_run && flags.signing.file().is_none() {
+        let key = if wallet.maker == Maker::Safe { "" } else { " that does not accept this key" };
+        bail!(
+            "nothing was sent: account {account} is a {:?}{key}, so its own wallet must {what}. Replace `--key` with \
+             `--safe-file FILE` or `--unsigned FILE`, and send that file's transactions",
+            wallet.maker
+        );
+    }
     let (known, data) = (Decoder::standard(), operation::call_data(&calls));
     let gas = operation::estimate(rpc, contracts, account, &data).await;
     let gas = gas.map_err(|error| plan::would_fail(what, error, &known))?;
@@ -271,7 +280,7 @@ async fn send_and_report(
         })
         .collect();
     if flags.signing.file().is_some() {
-        let (from, intents) = export::account_calls(network, account, what, &calls).await;
+        let (from, intents) = export::account_calls(network, account, what, &calls).await?;
         flags.signing.write(rpc.chain(), from, &intents, flags.json)?;
         if !flags.json {
             return Ok(());

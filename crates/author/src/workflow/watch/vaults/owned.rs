@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, Bytes, U256};
-use alloy::sol;
 use alloy::sol_types::{SolCall, SolEvent};
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
@@ -17,20 +16,12 @@ use serde_json::json;
 use super::VaultRegistry;
 use super::runs::MAX_REQUESTS;
 use crate::workflow::nodes::Block;
+use crate::workflow::owners;
 use crate::workflow::watch::logs::logs;
 use crate::workflow::watch::network::Network;
 
 /// Workflows per page: 32 KB of an answer.
 const PAGE: u64 = 500;
-
-sol! {
-    /// Vaults, and most other contracts with one owner (ERC-173).
-    function owner() external view returns (address);
-    /// Accounts whose owner is a key.
-    function signer() external view returns (address);
-    /// A Safe, which has several owners.
-    function isOwner(address owner) external view returns (bool);
-}
 
 /// The active workflows of all vaults.
 ///
@@ -88,29 +79,8 @@ async fn belonging(
     owner: Address,
     contracts: BTreeSet<Address>,
 ) -> Result<Vec<Address>, RpcError> {
-    let questions = [ownerCall {}.abi_encode(), signerCall {}.abi_encode(), isOwnerCall { owner }.abi_encode()];
-    let yes = [owner.into_word(), owner.into_word(), U256::ONE.into()];
-    let requests = contracts
-        .iter()
-        .flat_map(|contract| questions.iter().map(|question| Request::call(*contract, question, block.hash)));
-    let mut answers = rpc.ask_all(requests.collect()).await.into_iter();
-    let mut found = Vec::new();
-    for contract in contracts {
-        let mut is_owner = contract == owner;
-        for (answer, yes) in answers.by_ref().take(questions.len()).zip(&yes) {
-            match answer {
-                Ok(answer) => {
-                    let returned: Option<Bytes> = serde_json::from_str(answer.get()).ok();
-                    is_owner |= returned.is_some_and(|returned| returned.as_ref() == yes.as_slice());
-                }
-                // It has no such function.
-                Err(RpcError::Reverted(_) | RpcError::Node { .. }) => {}
-                Err(error) => return Err(error),
-            }
-        }
-        if is_owner {
-            found.push(contract);
-        }
-    }
-    Ok(found)
+    let contracts: Vec<Address> = contracts.into_iter().collect();
+    let owners = owners::all(rpc, block.hash, &contracts).await?;
+    let owned = contracts.into_iter().zip(owners).filter(|(contract, of)| *contract == owner || of.contains(&owner));
+    Ok(owned.map(|(contract, _)| contract).collect())
 }

@@ -1,0 +1,87 @@
+//! Finds an address's accounts and vaults. No contract lists them, so the owners of all that have workflows are kept
+//! here. Visits continue each other's reading, and the size follows the registry, not the visitors.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use alloy::primitives::Address;
+use ditto_chain::bindings::registry::WorkflowRegistry::{countCall, workflowOfCall};
+use tokio::sync::Mutex;
+
+use crate::workflow::owners;
+use crate::workflow::watch::index::call_all;
+use crate::workflow::watch::network::Network;
+
+/// Workflows or accounts that are read together.
+const CHUNK: usize = 128;
+/// The newest ids are read again, because a reorganisation can give them to other accounts.
+const REREAD: u64 = 16;
+/// How long one visit reads, well within its timeout.
+const BUDGET: Duration = Duration::from_secs(6);
+/// After this time, owners are read again: one chunk per visit, the oldest first.
+const OWNERS_TTL: Duration = Duration::from_secs(60);
+
+#[derive(Default)]
+pub(super) struct Directory(Mutex<Known>);
+
+#[derive(Default)]
+struct Known {
+    /// The last workflow that was read.
+    last: u64,
+    contracts: BTreeMap<Address, Entry>,
+}
+
+#[derive(Default)]
+struct Entry {
+    owners: Vec<Address>,
+    read: Option<Instant>,
+}
+
+impl Directory {
+    /// The address itself, then the accounts and vaults that name it as an owner; and whether the search is complete.
+    pub(super) async fn of(
+        &self,
+        network: &Network,
+        owner: Address,
+        vaults: &BTreeSet<Address>,
+    ) -> anyhow::Result<(Vec<Address>, bool)> {
+        let (Network { rpc, contracts, block, .. }, start) = (network, Instant::now());
+        let mut known = self.0.lock().await;
+        let count = rpc.call(contracts.registry, &countCall {}, block.hash).await?;
+        let mut last = known.last.min(count).saturating_sub(REREAD);
+        while last < count && start.elapsed() < BUDGET {
+            let calls = (last + 1..=count).take(CHUNK).map(|id| workflowOfCall { id }).collect();
+            for workflow in call_all(rpc, contracts.registry, block, calls).await? {
+                known.contracts.entry(workflow.account).or_default();
+                last += 1;
+            }
+            known.last = last;
+        }
+        for vault in vaults {
+            known.contracts.entry(*vault).or_default();
+        }
+        for chunk in known.outdated().chunks(CHUNK) {
+            if start.elapsed() >= BUDGET {
+                break;
+            }
+            for (contract, owners) in chunk.iter().zip(owners::all(rpc, block.hash, chunk).await?) {
+                known.contracts.insert(*contract, Entry { owners, read: Some(start) });
+            }
+        }
+        let owned =
+            known.contracts.iter().filter(|(contract, entry)| **contract != owner && entry.owners.contains(&owner));
+        let is_complete = known.last >= count && known.contracts.values().all(|entry| entry.read.is_some());
+        Ok(([owner].into_iter().chain(owned.map(|(contract, _)| *contract)).collect(), is_complete))
+    }
+}
+
+impl Known {
+    /// All contracts with unknown owners, and a chunk of those that were read longest ago.
+    fn outdated(&self) -> Vec<Address> {
+        let mut all: Vec<_> = self.contracts.iter().map(|(contract, entry)| (entry.read, *contract)).collect();
+        all.retain(|(read, _)| read.is_none_or(|read| read.elapsed() >= OWNERS_TTL));
+        all.sort_unstable();
+        let unknown = all.partition_point(|(read, _)| read.is_none());
+        all.into_iter().take(unknown + CHUNK).map(|(_, contract)| contract).collect()
+    }
+}
