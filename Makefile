@@ -58,6 +58,7 @@ test: setup
 # Networks of real processes, one after the other.
 .PHONY: e2e
 e2e: setup
+	@scripts/setup.sh browser
 	cargo build --workspace --bins
 	scripts/metrics.sh --check
 	scripts/monitoring.sh cargo $(TEST) -p ditto-devnet --test end_to_end --test shared_devnet $(IGNORED)

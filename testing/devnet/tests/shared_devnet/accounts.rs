@@ -33,6 +33,18 @@ pub fn an_account_is_created_and_emptied_without_paying_twice(shared: &SharedDev
     assert_eq!(ask(&shared.rpc, "eth_getBalance", &json!([payee, "latest"])), json!(U256::from(77)));
 }
 
+/// Runs `tests/wallets`, which needs ethers and a browser.
+pub fn existing_wallets_work_from_the_command_line_and_the_page(shared: &SharedDevnet) {
+    let output = std::process::Command::new("node")
+        .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/wallets/main.mjs"))
+        .arg(super::harness::bin_dir())
+        .args([&shared.network(), &shared.rpc, &shared.page])
+        .current_dir(shared.dir.path())
+        .output()
+        .unwrap();
+    assert!(output.status.success(), "{}", super::said(&output));
+}
+
 pub fn a_wallet_publishes_and_cancels_from_files(shared: &SharedDevnet) {
     let arguments = format!("\"{}\", \"1\"", Address::repeat_byte(0xb2));
     workflow(shared, "cold", "count = 1", &[(&shared.token, "transfer(address,uint256)", &arguments)]);

@@ -72,5 +72,5 @@ fn browse(shared: &SharedDevnet, id: u64) {
     );
     let dom = String::from_utf8(shared.sh("", &line).stdout).unwrap();
     assert!(dom.contains("my-workflow") && dom.contains("<title>Workflows of an account</title>"), "{dom}");
-    assert!(dom.contains("&lt;img src=x") && !dom.contains("<img") && !dom.contains("<script"), "{dom}");
+    assert!(dom.contains("&lt;img src=x") && !dom.contains("<img") && dom.matches("<script").count() == 1, "{dom}");
 }

@@ -1,0 +1,209 @@
+// Existing wallets on a running network, from the command line and from the web page. It writes into the current directory.
+//
+//   node main.mjs BINARIES NETWORK_FILE RPC_URL PAGE_URL
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { after, describe, it } from "node:test";
+import { ZeroAddress, id, toBeHex } from "ethers";
+import { DESKTOP, PHONE, browser, visit } from "./browser.mjs";
+import { chainId, dollars, eventually, fixture, fund, mint, newKey, provider, read, send, site, token } from "./chain.mjs";
+import { adapter, newKernel, newNexus, newSafe } from "./makers.mjs";
+import { keystore, newProject } from "./project.mjs";
+
+async function delegate(key, address, transaction = { to: key.address }) {
+  const authorizationList = [await key.authorize({ address, nonce: (await key.getNonce()) + 1 })];
+  await send({ ...transaction, type: 4, gasLimit: 1_000_000, authorizationList }, key);
+}
+
+async function signFile({ transactions }, key) {
+  for (const one of transactions) await (one.authorizationList ? delegate(key, one.authorizationList[0].address, one) : send(one, key));
+}
+
+async function paid(project, amount) {
+  const expected = (await dollars(project.payee)) + amount;
+  await mint(project.account, amount);
+  await eventually(`${project.account} pays ${amount}`, async () => (await dollars(project.payee)) === expected);
+}
+
+/** Presses a button with each of the owners that must agree. */
+async function agree(tab, owners, ...buttons) {
+  for (const owner of owners) {
+    tab.wallet.key = owner;
+    for (const button of buttons) await tab.press(button);
+    if (owner === owners.at(-1)) return;
+    await tab.shows("#notice", "1 more of the Safe's owners");
+    await tab.press("Close");
+  }
+}
+
+/** A workflow's life. `sign` runs a command, and has the wallet carry it out. */
+async function life(project, sign, device, owners) {
+  await fund(project.account);
+  await sign("publish");
+  await paid(project, 1.5);
+  project.pays(2);
+  await sign("publish");
+  await paid(project, 2);
+  const { workflow, executed, executed_earlier } = await project.status();
+  assert.deepEqual([executed, executed_earlier], [1, 1]);
+  const is = async (state) => assert.equal((await project.status(workflow)).state, state);
+  await sign(`pause ${workflow}`);
+  await is("paused");
+
+  const tab = await visit(device, owners[0]);
+  await tab.press("Use my browser wallet");
+  await tab.shows("h2", project.account);
+  await agree(tab, owners, "Resume");
+  await tab.shows("mark", "active");
+  await agree(tab, owners, "Pause");
+  await tab.shows("mark", "paused");
+  await tab.look(`paused-${workflow}`);
+  await tab.page.close();
+  await is("paused");
+  await sign("revoke");
+  await is("revoked");
+}
+
+async function lifeWithKey(project, owner, device) {
+  const key = await keystore(owner);
+  await project.refuses(`publish ${key}`, /workflow account prepare/);
+  await project.refuses(`account prepare ${await keystore(await newKey())}`, /only its own key|does not accept this key/);
+  await project.run(`account prepare ${key}`);
+  assert.match(await project.run(`account prepare ${key}`), /prepared already/);
+  await life(project, (line) => project.run(`${line} ${key}`), device, [owner]);
+  await mint(project.account, 3);
+  const pays = `account send --token ${token} --to ${project.payee} --amount 1 ${key}`;
+  await project.run(pays);
+  assert.match(await project.run(pays), /made the same payment/);
+  assert.equal(await dollars(project.payee), 4.5);
+}
+
+describe("existing wallets", { concurrency: true }, () => {
+  after(() => browser.close());
+
+  it("a plain wallet delegates, and keeps its signatures and NFTs", async () => {
+    const owner = await newKey();
+    const project = await newProject("plain", owner.address);
+    await lifeWithKey(project, owner, PHONE);
+    const valid = "isValidSignature(bytes32,bytes) view returns (bytes4)";
+    const signedBy = (key) => read(owner.address, valid, id("permit"), key.signingKey.sign(id("permit")).serialized);
+    assert.deepEqual([await signedBy(owner), await signedBy(await newKey())], ["0x1626ba7e", "0xffffffff"]);
+    const receives = "onERC721Received(address,address,uint256,bytes) returns (bytes4)";
+    assert.equal(await read(owner.address, receives, token, token, 1, "0x"), "0x150b7a02");
+
+    await delegate(owner, await fixture("AccountOnV8"));
+    await project.refuses("account prepare --dry-run", /EntryPoint v0\.8.*--replace/);
+    await signFile(await project.file("account prepare --replace --unsigned"), owner);
+    assert.match(await project.run("account prepare --dry-run"), /prepared already/);
+    await delegate(owner, ZeroAddress);
+    await provider.send("anvil_setStorageAt", [owner.address, "0x5", toBeHex(1, 32)]);
+    await project.refuses("account prepare --dry-run", /an earlier delegate left data/);
+  });
+
+  it("a Kernel works with its owner's key, and from a file", async () => {
+    const owner = await newKey();
+    const project = await newProject("kernel", await newKernel(owner));
+    await lifeWithKey(project, owner, DESKTOP);
+    await signFile(await project.file(`account send --token ${token} --to ${owner.address} --amount all --unsigned`), owner);
+    assert.equal(await dollars(owner.address), 2);
+  });
+
+  it("a Nexus works with its owner's key", async () => {
+    const owner = await newKey();
+    await lifeWithKey(await newProject("nexus", await newNexus(owner)), owner, PHONE);
+  });
+
+  it("a Safe works from files, while another key pays for the code", async () => {
+    const safe = await newSafe();
+    const [project, payer] = [await newProject("safe", safe.address), await newKey()];
+    const pays = `--deposit 1ether ${await keystore(payer, "--payer-key")}`;
+    const sign = async (line) => safe.execute(await project.file(`${line.replace("publish", `publish ${pays}`)} --safe-file`));
+    await project.refuses(`account prepare --adapter ${token} --dry-run`, /--adapter: there is no Safe7579/);
+    await project.refuses(`account prepare --adapter ${adapter} ${await keystore(safe.signers[0])}`, /--safe-file/);
+    await sign(`account prepare --adapter ${adapter}`);
+    assert.match(await project.run("account prepare --safe-file out.json"), /prepared already/);
+    assert.ok(!existsSync("safe/out.json"), "an outdated file stays");
+    await life(project, sign, DESKTOP, safe.signers.slice(1));
+    assert.equal(await payer.getNonce(), 4, "one deposit, one policy and two versions of the code");
+    const { transactions } = await project.file("withdraw --unsigned");
+    await safe.execute({ chainId: String(chainId), meta: { createdFromSafeAddress: safe.address }, transactions });
+    assert.equal((await project.status()).deposit_wei, "0");
+  });
+
+  it("a Safe that stays as it is owns an account, whose discards are no executions", async () => {
+    const safe = await newSafe(token);
+    const own = await newProject("unchanged", safe.address);
+    await own.refuses(`account prepare --adapter ${adapter} --dry-run`, /custom fallback handler.*account new --owner/);
+    await safe.execute(await own.file(`account new --owner ${safe.address} --safe-file`));
+    const { account } = JSON.parse(await own.run(`account new --owner ${safe.address} --dry-run --json`));
+    const project = await newProject("discards", account);
+    const signature = "Transfer(address indexed from, address indexed to, uint256 value)";
+    project.write('"discard"', `event = { signature = "${signature}", contractAddress = "${token}", chainId = ${chainId}, filter = { to = "${account}" } }`);
+    await fund(safe.address);
+    await safe.execute(await project.file("publish --deposit 1ether --safe-file"));
+    const { workflow } = await project.status();
+    await mint(account, 1);
+    await eventually("the discard", async () => /"executed"/.test(await (await fetch(`${site}/workflows/${workflow}/runs`)).text()));
+    const { executed, runs } = await project.status(`${workflow} --operator ${site}`);
+    assert.deepEqual([executed, runs.filter((run) => run.state === "executed")], [0, []]);
+    assert.match(JSON.stringify(runs), /only discarded events/);
+
+    const tab = await visit(PHONE, safe.signers[0]);
+    await tab.press("Use my browser wallet");
+    await agree(tab, safe.signers.slice(0, 2), "Revoke all of this account", "Yes, revoke");
+    await tab.shows("h1", "No workflow is running");
+    assert.equal((await project.status(workflow)).state, "revoked");
+  });
+
+  it("an account on another EntryPoint is refused with the reason and the alternative", async () => {
+    for (const [name, reason] of [["DefaultAccount", "v0.9.*no operations from contracts"], ["AccountOnV8", "v0.8.*its own EntryPoint"]]) {
+      const project = await newProject(name.toLowerCase(), await fixture(name));
+      await project.refuses("publish --dry-run", new RegExp(`uses EntryPoint ${reason}.*account new --owner ${project.account}`));
+    }
+  });
+
+  it("the page shows an owner what is wrong, allowed and moved", async () => {
+    const owner = await newKey();
+    const key = await keystore(owner);
+    const { account } = JSON.parse(await (await newProject("owner", owner.address)).run(`account new --json ${key}`));
+    const project = await newProject("payroll", account);
+    await fund(account);
+    project.pays(2.25, `{ to: "${project.payee}", value: 10n ** 16n }`);
+    await project.run(`publish ${key}`);
+    const { workflow } = await project.status();
+    await mint(account, 100);
+    await eventually("the budget's end", async () => /BudgetExceeded/.test(await (await fetch(`${site}/workflows/${workflow}/runs`)).text()));
+
+    const tabs = [await visit(PHONE), await visit(DESKTOP, await newKey())];
+    for (const tab of tabs) {
+      await tab.look("start");
+      await tab.page.getByRole("textbox").fill(` ${owner.address.toLowerCase()} `);
+      await tab.press("Show");
+      await tab.shows("h2", account);
+      assert.match(await tab.look("owner"), /^0 of 1 workflows are running\s+\w+\s+Needs attention\s+payroll.*6\.75 USD.* 5 USD/);
+      await tab.page.locator(".problems a").click();
+      await tab.page.getByText("Its arguments and script").click();
+      const parts = [
+        "Needs attention.*the budget is 5 USD",
+        "What it does.*amount: 2.25 USD.*<img src=x>",
+        `What it may do.*to is ${project.payee}.*at most 5 USD a day; 4.5 USD used`,
+        `What it moved.*-${await dollars(project.payee)} USD.*succeeded -0.01 ether, -2.25 USD`,
+      ];
+      assert.match(await tab.look("workflow"), new RegExp(parts.join(".*"), "s"));
+      await tab.press("Pause");
+      await tab.shows("#notice", tab.wallet.key ? "is no owner of" : "has no wallet");
+      await tab.look("notice");
+    }
+    const tab = tabs[1];
+    Object.assign(tab.wallet, { key: owner, declines: true });
+    await tab.press("Pause");
+    await tab.shows("#notice", "You declined");
+    tab.wallet.declines = false;
+    await agree(tab, [owner], "Revoke", "Keep", "Revoke", "Yes, revoke");
+    await tab.shows("mark", "revoked");
+    assert.match(await tab.look("revoked"), /What it may do\s+Nothing/);
+    const body = JSON.stringify({ action: "resume", account, workflow, from: owner.address });
+    const late = await fetch(`${site}/action`, { method: "POST", headers: { "content-type": "application/json" }, body });
+    assert.deepEqual(await late.json(), { step: "done" }, "an outdated page must not reopen the session");
+  });
+});
