@@ -1,7 +1,9 @@
 //! A sender's account: the only place that assigns nonces and signs transactions.
 
-use alloy::consensus::{SignableTransaction, TxEip1559};
+use alloy::consensus::{SignableTransaction, TxEip1559, TxEip7702, TxEnvelope};
 use alloy::eips::eip2718::Encodable2718;
+use alloy::eips::eip7702::Authorization;
+use alloy::eips::eip7702::constants::MAGIC;
 use alloy::primitives::{Address, Bytes, TxKind, U256};
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Head, Request, Rpc, RpcError};
@@ -18,6 +20,8 @@ use crate::submission::Signed;
 pub struct Account {
     signer: Signer,
     chain_id: u64,
+    /// The contract to which its calls also delegate the account (EIP-7702).
+    pub(crate) delegate: Option<Address>,
     /// Held by the caller that assigns the next nonce.
     turns: Mutex<()>,
     nonces: StdMutex<Nonces>,
@@ -104,7 +108,7 @@ impl Account {
     #[must_use]
     pub fn with_signer(signer: Signer, chain_id: u64, open: impl IntoIterator<Item = u64>) -> Self {
         let nonces = StdMutex::new(Nonces::with_open(open));
-        Self { signer, chain_id, turns: Mutex::new(()), nonces }
+        Self { signer, chain_id, delegate: None, turns: Mutex::new(()), nonces }
     }
 
     #[must_use]
@@ -243,16 +247,42 @@ impl Account {
             access_list: Default::default(),
             input: call.data.clone(),
         };
-        let signature = self.signer.sign(&transaction.encoded_for_signing()).await?;
-        let signed = transaction.into_signed(signature);
+        let signed = match (self.delegate, call.to) {
+            (Some(delegate), TxKind::Call(to)) => Box::pin(self.sign_delegating(transaction, to, delegate)).await?,
+            _ => {
+                let signature = self.signer.sign(&transaction.encoded_for_signing()).await?;
+                transaction.into_signed(signature).into()
+            }
+        };
         Ok(Signed {
-            hash: *signed.hash(),
+            hash: *signed.tx_hash(),
             raw: signed.encoded_2718().into(),
             max_fee: fees.max,
             priority_fee: fees.priority,
             at_ms,
             cancels: call.cancels,
         })
+    }
+
+    async fn sign_delegating(&self, plain: TxEip1559, to: Address, address: Address) -> Result<TxEnvelope, SignError> {
+        // The transaction uses its own nonce first.
+        let authorization =
+            Authorization { chain_id: U256::from(plain.chain_id), address, nonce: plain.nonce.saturating_add(1) };
+        let signature = self.signer.sign(&[vec![MAGIC], alloy_rlp::encode(&authorization)].concat()).await?;
+        let transaction = TxEip7702 {
+            chain_id: plain.chain_id,
+            nonce: plain.nonce,
+            gas_limit: plain.gas_limit,
+            max_fee_per_gas: plain.max_fee_per_gas,
+            max_priority_fee_per_gas: plain.max_priority_fee_per_gas,
+            to,
+            value: plain.value,
+            access_list: plain.access_list,
+            authorization_list: vec![authorization.into_signed(signature)],
+            input: plain.input,
+        };
+        let signature = self.signer.sign(&transaction.encoded_for_signing()).await?;
+        Ok(transaction.into_signed(signature).into())
     }
 
     fn nonces(&self) -> StdMutexGuard<'_, Nonces> {

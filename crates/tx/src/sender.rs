@@ -163,6 +163,14 @@ impl Sender {
         Self { shared: account, ..self }
     }
 
+    /// Makes its transactions delegate the account to a contract (EIP-7702). Each uses two nonces, so the account must
+    /// not be shared.
+    #[must_use]
+    pub fn delegating(mut self, delegate: Address) -> Self {
+        self.account.delegate = Some(delegate);
+        self
+    }
+
     /// Address of the sending account.
     #[must_use]
     pub fn address(&self) -> Address {

@@ -47,7 +47,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 22] = [
+static STORIES: [Story; 23] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -67,6 +67,7 @@ static STORIES: [Story; 22] = [
     ("feed prices", feeds::a_run_waits_for_an_api_and_for_pyth),
     ("sponsored", sponsored::a_paymaster_pays_for_an_account_without_ether),
     ("new account", accounts::an_account_is_created_and_emptied_without_paying_twice),
+    ("existing wallets", accounts::existing_wallets_work_from_the_command_line_and_the_page),
     ("own wallet", accounts::a_wallet_publishes_and_cancels_from_files),
     ("corrected", edits::an_edit_keeps_the_open_run_and_the_spent_budget),
     // The network prints its commands for the last account, which the last story gets.
