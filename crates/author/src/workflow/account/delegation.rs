@@ -24,6 +24,10 @@ use crate::workflow::watch::stop::OwnerFlags;
 const DEPLOYER: Address = address!("4e59b44847b379578588920cA78FbF26c0B4956C");
 /// DittoAccount's storage slots: two sets of modules, the fallback handlers, and last the owner.
 const SLOTS: usize = 6;
+/// The gas limit of the last transaction, and the new slots that it also covers. It suffices to end all sessions. An
+/// estimate would give the endpoint a signed authorization before the owner agrees.
+const SETUP_GAS: u64 = 1_200_000;
+const SETUP_SLOTS: u64 = 8;
 
 alloy::sol! {
     function setOwner(address owner);
@@ -106,9 +110,7 @@ impl Delegation {
             Some(step) => Some((step, sender.estimate(step).await.context("the deployment would fail")?)),
             None => None,
         };
-        // An estimate would give the endpoint a signed authorization before the owner agrees. This covers the new
-        // slots, or the removal of all sessions.
-        let gas = 1_200_000 + 8 * block.rules.storage.0;
+        let gas = SETUP_GAS + SETUP_SLOTS * block.rules.storage.0;
         let cost = U256::from(gas + deployment.map_or(0, |(_, gas)| gas)) * U256::from(sender.fees().max);
         let balance: U256 = sender.balance().await?;
         ensure!(

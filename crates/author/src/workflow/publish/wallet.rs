@@ -77,7 +77,7 @@ impl Wallet {
             delegate: code.strip_prefix(&DELEGATION).and_then(|rest| Address::try_from(rest).ok()),
             is_modular: optional(modular)?.unwrap_or(false),
             address: account,
-            entry_point: optional(entry_point)?.or(optional(of_kernel)?),
+            entry_point: optional(entry_point)?.or(optional(of_kernel)?).filter(|address| !address.is_zero()),
             accepts_key: false,
         })
     }

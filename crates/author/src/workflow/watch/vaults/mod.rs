@@ -248,7 +248,8 @@ impl VaultRegistry {
     async fn put_into_words(&self, vaults: &mut [Vault], known: &mut Decoder) {
         let all = vaults.iter().flat_map(|vault| &vault.workflows);
         let calls = all.flat_map(|workflow| workflow.next.iter().chain(&workflow.scheduled));
-        known.units.learn(&self.rpc, self.block.hash, calls.map(|next| next.target)).await;
+        let targets: Vec<Address> = calls.map(|next| next.target).collect();
+        known.units.learn(&self.rpc, self.block.hash, targets).await;
         for vault in vaults {
             vault.tokens.iter_mut().for_each(|tokens| tokens.put_into_words(known));
             let unpaid = vault.foreseen.first_unpaid.iter_mut();
