@@ -125,12 +125,15 @@ fn facts(status: &Status) -> String {
         Some(left) => format!("enough for about {left} runs"),
         None => String::new(),
     };
+    let saved = status.saved_state.as_ref().map(|saved| format!("<dt>State<dd><code>{}</code>", Text(saved)));
+    let fired =
+        (status.armed == Some(false)).then(|| "<dt>Crossing<dd>fired: it waits for the value to return".to_owned());
     let follows = status.follows.as_ref().map(|follows| format!("<dt>Follows<dd>{}", prose(&follows.in_words())));
     format!(
         "<dl><dt>Due<dd>{}<dt>Next<dd>{next}<dt>Executed<dd>{}<dt>Gas money<dd>{has}: {left}{}</dl>",
         Text(status.triggers.join(", and ")),
         list::executed(status.executed, status.executed_earlier),
-        follows.unwrap_or_default()
+        [saved, fired, follows].into_iter().flatten().collect::<String>()
     )
 }
 
