@@ -88,6 +88,9 @@ enum Command {
         source: Source,
         #[command(flatten)]
         options: keys::ControllerOptions,
+        /// For a Safe at a DittoEntryPoint: an owner's signature of the message that is printed without one. Repeatable.
+        #[arg(long, value_name = "HEX", requires = "controller", conflicts_with_all = ["keystore", "send"])]
+        signature: Vec<alloy::primitives::Bytes>,
     },
     /// Change the delegated signer at OBLS. Prints the transaction; `--send` submits it with the controller's key
     SetSigner {
@@ -261,8 +264,11 @@ fn act(command: Command) -> anyhow::Result<bool> {
         Command::Top { source, flags } => {
             top::run(&flags, || source.listens())?;
         }
-        Command::Register { source, options } => match source.entry_point()? {
-            Some(dep) => entry_point::register(&dep, &options)?,
+        Command::Register { source, options, signature } => match source.entry_point()? {
+            Some(dep) => entry_point::register_signed(&dep, &options, &signature)?,
+            None if !signature.is_empty() => {
+                anyhow::bail!("`--signature` needs a DittoEntryPoint as `--contract-addr`")
+            }
             None => keys::register(&options, &source.load()?)?,
         },
         Command::SetSigner { source, options } => match source.entry_point()? {

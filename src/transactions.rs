@@ -21,7 +21,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
-use crate::membership::eigenlayer;
+use crate::membership::{Step, eigenlayer};
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
 use ditto_tx::sender::{Intent, Payer, REPLACEMENT_NOTE, Sender};
 
@@ -54,6 +54,23 @@ pub(crate) struct Call<'a> {
     pub data: Vec<u8>,
     /// The next steps.
     pub next: &'a str,
+}
+
+impl<'a> Call<'a> {
+    pub fn of(step: &'a Step, name: &'a str, next: &'a str) -> Self {
+        Self { what: &step.intent.what, name, data: step.intent.data.to_vec(), next }
+    }
+}
+
+impl Step {
+    /// Sends it without asking, and returns the hash of the mined transaction.
+    ///
+    /// # Errors
+    /// Explains why the contract would refuse it, or names the transaction that failed.
+    pub async fn send(&self, sender: &Sender) -> anyhow::Result<B256> {
+        let gas = sender.estimate(&self.intent).await.map_err(|error| refused(error, self.function))?;
+        Ok(sender.send(&self.intent, gas).await?.transaction_hash)
+    }
 }
 
 /// A contract at one block, read before anything is sent.

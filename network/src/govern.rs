@@ -183,7 +183,10 @@ pub fn fund(
 
 /// Sets how many of the payer's tokens may be paid to stakers.
 pub fn allow_staker_pay(planner: &mut Planner, deployment: &Deployment, amount: U256) -> Result<()> {
-    let payments = deployment.require(Kind::StakerPayments)?;
+    approve_payments(planner, deployment.require(Kind::StakerPayments)?, amount)
+}
+
+pub(crate) fn approve_payments(planner: &mut Planner, payments: Contract, amount: U256) -> Result<()> {
     let (from, to) =
         (planner.read(payments, StakerPayments::payerCall {})?, planner.read(payments, StakerPayments::tokenCall {})?);
     let data = alloy::sol_types::SolCall::abi_encode(&Erc20::approveCall { spender: payments.address, amount }).into();

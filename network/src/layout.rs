@@ -16,16 +16,25 @@ pub struct Layout {
     salt: B256,
     target_chain: u64,
     pub(crate) l1_chain: Option<u64>,
+    /// One contract that was deployed by other means.
+    existing: Option<(Kind, Address)>,
 }
 
 impl Layout {
     pub(crate) fn new(founder: Address, name: &str, target_chain: u64, l1_chain: Option<u64>) -> Self {
-        Self { founder, salt: keccak256(name), target_chain, l1_chain }
+        Self { founder, salt: keccak256(name), target_chain, l1_chain, existing: None }
+    }
+
+    pub(crate) fn around(self, kind: Kind, address: Address) -> Self {
+        Self { existing: Some((kind, address)), ..self }
     }
 
     /// The contract's address, whether or not it is deployed yet.
     #[must_use]
     pub fn address(&self, kind: Kind) -> Address {
+        if let Some((_, address)) = self.existing.filter(|(existing, _)| *existing == kind) {
+            return address;
+        }
         if let Some((salt, arguments)) = self.create2(kind) {
             return CREATE2_PROXY.create2_from_code(salt, [&kind.artifact().bytecode[..], &arguments].concat());
         }

@@ -186,7 +186,7 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
     timing.check()
 }
 
-/// Appends a change of rules to the file. It takes effect in the first slot that begins more than `notice` seconds
+/// Appends a change of rules to the file. It takes effect in the first free slot that begins more than `notice` seconds
 /// after the latest block. Returns that slot and its start.
 pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], notice: u32) -> Result<(u64, u64)> {
     let text = read(path)?;
@@ -194,7 +194,11 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     check_chain(planner, &spec)?;
     let slots = spec.network.schedule();
     let time = planner.head(spec.network.target_chain)?.timestamp + u64::from(notice);
-    let slot = slots.slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default() + 1;
+    let mut slot = slots.slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default() + 1;
+    // TOML allows each table once.
+    while spec.changes.contains_key(&slot) {
+        slot += 1;
+    }
     let mut layers = Layers::new();
     layers.overrides(rules)?;
     rules.iter().try_for_each(|(key, value)| check_checksums(key, &value.as_str().into()))?;

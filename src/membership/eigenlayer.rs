@@ -19,6 +19,7 @@ alloy::sol! {
 
     // AVSDirectory
     function delegation() returns (address);
+    function operatorSaltIsSpent(address operator, bytes32 salt) returns (bool);
     function avsOperatorStatus(address avs, address operator) returns (uint8);
 
     // DelegationManager
@@ -42,6 +43,11 @@ alloy::sol! {
     function registerForOperatorSets(address operator, Join join);
     function deregisterFromOperatorSets(Leave leave);
 
+    // RewardsCoordinator
+    function activationDelay() returns (uint32);
+    function getOperatorSetSplit(address operator, OperatorSet set) returns (uint16);
+    function setOperatorSetSplit(address operator, OperatorSet set, uint16 split);
+
     // StrategyManager, a strategy, and its token
     function depositIntoStrategy(address strategy, address token, uint256 amount);
     function underlyingToken() returns (address);
@@ -52,7 +58,7 @@ alloy::sol! {
 
 const NOT_AN_OPERATOR: &str = "this address is not an EigenLayer operator; `ditto-operator stake register` or EigenLayer's `registerAsOperator` makes it one";
 
-/// Errors of EigenLayer, and those of AvsGovernance that it passes on.
+/// Errors of EigenLayer, of OblsRestaking in its place, and those of AvsGovernance that it passes on.
 const ERRORS: &[(&str, &str)] = &[
     ("OperatorNotRegisteredToEigenLayer()", NOT_AN_OPERATOR),
     ("OperatorNotRegistered()", NOT_AN_OPERATOR),
@@ -83,6 +89,11 @@ const ERRORS: &[(&str, &str)] = &[
     ("SaltSpent()", "the signature was used before; repeat the command"),
     ("SignatureExpired()", "the signature has expired; repeat the command"),
     ("InvalidSignature()", "the signature is not the operator's"),
+    ("PreviousSplitPending()", "an earlier change of the split is pending; wait until it applies (7 days on Ethereum)"),
+    ("AlreadyRegistered(address)", "the operator is registered already"),
+    ("NotRegistered(address)", "the operator is not registered, or has deregistered already"),
+    ("NotAnOperator(address)", "first run `ditto-operator register` with the AttestationCenter as `--contract-addr`"),
+    ("SignatureInvalid()", "the signature is not the operator's"),
     ("NotAdmitted(address)", "the network's governance must admit this operator first"),
     ("KeyMissing(address)", "the consensus key is not registered on L1; run `ditto-operator stake register`"),
     (

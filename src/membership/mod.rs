@@ -1,22 +1,17 @@
 //! The calls with which an operator joins and leaves a network. The commands and the devnet send them.
 
 pub(crate) mod eigenlayer;
+pub mod executor;
 mod l1;
+pub(crate) mod safe_message;
 mod steps;
 
-use alloy::primitives::{Address, B256, U256};
-use alloy::signers::SignerSync;
-use alloy::signers::local::PrivateKeySigner;
-use ditto_chain::Rpc;
+use alloy::primitives::{Address, B256};
 use ditto_chain::bindings::obls::OBLS;
-use ditto_executor::contracts::DittoEntryPoint as Dep;
 use ditto_protocol::bls::{Purpose, SecretKey, possession_digest};
 
 pub use self::l1::{L1, Position};
 pub use self::steps::Step;
-
-/// Seconds for which the signature of a registration at a DittoEntryPoint is valid.
-const SIGNATURE_SECONDS: u64 = 3_600;
 
 /// The registration at a chain's OBLS. Its proof of possession is valid only there, and only for this controller.
 #[must_use]
@@ -37,23 +32,9 @@ pub fn registration(
     }
 }
 
-/// The signed registration at a DittoEntryPoint.
-///
-/// # Errors
-/// When the endpoint does not answer.
-pub async fn executor_registration(
-    rpc: &Rpc,
-    entry_point: Address,
-    key: &PrivateKeySigner,
-) -> anyhow::Result<Dep::registerOperatorToAVSCall> {
-    let (block, operator) = (l1::Block::latest(rpc).await?, key.address());
-    // A chain that mines on demand may have an old head.
-    let now = std::time::UNIX_EPOCH.elapsed()?.as_secs().max(block.timestamp);
-    let (salt, expiry) = (B256::from(rand::random::<[u8; 32]>()), U256::from(now + SIGNATURE_SECONDS));
-    let digest = Dep::calculateOperatorAVSRegistrationDigestHashCall { operator, salt, expiry };
-    let signature = key.sign_hash_sync(&rpc.call(entry_point, &digest, block.hash).await?)?.as_bytes().into();
-    Ok(Dep::registerOperatorToAVSCall {
-        operator,
-        operatorSignature: Dep::SignatureWithSaltAndExpiry { signature, salt, expiry },
-    })
+/// [`registration`] as a transaction.
+#[must_use]
+pub fn register(consensus: &SecretKey, signer: Address, controller: Address, chain: u64, obls: Address) -> Step {
+    let what = format!("register the configured consensus key, and the delegated signer {signer}");
+    steps::step(what, obls, registration(consensus, signer, controller, chain, obls))
 }

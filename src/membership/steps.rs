@@ -6,15 +6,18 @@ use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail, ensure};
 use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::{Request, RpcError};
 use ditto_protocol::bls::SecretKey;
 use ditto_stake::bindings::governance::AvsGovernance;
+use ditto_stake::bindings::payments::StakerPayments;
 use ditto_tx::sender::Intent;
+use serde_json::json;
 
 use super::eigenlayer as eigen;
 use super::l1::{Holding, Position};
 use super::registration;
 
-/// One transaction of the controller.
+/// One transaction of the controller or the delegated signer.
 pub struct Step {
     pub intent: Intent,
     pub(crate) function: &'static str,
@@ -22,7 +25,7 @@ pub struct Step {
     pub(crate) needs_previous: bool,
 }
 
-fn step<C: SolCall>(what: impl Into<String>, to: Address, call: C) -> Step {
+pub(super) fn step<C: SolCall>(what: impl Into<String>, to: Address, call: C) -> Step {
     let intent = Intent { what: what.into(), to, value: U256::ZERO, data: call.abi_encode().into() };
     Step { intent, function: C::SIGNATURE.split('(').next().unwrap_or_default(), needs_previous: false }
 }
@@ -145,6 +148,41 @@ impl Position {
         vec![step("join the network; the allocated stake becomes slashable", self.l1.allocations, call)]
     }
 
+    /// Sets the operator's share of what the network pays its stakers. `percent` is a decimal number.
+    pub(crate) async fn split(&self, percent: &str) -> anyhow::Result<Vec<Step>> {
+        let split =
+            basis_points(percent).context("`--percent`: write 0 to 100 with at most two decimals, such as 7.5")?;
+        ensure!(self.is_eigenlayer_operator, "run `ditto-operator stake register` first");
+        let (coordinator, current) =
+            self.current_split().await?.context("the network does not pay stakers, so there is nothing to split")?;
+        let call = eigen::setOperatorSetSplitCall { operator: self.controller, set: self.l1.set(), split };
+        // While another value is pending, EigenLayer refuses the call, and the user must hear of it.
+        let probe =
+            json!([{ "from": self.controller, "to": coordinator, "data": Bytes::from(call.abi_encode()) }, "latest"]);
+        if split == current && self.l1.rpc.ask_for::<Bytes>(Request::new("eth_call", &probe)).await.is_ok() {
+            return Ok(Vec::new());
+        }
+        let hours = self.l1.call(coordinator, eigen::activationDelayCall {}).await?.div_ceil(3_600);
+        let [new, old] = [split, current].map(|points| f64::from(points) / 100.0);
+        Ok(vec![step(
+            format!("keep {new}% of the stakers' pay instead of {old}%, after {hours} hours"),
+            coordinator,
+            call,
+        )])
+    }
+
+    /// EigenLayer's RewardsCoordinator and the operator's share there, in basis points; `None` if stakers are not paid.
+    pub(crate) async fn current_split(&self) -> Result<Option<(Address, u16)>, RpcError> {
+        let l1 = &self.l1;
+        let payments = match l1.call(l1.governance, AvsGovernance::stakerPaymentsCall {}).await {
+            Ok(Address::ZERO) | Err(RpcError::Reverted(_)) => return Ok(None),
+            payments => payments?,
+        };
+        let coordinator = l1.call(payments, StakerPayments::coordinatorCall {}).await?;
+        let split = eigen::getOperatorSetSplitCall { operator: self.controller, set: l1.set() };
+        Ok(Some((coordinator, l1.call(coordinator, split).await?)))
+    }
+
     /// Ends the registrations and the allocations. An allocation with a pending change must wait for that.
     pub(crate) fn leave(&self) -> Vec<Step> {
         let (l1, operator, mut steps) = (&self.l1, self.controller, Vec::new());
@@ -231,17 +269,31 @@ impl Position {
     }
 }
 
-/// Parses a positive decimal number exactly. `parse_units` would accept a sign, and cut off extra decimals.
 fn amount(text: &str, decimals: u8) -> Option<U256> {
+    decimal(text, decimals).filter(|amount| !amount.is_zero())
+}
+
+fn basis_points(percent: &str) -> Option<u16> {
+    u16::try_from(decimal(percent.strip_suffix('%').unwrap_or(percent), 2)?).ok().filter(|points| *points <= 10_000)
+}
+
+/// Parses a decimal number exactly. `parse_units` would accept a sign, and cut off extra decimals.
+fn decimal(text: &str, decimals: u8) -> Option<U256> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let digits = format!("{whole}{fraction}{}", "0".repeat(usize::from(decimals).checked_sub(fraction.len())?));
     let is_plain = digits.bytes().all(|byte| byte.is_ascii_digit());
-    U256::from_str_radix(&digits, 10).ok().filter(|amount| is_plain && !amount.is_zero())
+    U256::from_str_radix(&digits, 10).ok().filter(|_| is_plain && whole.len() + fraction.len() > 0)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_percentage_may_be_zero_but_not_empty() {
+        assert_eq!(["0", "7.5", "100%"].map(basis_points), [0, 750, 10_000].map(Some));
+        assert_eq!(["", "%", ".", "100.01", "7,5", "1.234"].map(basis_points), [None; 6]);
+    }
 
     #[test]
     fn an_amount_is_read_exactly_or_refused() {

@@ -29,8 +29,9 @@ pub async fn examine(findings: &mut Findings, section: &'static str, signer: &Si
         let detail = "plain HTTP to another machine: whoever reaches that port can sign with the key";
         findings.warn(section, "keys.web3signer.url", detail, "Use https with a client certificate.");
     }
-    if local.is_there() {
-        let fix = "Once you have a backup, remove its file or variable from this machine.";
+    // The systemd units need the file, but it may be empty.
+    if local.load_text("local key").map_or_else(|_| local.is_there(), |text| !text.is_empty()) {
+        let fix = "Once you have a backup, empty its file and remove its variable.";
         findings.warn(section, "local key", "Web3Signer signs, but a local ECDSA key is still here", fix);
     }
 }

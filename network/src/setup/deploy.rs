@@ -13,13 +13,14 @@ use crate::layout::{CREATE2_PROXY, Layout};
 use crate::planner::Planner;
 use crate::spec::Spec;
 
-pub struct Setup<'a> {
+/// `S` is the file, or the part of it that is planned.
+pub struct Setup<'a, S = Spec> {
     pub planner: &'a mut Planner,
-    pub spec: &'a Spec,
+    pub spec: &'a S,
     pub layout: Layout,
 }
 
-impl Setup<'_> {
+impl<S> Setup<'_, S> {
     /// The first owner of a new contract: the founder, or its successor.
     pub fn governance(&mut self, kind: Kind) -> Result<Address> {
         self.planner.owner(self.layout.contract(kind.deployer()))

@@ -10,7 +10,7 @@ use crate::bindings::{
 use crate::contracts::Kind;
 use crate::error::Result;
 use crate::pending;
-use crate::spec::Rates;
+use crate::spec::{Rates, Stakers};
 
 pub fn rewards(setup: &mut Setup) -> Result<()> {
     let Some(spec) = &setup.spec.rewards else { return setup.absent("rewards", Kind::Rewards) };
@@ -86,7 +86,11 @@ pub fn challenges(setup: &mut Setup) -> Result<()> {
 
 pub fn stakers(setup: &mut Setup) -> Result<()> {
     let Some(spec) = &setup.spec.stakers else { return setup.absent("stakers", Kind::StakerPayments) };
-    let avs = setup.layout.contract(Kind::Avs);
+    pay_stakers(&mut Setup { planner: setup.planner, spec, layout: setup.layout })
+}
+
+pub fn pay_stakers(setup: &mut Setup<Stakers>) -> Result<()> {
+    let (spec, avs) = (setup.spec, setup.layout.contract(Kind::Avs));
     let payments = setup.deploy(
         Kind::StakerPayments,
         (avs.address, spec.rewards_coordinator, spec.token, spec.payer, spec.units_per_ether).abi_encode_params(),

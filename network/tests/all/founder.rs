@@ -41,8 +41,7 @@ impl Founder {
 
     /// Writes a funded key, which is also valid for BLS.
     pub fn key(&self, name: &str) -> Address {
-        let mut secret = keccak256(name);
-        secret[0] = 1;
+        let secret = secret(name);
         fs::write(self.path(name), secret.to_string()).unwrap();
         fs::set_permissions(self.path(name), fs::Permissions::from_mode(0o600)).unwrap();
         let address = PrivateKeySigner::from_bytes(&secret).unwrap().address();
@@ -127,6 +126,12 @@ impl Founder {
         );
         controller
     }
+}
+
+pub fn secret(name: &str) -> B256 {
+    let mut secret = keccak256(name);
+    secret[0] = 1;
+    secret
 }
 
 #[track_caller]

@@ -9,11 +9,13 @@ use alloy::primitives::Address;
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_executor::contracts::DittoEntryPoint::getAssignedOperatorCall;
 use ditto_runtime::ports::free_port;
+use ditto_testing::web3signer::MockWeb3Signer;
 use serde_json::{Value, json};
 
 use crate::chain::{Process, eventually};
-use crate::founder::{Founder, succeed};
+use crate::founder::{Founder, secret, succeed};
 use crate::safe::Safe;
 
 const GUIDE: &str = include_str!("../../../docs/founders-guide.md");
@@ -44,6 +46,26 @@ impl Shell<'_> {
 
     fn key(&self, name: &str) -> Address {
         self.founder.key(&format!("{}/{name}", self.directory))
+    }
+
+    /// Moves a key from its file into a Web3Signer.
+    fn sign_remotely(&mut self, name: &str) -> MockWeb3Signer {
+        let path = format!("{}/{name}", self.directory);
+        let mock = MockWeb3Signer::start(&[secret(&path)]);
+        self.set("DITTO_KEYS__WEB3SIGNER__URL", mock.url());
+        self.set("DITTO_KEYS__WEB3SIGNER__ADDRESS", self.key(name));
+        fs::remove_file(self.founder.path(&path)).unwrap();
+        mock
+    }
+
+    /// An operator's shell, with its keys.
+    fn operator(&self, directory: &'static str) -> Self {
+        let mut shell = self.node(directory, &loopback());
+        for (variable, file) in [("DITTO_KEYS__CONSENSUS__FILE", "consensus"), ("DITTO_KEYS__SIGNER__FILE", "signer")] {
+            shell.key(file);
+            shell.set(variable, file);
+        }
+        shell
     }
 
     fn command(&self, script: &str) -> Command {
@@ -100,6 +122,37 @@ fn await_execution(founder: &Founder, nodes: &mut [Node], account: Address, subm
     });
 }
 
+/// A Safe with two owners registers at the DittoEntryPoint, leaves, and registers again.
+fn register_a_safe_as_executor(mut shell: Shell) {
+    let (founder, entry_point) = (shell.founder, shell.founder.contract("DittoEntryPoint"));
+    let safe = Safe::with_owners(&founder.chain, vec![shell.key("one"), shell.key("two")]);
+    let (signer, cast) = (shell.key("signer"), ditto_testing::npm::foundry("cast").unwrap());
+    let line = |command: &str| format!("ditto-operator {command} --controller {}", safe.address);
+    let execute = |shell: &Shell, command: &str| {
+        shell.run(&line(&format!("{command} --safe-file batch.json")));
+        safe.execute(founder.path(shell.directory).join("batch.json"));
+    };
+    execute(&shell, "register");
+    shell.set("DITTO_CONTRACT_ADDR", entry_point);
+    let sign = |key: &str| {
+        let signature = shell
+            .run(&format!("'{}' wallet sign --data --from-file message.json --private-key $(<{key})", cast.display()));
+        format!("--signature {}", signature.trim())
+    };
+    for order in [["one", "two"], ["two", "one"]] {
+        shell.run(&line("register >message.json"));
+        let [first, second] = order.map(sign);
+        for (wrong, expected) in [(&first, "needs 2 owners"), (&sign("signer"), "`--signature` 2 is not an owner's")] {
+            let output = shell.run(&format!("! {} {first} {wrong} 2>&1", line("register")));
+            assert!(output.contains(expected), "{output}");
+        }
+        execute(&shell, &format!("register {first} {second}"));
+        execute(&shell, &format!("set-signer --address {signer}"));
+        assert_eq!(founder.chain.read(entry_point, getAssignedOperatorCall { delegatedSigner: signer }), safe.address);
+        execute(&shell, "deregister");
+    }
+}
+
 #[test]
 #[ignore = "needs all binaries, and waits for slots of 12 seconds: `make guide`"]
 fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
@@ -126,13 +179,11 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
         shell.set("DITTO_CONTRACT_ADDR", founder.contract("AttestationCenter"));
     }
 
+    let mut signers = vec![aggregators[0].sign_remotely("aggregator.json")];
     let mut nodes = Vec::new();
     for name in ["ALICE", "BOB"] {
-        let mut operator = shell.node(name, &loopback());
-        for (variable, file) in [("DITTO_KEYS__CONSENSUS__FILE", "consensus"), ("DITTO_KEYS__SIGNER__FILE", "signer")] {
-            operator.key(file);
-            operator.set(variable, file);
-        }
+        let mut operator = shell.operator(name);
+        signers.push(operator.sign_remotely("signer"));
         shell.set(name, operator.key("controller.json"));
         nodes.push(operator.start(operate));
     }
@@ -157,9 +208,11 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
     shell.run(handover);
     safe.execute(founder.path("accept.json"));
     shell.set("NOTICE_SECONDS", 132);
-    shell.run(rotate);
+    // Other rules change in the same slot.
+    shell.run(&rotate.replace("--after", "validity_slots=5 attempts=2 chains.1.pin_lag_seconds=20 --after"));
     safe.execute(founder.path("rotate.json"));
     nodes.push(aggregators[1].start(aggregate));
+    register_a_safe_as_executor(shell.operator("carol"));
     await_execution(founder, &mut nodes, account, old);
     await_execution(founder, &mut nodes, account, new);
     assert!(shell.run(check).contains("all is well"));

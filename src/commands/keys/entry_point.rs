@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::Address;
-use alloy::sol_types::SolCall;
-use anyhow::Context;
+use alloy::primitives::{Address, Bytes};
+use anyhow::{Context, ensure};
 use ditto_chain::Rpc;
 use ditto_executor::contracts::DittoEntryPoint as Dep;
+use ditto_tx::Signer;
 use serde_json::json;
 
 use super::register::{ControllerOptions, SetSignerOptions, load};
 use crate::commands::executor::{ExecutorTarget, keys};
-use crate::membership::executor_registration;
+use crate::membership::executor::{self, Registration};
+use crate::membership::safe_message::Message;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
 const NAME: &str = "DittoEntryPoint";
@@ -26,21 +27,43 @@ pub(super) async fn view(found: &ExecutorTarget) -> anyhow::Result<ContractView>
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
 pub fn register(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow::Result<()> {
+    register_signed(found, options, &[])
+}
+
+/// As [`register`], with the signatures of a Safe's owners. Without any, prints what they have to sign.
+///
+/// # Errors
+/// As [`register`], or when the signatures are wrong or too few.
+pub fn register_signed(
+    found: &ExecutorTarget,
+    options: &ControllerOptions,
+    signatures: &[Bytes],
+) -> anyhow::Result<()> {
     let operator = load(options)?;
-    let Some(ditto_tx::Signer::Local(key)) = operator.key.clone() else {
-        anyhow::bail!("the operator's own key has to sign its registration: give `--keystore`")
-    };
     block_on(async {
-        let contract_view = view(found).await?;
-        let data = executor_registration(&contract_view.rpc, found.entry_point, &key).await?;
-        let call = Call {
-            what: "register this operator for vaults' workflows",
-            name: "DittoEntryPoint.registerOperatorToAVS",
-            data: data.abi_encode(),
-            next: "Next: `ditto-operator set-signer --address ADDRESS`.",
+        let view = view(found).await?;
+        let registration = Registration::next(&view.rpc, found.entry_point, operator.address).await?;
+        let step = if let Some(Signer::Local(key)) = &operator.key {
+            registration.signed_by(key)?
+        } else {
+            let message =
+                Message { rpc: &view.rpc, block: view.block(), safe: operator.address, digest: registration.digest };
+            let Some(signature) = message.signature(signatures).await? else { return ask_owners(&message, options) };
+            registration.with_signature(signature)
         };
-        options.carry_out(&contract_view, &operator, call).await
+        let next = "Next: `ditto-operator set-signer --address ADDRESS`.";
+        options.carry_out(&view, &operator, Call::of(&step, "DittoEntryPoint.registerOperatorToAVS", next)).await
     })
+}
+
+fn ask_owners(message: &Message<'_>, options: &ControllerOptions) -> anyhow::Result<()> {
+    println!("{:#}", message.typed_data());
+    eprintln!(
+        "The Safe's owners must sign this EIP-712 message, for example with `cast wallet sign --data --from-file FILE`.\n\
+         Then repeat this command with one `--signature` for each of them, and `--safe-file`."
+    );
+    ensure!(options.safe_file.is_none(), "`--safe-file` was not written, because there is no `--signature` yet");
+    Ok(())
 }
 
 /// Changes the operator's delegated signer.
@@ -57,12 +80,9 @@ pub fn set_signer(found: &ExecutorTarget, options: &SetSignerOptions) -> anyhow:
             let message = format!("{signer} is the delegated signer already");
             return already(sending, &message, &json!({ "signer": signer, "already": true }));
         }
-        let call = Call {
-            what: &format!("make {signer} the delegated signer"),
-            name: "DittoEntryPoint.setDelegatedSigner",
-            data: Dep::setDelegatedSignerCall { newDelegatedSigner: signer }.abi_encode(),
-            next: "Next: give it about 0.01 ether, and start `ditto-operator run` with its key.",
-        };
+        let step = executor::set_signer(found.entry_point, signer);
+        let next = "Next: give it about 0.01 ether, and start `ditto-operator run` with its key.";
+        let call = Call::of(&step, "DittoEntryPoint.setDelegatedSigner", next);
         options.controller.carry_out(&contract_view, &operator, call).await
     })
 }
@@ -75,13 +95,10 @@ pub fn deregister(found: &ExecutorTarget, options: &ControllerOptions) -> anyhow
     let operator = load(options)?;
     block_on(async {
         let contract_view = view(found).await?;
-        let call = Call {
-            what: "end this operator's registration for vaults' workflows",
-            name: "DittoEntryPoint.deregisterOperatorFromAVS",
-            data: Dep::deregisterOperatorFromAVSCall { operator: operator.address }.abi_encode(),
-            next: "It runs no vaults' workflows any more: take `executor.entry_point` out of its configuration, if that has it.\n\
-                   A registration at OBLS goes on. To come back, register again.",
-        };
+        let step = executor::deregister(found.entry_point, operator.address);
+        let next = "It runs no vaults' workflows any more: take `executor.entry_point` out of its configuration, if that has it.\n\
+                    A registration at OBLS goes on. To come back, register again.";
+        let call = Call::of(&step, "DittoEntryPoint.deregisterOperatorFromAVS", next);
         options.carry_out(&contract_view, &operator, call).await
     })
 }
@@ -105,20 +122,11 @@ pub fn set_active(
             let message = format!("the executor is {state} already");
             return already(flags, &message, &json!({ "active": active, "already": true }));
         }
+        let step = executor::set_active(found.entry_point, active);
         let call = if active {
-            Call {
-                what: "take part in running vaults' workflows",
-                name: "DittoEntryPoint.activateExecutor",
-                data: Dep::activateExecutorCall {}.abi_encode(),
-                next: "Next: it has slots from the next epoch on.",
-            }
+            Call::of(&step, "DittoEntryPoint.activateExecutor", "Next: it has slots from the next epoch on.")
         } else {
-            Call {
-                what: "take no part in running vaults' workflows",
-                name: "DittoEntryPoint.deactivateExecutor",
-                data: Dep::deactivateExecutorCall {}.abi_encode(),
-                next: "It has no slots any more.",
-            }
+            Call::of(&step, "DittoEntryPoint.deactivateExecutor", "It has no slots any more.")
         };
         carry_out(flags, &contract_view, &signer, call).await
     })

@@ -21,7 +21,7 @@ use serde_json::json;
 use crate::commands::leaving::Former;
 use crate::config::{KeysConfig, OperatorConfig};
 use crate::keyring::Keys;
-use crate::membership::registration;
+use crate::membership;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
 
 /// The variable that the documented containers use.
@@ -104,7 +104,7 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
                 found.member.signer
             );
         }
-        let call = registration(&consensus, signer, controller.address, config.network.target_chain, view.obls);
+        let step = membership::register(&consensus, signer, controller.address, config.network.target_chain, view.obls);
         let (what, next) = if later {
             (
                 "register the configured consensus key; as no signer's key is configured, the controller is its own signer"
@@ -113,11 +113,11 @@ pub fn register(options: &ControllerOptions, config: &OperatorConfig) -> anyhow:
             )
         } else {
             (
-                format!("register the configured consensus key, and the delegated signer {signer}"),
+                step.intent.what.clone(),
                 "Next: governance gives the operator voting power and commits a set; `ditto-operator doctor` shows the progress.",
             )
         };
-        let call = Call { what: &what, name: "OBLS.register", data: call.abi_encode(), next };
+        let call = Call { what: &what, ..Call::of(&step, "OBLS.register", next) };
         options.carry_out(&view, &controller, call).await
     })
 }

@@ -54,6 +54,14 @@ pub enum StakeCommand {
     },
     /// Join the network on L1, once the allocation applies
     Join(ControllerOptions),
+    /// Choose the operator's share of what the network pays its stakers
+    Split {
+        /// Such as 7.5. The rest goes to the stakers
+        #[arg(long)]
+        percent: String,
+        #[command(flatten)]
+        controller: ControllerOptions,
+    },
     /// Leave the network on L1: deregister, and deallocate all stake
     Leave(ControllerOptions),
     /// Queue the withdrawal of the controller's own tokens. Repeat it after the delay to receive them
@@ -91,6 +99,9 @@ pub fn act(command: &StakeCommand, config: &OperatorConfig) -> anyhow::Result<()
             run(config, &options.controller, async |position| position.allocate(options.strategy, *percent))
         }
         StakeCommand::Join(controller) => run(config, controller, async |position| Ok(position.join())),
+        StakeCommand::Split { percent, controller } => {
+            run(config, controller, async |position| position.split(percent).await)
+        }
         StakeCommand::Leave(controller) => run(config, controller, async |position| Ok(position.leave())),
         StakeCommand::Withdraw(options) => {
             run(config, &options.controller, async |position| position.withdraw(options.strategy))

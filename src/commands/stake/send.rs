@@ -53,7 +53,7 @@ pub(super) async fn show_and_send(
         let sender = view.sender(key).await?;
         ensure!(flags.yes || confirmed(flags.json)?, "nothing was sent");
         for (step, shown) in steps.iter().zip(&mut transactions) {
-            let hash = sender.send(&step.intent, estimate(step).await?).await?.transaction_hash;
+            let hash = step.send(&sender).await?;
             shown["transaction"] = json!(hash);
             if !flags.json {
                 println!("{GOOD}done{GOOD:#}  {}: transaction {hash}", step.function);

@@ -43,6 +43,11 @@ pub(super) async fn print(
         text += &format!("  {:<21}{}\n", name.replace('_', " "), if holds { "yes" } else { "no" });
     }
     text += &format!("  {:<21}{}\n", "power", position.power);
+    if let Some((_, points)) = position.current_split().await? {
+        let percent = f64::from(points) / 100.0;
+        report["split_percent"] = json!(percent);
+        text += &format!("  {:<21}{percent}% of the stakers' pay\n", "split");
+    }
     let mut strategies = Vec::new();
     for held in &position.holdings {
         let percent = |magnitude: u64| (magnitude as f64 * 10_000.0 / held.max_magnitude.max(1) as f64).round() / 100.0;

@@ -10,7 +10,7 @@ use alloy::rpc::types::Filter;
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, ensure};
 use ditto_chain::Rpc;
-use ditto_chain::bindings::obls::OBLS;
+use ditto_network::setup::attach;
 use ditto_network::{Kind, govern};
 use ditto_stake::L1Block;
 use ditto_stake::bindings::governance::AvsGovernance::barredCall;
@@ -19,7 +19,7 @@ use serde_json::json;
 
 use crate::bindings::allocation_manager::DevnetAllocationManager::OperatorSlashed;
 use crate::bindings::delegation_manager::DevnetDelegationManager::getOperatorsSharesCall;
-use crate::l1::{ETHER, TIMEOUT, time};
+use crate::l1::{ETHER, TIMEOUT, execute, time};
 use crate::setup::Network;
 use crate::transactions::Sender;
 
@@ -33,10 +33,11 @@ const BOUNTY: u64 = ETHER / 1_000;
 /// Interval between polls of L1.
 const POLL: Duration = Duration::from_millis(200);
 
-// Released name. `ditto-network` sets up slashing, so this only returns L1's power source.
+// Released function, for an L1 that was deployed by hand.
 #[doc(hidden)]
-pub async fn allow_slashing(provider: &DynProvider, obls: Address, _governance: Address) -> anyhow::Result<Address> {
-    Ok(OBLS::new(obls, provider).powerSource().call().await?)
+pub async fn allow_slashing(provider: &DynProvider, obls: Address, governance: Address) -> anyhow::Result<Address> {
+    const SETTLE_SECONDS: u64 = 1;
+    execute(provider, move |planner| attach::quorum_slashing(planner, governance, obls, SETTLE_SECONDS)).await
 }
 
 /// The network file's `[challenges]`.
@@ -57,21 +58,23 @@ pub struct SlashingContracts {
 }
 
 impl SlashingContracts {
-    /// Funds the challengers' bounties.
+    /// Deploys the ChallengeManager unless it exists, and funds the challengers' bounties.
     ///
     /// # Errors
     /// Names the step that failed.
     pub async fn open(
-        _owner: &mut Sender,
+        owner: &mut Sender,
         network: &Network,
-        _handler: Address,
+        handler: Address,
         (l1, governance, allocations): (Arc<Rpc>, Address, Address),
     ) -> anyhow::Result<Self> {
+        network.governance.apply_at(handler, json!({ "challenges": table() })).await?;
         let (kind, wei) = (Kind::Challenges, U256::from(10 * BOUNTY));
         network
             .governance
             .govern(move |planner, deployment| govern::fund(planner, deployment, kind, None, wei))
             .await?;
+        owner.read_nonce().await?;
         let manager = network.governance.address(kind)?;
         Ok(Self { manager, l1, governance, allocations })
     }

@@ -8,8 +8,10 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolCall;
+use alloy::transports::http::{Http, reqwest};
 use anyhow::{Context, bail, ensure};
 use ditto_chain::{ChainConfig, Rpc};
+use ditto_network::{Endpoints, Planner};
 use serde_json::json;
 
 use crate::anvil::Chain;
@@ -52,6 +54,23 @@ pub async fn send<C: SolCall>(provider: &DynProvider, from: Address, to: Address
     let hash = submit(provider, json!({ "from": from, "to": to, "data": data })).await?;
     mined(provider, hash).await.with_context(|| format!("on L1: {}", C::SIGNATURE))?;
     Ok(())
+}
+
+/// Plans with `ditto-network`, and sends each step from the account that has the right to.
+pub(crate) async fn execute<T: Send + 'static>(
+    provider: &DynProvider,
+    build: impl FnOnce(&mut Planner) -> ditto_network::Result<T> + Send + 'static,
+) -> anyhow::Result<T> {
+    let http = provider.client().transport().as_any().downcast_ref::<Http<reqwest::Client>>();
+    let url = http.context("the provider must be a plain HTTP one, such as a `Chain`'s")?.url().into();
+    let (value, plan) = Planner::run(&Endpoints::connect(&url, None).await?, build).await?;
+    for step in plan.steps {
+        let from = step.sender.unwrap_or(GOVERNANCE);
+        let hash =
+            submit(provider, json!({ "from": from, "to": step.to, "value": step.value, "data": step.data })).await?;
+        mined(provider, hash).await.context(step.what)?;
+    }
+    Ok(value)
 }
 
 /// Sends a transaction for which anvil signs.

@@ -34,7 +34,7 @@ use crate::rewards::Treasury;
 use crate::setup::Network;
 use crate::setup::operators::{Conduct, Operator, POWER};
 use crate::stakers::StakerFund;
-use crate::transactions::Sender;
+use crate::transactions::{Sender, send_steps};
 
 /// L1's EIP-155 id, and its name among the child processes.
 const CHAIN_ID: u64 = 31_336;
@@ -148,12 +148,7 @@ impl Restaking {
             _ => None,
         };
         let stakers = match pays.stakers {
-            true => Some(
-                StakerFund::start(&provider, governance, allocations, strategy)
-                    .await?
-                    .enable(&provider, founder)
-                    .await?,
-            ),
+            true => Some(StakerFund::enable(&provider, founder, allocations, strategy).await?),
             false => None,
         };
 
@@ -190,19 +185,12 @@ impl Restaking {
     async fn join(&self, operator: &Operator, keys: Address) -> anyhow::Result<()> {
         let account = operator.controller.address();
         let provider = &self.chain.provider;
-        fund(provider, account).await?;
         // This account sends the operators' certified messages to L1.
         fund(provider, operator.signer_address()).await?;
         send(provider, GOVERNANCE, self.token, &DemoToken::mintCall { to: account, amount: U256::from(ETHER) }).await?;
         let position =
             async || anyhow::Ok(L1::find(self.l1.clone(), self.governance, Some(keys)).await?.position(account).await?);
-        let execute = async |steps: Vec<Step>| {
-            for Step { intent, .. } in steps {
-                let hash = submit(provider, json!({ "from": account, "to": intent.to, "data": intent.data })).await?;
-                mined(provider, hash).await.context(intent.what)?;
-            }
-            anyhow::Ok(())
-        };
+        let execute = async |steps: Vec<Step>| send_steps(&self.chain, &operator.controller, &steps).await;
         let newcomer = position().await?;
         execute(newcomer.register(&operator.consensus, operator.signer_address(), 0, "")?).await?;
         execute(newcomer.deposit(None, "1").await?).await?;

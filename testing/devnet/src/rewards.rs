@@ -39,21 +39,20 @@ impl Treasury {
     ///
     /// # Errors
     /// Names the step that failed.
-    pub async fn start(
-        _owner: &mut Sender,
-        network: &Network,
-        _handler: Address,
-        rpc: Arc<Rpc>,
-    ) -> anyhow::Result<Self> {
+    pub async fn start(owner: &mut Sender, network: &Network, handler: Address, rpc: Arc<Rpc>) -> anyhow::Result<Self> {
         let (chain, contracts, governance) = (network.chain.clone(), &network.contracts, &network.governance);
         let rates = json!({ "performer_wei": RATES.0, "attesters_wei": RATES.1, "aggregator_wei": RATES.2 });
         governance
-            .apply(json!({ "rewards": { "epoch_seconds": EPOCH_SECONDS, "rates": rates, "ceilings": rates } }))
+            .apply_at(
+                handler,
+                json!({ "rewards": { "epoch_seconds": EPOCH_SECONDS, "rates": rates, "ceilings": rates } }),
+            )
             .await?;
         let ether = U256::from(GWEI * GWEI);
         governance
             .govern(move |planner, deployment| govern::fund(planner, deployment, Kind::Rewards, None, ether))
             .await?;
+        owner.read_nonce().await?;
         let rewards = governance.address(Kind::Rewards)?;
         let domain = SigningDomain {
             chain_id: anvil::CHAIN_ID,

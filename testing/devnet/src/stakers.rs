@@ -4,20 +4,22 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, U256, Uint};
 use alloy::providers::{DynProvider, Provider};
 use alloy::rpc::types::Filter;
 use alloy::sol_types::{SolEvent, SolValue};
 use anyhow::{Context, ensure};
 use ditto_chain::Rpc;
-use ditto_network::govern;
+use ditto_network::setup::attach;
+use ditto_network::spec::Stakers;
+use ditto_network::{Kind, govern};
 use ditto_stake::stakers::StakerPay;
 use serde_json::json;
 
 use crate::bindings::rewards_coordinator::DevnetRewardsCoordinator;
 use crate::bindings::token::DemoToken;
 use crate::governance::Governance;
-use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, deploy, send, time};
+use crate::l1::{ETHER, GOVERNANCE, TIMEOUT, deploy, execute, send, time};
 
 /// Short, so that a run has some payments. EigenLayer's last a week.
 const INTERVAL_SECONDS: u32 = 20;
@@ -32,33 +34,49 @@ pub struct StakerFund {
 }
 
 impl StakerFund {
-    /// Deploys the stand-in for EigenLayer's RewardsCoordinator.
-    ///
-    /// # Errors
-    /// When L1 refuses a transaction.
+    // Released function, for an L1 that was deployed by hand.
+    #[doc(hidden)]
     pub async fn start(
         provider: &DynProvider,
         governance: Address,
         allocations: Address,
         strategy: Address,
     ) -> anyhow::Result<Self> {
+        let table = Self::table(provider, allocations, strategy, GOVERNANCE).await?;
+        let coordinator = table.rewards_coordinator;
+        execute(provider, move |planner| attach::staker_pay(planner, governance, &table, U256::from(ETHER))).await?;
+        Ok(Self { governance, coordinator })
+    }
+
+    /// Adds `[stakers]` to the network's file, and allows the payments.
+    pub(crate) async fn enable(
+        provider: &DynProvider,
+        founder: &Governance,
+        allocations: Address,
+        strategy: Address,
+    ) -> anyhow::Result<Self> {
+        let table = Self::table(provider, allocations, strategy, founder.founder()).await?;
+        founder.apply(json!({ "stakers": table })).await?;
+        founder.govern(|planner, deployment| govern::allow_staker_pay(planner, deployment, U256::from(ETHER))).await?;
+        Ok(Self { governance: founder.address(Kind::Avs)?, coordinator: table.rewards_coordinator })
+    }
+
+    /// Deploys a token and the stand-in for EigenLayer's RewardsCoordinator. The payer pays one unit for each wei that
+    /// operators earn.
+    async fn table(
+        provider: &DynProvider,
+        allocations: Address,
+        strategy: Address,
+        payer: Address,
+    ) -> anyhow::Result<Stakers> {
         let arguments = (allocations, INTERVAL_SECONDS, 100 * INTERVAL_SECONDS, 1_000 * INTERVAL_SECONDS);
         let code = &DevnetRewardsCoordinator::BYTECODE;
         let coordinator = deploy(provider, code, arguments.abi_encode_params()).await?;
         let call = DevnetRewardsCoordinator::addStrategiesToDepositWhitelistCall { strategies: vec![strategy] };
         send(provider, GOVERNANCE, coordinator, &call).await?;
-        Ok(Self { governance, coordinator })
-    }
-
-    /// Makes governance pay one token unit for each wei that operators earn.
-    pub(crate) async fn enable(self, provider: &DynProvider, governance: &Governance) -> anyhow::Result<Self> {
         let token = deploy(provider, &DemoToken::BYTECODE, ("Pay", "PAY").abi_encode_params()).await?;
-        let (payer, amount) = (governance.founder(), U256::from(ETHER));
-        send(provider, GOVERNANCE, token, &DemoToken::mintCall { to: payer, amount }).await?;
-        let stakers = json!({ "rewards_coordinator": self.coordinator, "token": token, "payer": payer, "units_per_ether": ETHER });
-        governance.apply(json!({ "stakers": stakers })).await?;
-        governance.govern(move |planner, deployment| govern::allow_staker_pay(planner, deployment, amount)).await?;
-        Ok(self)
+        send(provider, GOVERNANCE, token, &DemoToken::mintCall { to: payer, amount: U256::from(ETHER) }).await?;
+        Ok(Stakers { rewards_coordinator: coordinator, token, payer, units_per_ether: Uint::from(ETHER) })
     }
 
     /// Waits until L1 has paid for everything that was certified up to `now` on the target chain, and returns the tokens for each

@@ -12,6 +12,7 @@ use alloy::rpc::types::trace::geth::{CallConfig, GethDebugTracingOptions, GethTr
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail};
 use ditto_chain::{ChainConfig, Rpc};
+use ditto_operator::membership::Step;
 use ditto_tx::{Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, Poll, Submission, Transmitter};
 
 use crate::anvil::{CHAIN_ID, Chain};
@@ -80,7 +81,7 @@ impl TxGroup {
         Ok(self.receipts)
     }
 
-    async fn settle(&mut self) -> anyhow::Result<()> {
+    pub(crate) async fn settle(&mut self) -> anyhow::Result<()> {
         let open = std::mem::take(&mut self.open);
         self.receipts.extend(confirm(&self.chain, &open).await?);
         Ok(())
@@ -96,9 +97,14 @@ impl Sender {
         fund(chain, key.address()).await?;
         let config = ChainConfig::new(vec![chain.url.clone().into()]);
         let rpc = Arc::new(Rpc::new(CHAIN_ID, &ChainConfig { timeout_ms: TIMEOUT.as_secs() * 1000, ..config })?);
-        let account = Account::new(key, CHAIN_ID, []);
-        account.taken(account.mined(&rpc).await.context("cannot fetch the nonce")?);
-        Ok(Self { rpc, account })
+        let sender = Self { rpc, account: Account::new(key, CHAIN_ID, []) };
+        sender.read_nonce().await.map(|()| sender)
+    }
+
+    /// Continues after the key's mined transactions, whoever sent them.
+    pub(crate) async fn read_nonce(&self) -> anyhow::Result<()> {
+        self.account.taken(self.account.mined(&self.rpc).await.context("cannot fetch the nonce")?);
+        Ok(())
     }
 
     /// Its address.
@@ -160,6 +166,19 @@ impl Sender {
         account.settled(submission.nonce);
         Ok(Pending { what, rpc: self.rpc.clone(), from: account.address(), submission })
     }
+}
+
+/// Funds a key, and sends its steps as `ditto-operator --send` does: each waits for its block.
+pub(crate) async fn send_steps(chain: &Chain, key: &PrivateKeySigner, steps: &[Step]) -> anyhow::Result<()> {
+    fund(chain, key.address()).await?;
+    let config =
+        ChainConfig { timeout_ms: TIMEOUT.as_secs() * 1000, ..ChainConfig::new(vec![chain.url.clone().into()]) };
+    let rpc = Arc::new(Rpc::new(chain.provider.get_chain_id().await?, &config)?);
+    let sender = ditto_tx::sender::Sender::new(rpc, key.clone(), chain.provider.get_gas_price().await?).await?;
+    for step in steps {
+        step.send(&sender).await?;
+    }
+    Ok(())
 }
 
 /// Funds an address.

@@ -289,3 +289,21 @@ fn status_needs_no_entry_point_and_reports_a_missing_endpoint() {
     let output = run(directory.path(), &["status", "--config", "nowhere.toml"]);
     assert!(!output.status.success() && output_text(&output).contains("nowhere.toml"), "{}", output_text(&output));
 }
+
+#[test]
+fn a_node_without_a_contract_is_a_usage_error_and_so_is_the_reverse() {
+    let (directory, address) = (prepare(), format!("0x{}", "11".repeat(20)));
+    for words in [&["run"][..], &["doctor"], &["config", "show"], &["journal", "check"]] {
+        for (flag, missing) in
+            [(["--node-url", "unused"], "--contract-addr"), (["--contract-addr", &address], "--node-url")]
+        {
+            let output = run(directory.path(), &[words, &flag].concat());
+            assert!(
+                output.status.code() == Some(2) && output_text(&output).contains(&format!("needs `{missing}")),
+                "{output:?}"
+            );
+        }
+        let output = command(directory.path(), words).env("DITTO_NODE_URL", "unused").output().unwrap();
+        assert_eq!(output.status.code(), Some(2), "{output:?}");
+    }
+}

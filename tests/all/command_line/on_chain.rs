@@ -10,7 +10,8 @@ use ditto_chain::bindings::attestation_center::AttestationCenter::announceCall;
 use ditto_chain::bindings::registry::WorkflowRegistry as Registry;
 use ditto_chain::{ChainConfig, Rpc, first_block};
 use ditto_harness::settlement::{CHAIN, Chain, bytecode};
-use ditto_stake::bindings::governance::AvsGovernance::setWeightCall;
+use ditto_stake::bindings::governance::AvsGovernance::{setStakerPaymentsCall, setWeightCall};
+use ditto_testing::web3signer::MockWeb3Signer;
 use serde_json::{Value, json};
 
 use super::BINARY;
@@ -182,4 +183,37 @@ async fn an_operator_joins_leaves_and_withdraws_on_l1() {
     network.expect("stake status --json", r#""slashable": false"#);
     let balance = balanceOfCall { owner: controller };
     assert_eq!(network.chain.rpc.call(token, &balance, network.head().await.hash).await, Ok(amount));
+
+    send("stake split --percent 5", "does not pay stakers");
+    let coordinator = network.deploy("DevnetRewardsCoordinator", (manager, 20, 2_000, 20_000).abi_encode()).await;
+    let payments = network.deploy("StakerPayments", (governance, coordinator, token, owner, 1).abi_encode()).await;
+    network.send(governance, setStakerPaymentsCall { payments }).await;
+    send("stake split --percent 10", "nothing to do");
+    send("stake split --percent 750", "`--percent`");
+    send("stake split --percent 7.5", "keep 7.5% of the stakers' pay instead of 10%");
+    send("stake split --percent 10", "an earlier change of the split is pending");
+    network.chain.ask("evm_increaseTime", json!([8 * 86_400])).await;
+    network.chain.ask("anvil_mine", json!([1])).await;
+    network.expect("stake status --json", r#""split_percent": 7.5"#);
+}
+
+#[tokio::test]
+async fn the_delegated_signer_can_be_in_a_web3signer() {
+    let (network, key) = (Network::start().await, PrivateKeySigner::from_bytes(&keccak256("remote")).unwrap());
+    let (mock, address) = (MockWeb3Signer::start(&[key.to_bytes()]), key.address());
+    let table = format!("--set keys.web3signer.url={} --set keys.web3signer.address={address}", mock.url());
+    let expect = |command: &str, expected| network.expect(&format!("{command} {table}"), expected);
+    network.announce("").await;
+    let controller = "33".repeat(32);
+    private(&network.directory.path().join("controller"), &controller);
+    std::fs::remove_file(network.directory.path().join("signer")).unwrap();
+    for account in [address, controller.parse::<PrivateKeySigner>().unwrap().address()] {
+        network.chain.fund(account).await;
+    }
+    expect("register --keystore controller --send --yes", "done");
+    expect("deactivate --send --yes", "done");
+    mock.force(Some((403, "")));
+    for command in ["activate --send --yes", "config check", "doctor --json"] {
+        expect(command, "--http-host-allowlist");
+    }
 }

@@ -7,7 +7,7 @@ pub mod operators;
 pub mod watchers;
 pub mod workflows;
 
-use alloy::primitives::{Address, Uint};
+use alloy::primitives::Address;
 use alloy::providers::Provider;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::Context;
@@ -84,11 +84,11 @@ pub async fn prepare(chain: Chain, options: &Options) -> anyhow::Result<Network>
     let demo = contracts::deploy(&chain, &mut bundler).await?;
 
     let operators = operators::derive(&seed, options)?;
-    let mut row = TxGroup::new(&chain);
-    operators::register(&chain, &mut bundler, &ditto, &operators, &mut row).await?;
-    row.finish().await?;
-    let powers = operators.iter().map(|operator| (operator.controller.address(), Uint::from(operators::POWER)));
-    chain.automining(governance.power(powers.collect())).await?;
+    let first_set = async {
+        operators::enrol(&chain, ditto.obls, &operators).await?;
+        governance.power(operators::powers(&operators)).await
+    };
+    chain.automining(first_set).await?;
     let mut row = TxGroup::new(&chain);
     let mut examples: Vec<Example> = (0..options.workflows).map(Example::of).collect();
     examples.extend(options.hostile_workflow.then_some(Example::Hostile));

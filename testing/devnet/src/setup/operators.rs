@@ -1,16 +1,17 @@
 //! Creates the operators: keys, and registration with proof of possession.
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::Address;
+use alloy::primitives::aliases::U96;
 use alloy::signers::local::PrivateKeySigner;
-use alloy::sol_types::SolCall;
 use ditto_chain::ContractsConfig;
-use ditto_operator::membership::registration;
+use ditto_network::{Deployment, Endpoints, Planner, govern};
+use ditto_operator::membership;
 use ditto_protocol::bls::SecretKey;
 
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::keys::{Role, Seed};
 use crate::options::Options;
-use crate::transactions::{Sender, TxGroup, fund};
+use crate::transactions::{Sender, TxGroup, fund, send_steps};
 
 /// Every operator's initial voting power.
 pub const POWER: u64 = 1_000;
@@ -78,25 +79,42 @@ pub fn derive(seed: &Seed, options: &Options) -> anyhow::Result<Vec<Operator>> {
         .collect()
 }
 
-/// Sends the registrations.
-///
-/// # Errors
-/// When the chain refuses a transaction.
+/// Registers the operators, in the order of their indexes.
+pub(crate) async fn enrol(chain: &Chain, obls: Address, operators: &[Operator]) -> anyhow::Result<()> {
+    for operator in operators {
+        let (signer, controller) = (operator.signer_address(), &operator.controller);
+        let step = membership::register(&operator.consensus, signer, controller.address(), CHAIN_ID, obls);
+        send_steps(chain, controller, &[step]).await?;
+        // Any operator may submit if the aggregator does not.
+        fund(chain, signer).await?;
+    }
+    Ok(())
+}
+
+/// The operators' initial powers, by controller.
+pub(crate) fn powers(operators: &[Operator]) -> Vec<(Address, U96)> {
+    operators.iter().map(|operator| (operator.controller.address(), U96::from(POWER))).collect()
+}
+
+// Released function: registers the operators, and commits a set with them.
+#[doc(hidden)]
 pub async fn register(
     chain: &Chain,
-    _sender: &mut Sender,
+    governance: &mut Sender,
     contracts: &ContractsConfig,
     operators: &[Operator],
     row: &mut TxGroup,
 ) -> anyhow::Result<()> {
-    for operator in operators {
-        let (signer, controller) = (operator.signer_address(), operator.controller.address());
-        let call = registration(&operator.consensus, signer, controller, CHAIN_ID, contracts.obls);
-        let mut controller = Sender::funded(chain, operator.controller.clone()).await?;
-        let what = format!("register {}", operator.name());
-        row.add(controller.call(what, contracts.obls, U256::ZERO, call.abi_encode(), 1_000_000).await?).await?;
-        // Any operator may submit if the aggregator does not.
-        fund(chain, operator.signer_address()).await?;
+    row.settle().await?;
+    enrol(chain, contracts.obls, operators).await?;
+    let (center, powers) = (contracts.attestation_center, powers(operators));
+    let power = move |planner: &mut Planner| {
+        Deployment::find(planner, center).and_then(|network| govern::power(planner, &network, &powers))
+    };
+    let ((), plan) = Planner::run(&Endpoints::connect(&chain.url.as_str().into(), None).await?, power).await?;
+    for step in plan.steps {
+        row.add(governance.call(step.what, step.to, step.value, step.data.into(), step.gas + step.gas / 5).await?)
+            .await?;
     }
     Ok(())
 }

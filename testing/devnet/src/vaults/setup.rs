@@ -7,9 +7,8 @@ use alloy::providers::Provider;
 use alloy::rpc::types::TransactionRequest;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
-use ditto_executor::contracts::DittoEntryPoint as Dep;
 use ditto_network::Kind;
-use ditto_operator::membership::executor_registration;
+use ditto_operator::membership::executor::{Registration, set_active, set_signer};
 use ditto_testing::entry_point::{self as creation, RecurringCall};
 use serde_json::json;
 
@@ -22,7 +21,7 @@ use crate::keys::{Role, Seed};
 use crate::options::Options;
 use crate::setup::Network;
 use crate::setup::workflows::Window;
-use crate::transactions::{Sender, TxGroup, fund};
+use crate::transactions::{Sender, TxGroup, fund, send_steps};
 
 /// Slots of an epoch: a run of a few minutes sees more than one epoch.
 const EPOCH_SLOTS: u64 = 10;
@@ -72,7 +71,7 @@ pub async fn prepare(network: &Network, options: &Options) -> anyhow::Result<Vau
     fund(chain, curated.vault).await?;
     vaults.push(curated.vault);
     row.finish().await?;
-    register(network, entry_point).await?;
+    chain.automining(register(network, entry_point)).await?;
     Ok(Vaults { entry_point, vaults, curated, owner })
 }
 
@@ -80,22 +79,13 @@ pub async fn prepare(network: &Network, options: &Options) -> anyhow::Result<Vau
 /// epoch includes only executors that were active when it was arranged, and the first process to start arranges it.
 async fn register(network: &Network, entry_point: Address) -> anyhow::Result<()> {
     let chain = &network.chain;
-    let mut row = TxGroup::new(chain);
     let rpc = crate::l1::connect(crate::anvil::CHAIN_ID, chain)?;
     for operator in &network.operators {
-        let controller = operator.controller.clone();
-        let register = executor_registration(&rpc, entry_point, &controller).await?;
-        let delegate = Dep::setDelegatedSignerCall { newDelegatedSigner: operator.signer_address() };
-        let mut controller = Sender::funded(chain, controller).await?;
-        let mut executor = Sender::funded(chain, operator.signer.clone()).await?;
-        let what = |does: &str| format!("{does} {} at the DittoEntryPoint", operator.name());
-        let (register, delegate) = (register.abi_encode(), delegate.abi_encode());
-        row.add(controller.call(what("register"), entry_point, U256::ZERO, register, 400_000).await?).await?;
-        row.add(controller.call(what("delegate for"), entry_point, U256::ZERO, delegate, 200_000).await?).await?;
-        let activate = Dep::activateExecutorCall {}.abi_encode();
-        row.add(executor.call(what("activate"), entry_point, U256::ZERO, activate, 300_000).await?).await?;
+        let controller = &operator.controller;
+        let register = Registration::next(&rpc, entry_point, controller.address()).await?.signed_by(controller)?;
+        send_steps(chain, controller, &[register, set_signer(entry_point, operator.signer_address())]).await?;
+        send_steps(chain, &operator.signer, &[set_active(entry_point, true)]).await?;
     }
-    row.finish().await?;
     Ok(())
 }
 
