@@ -93,7 +93,6 @@ const ERRORS: &[(&str, &str)] = &[
     ("AlreadyRegistered(address)", "the operator is registered already"),
     ("NotRegistered(address)", "the operator is not registered, or has deregistered already"),
     ("NotAnOperator(address)", "first run `ditto-operator register` with the AttestationCenter as `--contract-addr`"),
-    ("SignatureInvalid()", "the signature is not the operator's"),
     ("NotAdmitted(address)", "the network's governance must admit this operator first"),
     ("KeyMissing(address)", "the consensus key is not registered on L1; run `ditto-operator stake register`"),
     (
