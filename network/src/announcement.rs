@@ -9,6 +9,7 @@ use serde_json::json;
 use crate::bindings::AttestationCenter;
 use crate::contracts::{Contract, Kind};
 use crate::error::{Error, Result, require};
+use crate::expiry;
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::units::date;
@@ -83,7 +84,7 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
         "registry_first_block",
         "restore {first_block}, or new nodes miss workflows"
     );
-    if let Some(from) = new.changes.keys().find(|from| !old.changes.contains_key(from)) {
+    if let Some(from) = expiry::first_difference(&old, &new) {
         let deadline = date(slots.start_seconds(from.saturating_sub(ditto_core::onchain_config::NOTICE_SLOTS)));
         planner.note(format!(
             "the announcement must be on chain by {deadline}; after that, discard it and schedule the change again"
@@ -117,9 +118,7 @@ pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
             }
         }
     }
-    planner.call(
-        "announce the settings",
-        spec.layout().contract(Kind::Center),
-        AttestationCenter::announceCall { text },
-    )
+    let [center, deployer] = [Kind::Center, Kind::Deployer].map(|kind| spec.layout().contract(kind));
+    expiry::guard(planner, center, Some(deployer), spec.network.schedule(), &current, &text)?;
+    planner.call("announce the settings", center, AttestationCenter::announceCall { text })
 }

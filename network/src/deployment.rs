@@ -126,6 +126,11 @@ impl Deployment {
         Ok(Self { contracts, slots, announced, layout, unreachable_l1 })
     }
 
+    /// The address of one of the network's contracts.
+    pub fn address(&self, kind: Kind) -> Result<Address> {
+        self.require(kind).map(|contract| contract.address)
+    }
+
     pub(crate) fn all(&self) -> impl Iterator<Item = Contract> {
         self.contracts.values().copied()
     }

@@ -229,7 +229,8 @@ pub fn call(planner: &mut Planner, deployment: &Deployment, path: &str, argument
     if let (Kind::Center, "announce", Some(text)) =
         (kind, function.name.as_str(), values.first().and_then(|text| text.as_str()))
     {
-        crate::announcement::check_text(planner, contract, deployment.slots, text)?;
+        let current = crate::announcement::check_text(planner, contract, deployment.slots, text)?;
+        crate::expiry::guard(planner, contract, deployment.get(Kind::Deployer), deployment.slots, &current, text)?;
     }
     let data = function.abi_encode_input(&values).map_err(|error| Error::invalid(path, error))?;
     let sender = governor(planner, deployment, contract)?;

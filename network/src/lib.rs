@@ -13,6 +13,7 @@ mod decode;
 mod deployment;
 mod endpoints;
 mod error;
+mod expiry;
 mod fork;
 pub mod govern;
 mod layout;

@@ -7,6 +7,7 @@ use ditto_tx::safe::Batch;
 use serde::Serialize;
 
 use crate::error::{Error, Result};
+use crate::expiry::GUARD;
 use crate::plan::Step;
 
 /// A batch is one transaction. These leave the Safe room below 2^24 gas (EIP-7825) and a mempool's 128 KiB.
@@ -24,9 +25,9 @@ pub struct SafeFile {
 }
 
 impl SafeFile {
-    fn accepts(&self, step: &Step) -> bool {
-        let steps = || self.steps.iter().chain([step]);
-        self.sender.zip(step.sender).is_none_or(|(own, other)| own == other)
+    fn accepts(&self, group: &[Step]) -> bool {
+        let steps = || self.steps.iter().chain(group);
+        self.sender.zip(group[0].sender).is_none_or(|(own, other)| own == other)
             && steps().map(|step| step.gas).sum::<u64>() <= MAX_GAS
             && steps().map(|step| step.data.len()).sum::<usize>() <= MAX_BYTES
     }
@@ -35,15 +36,16 @@ impl SafeFile {
 /// Writes `path`. Another chain, another sender or a full batch begins a further file, such as `batch-2.json`.
 pub fn write(steps: &[Step], path: &Path) -> Result<Vec<SafeFile>> {
     let mut files: Vec<SafeFile> = Vec::new();
-    for step in steps {
-        if let Some(file) = files.iter_mut().rfind(|file| file.chain == step.chain).filter(|file| file.accepts(step)) {
+    for group in steps.chunk_by(|step, _| step.what == GUARD) {
+        let step = &group[0];
+        if let Some(file) = files.iter_mut().rfind(|file| file.chain == step.chain).filter(|file| file.accepts(group)) {
             file.sender = file.sender.or(step.sender);
-            file.steps.push(step.clone());
+            file.steps.extend_from_slice(group);
             continue;
         }
         let numbered = format!("{}-{}.json", path.file_stem().unwrap_or_default().display(), files.len() + 1);
         let path = if files.is_empty() { path.to_owned() } else { path.with_file_name(numbered) };
-        files.push(SafeFile { path, chain: step.chain, sender: step.sender, steps: vec![step.clone()] });
+        files.push(SafeFile { path, chain: step.chain, sender: step.sender, steps: group.to_vec() });
     }
     for (number, file) in (1..).zip(&files) {
         let calls: Vec<_> = file.steps.iter().map(Step::intent).collect();

@@ -5,7 +5,7 @@ use std::path::Path;
 use alloy::primitives::Address;
 use ditto_core::config::Layers;
 use ditto_core::config::presets::Preset;
-use ditto_core::onchain_config::change_settings;
+use ditto_core::onchain_config::{NOTICE_SLOTS, change_settings};
 use ditto_protocol::network::Change;
 use serde_json::Value;
 
@@ -193,6 +193,12 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     let spec = parse(path, &text)?;
     check_chain(planner, &spec)?;
     let slots = spec.network.schedule();
+    let least = NOTICE_SLOTS.saturating_mul(slots.slot_seconds);
+    require!(
+        u64::from(notice) >= least,
+        "--after",
+        "nodes need {NOTICE_SLOTS} slots of notice, {least} seconds; add the time until `apply` is mined"
+    );
     let time = planner.head(spec.network.target_chain)?.timestamp + u64::from(notice);
     let mut slot = slots.slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default() + 1;
     // TOML allows each table once.
@@ -200,7 +206,11 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
         slot += 1;
     }
     let mut layers = Layers::new();
-    layers.overrides(rules)?;
+    let full_key = |key: &str| match key.trim_start_matches("network.") {
+        "pin_lag_seconds" => format!("chains.{}.pin_lag_seconds", spec.network.target_chain),
+        key => key.to_owned(),
+    };
+    layers.overrides(&rules.iter().map(|(key, value)| (full_key(key), value.clone())).collect::<Vec<_>>())?;
     rules.iter().try_for_each(|(key, value)| check_checksums(key, &value.as_str().into()))?;
     let change = change_settings(&layers.load::<Change>()?.value).join("\n");
     let start = slots.start_seconds(slot);

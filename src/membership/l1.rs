@@ -25,8 +25,6 @@ pub(super) struct Block {
     pub hash: B256,
     #[serde(with = "alloy::serde::quantity")]
     pub number: u64,
-    #[serde(with = "alloy::serde::quantity")]
-    pub timestamp: u64,
 }
 
 impl Block {

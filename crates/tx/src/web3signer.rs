@@ -222,7 +222,7 @@ fn client(config: &Config, url: &Url) -> Result<Client, Error> {
 async fn send(request: RequestBuilder) -> Result<Vec<u8>, Error> {
     let failed = |error| {
         let cause = http::explain(error);
-        let hint = if cause.contains("fatal alert") {
+        let hint = if cause.contains("fatal alert") || cause.contains("close_notify") {
             "; it may require a `keys.web3signer.identity_file` that is among its known clients"
         } else if cause.contains("issuer") {
             ", or name it in `keys.web3signer.ca_file`"

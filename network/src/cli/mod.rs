@@ -39,9 +39,12 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
             let names = || Kind::ALL.iter().map(|kind| kind.name()).collect::<Vec<_>>().join(", ");
             let kind = Kind::ALL
                 .iter()
-                .find(|kind| kind.name() == contract)
+                .find(|kind| kind.name().eq_ignore_ascii_case(&contract))
                 .with_context(|| format!("name one of {}", names()))?;
-            let address = common.spec()?.layout().address(*kind);
+            let address = match common.contract_addr {
+                Some(_) => common.inspect(move |_, network| network.address(*kind)).await?,
+                None => common.spec()?.layout().address(*kind),
+            };
             common.print(&json!({ "address": address }), &address.to_string());
         }
         Command::Operators => list_operators(&common).await?,

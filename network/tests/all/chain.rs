@@ -95,6 +95,12 @@ impl Chain {
         self.transact(from, Some(to), call.abi_encode());
     }
 
+    pub fn reverts(&self, from: Address, to: Address, call: impl SolCall) -> bool {
+        let params = json!([{ "from": from, "to": to, "data": Bytes::from(call.abi_encode()) }, "latest"]);
+        let answer = self.runtime.block_on(self.rpc.ask_for::<Bytes>(Request::new("eth_call", &params)));
+        matches!(answer, Err(ditto_chain::RpcError::Reverted(_)))
+    }
+
     pub fn deploy(&self, artifact: impl AsRef<Path>, arguments: &[u8]) -> Address {
         let code: Bytes = serde_json::from_value(read_json(artifact)["bytecode"].take()).unwrap();
         serde_json::from_value(self.transact(ANYBODY, None, [&code[..], arguments].concat())["contractAddress"].take())

@@ -67,4 +67,15 @@ fn a_safe_takes_over_and_governs() {
     assert_eq!(column(&founder.send("apply")["steps"], "what"), ["apply `vaults.terms`"]);
     assert!(founder.run("check").to_string().contains(&format!("the aggregator {next}")));
     assert_eq!(column(&founder.run("operators"), "power"), ["10", "20"]);
+
+    founder.refused("schedule attempts=2 --after 5", "`--after`");
+    founder.refused("schedule validity_slots=1", "use at least 2");
+    founder.refused("schedule pin_lag_seconds=5", "use at least 13");
+    founder.run("schedule pin_lag_seconds=20");
+    founder.run("schedule network.validity_slots=4");
+    founder.run("apply --safe-file late.json");
+    assert!(!safe.reverts(founder.path("late.json")));
+    chain.skip_days(1);
+    assert!(safe.reverts(founder.path("late.json")), "the change's slot has passed");
+    assert_eq!(founder.contract(&format!("obls --contract-addr {center} --file none")), founder.contract("OBLS"));
 }

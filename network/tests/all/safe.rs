@@ -60,6 +60,14 @@ impl<'a> Safe<'a> {
     }
 
     pub fn execute(&self, file: impl AsRef<Path>) {
+        self.chain.send(ANYBODY, self.address, self.approved(file));
+    }
+
+    pub fn reverts(&self, file: impl AsRef<Path>) -> bool {
+        self.chain.reverts(ANYBODY, self.address, self.approved(file))
+    }
+
+    fn approved(&self, file: impl AsRef<Path>) -> execTransactionCall {
         let mut batch = read_json(file);
         assert_eq!(batch["chainId"], self.chain.id.to_string());
         let mut packed = Vec::new();
@@ -83,10 +91,6 @@ impl<'a> Safe<'a> {
         }
         let signatures =
             self.owners.iter().flat_map(|owner| [&owner.into_word()[..], &[0; 32], &[1]].concat()).collect();
-        self.chain.send(
-            ANYBODY,
-            self.address,
-            execTransactionCall { to: self.multi_send, data, operation: 1, signatures, ..Default::default() },
-        );
+        execTransactionCall { to: self.multi_send, data, operation: 1, signatures, ..Default::default() }
     }
 }

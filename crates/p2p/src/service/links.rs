@@ -149,7 +149,8 @@ impl Service {
     }
 
     fn on_dial_error(&mut self, connection: ConnectionId, error: &DialError) {
-        let own = matches!(error, DialError::LocalPeerId { .. });
+        // libp2p drops the addresses that this node listens on. An announcement names the aggregator to itself, too.
+        let own = matches!(error, DialError::LocalPeerId { .. } | DialError::NoAddresses);
         let Some(failed) = self.book.failed(connection, own, Instant::now()) else { return };
         if matches!(error, DialError::DialPeerConditionFalse(_)) {
             // The peer connected to us in the meantime.
