@@ -13,7 +13,6 @@ use ditto_protocol::task::MAX_INPUT_BYTES;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::registry::Workflow;
 pub use source::{DeclarationError, Source, check};
 
 /// The key of the values in a job's additions.
@@ -154,24 +153,6 @@ pub fn only<T>(values: impl IntoIterator<Item = T>) -> Result<T, Missing> {
     let mut values = values.into_iter();
     let first = values.next().ok_or(Missing::None)?;
     values.next().map_or(Ok(first), |_| Err(Missing::Conflict))
-}
-
-impl Workflow {
-    /// Its feeds, by name.
-    pub fn feeds(&self) -> impl Iterator<Item = Feed<'_>> {
-        self.options.iter().flat_map(|options| &options.feeds).map(|(name, source)| Feed { name, source })
-    }
-
-    /// Whether its runs depend on values from outside the chain.
-    #[must_use]
-    pub fn uses_feeds(&self) -> bool {
-        self.feeds().next().is_some()
-    }
-
-    /// The feeds that must have a new value for it to be due.
-    pub fn feed_triggers(&self) -> impl Iterator<Item = Feed<'_>> {
-        self.feeds().filter(|feed| self.options.as_ref().is_ok_and(|options| options.feed_triggers.contains(feed.name)))
-    }
 }
 
 /// Reads big-endian fields from the front of untrusted bytes.

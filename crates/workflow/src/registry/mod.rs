@@ -9,6 +9,7 @@ mod audit;
 pub mod crossing;
 pub mod declared;
 pub mod due_slots;
+mod feeds;
 pub mod options;
 mod probe;
 mod published;

@@ -253,7 +253,10 @@ pub(crate) async fn inspect_with_names(
         Some(nodes) => diagnosis::missed(network, &status, nodes).await,
         None => None,
     };
-    let feeds = FeedStatus::of(&status.found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await;
+    let feeds = match status.state.is_over() {
+        true => Vec::new(),
+        false => FeedStatus::of(&status.found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await,
+    };
     status.hindrances.extend(feeds.iter().filter_map(FeedStatus::problem));
     let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
     let congestion = space.ok().and_then(|space| space.congestion());
