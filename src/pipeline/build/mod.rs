@@ -35,6 +35,7 @@ use ditto_runtime::eviction::keep_most;
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
 use ditto_workflow::operation::{Draft, Prices};
+use ditto_workflow::policy::account;
 use ditto_workflow::policy::{Breach, Policy};
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::state::Store;
@@ -191,8 +192,8 @@ impl Build {
         }
         // Saving state counts towards no limit.
         let own_calls = if has_state && workflow.keeps_state() { store.split(calls).0 } else { calls };
-        let of_kernel = ditto_protocol::userop::kernel_key(self.contracts.validator_module, lane);
-        if nonce >> 64 == of_kernel && !context.edition.rules().kernel_accounts {
+        let is_kernel = nonce >> 64 == ditto_protocol::userop::kernel_key(self.contracts.validator_module, lane);
+        if is_kernel && !context.edition.rules().kernel_accounts {
             return Ok(self.refuse(due, Reason::Session, &"Kernel accounts need the protocol's third edition"));
         }
         let terms = ConsentTerms {
@@ -227,7 +228,7 @@ impl Build {
         if policy.maxFeePerGas < context.terms.least_fee(context.head.base_fee) {
             return Ok(self.refuse(due, Reason::Policy, &"the policy's fee cap is below what the chain asks now"));
         }
-        let call_data = ditto_workflow::policy::account::execute(calls);
+        let call_data = if is_kernel && calls.is_empty() { account::empty_batch() } else { account::execute(calls) };
         if call_data.len() > MAX_CALL_DATA {
             return Ok(self.refuse(due, Reason::Policy, &"the calls are larger than an operation may be"));
         }

@@ -287,6 +287,10 @@ impl Decoder {
         if data.is_empty() {
             return "without saying why".into();
         }
+        if data == hex!("acfdb444") {
+            return "ExecutionFailed(), with which a Safe hides why a call reverted: check balances and allowances"
+                .into();
+        }
         if let Ok(revert) = Revert::abi_decode(data) {
             return format!("{:?}", revert.reason);
         }

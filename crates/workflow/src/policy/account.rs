@@ -50,3 +50,9 @@ pub fn execute(calls: &[Call]) -> Bytes {
     };
     executeCall { mode, executionCalldata: calldata.into() }.abi_encode().into()
 }
+
+/// `execute` without calls, for a Kernel: it validates the selector, so it refuses empty call data.
+#[must_use]
+pub fn empty_batch() -> Bytes {
+    executeCall { mode: BATCH, executionCalldata: Vec::<Execution>::new().abi_encode().into() }.abi_encode().into()
+}

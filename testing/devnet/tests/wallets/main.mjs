@@ -78,6 +78,21 @@ async function lifeWithKey(project, owner, device) {
   assert.equal(await dollars(project.payee), 4.5);
 }
 
+/** An operation without calls works, and is no execution. Returns the workflow's number. */
+async function discards(project, publish) {
+  const { account } = project;
+  const signature = "Transfer(address indexed from, address indexed to, uint256 value)";
+  project.write('"discard"', `event = { signature = "${signature}", contractAddress = "${token}", chainId = ${chainId}, filter = { to = "${account}" } }`);
+  await publish();
+  const { workflow } = await project.status();
+  await mint(account, 1);
+  await eventually("the discard", async () => /"executed"/.test(await (await fetch(`${site}/workflows/${workflow}/runs`)).text()));
+  const { executed, runs } = await project.status(`${workflow} --operator ${site}`);
+  assert.deepEqual([executed, runs.filter((run) => run.state === "executed")], [0, []]);
+  assert.match(JSON.stringify(runs), /only discarded events/);
+  return workflow;
+}
+
 describe("existing wallets", { concurrency: true }, () => {
   after(() => browser.close());
 
@@ -100,12 +115,16 @@ describe("existing wallets", { concurrency: true }, () => {
     await project.refuses("account prepare --dry-run", /an earlier delegate left data/);
   });
 
-  it("a Kernel works with its owner's key, and from a file", async () => {
+  it("a Kernel works with its owner's key", async () => {
     const owner = await newKey();
-    const project = await newProject("kernel", await newKernel(owner));
-    await lifeWithKey(project, owner, DESKTOP);
-    await signFile(await project.file(`account send --token ${token} --to ${owner.address} --amount all --unsigned`), owner);
-    assert.equal(await dollars(owner.address), 2);
+    await lifeWithKey(await newProject("kernel", await newKernel(owner)), owner, DESKTOP);
+  });
+
+  it("a Kernel is prepared from a file, and discards events", async () => {
+    const owner = await newKey();
+    const project = await newProject("kernel-events", await newKernel(owner));
+    await signFile(await project.file("account prepare --unsigned"), owner);
+    await discards(project, async () => signFile(await project.file("publish --deposit 1ether --unsigned"), owner));
   });
 
   it("a Nexus works with its owner's key", async () => {
@@ -137,16 +156,8 @@ describe("existing wallets", { concurrency: true }, () => {
     await safe.execute(await own.file(`account new --owner ${safe.address} --safe-file`));
     const { account } = JSON.parse(await own.run(`account new --owner ${safe.address} --dry-run --json`));
     const project = await newProject("discards", account);
-    const signature = "Transfer(address indexed from, address indexed to, uint256 value)";
-    project.write('"discard"', `event = { signature = "${signature}", contractAddress = "${token}", chainId = ${chainId}, filter = { to = "${account}" } }`);
     await fund(safe.address);
-    await safe.execute(await project.file("publish --deposit 1ether --safe-file"));
-    const { workflow } = await project.status();
-    await mint(account, 1);
-    await eventually("the discard", async () => /"executed"/.test(await (await fetch(`${site}/workflows/${workflow}/runs`)).text()));
-    const { executed, runs } = await project.status(`${workflow} --operator ${site}`);
-    assert.deepEqual([executed, runs.filter((run) => run.state === "executed")], [0, []]);
-    assert.match(JSON.stringify(runs), /only discarded events/);
+    const workflow = await discards(project, async () => safe.execute(await project.file("publish --deposit 1ether --safe-file")));
 
     const tab = await visit(PHONE, safe.signers[0]);
     await tab.press("Use my browser wallet");
@@ -171,6 +182,7 @@ describe("existing wallets", { concurrency: true }, () => {
     project.pays(2.25, `{ to: "${project.payee}", value: 10n ** 16n }`);
     await project.run(`publish ${key}`);
     const { workflow } = await project.status();
+    await eventually("a day's budget that lasts three more minutes", () => (Date.now() / 1000 + 180) % 86_400 > 210);
     await mint(account, 100);
     await eventually("the budget's end", async () => /BudgetExceeded/.test(await (await fetch(`${site}/workflows/${workflow}/runs`)).text()));
 

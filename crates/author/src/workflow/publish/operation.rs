@@ -131,8 +131,9 @@ pub(crate) async fn lane_for(
         let data = account::executeCall::SELECTOR.to_vec().into();
         let trial = build(account, nonce, data, (0, 0), free).signed(signature.clone());
         let data = Bytes::from([&VALIDATE[..], &(trial, hash, U256::ZERO).abi_encode_params()].concat());
+        // The first 12 bytes of the answer are a period of validity.
         if optional(call_from(rpc, entry_point, account, &data, block).await)?
-            .is_some_and(|answer| answer[..] == [0; 32])
+            .is_some_and(|answer| answer.get(12..) == Some(&[0_u8; 20][..]))
         {
             return Ok(Some(lane));
         }

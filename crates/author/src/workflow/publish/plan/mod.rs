@@ -27,8 +27,10 @@ pub(crate) use target::{Target, wanted};
 
 /// Validation gas that the default limits leave for an account that pays from its balance.
 const PREFUND_GAS: u64 = 35_000;
-/// The same for a Safe, Kernel or Nexus, which take more than a DittoAccount.
+/// The same for a Safe or a Nexus, which take more than a DittoAccount.
 const WALLET_VALIDATION_GAS: u64 = 60_000;
+/// A Kernel also writes a new storage slot for each operation.
+const KERNEL_VALIDATION_GAS: u64 = 80_000;
 /// With `overlap`, an operation opens a nonce lane even when it also writes two words of spent occurrences.
 const OVERLAP_GAS: u64 = 5_500;
 
@@ -126,7 +128,11 @@ impl Plan {
     /// When something is impossible.
     pub(crate) async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
         let Inputs { network, manifest, options, found, payer, .. } = inputs;
-        let reserve = if wanted.wallet.maker == Maker::Other { PREFUND_GAS } else { WALLET_VALIDATION_GAS };
+        let reserve = match wanted.wallet.maker {
+            Maker::Other => PREFUND_GAS,
+            Maker::Safe | Maker::Nexus => WALLET_VALIDATION_GAS,
+            Maker::Kernel => KERNEL_VALIDATION_GAS,
+        };
         let reserve = reserve + if manifest.overlap { OVERLAP_GAS } else { 0 };
         let verification_gas = network.block.rules.terms.verification_gas.saturating_sub(reserve);
         let enforced = Enforced::of(manifest, found.limits.as_ref(), verification_gas)?;
