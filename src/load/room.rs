@@ -173,8 +173,10 @@ impl Room {
     /// The most worst-case gas of a batch. Builders skip a transaction whose gas limit exceeds the rest of the block.
     pub fn batch_gas(&self) -> u64 {
         let Some(Supply { per_block, .. }) = self.0.lock().supply else { return u64::MAX };
+        // The rest of a full block stays unused, so smaller batches gain as much there as their certificates cost.
+        let parts = if self.is_full() { 4 } else { 2 };
         // Less than all of the room, because submitters may add a margin.
-        (per_block / 2).max((per_block / 5 * 4).clamp(ECONOMIC_BATCH_GAS / 2, ECONOMIC_BATCH_GAS))
+        (per_block / parts).max((per_block / 5 * 4).clamp(ECONOMIC_BATCH_GAS / 2, ECONOMIC_BATCH_GAS))
     }
 }
 
