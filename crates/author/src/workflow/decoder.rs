@@ -23,7 +23,7 @@ const SHOWN_BYTES: usize = 32;
 
 /// Functions of tokens, vaults and wrapped ether (ERC-20, 721, 4626). Scripts import these from a package, so their
 /// own strings do not contain them.
-const STANDARD: [&str; 35] = [
+const STANDARD: [&str; 36] = [
     "function name() view returns (string)",
     "function symbol() view returns (string)",
     "function decimals() view returns (uint8)",
@@ -53,6 +53,7 @@ const STANDARD: [&str; 35] = [
     // The SDK's own calls to the registry.
     "function stateOf(address account, address sessionKey) view returns (bytes)",
     "function saveState(address sessionKey, bytes state)",
+    "event StateSaved(address indexed account, address indexed sessionKey, bytes state)",
     // Of OpenZeppelin's other contracts, which most projects use.
     "error OwnableUnauthorizedAccount(address account)",
     "error AccessControlUnauthorizedAccount(address account, bytes32 neededRole)",

@@ -13,7 +13,7 @@ use super::publication;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::{Done, Pace};
 use ditto_workflow::registry::triggers::{
-    KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, PublishedTrigger, Trigger,
+    KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, PublishedTrigger, Trigger,
 };
 
 /// How far to search back, in minutes: a year and a day.
@@ -136,7 +136,19 @@ pub(crate) fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     }
     let window = (after.map_or(0, |instant| instant.0), until);
     // No slot is shorter than a second.
-    named(&clocks, window, manifest.network, now, DAY as usize).map(|due| due.len() as u64)
+    let runs = |clocks: &[PublishedTrigger]| {
+        named(clocks, window, manifest.network, now, DAY as usize).map(|due| due.len() as u64)
+    };
+    let counted = runs(&clocks)?;
+    // Saving state and re-arming cost gas too, but count towards no limit.
+    clocks.retain(|trigger| trigger.kind != KIND_LIMIT);
+    if manifest.state {
+        runs(&clocks)
+    } else if manifest.triggers.iter().any(|table| table.is_crossing()) {
+        Some(runs(&clocks)?.min(2 * counted + 1))
+    } else {
+        Some(counted)
+    }
 }
 
 /// The last slot after `since`, and not after `before`, in which the clock alone made the workflow due. `None` if the
@@ -221,6 +233,7 @@ mod tests {
         assert_eq!(runs(&GOOD.replace("0 * * * *", "0 0 29 2 *")), Some(0));
         let top = |line: &str| GOOD.replace("target_chain = 31337", &format!("target_chain = 31337\n{line}"));
         assert_eq!(runs(&top("count = 3")), Some(3));
+        assert_eq!(runs(&top("count = 3\nstate = true")), Some(24));
         let event = r#"event = { signature = "Paid(uint256 amount)", contractAddress = "0x0000000000000000000000000000000000000002", chainId = 31337 }"#;
         let paid = |text: &str| text.replace("cron = \"0 * * * *\"", event);
         assert_eq!(runs(&paid(GOOD)), Some(43_200), "a slot has two seconds");

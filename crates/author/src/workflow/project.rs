@@ -194,7 +194,7 @@ fn advised(error: &str) -> String {
              belongs to it"
         );
     }
-    if ["`time_zone`:", "`timezone`:"].iter().any(|key| error.contains(key)) {
+    if ["key `time_zone`", "key `timezone`"].iter().any(|key| error.contains(key)) {
         return format!("{error}\nWrite `time_zone` in the [[triggers]] table, next to `cron`");
     }
     for list in ["triggers", "policy.allow", "steps"] {

@@ -81,3 +81,14 @@ fn watched_fields_behave_like_those_of_a_frozen_copy() {
         assert_eq!(logs[0], logs[1], "{expression}");
     }
 }
+
+#[test]
+fn state_is_no_observation_of_the_slot() {
+    let with_state = |code: &str| {
+        let mut job = body(code);
+        job.input.additions.insert("state".into(), serde_json::json!({ "bytes": "0x31" }));
+        run(Edition::Three, job).1
+    };
+    assert_eq!(with_state("return { state: ctx.state };"), Observed::ReadsOnly);
+    assert_eq!(with_state("if (ctx.slot === 0n) return { state: 2 };"), Observed::Slot);
+}

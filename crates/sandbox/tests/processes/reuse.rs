@@ -132,6 +132,11 @@ fn process_reuse_is_invisible_in_the_second_edition() {
     check_reuse(Edition::Two);
 }
 
+#[test]
+fn process_reuse_is_invisible_in_the_third_edition() {
+    check_reuse(Edition::Three);
+}
+
 fn check_reuse(edition: Edition) {
     let _alone = alone();
     let plain = started(SandboxConfig { templates_bytes: 0, ..config(1) });

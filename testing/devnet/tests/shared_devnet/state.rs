@@ -46,7 +46,7 @@ impl<'a> Order<'a> {
 
     fn set_price(&self, price: i64) {
         let data = DemoOracle::setCall { answer: I256::try_from(price).unwrap() }.abi_encode();
-        sent(&self.shared.rpc, json!({ "to": self.oracle, "data": Bytes::from(data) }));
+        sent(&self.shared.rpc, json!({ "to": self.oracle, "gas": "0x20000", "data": Bytes::from(data) }));
     }
 
     /// Waits until a field of the status has this value.
@@ -74,6 +74,11 @@ pub fn a_trailing_stop_remembers_its_high_and_sells_once(shared: &SharedDevnet) 
     );
     let run = shared.tried(NAME, r#"--state '{"high": "300n"}'"#);
     assert!(run["state"]["after"] == r#"{"high":"300n","sold":true}"# && run["policy"]["allowed"] == true, "{run:#}");
+
+    let old = deploy(&shared.rpc, &ditto_testing::released::bytecode("WorkflowRegistry").to_string());
+    let refused = shared
+        .sh(NAME, &format!("ditto-operator workflow publish --dry-run --set chains.31337.contracts.registry={old}"));
+    assert!(!refused.status.success() && super::said(&refused).contains("cannot store state"), "{refused:?}");
 
     order.publish("");
     order.until("saved_state", r#"{"high":"100n"}"#);

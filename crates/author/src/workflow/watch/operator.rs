@@ -49,7 +49,10 @@ impl Report {
             run.reason = named.map(|text| permissions.as_ref().map_or_else(|| text.clone(), |of| of.with_units(&text)));
             if run.state == "executed" && is_uncounted(network, session.0, id, run).await == Some(true) {
                 run.state = "nothing_to_do".into();
-                run.reason = Some("its operation only discarded events or saved state, which is no execution".into());
+                run.reason = Some(
+                    "its operation only discarded events, saved state or re-armed a crossing, which is no execution"
+                        .into(),
+                );
             }
         }
     }
