@@ -14,7 +14,7 @@ const transfer = { target: token, call: "transfer(address to, uint256 amount)" }
 const daily = (target: string) => ({ ...transfer, target, budget: { amount: "amount", per_day: 100 } });
 const policy = (allow: object[], more = {}) => ({ policy: { max_fee_per_gas: "100 gwei", allow, ...more } });
 const event = { signature: "Sent(address indexed from, string indexed memo, int8 indexed kind, uint value)", contractAddress: token, chainId: 31337 };
-const onchain = (abi: string, condition: string, value: unknown, more = {}) => ({ onchain: { target: token, chainId: 31337, abi, onchainCondition: { condition, value }, ...more } });
+const onchain = (abi: string, condition: string, value: unknown, more = {}) => ({ onchain: { target: token, chainId: 31337, abi, args: [], onchainCondition: { condition, value }, ...more } });
 
 const chain = await copyChain();
 let devnet: Devnet;
@@ -75,7 +75,7 @@ test.each(
     conditions: {
       triggers: [
         onchain("name() returns (string)", "ONE_OF", ["a", "b"]),
-        { onchain: { target: token, chainId: 31337, abi: "ready()" } },
+        { onchain: { target: token, chainId: 31337, abi: "ready()", args: [] } },
         { ...onchain("f((address a, uint b), bytes[]) returns (uint[2], bytes, int24 tick)", "GREATER_THAN", "-5", { result: "tick", args: [{ a: payee, b: 1 }, ["0xAB"]] }), rearm_at: "-9" },
       ],
     },
