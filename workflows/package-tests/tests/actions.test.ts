@@ -52,7 +52,8 @@ async function publish(fields: object, { client } = user, ...flags: string[]) {
 async function change(command: "pause" | "resume" | "cancel", id: bigint, { client } = user, until?: string) {
   const prepare = { pause: actions.preparePause, resume: actions.prepareResume, cancel: actions.prepareCancel }[command];
   await expectSame(await prepare(client, { network, id, until }), ".", command, `${id}`, "--network", devnet.file, ...(until ? ["--until", until] : []));
-  return actions[`${command}Workflow`](client, { network, id, until });
+  const send = { pause: actions.pauseWorkflow, resume: actions.resumeWorkflow, cancel: actions.cancelWorkflow }[command];
+  return send(client, { network, id, until });
 }
 
 async function wait(seconds: number) {
