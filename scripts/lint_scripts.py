@@ -22,6 +22,11 @@ NPM_TOOLS = ROOT / "node_modules/.bin"
 CACHE = ROOT / "target/lint-scripts"
 # Skipped in a copy without git, which otherwise applies .gitignore.
 GENERATED = {"target", "node_modules", ".demo"}
+# Directories whose imports differ from a workflow's: the real viem, and the SDK's internal modules.
+TYPE_SETTINGS = {
+    "workflows/sdk": "workflows/package-tests/tsconfig.json",
+    "crates/sandbox/src/sdk": "crates/sandbox/tsconfig.json",
+}
 
 
 class Language(Enum):
@@ -131,9 +136,8 @@ def lint_javascript(files: list[Path]) -> dict[str, bool]:
                 shutil.copyfile(file, named)
             linted.append(named)
             if not is_test(file):
-                # The npm package uses the real viem, and workflows the sandbox's subset.
-                is_package = file.is_relative_to("workflows/sdk")
-                sources["workflows/package-tests/tsconfig.json" if is_package else "workflows/tsconfig.json"].append(named)
+                own = (settings for parent, settings in TYPE_SETTINGS.items() if file.is_relative_to(parent))
+                sources[next(own, "workflows/tsconfig.json")].append(named)
         typed = [check_types(group, directory, settings) for settings, group in sources.items()]
         return {
             "biome": run(NPM_TOOLS / "biome", "lint", "--error-on-warnings", "--colors=off", *linted),

@@ -31,8 +31,7 @@ const INSTEAD: [(&str, &str); 8] = [
 const ELSEWHERE: [(&str, &str); 6] = [
     (
         "storage",
-        "a run cannot store anything: `interval` and `count` in workflow.toml limit how often it acts, and the chain \
-         has the rest",
+        "use `ctx.state`, with `state = true` in workflow.toml; `interval` and `count` limit how often it acts",
     ),
     ("secrets", "everybody can see a workflow's input, so it has no secrets"),
     ("userArgs", "they are `ctx.args`"),
