@@ -66,8 +66,8 @@ test("a library can use viem, be CommonJS or only have an effect, and errors kee
     "lib.ts": 'import "plugin";\nexport const fail = () => { throw new Error("mine"); };',
   };
   const imports = 'import { one, plugins, Unit } from "units"; import { fail } from "./lib";';
-  const { code } = await build({ ...files, "workflow.ts": script(imports, "one as Unit, plugins") });
-  expect((await runWorkflow({ code })).logs).toEqual(['1000000000000000000n ["0x7"]']);
+  const built = await build({ ...files, "workflow.ts": script(imports, "one as Unit, plugins") });
+  for (const form of [{ code: built.code }, `${built.dir}/workflow.ts`]) expect((await runWorkflow(form)).logs).toEqual(['1000000000000000000n ["0x7"]']);
   const { dir } = await build({ ...files, "workflow.ts": script(imports, "one, fail()") });
   expect(await workflow(dir, "check").catch(String)).toContain("lib.ts:2");
 });

@@ -18,6 +18,7 @@ use crate::workflow::foreign_packages;
 pub(crate) const PIECE: &str = "node_modules";
 /// The packages that the sandbox provides, also to libraries.
 const PROVIDED: [&str; 2] = ["viem", "@ditto/workflow"];
+const REQUIRE: &str = "const require = (name) => { if (name === \"viem\") return npm$viem; throw new Error(`cannot require ${name}`); };\n";
 /// Minifying also removes file paths, so the hash is the same in every directory. Builds for browsers are those that
 /// need no Node modules.
 const FLAGS: [&str; 12] = [
@@ -129,6 +130,11 @@ fn wrapped(module: &Module) -> String {
             imports.push_str(&format!("import {clause} from {};\n", quoted(&import.source)));
             aliases.push_str(&format!("const {local} = npm${local};\n"));
         }
+    }
+    // esbuild leaves a CommonJS library's `require("viem")` to a function of that name. Long lines break inside strings.
+    if module.globals.contains("require") && module.text.replace("\\\n", "").contains("\"viem\"") {
+        imports.push_str("import * as npm$viem from \"viem\";\n");
+        aliases.push_str(REQUIRE);
     }
     let mut edits: Vec<Edit> = module.imports.iter().map(|import| module.removal(import)).collect();
     edits.extend(module.exports_undone(""));
