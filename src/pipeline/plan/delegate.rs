@@ -89,7 +89,7 @@ impl Plan {
         context: &SlotContext,
     ) -> bool {
         // Its operation may be in flight, and it is likely to act again.
-        let has_just_acted = |sent: Slot| context.slot <= sent + self.network.attempt_every();
+        let has_just_acted = |sent: Slot| context.slot <= self.network.next_attempt(sent);
         super::sleep::depends_only_on_reads(workflow, context)
             && !workflow.has_crossing()
             && !mix(context.slot, workflow.id).is_multiple_of(LOCAL_ONE_IN)
