@@ -23,6 +23,7 @@ use serde_json::value::RawValue;
 use self::pin_agreement::Agreed;
 use super::behind::{is_behind, lag_pauses};
 use super::endpoint::{Endpoint, Fault, batches, guards, next};
+use super::evm::mirror::Mirror;
 use super::evm::{Evm, OwnCalls};
 use super::headers::Headers;
 use super::health::{Aside, PauseReason};
@@ -446,6 +447,13 @@ impl Rpc {
         let call = |data| Call { to: Some(to), data, gas: Some(gas), overrides: overrides.clone(), ..Call::default() };
         let calls = data.into_iter().map(call).collect();
         evm.run_each(&self.endpoints(), block, calls, |call| request(&call.data)).await
+    }
+
+    /// An empty mirror of this chain, which uses traces once it has `trace_from` storage slots.
+    #[must_use]
+    pub fn mirror(self: &Arc<Self>, trace_from: usize) -> Mirror {
+        let rpc = self.clone();
+        Mirror::new(self.evm.clone(), Box::new(move || rpc.endpoints()), trace_from)
     }
 
     /// Whether a block is an ancestor of another, by the cached headers; `None` if they are insufficient.

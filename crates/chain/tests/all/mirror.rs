@@ -53,7 +53,7 @@ impl Followed {
         let mut config = config(&[&proxy]);
         config.evm.calls = CallsAt::Auto;
         let rpc = rpc(&config);
-        let mut followed = Self { anvil, proxy, mirror: Mirror::new(rpc.clone(), trace_from), rpc, seconds: 0 };
+        let mut followed = Self { anvil, proxy, mirror: rpc.mirror(trace_from), rpc, seconds: 0 };
         followed.step().await;
         followed
     }

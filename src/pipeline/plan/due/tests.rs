@@ -184,6 +184,7 @@ impl Operator {
             results_until: later(),
             votes_until: later(),
             edition: self.occurrences.network.edition(slot),
+            terms: self.occurrences.network.terms(self.occurrences.network.edition(slot)),
             ..SlotContext::bare(slot)
         }
     }

@@ -100,8 +100,7 @@ impl Scheduler {
         for kind in ["trigger", "script", "traces"] {
             metrics::counter!("ditto_operator_sleep_differences_total", "kind" => kind).increment(0);
         }
-        let mirrors =
-            chains.iter().map(|(id, node)| (*id, Mirror::new(node.rpc().clone(), config.trace_from))).collect();
+        let mirrors = chains.iter().map(|(id, node)| (*id, node.rpc().mirror(config.trace_from))).collect();
         Self {
             config,
             slot: Duration::from_secs(network.slot_seconds),
@@ -181,7 +180,8 @@ impl Reserved<'_> {
         let Followed { mirrors, plans } = &mut **followed;
         let (slot, head) = (context.slot, BlockNumHash::new(context.head.number, context.head.hash));
         let chains: Vec<u64> = context.pins.iter().map(|pin| pin.chain_id).collect();
-        let is_reorganised = match plans.front() {
+        // Only serial workflows sleep because of their executions.
+        let is_reorganised = match plans.front().filter(|_| context.edition.rules().one_in_flight) {
             Some(last) => {
                 !matches!(context.end.within(scheduler.target.is_ancestor(last.head, head)).await, Some(Ok(true)))
             }

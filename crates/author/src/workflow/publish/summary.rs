@@ -16,6 +16,10 @@ use ditto_tx::sender::{Payer, REPLACEMENT_NOTE};
 /// Columns before the text of an entry.
 const INDENT: usize = 11;
 
+/// The rule for checks that produce no operation: docs/idle-workflows.md.
+const WATCHING: &str = "free while the session is open and one run can be paid. Busy operators share their time equally between \
+    payers, and check slow scripts and conditions above 300,000 gas last.";
+
 /// Shows the plan. `balance` is the sender's, if its address is known.
 pub(crate) fn show(project: &Project, plan: &Plan, permits: Option<&Permits>, payer: &Payer, balance: Option<U256>) {
     println!("{BOLD}{}{BOLD:#} for account {}", project.manifest.name, plan.wanted.account);
@@ -23,6 +27,7 @@ pub(crate) fn show(project: &Project, plan: &Plan, permits: Option<&Permits>, pa
     entry("code", &plan.wanted.code_hash.to_string());
     entry("policy", &plan.wanted.policy_hash.to_string());
     entry("session", &plan.wanted.session_key.to_string());
+    entry("watching", WATCHING);
     feeds::in_words(&project.manifest.feeds).for_each(|feed| entry("feed", &feed));
     if let Some(follows) = &plan.wanted.follows {
         entry("follows", &follows.in_words());

@@ -26,7 +26,7 @@ use super::load::{Layer, load};
 use super::pinned::Base;
 use super::source::Source;
 use super::{Evm, ROUNDS};
-use crate::Rpc;
+use crate::endpoint::Endpoint;
 use query::Input;
 pub use query::{FULL_GAS, Query, Ran};
 use read_sets::ReadSets;
@@ -60,9 +60,13 @@ pub struct Step {
     pub missed_a_change: bool,
 }
 
+/// Returns the present endpoints, which a reload of the configuration may replace.
+type Endpoints = Box<dyn Fn() -> Arc<[Endpoint]> + Send + Sync>;
+
 /// The mirrored state of one chain.
 pub struct Mirror {
-    rpc: Arc<Rpc>,
+    evm: Option<Arc<Evm>>,
+    endpoints: Endpoints,
     at: Option<(BlockNumHash, Base)>,
     state: Arc<RwLock<Layer>>,
     read_sets: ReadSets,
@@ -75,11 +79,9 @@ pub struct Mirror {
 }
 
 impl Mirror {
-    /// An empty mirror, which uses traces once it has `trace_from` storage slots.
-    #[must_use]
-    pub fn new(rpc: Arc<Rpc>, trace_from: usize) -> Self {
+    pub(crate) fn new(evm: Option<Arc<Evm>>, endpoints: Endpoints, trace_from: usize) -> Self {
         let (state, read_sets, unchecked) = Default::default();
-        Self { rpc, at: None, state, read_sets, trace_from, next_trace: 0, unchecked }
+        Self { evm, endpoints, at: None, state, read_sets, trace_from, next_trace: 0, unchecked }
     }
 
     /// The number of mirrored accounts, codes and storage slots.
@@ -161,8 +163,8 @@ impl Mirror {
     }
 
     fn evm(&self) -> Option<(Arc<Evm>, Source)> {
-        let evm = self.rpc.evm.clone().filter(|evm| evm.runs_calls() && !evm.backoff.is_active(Instant::now()))?;
-        let source = evm.source(&self.rpc.endpoints());
+        let evm = self.evm.clone().filter(|evm| evm.runs_calls() && !evm.backoff.is_active(Instant::now()))?;
+        let source = evm.source(&(self.endpoints)());
         Some((evm, source))
     }
 

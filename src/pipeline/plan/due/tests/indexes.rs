@@ -101,7 +101,8 @@ async fn idle_event_triggers_share_one_search_and_read_no_history() {
     let operator = bench.operator_of(newest(), 1);
     operator.all_candidates(300, &workflows).await;
     bench.chain().event_searches = 0;
-    bench.chain().calls_left = Some(2);
+    // The due workflow's nonce, in each of its layouts.
+    bench.chain().calls_left = Some(3);
     let mut due = Vec::new();
     for slot in 301..=305 {
         due.extend(
