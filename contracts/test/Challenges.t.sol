@@ -235,7 +235,11 @@ contract ChallengesTest is ChallengedNetwork {
         check(isJailed(2), "still barred");
         pass(SLOT_SECONDS);
         eq(convict(2), id + 1, "a bar voids no proof");
-        jail(11, new uint256[](0));
+        jail(11, it);
+        jail(12, new uint256[](0));
+        check(isJailed(2), "the conviction outlasts the earlier entry");
+        jail(13, it);
+        jail(14, new uint256[](0));
         check(!isJailed(2), "L1 can still release it");
     }
 

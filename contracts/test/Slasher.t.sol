@@ -2,6 +2,7 @@
 pragma solidity 0.8.37;
 
 import {BEACON_ETHER} from "../src/stake/EigenLayer.sol";
+import {Standing} from "../src/stake/IAvsGovernance.sol";
 import "./TwoChains.sol";
 
 /// L1's own check of proofs, in a network that also has the optional penalties.
@@ -85,6 +86,17 @@ contract SlasherTest is TwoChains {
         eq(stakeOf(0), STAKE / 4, "twice");
     }
 
+    function test_a_double_signer_stays_barred_while_it_is_covered() public {
+        expect(penalty(1, SIZE, 0, CAP), 0, "a penalty");
+        bytes memory pardon = abi.encodeCall(avs.setStanding, (onL1(0), Standing.Admitted));
+        check(attempt(address(avs), pardon) == 0, "a penalty covers no proof");
+        expect(twoVotes(0, 0, SLOT), 0, "a proof");
+        elapse(18 days);
+        eq(attempt(address(avs), pardon), bytes4(keccak256("BarredUntil(uint256)")), "covered");
+        elapse(SLOT_SECONDS);
+        check(attempt(address(avs), pardon) == 0 && avs.barred().length == 0, "pardoned");
+    }
+
     function test_a_later_penalty_does_not_revive_a_covered_fault() public {
         expect(twoVotes(0, 0, SLOT), 0, "the first");
         elapse(17 days);
@@ -152,7 +164,7 @@ contract SlasherTest is TwoChains {
         refused("Slasher", abi.encode(avs, keys, slasher.targets(), WAD, CAP + 1), ISlasher.TermsInvalid.selector);
         bytes memory arguments = abi.encode(this, center, handler, 10 days, 3 days, WAD, 0);
         refused("ChallengeManager", arguments, IChallengeManager.PeriodsTooLong.selector);
-        obls.setSettleSeconds(7 days);
+        obls.setSettleSeconds(5 days);
         refused("InternalTaskHandler", abi.encode(obls, RESCUER), IInternalTaskHandler.SetsOutliveStake.selector);
     }
 

@@ -171,8 +171,15 @@ contract TaskHandlerTest is StakedNetwork {
         uint32 id = handler.replaceSet(next, certifyNow(handler.nextSetDigest(next), firstOf(3)));
         pass(SETTLE - 1);
         check(handler.setInForce() == 1 && !obls.isAccepted(inflated), "the replacement waits anew");
+        next = nextSet(four(1, 1, 1, 2), 12);
+        certificate = certifyNow(handler.nextSetDigest(next), firstOf(3));
+        vm.expectRevert(abi.encodeWithSignature("AlreadyReplaced()"));
+        handler.replaceSet(next, certificate);
         pass(1);
         eq(handler.setInForce(), id, "and then counts");
+        commit(nextSet(four(900, 1, 1, 1), 13), firstOf(3));
+        next = nextSet(four(1, 1, 1, 1), 14);
+        eq(handler.replaceSet(next, certifyNow(handler.nextSetDigest(next), firstOf(3))), id + 2, "a later set");
     }
 
     function test_two_thirds_are_too_few() public {

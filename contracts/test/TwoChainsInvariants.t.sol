@@ -69,7 +69,7 @@ contract TwoChainsInvariantTest is TwoChains {
         Dice memory dice = Dice(seed);
         address operator = onL1(dice.roll(SIZE));
         uint256 action = dice.roll(7);
-        if (action == 0) avs.setStanding(operator, Standing(dice.roll(3)));
+        if (action == 0) attempt(address(avs), abi.encodeCall(avs.setStanding, (operator, Standing(dice.roll(3)))));
         if (action == 1) attempt(address(avs), abi.encodeCall(avs.remove, (operator)));
         if (action == 2) avs.setWeight(ether_, dice.oneIn(2) ? 0 : GWEI);
         if (action == 3) attempt(address(avs), abi.encodeCall(avs.removeStrategy, (ether_)));
@@ -105,7 +105,8 @@ contract TwoChainsInvariantTest is TwoChains {
     function doubleSign(uint256 seed) public {
         Dice memory dice = Dice(seed);
         uint256 cheat = dice.roll(CORRUPT);
-        if (powerOf(onL1(cheat)) == 0 || stakeOf(cheat) != STAKE) return;
+        if (powerOf(onL1(cheat)) == 0) return;
+        uint256 stake = stakeOf(cheat);
         bytes memory proof = dice.oneIn(2) ? twoVotes(cheat, cheat, slotNow()) : twoProposals(cheat, cheat, slotNow());
         if (dice.oneIn(2)) {
             leave(onL1(cheat));
@@ -119,7 +120,7 @@ contract TwoChainsInvariantTest is TwoChains {
         }
         attempt(address(slasher), proof);
         attempt(address(slasher), penalty(CORRUPT, SIZE, cheat, WAD));
-        if (stakeOf(cheat) > STAKE / 2 && !noticeIsOver()) escaped = true;
+        if (stakeOf(cheat) > stake / 2 && !noticeIsOver()) escaped = true;
     }
 
     /// Certifies all the money for operator 0, and claims it.

@@ -83,9 +83,9 @@ impl Timing<'_> {
             "use {switch} to {MAX_SETTLE}, so that nodes adopt each set before the next one"
         );
         require!(
-            !self.has_stake || self.settle.saturating_mul(2).saturating_add(self.grace) < UNBONDING,
+            !self.has_stake || self.settle.saturating_mul(3).saturating_add(self.grace) < UNBONDING,
             "sets.settle_seconds",
-            "keep twice this plus `sets.grace_seconds` below 14 days, or operators can vote after their stake has left"
+            "keep three times this plus `sets.grace_seconds` below 14 days, or operators can vote after their stake has left"
         );
         require!(
             self.conviction.is_none_or(|seconds| seconds <= MAX_CONVICTION),

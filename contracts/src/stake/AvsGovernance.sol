@@ -29,6 +29,9 @@ import {StakeWeights} from "./StakeWeights.sol";
 contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
     using EnumerableSet for EnumerableSet.AddressSet;
 
+    /// A slashing covers the operator's faults until this time, so it could sign twice for free.
+    error BarredUntil(uint256 time);
+
     /// The network's only operator set.
     uint32 private constant SET = 0;
     /// Most members of a set in OBLS. No sum of powers may exceed what it can store.
@@ -314,6 +317,13 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
 
     /// @inheritdoc IAvsGovernance
     function setStanding(address operator, Standing standing) external onlyOwner {
+        if (standing != Standing.Barred) {
+            // A slasher that takes no proofs lacks this function.
+            (bool ok, bytes memory answer) =
+                slasher().staticcall(abi.encodeWithSignature("provenUntil(address)", operator));
+            uint256 until = ok && answer.length == 32 ? abi.decode(answer, (uint256)) : 0;
+            require(block.timestamp > until, BarredUntil(until));
+        }
         _setStanding(operator, standing);
     }
 

@@ -25,6 +25,9 @@ bytes32 constant RESCUE_REFUSAL_TYPEHASH = keccak256("RescueRefusal(bytes32 resc
 ///         it, and nobody has a key that could change the powers. This contract has no owner. Its settings name the
 ///         rewards contract and the ChallengeManager.
 contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, PerformerRests {
+    /// The waiting set follows a withdrawn one. Further replacements could keep the set in force for ever.
+    error AlreadyReplaced();
+
     /// @inheritdoc IInternalTaskHandler
     uint64 public constant rescueDelay = 7 days;
 
@@ -38,6 +41,7 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     address private _challenges;
     uint64 private _from;
     /// @inheritdoc IInternalTaskHandler
+    /// @dev Only a list that adds the operator counts.
     mapping(address controller => bool) public isConvicted;
 
     /// One storage slot.
@@ -56,9 +60,9 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     address[] private _jailed;
 
     constructor(IOBLS obls_, address rescuer_) EIP712("Ditto", "1") {
-        // Stake must stay slashable while a set that counted it is accepted: that set settles, then the next one, and
-        // then the grace time passes.
-        require(2 * obls_.settleSeconds() + obls_.graceSeconds() < UNBONDING, SetsOutliveStake());
+        // Stake must stay slashable while a set that counted it is accepted: that set settles, then the next one, then
+        // its replacement, and then the grace time passes.
+        require(3 * obls_.settleSeconds() + obls_.graceSeconds() < UNBONDING, SetsOutliveStake());
         (_obls, rescuer) = (obls_, rescuer_);
     }
 
@@ -66,6 +70,7 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
 
     /// @inheritdoc IInternalTaskHandler
     function replaceSet(NextSet calldata next, Certificate calldata certificate) external returns (uint32 setId) {
+        require(_obls.currentSetId() <= setInForce() + 1, AlreadyReplaced());
         _obls.withdrawSet();
         return commitSet(next, certificate);
     }
@@ -95,9 +100,11 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
             _obls.setJailed(before[i], false);
         }
         for (uint256 i = 0; i < list.controllers.length; ++i) {
-            _obls.setJailed(list.controllers[i], true);
-            // From now on L1 decides when it may come back.
-            delete isConvicted[list.controllers[i]];
+            address controller = list.controllers[i];
+            _obls.setJailed(controller, true);
+            // From now on L1 decides when it may come back. An entry from before the conviction may have another
+            // cause, such as an unknown signer, which the operator can remove.
+            if (isConvicted[controller] && !_isListed(controller)) delete isConvicted[controller];
         }
         // OBLS calls no other contract.
         // slither-disable-next-line reentrancy-no-eth
@@ -170,8 +177,7 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
 
     /// @inheritdoc IInternalTaskHandler
     function convict(address controller) external onlyChallenges {
-        // L1 decides when an operator on its list may come back.
-        isConvicted[controller] = !_isListed(controller);
+        isConvicted[controller] = true;
         _obls.setJailed(controller, true);
     }
 

@@ -43,8 +43,8 @@ contract Slasher is ISlasher, EIP712 {
     Target[] private _targets; // written by the constructor only
     /// @inheritdoc ISlasher
     mapping(address operator => Slashing) public lastSlashing;
-    /// The cover of the last proof, which a later penalty must not erase.
-    mapping(address operator => uint64) private _provenUntil;
+    /// @notice The cover of the last proof, which a later penalty must not erase. The operator stays barred until then.
+    mapping(address operator => uint64) public provenUntil;
     /// @inheritdoc IMessageHandler
     mapping(bytes32 id => bool) public isDelivered;
 
@@ -116,8 +116,8 @@ contract Slasher is ISlasher, EIP712 {
         require(block.timestamp <= start + UNBONDING, TooOld(proposal.slot));
         emit DoubleSigningProven(operator, proposal.targetChainId, proposal.slot, fault);
         bytes32 id = keccak256(abi.encode(proposal.targetChainId, center, proposal.slot));
-        require(start > _provenUntil[operator], AlreadySlashed(_provenUntil[operator]));
-        _provenUntil[operator] = uint64(block.timestamp) + STAKE_NOTICE;
+        require(start > provenUntil[operator], AlreadySlashed(provenUntil[operator]));
+        provenUntil[operator] = uint64(block.timestamp) + STAKE_NOTICE;
         _slash(operator, start, wad, "double signing ", id);
     }
 

@@ -18,7 +18,7 @@ use crate::target::seats;
 use crate::{ChainState, L1Block, L1Signers, L1State, Message, Seat, follows, plan};
 
 /// A waiting set is replaced once it has lost one in this many of its power. A replacement waits anew and raises no
-/// power, so a third of the stake can delay a set three times at most.
+/// power.
 const LOSS_TO_REPLACE: u128 = 10;
 
 /// The target chain's sets whose power must be backed by stake, at one block.
@@ -58,7 +58,12 @@ impl<'a> Backing<'a> {
             sets.push(seats(target, obls, id, block).await?);
             // Deployments without this function cannot replace a set either.
             let probe = OBLS::signerReleasedAtCall { controller: Address::ZERO, signer: Address::ZERO };
-            if counts_from(id).await? > valid_until && known(target.call(obls, &probe, block).await)?.is_some() {
+            // The contract refuses to replace a set that follows a withdrawn one.
+            let is_first = id.saturating_sub(1) == chain.in_force;
+            if is_first
+                && counts_from(id).await? > valid_until
+                && known(target.call(obls, &probe, block).await)?.is_some()
+            {
                 replaceable = sets.last().cloned();
             }
         }

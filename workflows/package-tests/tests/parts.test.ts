@@ -5,6 +5,7 @@ import { formatAbiItem, formatAbiParams } from "viem/utils";
 import { expect, test } from "vitest";
 import { entryPointAbi, moduleAbi, registryAbi } from "../node_modules/@ditto/workflow/actions/abi.js";
 import { Cron } from "../node_modules/@ditto/workflow/actions/cron.js";
+import { limitsOf } from "../node_modules/@ditto/workflow/actions/limits.js";
 import { Snapshot } from "../node_modules/@ditto/workflow/actions/snapshot.js";
 import { historyOf } from "../node_modules/@ditto/workflow/actions/status.js";
 import { amount } from "../node_modules/@ditto/workflow/actions/values.js";
@@ -48,4 +49,15 @@ test.each([
   const network = { registry: zeroAddress, validatorModule: zeroAddress, entryPoint: zeroAddress, genesisSeconds: 0, slotSeconds: 10 };
   const chain = new Snapshot(createClient({ transport: custom({ request }) }), network, { number: 9n, timestamp: 100n });
   expect(await historyOf(chain, { id: 1n, blockNumber: 1n, workflow: { account: zeroAddress }, options: {} }, [])).toEqual(expected);
+});
+
+test("a listed recipient gets only its own step's amount", () => {
+  const [target, selector] = [toHex(2, { size: 20 }), "0xa9059cbb"];
+  const payees = [7n, 9n];
+  const bounds = [{ number: 0, isAddress: true, ranges: payees.map((payee) => ({ least: payee, most: payee })) }];
+  const policy = { entries: [{ rule: { target, selector, maxValue: 0n }, bounds }], callGas: 1n, feePerGas: 1n };
+  const steps = payees.map((payee) => ({ to: target, data: selector + toHex(payee, { size: 32 }).slice(2).repeat(2) }));
+  const { rules } = limitsOf({ policy, steps, options: {}, chainId: 1 }, { rules: [], budgets: [] }, 200_000, []);
+  const allowed = rules.filter((rule) => rule.target === target).map((rule) => [rule.recipients.map(BigInt), rule.arguments[0].most]);
+  expect(allowed).toEqual(payees.map((payee) => [[payee], payee]));
 });

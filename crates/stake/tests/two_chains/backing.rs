@@ -52,6 +52,9 @@ async fn stake_that_leaves_while_its_set_waits_never_counts() {
         network.stake(network.operators[1].account, 500).await;
         assert_eq!(network.round(&[1, 2, 3]).await, messages);
         assert_eq!(network.powers().await, [power, 100, 100, 100], "a replacement raises no power");
+        network.stake(account, 50).await;
+        assert_eq!(network.round(ALL).await, 0, "a replacement is not replaced");
+        network.stake(account, 100).await;
         assert_eq!(network.round(ALL).await, 0);
         network.target.pass(DAY).await;
         network.settle().await;

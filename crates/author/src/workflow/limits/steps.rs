@@ -37,6 +37,11 @@ fn exact_rules(rule: &CallRule, calls: &[Call]) -> Option<Vec<CallRule>> {
         let Some(data) = call.data.strip_prefix(rule.selector.as_slice()) else { continue };
         let mut exact = rule.clone();
         exact.arguments.extend(arguments_of(data).into_iter().filter(|argument| !is_limited(rule, argument.number)));
+        // Otherwise every listed recipient could get this step's amount.
+        let paid = data.chunks(32).nth(usize::from(rule.recipientArgument));
+        if let Some(own) = rule.recipients.iter().find(|listed| paid == Some(listed.into_word().as_slice())) {
+            exact.recipients = vec![*own];
+        }
         if !rules.contains(&exact) {
             rules.push(exact);
         }
@@ -79,6 +84,16 @@ pub(crate) fn open_recipients(limits: &Limits) -> Vec<String> {
     lines
 }
 
+/// A line for limits that leave some call without a daily budget.
+pub(crate) fn open_repeats(limits: &Limits) -> Option<String> {
+    let is_daily = |rule: &CallRule| {
+        let budget = usize::from(rule.budget).checked_sub(1).and_then(|index| limits.budgets.get(index));
+        budget.is_some_and(|budget| !budget.maxPerDay.is_zero())
+    };
+    let is_open = limits.rules.iter().any(|rule| !rule.target.is_zero() && !is_daily(rule));
+    is_open.then(|| "NOT how often: a dishonest quorum can repeat any call that has no `budget.per_day`".to_owned())
+}
+
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
@@ -118,6 +133,22 @@ mod tests {
     fn a_bound_on_the_amount_does_not_open_the_recipient() {
         let (_, limits) = paying([7], "where.1.min = 5", 200_000);
         assert!(allows(&limits, 7, 5) && !allows(&limits, 7, 4) && !allows(&limits, 8, 7));
+    }
+
+    #[test]
+    fn a_listed_recipient_gets_only_its_own_amount() {
+        let list = format!("where.0 = ['{}', '{}']", Address::with_last_byte(7), Address::with_last_byte(9));
+        let (_, limits) = paying([7, 9], &list, 200_000);
+        assert!(allows(&limits, 7, 7) && allows(&limits, 9, 9));
+        assert!(!allows(&limits, 7, 9) && !allows(&limits, 9, 7));
+    }
+
+    #[test]
+    fn a_call_without_a_daily_budget_is_reported() {
+        let (_, mut limits) = paying([7], "budget = { amount = 1, per_day = 50 }", 200_000);
+        assert!(open_repeats(&limits).is_some());
+        limits.rules.retain(|rule| rule.budget != 0);
+        assert_eq!(open_repeats(&limits), None);
     }
 
     #[test]

@@ -74,6 +74,7 @@ impl Permits {
                 .chain(fee)
                 .chain(rest)
                 .chain(limits::steps::open_recipients(limits))
+                .chain(limits::steps::open_repeats(limits))
                 .collect()
         });
         let paymaster = manifest.paymaster.as_ref();
