@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { getBytes, toQuantity } from "ethers";
 import { chromium } from "playwright-core";
-import { chainId, provider, site } from "./chain.mjs";
+import { chainId, eventually, provider, site } from "./chain.mjs";
 
 export const DESKTOP = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true, colorScheme: "dark" };
@@ -58,7 +58,15 @@ export async function visit(device, key) {
       await page.waitForLoadState();
       await page.getByRole("button", { name, exact: true }).click();
     },
-    shows: (selector, hasText) => page.locator(selector, { hasText }).first().waitFor(),
+    /** Waits for a text. On a slow machine, the page may ask for a reload first. */
+    shows: (selector, hasText) =>
+      eventually(hasText, async () => {
+        const wanted = page.locator(selector, { hasText });
+        const later = page.getByText(/Too many visitors|reload the page to continue/);
+        await wanted.or(later).first().waitFor();
+        if ((await later.count()) === 0) return true;
+        await page.reload();
+      }),
     /** Checks the page's layout and safety, and returns its text. */
     async look(name) {
       const { width } = device.viewport;

@@ -1,9 +1,13 @@
 // The running network, and keys and contracts on its chain.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { getPriority, setPriority } from "node:os";
 import { setTimeout } from "node:timers/promises";
 import { AbiCoder, Interface, JsonRpcProvider, Wallet, id, parseEther, toQuantity } from "ethers";
 import solc from "solc";
+
+// The browser and the commands must not starve the network.
+setPriority(Math.max(getPriority(), 5));
 
 export const [binaries, network, rpc, site] = process.argv.slice(2);
 export const provider = new JsonRpcProvider(rpc, undefined, { staticNetwork: true, cacheTimeout: -1 });

@@ -161,6 +161,7 @@ describe("existing wallets", { concurrency: true }, () => {
 
     const tab = await visit(PHONE, safe.signers[0]);
     await tab.press("Use my browser wallet");
+    await tab.shows("h2", account);
     await agree(tab, safe.signers.slice(0, 2), "Revoke all of this account", "Yes, revoke");
     await tab.shows("h1", "No workflow is running");
     assert.equal((await project.status(workflow)).state, "revoked");
@@ -194,6 +195,7 @@ describe("existing wallets", { concurrency: true }, () => {
       await tab.shows("h2", account);
       assert.match(await tab.look("owner"), /^0 of 1 workflows are running\s+\w+\s+Needs attention\s+payroll.*6\.75 USD.* 5 USD/);
       await tab.page.locator(".problems a").click();
+      await tab.shows("h2", "What it does");
       await tab.page.getByText("Its arguments and script").click();
       const parts = [
         "Needs attention.*the budget is 5 USD",
