@@ -65,7 +65,7 @@ test("a library can use viem, be CommonJS or only have an effect, and errors kee
     "node_modules/common/index.js": 'module.exports = require("viem").toHex(7);',
     "lib.ts": 'import "plugin";\nexport const fail = () => { throw new Error("mine"); };',
   };
-  const imports = 'import { one, plugins, Unit } from "units"; import { fail } from "./lib";';
+  const imports = 'import { one, plugins, Unit } from "units"; import "./lib"; import { fail } from "./lib";';
   const built = await build({ ...files, "workflow.ts": script(imports, "one as Unit, plugins") });
   for (const form of [{ code: built.code }, `${built.dir}/workflow.ts`]) expect((await runWorkflow(form)).logs).toEqual(['1000000000000000000n ["0x7"]']);
   const { dir } = await build({ ...files, "workflow.ts": script(imports, "one, fail()") });
