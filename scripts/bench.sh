@@ -27,6 +27,12 @@ for bench in "${benches[@]}"; do
     *) cargo bench --quiet --workspace --bench "$target" ;;
   esac
 done
+if [ $# -eq 0 ] || [[ " $* " == *" watchers "* ]]; then
+  echo "== watchers"
+  cargo build --quiet --release --workspace --bins
+  scripts/chaos/build-release.sh eb6ccadc --release
+  node benches/watchers/main.mjs --bin target/release --released target/chaos/eb6ccadc--release
+fi
 node -e '
 const fs = require("fs");
 const fields = ["name", "value", "unit", "peer", "peer_value", "ratio", "note"];

@@ -25,7 +25,11 @@ export async function serve(network, watchers, ageSeconds) {
   const blocks = [];
   for (let first = 0; first < watchers.length; first += PER_BLOCK) {
     const blockNumber = toQuantity(Number(real.at(-1).blockNumber) + 1 + blocks.length);
-    blocks.push({ blockNumber, blockHash: (await network.rpc("eth_getBlockByNumber", blockNumber, false)).hash, first });
+    blocks.push({
+      blockNumber,
+      blockHash: (await network.rpc("eth_getBlockByNumber", blockNumber, false)).hash,
+      first,
+    });
   }
 
   /** @param {string} body */
@@ -37,14 +41,30 @@ export async function serve(network, watchers, ageSeconds) {
       const reply = [replies].flat().find((one) => one.id === id);
       if (!JSON.stringify(params).includes(PUBLISHED) || !Array.isArray(reply.result)) continue;
       const [from, to] = [Number(params[0].fromBlock), Number(params[0].toBlock)];
-      const [block, other] = blocks.filter(({ blockNumber }) => from <= Number(blockNumber) && Number(blockNumber) <= to);
+      const [block, other] = blocks.filter(
+        ({ blockNumber }) => from <= Number(blockNumber) && Number(blockNumber) <= to,
+      );
       if (other) {
-        Object.assign(reply, { result: undefined, error: { code: -32005, message: "query returned more than 10000 results" } });
+        Object.assign(reply, {
+          result: undefined,
+          error: { code: -32005, message: "query returned more than 10000 results" },
+        });
       } else if (block) {
         const { first, ...position } = block;
-        const common = { ...position, address: registry, blockTimestamp, transactionHash: block.blockHash, transactionIndex: "0x0", removed: false };
+        const common = {
+          ...position,
+          address: registry,
+          blockTimestamp,
+          transactionHash: block.blockHash,
+          transactionIndex: "0x0",
+          removed: false,
+        };
         watchers.slice(first, first + PER_BLOCK).forEach((watcher, index) => {
-          reply.result.push({ ...common, ...publication(real.length + 1 + first + index, watcher), logIndex: `0x${index.toString(16)}` });
+          reply.result.push({
+            ...common,
+            ...publication(real.length + 1 + first + index, watcher),
+            logIndex: `0x${index.toString(16)}`,
+          });
         });
       }
     }
@@ -52,7 +72,12 @@ export async function serve(network, watchers, ageSeconds) {
   }
 
   const server = createServer((request, response) => {
-    text(request).then(answer).then((body) => response.end(body), () => response.destroy());
+    text(request)
+      .then(answer)
+      .then(
+        (body) => response.end(body),
+        () => response.destroy(),
+      );
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   return { server, url: `http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (server.address()).port}` };

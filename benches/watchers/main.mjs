@@ -30,7 +30,10 @@ const LOADS = {
 const PEER_COUNT = 1000;
 
 const text = /** @type {const} */ ({ type: "string" });
-const { values, positionals } = parseArgs({ options: { bin: text, released: text, scale: text, keep: text }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { bin: text, released: text, scale: text, keep: text },
+  allowPositionals: true,
+});
 const [binaries, scale] = [values.bin, Number(values.scale ?? 1)];
 if (!binaries || !(scale > 0 && scale <= 1) || positionals.some((name) => !(name in LOADS))) {
   console.error(`usage: --bin DIR [--released DIR] [--scale 0.1] [--keep DIR] [${Object.keys(LOADS).join(" ")}]`);
@@ -54,28 +57,54 @@ async function measureAll(operator, loads, released) {
     const result = await measure(network, operator, { ...load, released });
     console.log(released ? "eb6ccadc" : "current", name, load.count, JSON.stringify(result));
     const none = results.get("none") ?? { ms: 0, bytes: 0 };
-    results.set(name, { ...result, us: (1000 * (result.ms - none.ms)) / load.count, B: (result.bytes - none.bytes) / load.count });
+    results.set(name, {
+      ...result,
+      us: (1000 * (result.ms - none.ms)) / load.count,
+      B: (result.bytes - none.bytes) / load.count,
+    });
   }
   await network.devnet.stop();
   return results;
 }
 
-const scaled = (/** @type {Load} */ load) => ({ ...load, count: Math.round((load.count * scale) / 100) * 100, touched: load.touched && Math.round(load.touched * scale) });
-const ours = await measureAll(binaries, chosen.map(([name, load]) => [name, scaled(load)]), false);
-const peers = Object.entries(LOADS).filter(([name]) => name === "none" || chosen.some(([, load]) => load.peer === name));
+const scaled = (/** @type {Load} */ load) => ({
+  ...load,
+  count: Math.round((load.count * scale) / 100) * 100,
+  touched: load.touched && Math.round(load.touched * scale),
+});
+const ours = await measureAll(
+  binaries,
+  chosen.map(([name, load]) => [name, scaled(load)]),
+  false,
+);
+const peers = Object.entries(LOADS).filter(
+  ([name]) => name === "none" || chosen.some(([, load]) => load.peer === name),
+);
 const theirs = values.released
-  ? await measureAll(values.released, peers.map(([name, { count, kinds }]) => [name, { count: Math.min(count, PEER_COUNT), kinds }]), true)
+  ? await measureAll(
+      values.released,
+      peers.map(([name, { count, kinds }]) => [name, { count: Math.min(count, PEER_COUNT), kinds }]),
+      true,
+    )
   : new Map();
 
-const rows = chosen.filter(([, load]) => load.count > 0).flatMap(([name, load]) =>
-  ["us", "B"].map((unit) => {
-    const [value, peer] = [ours.get(name)[unit], theirs.get(load.peer)?.[unit]];
-    const beside = peer ? { peer: "eb6ccadc", peer_value: peer, ratio: peer / value } : {};
-    return { name: `watchers: ${name}, ${unit === "us" ? "time" : "traffic"}`, value, unit: `${unit} per watcher and slot`, ...beside };
-  }),
-);
+const rows = chosen
+  .filter(([, load]) => load.count > 0)
+  .flatMap(([name, load]) =>
+    ["us", "B"].map((unit) => {
+      const [value, peer] = [ours.get(name)[unit], theirs.get(load.peer)?.[unit]];
+      const beside = peer ? { peer: "eb6ccadc", peer_value: peer, ratio: peer / value } : {};
+      return {
+        name: `watchers: ${name}, ${unit === "us" ? "time" : "traffic"}`,
+        value,
+        unit: `${unit} per watcher and slot`,
+        ...beside,
+      };
+    }),
+  );
 mkdirSync(join(ROOT, "target/bench"), { recursive: true });
 writeFileSync(join(ROOT, "target/bench/watchers.json"), JSON.stringify(rows));
 const failed = [...ours].filter(([, result]) => result.executed !== result.due || result.differences > 0);
-for (const [name] of failed) console.error(`${name}: not every acting workflow executed once, or a recheck found a difference`);
+for (const [name] of failed)
+  console.error(`${name}: not every acting workflow executed once, or a recheck found a difference`);
 process.exit(Number(failed.length > 0));

@@ -25,6 +25,8 @@ import { BOUND, HEAVY_SCRIPT, script, word } from "./workflows.mjs";
 
 const PAYERS = 1000;
 const SLOTS = 21;
+/** The attempts of the devnet's own workflow, which count as awake. */
+const DEVNET_CHECKS = 3;
 /** Slots with changes before the measured ones. */
 const WARM_SLOTS = 5;
 /** Changes per slot that no workflow watches. */
@@ -52,16 +54,30 @@ const inTurn = (items, index) => /** @type {T} */ (items[index % items.length]);
  * @param {number} base the first key
  */
 async function watchersOf(network, load, base) {
-  const codes = load.hostile ? [HEAVY_SCRIPT] : Array.from({ length: load.distinct ? load.count : 1 }, (_, index) => script(index));
+  const codes = load.hostile
+    ? [HEAVY_SCRIPT]
+    : Array.from({ length: load.distinct ? load.count : 1 }, (_, index) => script(index));
   await network.publishCodes([script(0), ...codes]);
   const [hashes, group] = [codes.map(hashOf), `${network.url} ${load.hostile} ${load.burst}`];
   const accounts = payers.get(group) ?? (await network.accounts(PAYERS, parseEther(load.hostile ? "0.01" : "10")));
   payers.set(group, accounts);
   const watchers = Array.from({ length: load.count }, (_, index) => {
-    return { kind: inTurn(load.kinds, index), key: base + (load.burst ? 0 : index), account: inTurn(accounts, index), code: inTurn(hashes, index) };
+    return {
+      kind: inTurn(load.kinds, index),
+      key: base + (load.burst ? 0 : index),
+      account: inTurn(accounts, index),
+      code: inTurn(hashes, index),
+    };
   });
   const actors = await network.accounts(SLOTS, parseEther("1"));
-  return watchers.concat(actors.map((account, index) => ({ kind: inTurn(ACTORS, index), key: base + load.count + index, account, code: hashOf(script(0)) })));
+  return watchers.concat(
+    actors.map((account, index) => ({
+      kind: inTurn(ACTORS, index),
+      key: base + load.count + index,
+      account,
+      code: hashOf(script(0)),
+    })),
+  );
 }
 
 /**
@@ -69,9 +85,13 @@ async function watchersOf(network, load, base) {
  * @param {Network} network
  */
 async function scrape(network) {
-  const text = await fetch(`http://${network.telemetry}/metrics`).then((answer) => answer.text(), () => "");
+  const text = await fetch(`http://${network.telemetry}/metrics`).then(
+    (answer) => answer.text(),
+    () => "",
+  );
   const lines = text.split("\n");
-  return (/** @type {string} */ prefix) => lines.filter((line) => line.startsWith(prefix)).reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
+  return (/** @type {string} */ prefix) =>
+    lines.filter((line) => line.startsWith(prefix)).reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
 }
 
 /**
@@ -105,17 +125,28 @@ export async function measure(network, binaries, load) {
   // The pin has to reach the new count of workflows.
   await sleep(2000 * SLOT_SECONDS);
   const began = Date.now();
-  const operator = new Process(join(binaries, "ditto-operator"), ["run", "--config", config], join(network.directory, `load-${loads}.log`));
+  const operator = new Process(
+    join(binaries, "ditto-operator"),
+    ["run", "--config", config],
+    join(network.directory, `load-${loads}.log`),
+  );
   // A released operator searches the last 64 blocks for events in every slot, so it has to see them first.
   const isSettled = async () => {
     const sum = await scrape(network);
-    return sum('ditto_operator_workflows{state="asleep"') >= watchers.length && sum('ditto_operator_watched_reads{state="stale"') === 0;
+    return (
+      sum('ditto_operator_workflows{state="asleep"') >= watchers.length - DEVNET_CHECKS &&
+      sum('ditto_operator_watched_reads{state="stale"') === 0
+    );
   };
   await operator.until(load.released ? (load.kinds.includes("event") ? 64 : 10) : load.hostile ? 60 : 900, isSettled);
   const startSeconds = (Date.now() - began) / 1000;
 
   const sample = async () => ({ sum: await scrape(network), ms: operator.cpuMs(), at: Date.now() });
-  const [fromBlock, first, touched] = [await network.rpc("eth_blockNumber"), network.slot() + 1 + WARM_SLOTS, load.touched ?? load.count / 100];
+  const [fromBlock, first, touched] = [
+    await network.rpc("eth_blockNumber"),
+    network.slot() + 1 + WARM_SLOTS,
+    load.touched ?? load.count / 100,
+  ];
   const sent = [];
   let before = await sample();
   for (let step = -WARM_SLOTS; step < SLOTS; step++) {
@@ -128,7 +159,12 @@ export async function measure(network, binaries, load) {
       [base + load.count + step, Number(step >= 0), BOUND],
       [base, Number(step === 0 && load.burst === true), BOUND],
     ];
-    sent.push(network.callAll(WATCHED, changes.map((change) => watchedAbi.encodeFunctionData("set", change))));
+    sent.push(
+      network.callAll(
+        WATCHED,
+        changes.map((change) => watchedAbi.encodeFunctionData("set", change)),
+      ),
+    );
   }
   await sleep(1000 * network.startOf(first + SLOTS) - Date.now());
   const after = await sample();
@@ -137,7 +173,9 @@ export async function measure(network, binaries, load) {
   const acting = watchers.slice(load.burst ? 0 : load.count).map(({ key }) => key);
   const acted = () => times(network, "Acted", [...new Set(acting)], fromBlock);
   await operator.until(load.burst ? 120 : 12, async () => (await acted()).length >= acting.length);
-  const changed = new Map((await times(network, "Changed", [...new Set(acting)], fromBlock)).map(({ key, time }) => [key, time]));
+  const changed = new Map(
+    (await times(network, "Changed", [...new Set(acting)], fromBlock)).map(({ key, time }) => [key, time]),
+  );
   const latencies = (await acted()).map(({ key, time }) => time - (changed.get(key) ?? 0)).sort((a, b) => a - b);
   const peakBytes = operator.peakBytes();
   await operator.stop();

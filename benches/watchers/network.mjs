@@ -62,10 +62,14 @@ export class Network {
     const [anvil, files] = [join(directory, "anvil"), join(directory, "devnet")];
     const real = join(ROOT, "node_modules/@foundry-rs/anvil-linux-amd64/bin/anvil");
     // Anvil would otherwise keep a copy of its state for each of hundreds of blocks.
-    writeFileSync(anvil, '#!/bin/sh\nexec "$REAL_ANVIL" "$@" --prune-history 24 --no-request-size-limit\n', { mode: 0o755 });
+    writeFileSync(anvil, '#!/bin/sh\nexec "$REAL_ANVIL" "$@" --prune-history 24 --no-request-size-limit\n', {
+      mode: 0o755,
+    });
     const usual = `--operators 1 --workflows 1 --watchers 0 --slots 1 --age-days 31 --keep --log info --block-gas ${BLOCK_GAS}`;
     const args = [...usual.split(" "), "--dir", files, "--anvil", anvil, ...flags];
-    const devnet = new Process(join(binaries, "ditto-devnet"), args, join(directory, "devnet.log"), { REAL_ANVIL: real });
+    const devnet = new Process(join(binaries, "ditto-devnet"), args, join(directory, "devnet.log"), {
+      REAL_ANVIL: real,
+    });
     if (!(await devnet.until(300, () => devnet.output().includes("The network stays up")))) {
       throw new Error(`the devnet did not start:\n${devnet.output()}`);
     }
@@ -127,7 +131,11 @@ export class Network {
   async callAll(target, calls, valueEach = 0n) {
     for (let first = 0; first < calls.length; first += TOGETHER) {
       const some = calls.slice(first, first + TOGETHER);
-      await this.send(WATCHED, watchedAbi.encodeFunctionData("callAll", [target, some]), valueEach * BigInt(some.length));
+      await this.send(
+        WATCHED,
+        watchedAbi.encodeFunctionData("callAll", [target, some]),
+        valueEach * BigInt(some.length),
+      );
     }
   }
 
@@ -138,13 +146,17 @@ export class Network {
     await this.send(this.registry, registryAbi.encodeFunctionData("publishPolicy", [POLICY]));
     await this.rpc("anvil_setCode", REGISTRY_CODE, await this.rpc("eth_getCode", this.registry, "latest"));
     await this.rpc("anvil_setCode", this.registry, `0x${compiled.RegistryFront.evm.deployedBytecode.object}`);
-    const creation = artifact("DittoAccountFactory").bytecode + factoryAbi.encodeDeploy([this.setting("entry_point")]).slice(2);
+    const creation =
+      artifact("DittoAccountFactory").bytecode + factoryAbi.encodeDeploy([this.setting("entry_point")]).slice(2);
     this.factory = (await this.send(undefined, creation)).contractAddress;
   }
 
   /** @param {string[]} codes */
   async publishCodes(codes) {
-    await this.callAll(this.registry, codes.map((code) => registryAbi.encodeFunctionData("publishCode", [toUtf8Bytes(code)])));
+    await this.callAll(
+      this.registry,
+      codes.map((code) => registryAbi.encodeFunctionData("publishCode", [toUtf8Bytes(code)])),
+    );
   }
 
   /**
@@ -154,8 +166,16 @@ export class Network {
    */
   async accounts(count, deposit) {
     const sessions = [[SESSION, 0, 0, keccak256(POLICY)]];
-    const all = Array.from({ length: count }, () => [OWNER, this.setting("validator_module"), sessions, toBeHex(++this.salts, 32)]);
-    await this.callAll(this.factory, all.map((args) => factoryAbi.encodeFunctionData("createAccount", args)));
+    const all = Array.from({ length: count }, () => [
+      OWNER,
+      this.setting("validator_module"),
+      sessions,
+      toBeHex(++this.salts, 32),
+    ]);
+    await this.callAll(
+      this.factory,
+      all.map((args) => factoryAbi.encodeFunctionData("createAccount", args)),
+    );
     const addresses = [];
     for (const args of all) {
       const call = { to: this.factory, data: factoryAbi.encodeFunctionData("accountOf", args) };

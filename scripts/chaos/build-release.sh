@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Builds the binaries of an earlier release from git history, into target/chaos/COMMIT. Does nothing if they exist.
+# With --release they are optimised, and go to target/chaos/COMMIT--release.
 set -euo pipefail
-commit="${1:?usage: build-release.sh COMMIT}"
+commit="${1:?usage: build-release.sh COMMIT [--release]}"
 cd "$(dirname "$0")/../.."
-binaries="$PWD/target/chaos/$commit"
+binaries="$PWD/target/chaos/$commit${2:-}"
 [ ! -d "$binaries" ] || exit 0
 
 git cat-file -e "$commit^{commit}" 2>/dev/null || {
@@ -15,7 +16,7 @@ mkdir -p "$tree/binaries"
 git archive "$commit" | tar --extract --directory "$tree"
 ln -sfn "$PWD/node_modules" "$tree/node_modules"
 cd "$tree"
-env -u RUSTC_WRAPPER cargo build --locked --workspace --bins --target-dir target
-find target/debug -maxdepth 1 -type f -executable -name 'ditto-*' -exec cp {} binaries \;
+env -u RUSTC_WRAPPER cargo build --locked --workspace --bins --target-dir target "${@:2}"
+find target -maxdepth 2 -type f -executable -name 'ditto-*' -exec cp {} binaries \;
 mv binaries "$binaries"
 rm -rf "$tree"

@@ -62,8 +62,12 @@ impl Plan {
             let of_workflow = self.finder.occurrences.open_checks(&workflow, &context);
             checks.extend(of_workflow.into_iter().filter(|check| open.remove(&check.occurrence)));
         }
-        let unknown: Vec<Occurrence> =
-            open.extract_if(.., |occurrence| self.may_rest_on_worker(*occurrence, &context)).collect();
+        let unknown: Vec<Occurrence> = open
+            .extract_if(.., |occurrence| {
+                self.finder.scheduler.is_uncertain(occurrence.workflow)
+                    || self.may_rest_on_worker(*occurrence, &context)
+            })
+            .collect();
         self.admission.report(&context, unknown, LocalResult::Trouble(Trouble::Trigger)).await;
         self.admission.report(&context, open, LocalResult::Refused(Reason::NotDue)).await;
         self.complete(self.finder.search(checks, &context), &context, false).await;

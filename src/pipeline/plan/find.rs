@@ -113,7 +113,7 @@ impl Finder {
         } else {
             checks.sort_by_cached_key(|check| context.seed(check.workflow.id));
         }
-        let in_time = checks.into_iter().take_while(|_| !context.end.expired());
+        let in_time = checks.into_iter().take_while(|_| !context.end.expired() && !context.gate.is_void());
         // Boxed, because the stream moves each future several times.
         let evaluate = move |check| Box::pin(self.occurrences.evaluate(check, context));
         stream::iter(in_time).map(evaluate).buffer_unordered(concurrent).boxed()
@@ -163,6 +163,9 @@ impl Search<'_> {
     pub(super) async fn late_results(&mut self) -> Option<(Vec<Candidate>, BTreeSet<Occurrence>)> {
         let Self { finder, context, .. } = *self;
         let Some(checked) = self.results.by_ref().ready_chunks(CONCURRENT).next().await else {
+            if context.gate.is_void() {
+                return None;
+            }
             // There was no time to begin these checks, which counts as overload.
             finder.stats.due(context.slot, self.pending.len());
             finder.stats.deferred(context.slot, self.pending.drain());

@@ -36,6 +36,13 @@ impl Occurrences {
         {
             return None;
         }
+        if !is_serial && workflow.limit().is_none() {
+            let oldest = self.network.earlier_slots(from, self.network.attempts_in(from, true)).min();
+            let last = from + HORIZON_SECONDS / schedule.slot_seconds.max(1);
+            // Twice as far back, because retries are irregular after a change of the validity.
+            let first = oldest.map_or(0, |oldest| oldest.saturating_sub(from - oldest));
+            return Some(workflow.next_due_time(first, last, schedule).unwrap_or(last).max(from));
+        }
         let first = workflow.first_turn(&pace);
         if !is_serial || !workflow.is_scheduled() || from <= first {
             return Some(if is_serial { from.max(first) } else { from });

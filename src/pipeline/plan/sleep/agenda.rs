@@ -26,6 +26,8 @@ const WATCH_SLOTS: Slot = 64;
 const AWAKE_WITH_EVENTS: usize = 4_096;
 /// The rotation checks a sleeper's funds again after this many slots.
 const FUNDED_SLOTS: Slot = 1_800;
+/// A slot's proposals may be judged while this many later plans are made.
+const JUDGED_PLANS: u64 = 2;
 
 /// The slot that is being planned.
 #[derive(Clone, Copy)]
@@ -47,6 +49,8 @@ pub(super) struct Agenda {
     target: (u64, ContractsConfig),
     entries: BTreeMap<WorkflowId, Box<Entry>>,
     pub with_feeds: BTreeMap<WorkflowId, Arc<Workflow>>,
+    /// The workflows that were removed in the last plans, each with the number of the plan before.
+    removed: BTreeMap<WorkflowId, u64>,
     pub reads: Reads,
     /// The timer wheel: a bucket for each slot.
     timers: BTreeMap<Slot, BTreeSet<WorkflowId>>,
@@ -79,6 +83,7 @@ impl Agenda {
             backlog,
             waiting,
             unfunded,
+            removed: BTreeMap::new(),
             plan: 0,
             rechecked: 0,
         }
@@ -96,6 +101,11 @@ impl Agenda {
         self.entries.get(&id).map(|entry| entry.workflow.clone())
     }
 
+    /// Whether a workflow may have been due in a recent slot, although it has no check there now.
+    pub(super) fn is_uncertain(&self, id: WorkflowId) -> bool {
+        self.removed.contains_key(&id) || self.entries.get(&id).is_some_and(|entry| entry.never_sleeps)
+    }
+
     /// Adds, replaces or removes a workflow.
     pub(super) fn set(&mut self, id: WorkflowId, workflow: Option<&Arc<Workflow>>) {
         if self.entries.get(&id).map(|entry| Arc::as_ptr(&entry.workflow)) == workflow.map(Arc::as_ptr) {
@@ -104,6 +114,8 @@ impl Agenda {
         if let Some(mut old) = self.entries.remove(&id) {
             self.unfunded.remove(&(old.funds, id));
             self.with_feeds.remove(&id);
+            self.removed.insert(id, self.plan);
+            set_timer(&mut self.timers, &mut old, None);
             old.release(&mut self.reads);
         }
         let Some(workflow) = workflow else { return };
@@ -150,6 +162,7 @@ impl Agenda {
     /// Begins a plan: wakes the workflows whose time has come.
     pub(super) fn begin(&mut self, context: &SlotContext, is_repeated: bool) {
         self.plan += 1;
+        self.removed.retain(|_, plan| *plan + JUDGED_PLANS >= self.plan);
         self.reads.watched.begin(context.slot);
         self.woken.extend(std::mem::take(&mut self.visited).into_iter().filter(|_| is_repeated));
         let later = self.timers.split_off(&(context.slot + 1));
@@ -288,13 +301,20 @@ impl Agenda {
             // Its reads are released then.
             timer = timer.or_else(|| occurrences.expiry(&entry.workflow, context));
         }
-        if let Some(bucket) = std::mem::replace(&mut entry.timer, timer).and_then(|old| self.timers.get_mut(&old)) {
-            bucket.remove(&id);
-        }
-        if let Some(slot) = timer {
-            self.timers.entry(slot).or_default().insert(id);
-        }
+        set_timer(&mut self.timers, entry, timer);
         skip
+    }
+}
+
+fn set_timer(timers: &mut BTreeMap<Slot, BTreeSet<WorkflowId>>, entry: &mut Entry, timer: Option<Slot>) {
+    let id = entry.workflow.id;
+    if let Some(old) = std::mem::replace(&mut entry.timer, timer)
+        && timers.get_mut(&old).is_some_and(|bucket| bucket.remove(&id) && bucket.is_empty())
+    {
+        timers.remove(&old);
+    }
+    if let Some(slot) = timer {
+        timers.entry(slot).or_default().insert(id);
     }
 }
 

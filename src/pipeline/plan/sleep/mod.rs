@@ -121,6 +121,11 @@ impl Scheduler {
         self.agenda.lock().with_feeds.values().cloned().collect()
     }
 
+    /// Whether a workflow was just cancelled, or has slept wrongly. A missing check is then no reason for a rejection.
+    pub(super) fn is_uncertain(&self, id: WorkflowId) -> bool {
+        self.agenda.lock().is_uncertain(id)
+    }
+
     /// A published workflow, as of the last plan.
     pub(super) fn workflow(&self, id: WorkflowId) -> Option<Arc<Workflow>> {
         self.agenda.lock().workflow(id)

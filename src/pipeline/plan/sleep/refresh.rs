@@ -66,7 +66,7 @@ impl<'a> Refresh<'a> {
     /// Returns the reads that the node has to answer.
     async fn run_locally(&mut self, queue: Vec<(Job, u64)>, until: Deadline, pass: &Pass<'_>) -> Vec<Job> {
         let (mut queue, mut remote) = (queue.into_iter().peekable(), Vec::new());
-        while queue.peek().is_some() && !until.expired() {
+        while queue.peek().is_some() && !until.expired() && !pass.now.context.gate.is_void() {
             let (mut chunk, mut gas) = (Vec::new(), 0);
             while let Some((job, expected)) = queue.next_if(|(_, expected)| gas == 0 || gas + expected <= CHUNK_GAS) {
                 chunk.push(job);
@@ -107,7 +107,7 @@ async fn poll(chain: u64, jobs: Vec<Job>, pass: &Pass<'_>) {
     let ask =
         |job: Job| async move { (job.id, Answer::remote(&job.query, reads.read(chain, read_of(&job.query)).await)) };
     let mut answers = futures::stream::iter(jobs).map(ask).buffer_unordered(CONCURRENT).ready_chunks(CONCURRENT);
-    while let Some(answers) = answers.next().await {
+    while let Some(answers) = answers.next().await.filter(|_| !pass.now.context.gate.is_void()) {
         for (id, answer) in answers {
             pass.unanswered.fetch_sub(usize::from(answer != Answer::Unknown), Ordering::Relaxed);
             pass.agenda().answered(id, answer, true);

@@ -37,6 +37,9 @@ const SPOT_CHECKS: usize = 256;
 const UNTRACED_BLOCKS: u64 = 256;
 /// Most entries that one round loads, in some 2 MB. The remaining queries have no result.
 const MAX_MISSING: usize = 16_384;
+/// Steps in a row that may fail or be cancelled. Then the state is too large for its endpoint, and is dropped, so that
+/// the first queries in the caller's order get answers again.
+const UNFINISHED_STEPS: u32 = 3;
 /// Queries for which another thread is woken.
 const LEAST_PART: usize = 32;
 
@@ -76,12 +79,14 @@ pub struct Mirror {
     next_trace: u64,
     /// The slots that the spot checks have yet to reach.
     unchecked: Vec<(Address, U256)>,
+    /// The steps that have begun since the last one that finished.
+    unfinished: u32,
 }
 
 impl Mirror {
     pub(crate) fn new(evm: Option<Arc<Evm>>, endpoints: Endpoints, trace_from: usize) -> Self {
         let (state, read_sets, unchecked) = Default::default();
-        Self { evm, endpoints, at: None, state, read_sets, trace_from, next_trace: 0, unchecked }
+        Self { evm, endpoints, at: None, state, read_sets, trace_from, next_trace: 0, unchecked, unfinished: 0 }
     }
 
     /// The number of mirrored accounts, codes and storage slots.
@@ -103,18 +108,24 @@ impl Mirror {
     /// Moves to a pin, on any fork. `None` if queries cannot run locally there.
     pub async fn advance(&mut self, pin: BlockNumHash) -> Option<Step> {
         let (evm, source) = self.evm()?;
-        if self.at.is_some_and(|(at, _)| at == pin) {
+        if self.unfinished == 0 && self.at.is_some_and(|(at, _)| at == pin) {
             return Some(Step::default());
         }
         evm.prepare(&source.endpoints, pin.hash);
         let pinned = evm.pinned(pin.hash)?;
         self.sweep();
+        let starts_again = self.unfinished >= UNFINISHED_STEPS;
+        self.unfinished = self.unfinished.saturating_add(1);
+        if starts_again {
+            self.state = Arc::default();
+        }
         let (_, reloaded) = tokio::join!(evm.base(&source, &pinned), self.reload(&evm, &source, pin));
         // The first wait may have timed out during the reload.
         evm.base(&source, &pinned).await.ok()?;
         let (base, (layer, missed_a_change)) = (*pinned.base.get()?.as_ref().ok()?, reloaded?);
+        self.unfinished = 0;
         let mut stale = self.apply(layer);
-        if self.at.replace((pin, base)).is_some_and(|(_, before)| before.rules != base.rules) {
+        if self.at.replace((pin, base)).is_some_and(|(_, before)| before.rules != base.rules) || starts_again {
             stale.extend(self.read_sets.queries());
         }
         Some(Step { stale, missed_a_change })

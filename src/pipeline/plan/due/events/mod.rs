@@ -69,16 +69,30 @@ impl EventIndex {
             }
             // Without logs, the group's triggers search with their own, narrower filters, and report any error.
             let is_short = pin.number - after <= 2 * REORG_DEPTH;
-            (group, if is_short { self.node.logs(pin, &filter).await.ok() } else { None })
+            (group, if is_short { Some(self.node.logs(pin, &filter).await) } else { None })
         });
         let found = futures::future::join_all(searches).await;
+        // If the endpoint is down, the triggers' own searches would only flood it. A group whose answer always times out
+        // gets them after some blocks.
+        let mut outages = found.iter().map(|(_, logs)| match logs {
+            Some(Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. } | RpcError::Late { .. }))) => {
+                Some(error)
+            }
+            _ => None,
+        });
+        if let Some(Some(error)) = outages.next()
+            && pin.number - after <= REREAD_BLOCKS
+            && outages.all(|outage| outage.is_some())
+        {
+            return Err(error.clone());
+        }
         *previous = Some(after);
         let mut watches = self.watches.lock();
         if is_reorganised {
             watches.rewind(after);
         }
         for (group, logs) in found {
-            match logs {
+            match logs.and_then(Result::ok) {
                 Some(logs) => logs.into_iter().for_each(|log| watches.add(group, &self.event(log))),
                 None => watches.detach_group(group, after),
             }
