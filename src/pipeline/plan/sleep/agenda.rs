@@ -3,7 +3,7 @@
 //! A workflow is visited when its timer expires or something wakes it. A visit either hands out its checks, or finds a
 //! reason to skip it; then it is not visited again until that reason may have ended. Needless visits are harmless.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use ditto_chain::ContractsConfig;
@@ -13,6 +13,7 @@ use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
 
 use super::answer::Answer;
+use super::backlog::Backlog;
 use super::entry::{Entry, Reads, Skip};
 use crate::pipeline::hints::{Hint, Sleep};
 use crate::pipeline::messages::SlotContext;
@@ -22,8 +23,6 @@ use crate::pipeline::plan::funds::least_prefund;
 /// A workflow's reads are watched only if it is checked again within this many slots. Otherwise reloading their state
 /// in every slot would cost more than reading them when needed.
 const WATCH_SLOTS: Slot = 64;
-/// Most workflows with event triggers that are awake, before further new ones wait for their first search of the past.
-const AWAKE_WITH_EVENTS: usize = 4_096;
 /// The rotation checks a sleeper's funds again after this many slots.
 const FUNDED_SLOTS: Slot = 1_800;
 /// A slot's proposals may be judged while this many later plans are made.
@@ -59,7 +58,7 @@ pub(super) struct Agenda {
     /// Those visited in this plan. A second plan of the same slot visits them again.
     visited: Vec<WorkflowId>,
     /// New workflows with event triggers, which begin a part at a time.
-    pub backlog: VecDeque<WorkflowId>,
+    pub backlog: Backlog,
     waiting: BTreeSet<(QueryId, WorkflowId)>,
     /// By their payers' funds, because a lower base fee wakes them too.
     unfunded: BTreeSet<(u128, WorkflowId)>,
@@ -122,7 +121,7 @@ impl Agenda {
         self.entries.insert(id, Box::new(Entry::new(workflow.clone())));
         self.with_feeds.extend(workflow.uses_feeds().then(|| (id, workflow.clone())));
         match workflow.events().next() {
-            Some(_) if !workflow.is_scheduled() => self.backlog.push_back(id),
+            Some(_) if !workflow.is_scheduled() => self.backlog.waiting.push_back(id),
             _ => self.woken.push(id),
         }
     }
@@ -160,24 +159,24 @@ impl Agenda {
     }
 
     /// Begins a plan: wakes the workflows whose time has come.
-    pub(super) fn begin(&mut self, context: &SlotContext, is_repeated: bool) {
+    pub(super) fn begin(&mut self, Now { occurrences, context }: Now<'_>, is_repeated: bool) {
+        let is_unfinished = |entry: &Entry| {
+            let is_awake = entry.is_waiting || (entry.evaluated_in == self.plan && entry.quiet.is_none());
+            is_awake && !occurrences.follows_events(&entry.workflow)
+        };
+        self.woken.extend(self.backlog.next_part(|id| self.entries.get(id).is_some_and(|entry| is_unfinished(entry))));
         self.plan += 1;
         self.removed.retain(|_, plan| *plan + JUDGED_PLANS >= self.plan);
         self.reads.watched.begin(context.slot);
         self.woken.extend(std::mem::take(&mut self.visited).into_iter().filter(|_| is_repeated));
         let later = self.timers.split_off(&(context.slot + 1));
-        let mut with_events = 0;
         for (slot, ids) in std::mem::replace(&mut self.timers, later) {
             for id in ids {
                 let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.timer == Some(slot)) else { continue };
                 entry.timer = None;
-                with_events += usize::from(entry.quiet.is_none() && entry.workflow.events().next().is_some());
                 self.woken.push(id);
             }
         }
-        // Some begin in every slot, however many others are awake.
-        let room = AWAKE_WITH_EVENTS.saturating_sub(with_events).max(AWAKE_WITH_EVENTS / 16);
-        self.woken.extend(self.backlog.drain(..room.min(self.backlog.len())));
         self.woken.extend(
             self.unfunded.split_off(&(least_prefund(context).saturating_to(), 0)).into_iter().map(|(_, id)| id),
         );
@@ -242,7 +241,7 @@ impl Agenda {
         let rotation =
             self.entries.range(self.rechecked.saturating_add(1)..).chain(self.entries.range(..=self.rechecked));
         let ids: Vec<WorkflowId> =
-            rotation.take(if self.backlog.is_empty() { count } else { 0 }).map(|(id, _)| *id).collect();
+            rotation.take(if self.backlog.waiting.is_empty() { count } else { 0 }).map(|(id, _)| *id).collect();
         for id in ids {
             self.rechecked = id;
             let before = visited.checks.len();
@@ -275,6 +274,7 @@ impl Agenda {
         let checks = occurrences.open_checks(&entry.workflow, context);
         let mut timer = occurrences.next_check(&entry.workflow, context.slot + 1, context);
         let skip = if checks.is_empty() { None } else { may_act(entry, &mut self.reads, self.target, now).err() };
+        entry.is_waiting = matches!(skip, Some(Skip::Waits(_)));
         match skip {
             None if !checks.is_empty() => {
                 entry.evaluated_in = self.plan;

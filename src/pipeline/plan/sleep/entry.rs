@@ -77,6 +77,8 @@ pub(super) struct Entry {
     pub funded_in: Option<Slot>,
     /// Its payer's wei when they last did not suffice.
     pub funds: u128,
+    /// Its last visit lacked a read's answer.
+    pub is_waiting: bool,
     /// It once slept wrongly.
     pub never_sleeps: bool,
     on: Dependencies,
@@ -95,6 +97,7 @@ impl Entry {
             is_doubtful,
             funded_in: None,
             funds: 0,
+            is_waiting: false,
             never_sleeps: false,
             on,
         }

@@ -12,6 +12,7 @@
 
 mod agenda;
 mod answer;
+mod backlog;
 mod entry;
 mod refresh;
 mod subscribers;
@@ -226,7 +227,7 @@ impl Reserved<'_> {
             // An execution may have been undone.
             agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)));
         }
-        agenda.begin(context, is_repeated);
+        agenda.begin(now, is_repeated);
         plans.truncate(PLANS - 1);
         plans.push_front(Planned { slot, head, chains, hints: context.hints.clone() });
     }
@@ -259,7 +260,7 @@ impl Pass<'_> {
 
     fn report(&self) {
         let agenda = self.agenda();
-        let starting = agenda.backlog.len();
+        let starting = agenda.backlog.waiting.len();
         let [current, stale, unknown] = agenda.reads.watched.counts();
         let (awake, unanswered) = (self.awake.load(Ordering::Relaxed), self.unanswered.load(Ordering::Relaxed));
         let (succeeded, failed) = ((current + stale).saturating_sub(unanswered), unknown + unanswered);
