@@ -21,8 +21,9 @@ const USUAL_OPERATION_GAS: u64 = 130_000;
 const QUIET_PERCENT: u64 = 10;
 /// The share of the room that transactions can use: the last one of a block needs room for its whole gas limit.
 const PACKING: f64 = 0.9;
-/// Operators propose at least this multiple of what was included, to find room that blocks do not show.
-const PROBE: f64 = 1.1;
+/// Operators propose at least this multiple of what was included, to find room that blocks do not show. It adds a
+/// whole batch to five, because an incomplete sixth one would be left out.
+const PROBE: f64 = 1.2;
 /// Operations pay their submitter a surplus, with which it can bid at least one part in this many of the base fee.
 const SURPLUS_PARTS: u128 = 16;
 /// The least room of a slot, in gas: a batch that pays for its certificate.
@@ -201,7 +202,7 @@ mod tests {
         assert_eq!(supply(20, &[10], 20), 54, "the network's own traffic");
         assert_eq!(supply(30, &[1], 0), 54, "lower tips");
         assert_eq!(supply(20, &[99], 0), 18, "higher tips");
-        assert_eq!(supply(30, &[99], 10), 22, "a little more than was included");
+        assert_eq!(supply(30, &[99], 10), 24, "a little more than was included");
         assert_eq!(supply(30, &[99], 0), 1);
     }
 

@@ -71,11 +71,14 @@ impl BlockSpace {
     pub fn new(mut blocks: Vec<BlockUsage>) -> Self {
         let mut gaps: Vec<u64> =
             blocks.windows(2).map(|two| two[1].timestamp.saturating_sub(two[0].timestamp)).collect();
+        // Two long gaps in a row show a chain that has slowed down.
+        let lately = gaps.last_chunk().map_or(0, |&[one, other]| one.min(other).min(3_600));
         gaps.sort_unstable();
         // A stall says nothing about the next blocks.
         let longest = gaps.get(gaps.len() / 2).map_or(1, |median| (*median).clamp(1, 3_600)) * 2;
         let seconds: u64 = gaps.iter().map(|gap| longest.min(*gap)).sum();
         let block_time = Duration::from_millis(seconds * 1_000 / gaps.len().max(1) as u64).max(MIN_BLOCK_TIME);
+        let block_time = block_time.max(Duration::from_secs(lately));
         let window = (WINDOW.div_duration_f64(block_time).round() as usize).max(MIN_BLOCKS);
         blocks.drain(..blocks.len().saturating_sub(window));
         Self { blocks, block_time }
@@ -221,6 +224,7 @@ pub(crate) mod tests {
         assert_eq!(of(|number| 12 * number), (12_000, 3));
         assert_eq!(of(|number| number / 5), (200, 16));
         assert_eq!(of(|number| number + number / 9 * 600), (1_066, 4));
+        assert_eq!(of(|number| number + number.saturating_sub(13) * 9), (10_000, 3));
         assert_eq!(of(|_| u64::MAX), (100, 16));
     }
 }

@@ -83,7 +83,7 @@ impl Confirm {
             self.watched.waiting.schedule(certified, attempt, cause, &self.config, head);
             return Ok(());
         }
-        let is_full = matches!(cause, SubmitError::ChainFull);
+        let is_full = matches!(cause, SubmitError::ChainFull { .. });
         if is_full || matches!(cause, SubmitError::FeeLimit { .. }) {
             // A newer certificate for the same nonces has more time, and current fee limits.
             self.claims.release(id);

@@ -55,7 +55,7 @@ impl Waiting {
             SubmitError::NotYet(second) => Until::Chain(*second),
             // Nothing changes before the next block.
             SubmitError::SettlesNothing(_) => Until::Block(head.saturating_add(1), Instant::now() + later),
-            SubmitError::ChainFull => Until::Block(head.saturating_add(1), Instant::now()),
+            SubmitError::ChainFull { head } => Until::Block(head.saturating_add(1), Instant::now()),
             SubmitError::Small { wait_ms, .. } => Until::Here(Instant::now() + Duration::from_millis(*wait_ms)),
             SubmitError::Node(_) | SubmitError::Behind(_) | SubmitError::Nonce | SubmitError::Ledger(_) => {
                 Until::Here(Instant::now() + soon.min(later))
@@ -145,5 +145,7 @@ mod tests {
         waiting.schedule(certified(2), 6, &SubmitError::SettlesNothing(Default::default()), &config, 9);
         let mut due = |number| waiting.due(head(number, 50), now_ms()).len();
         assert_eq!((due(9), due(10)), (0, 1), "it is due again with the next block");
+        waiting.schedule(certified(2), 1, &SubmitError::ChainFull { head: 9 }, &config, 10);
+        assert_eq!(waiting.due(head(10, 50), now_ms()).len(), 1, "a block made room during the attempt");
     }
 }

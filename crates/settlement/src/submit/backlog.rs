@@ -115,9 +115,9 @@ impl Backlog {
     }
 
     /// Records that a certificate waits for room.
-    pub(super) fn hold(&self, certified: &Certified, bid: Bid) -> SubmitError {
+    pub(super) fn hold(&self, certified: &Certified, bid: Bid, head: u64) -> SubmitError {
         self.held.lock().insert(certified.id(), (bid, certified.batch.valid_until()));
-        SubmitError::ChainFull
+        SubmitError::ChainFull { head }
     }
 
     /// The last bid of a certificate that waits. It need not be simulated again while that has no room.

@@ -70,7 +70,10 @@ pub enum SubmitError {
     },
     /// Blocks or the endpoint's pool have no room for it yet.
     #[error("the chain is full")]
-    ChainFull,
+    ChainFull {
+        /// The block that showed it. The next one may have arrived since.
+        head: u64,
+    },
     /// The base fee has risen above its operations' fee limits.
     #[error("the base fee is above the {limit} wei that its operations pay at most")]
     FeeLimit {
@@ -113,7 +116,7 @@ impl SubmitError {
             Self::Behind(_) => "behind",
             Self::Fees { .. } | Self::TooDear { .. } => "fees",
             Self::Small { .. } => "small",
-            Self::ChainFull => "chain_full",
+            Self::ChainFull { .. } => "chain_full",
             Self::FeeLimit { .. } => "fee_limit",
             Self::Funds { .. } => "funds",
             Self::Nonce => "nonce",

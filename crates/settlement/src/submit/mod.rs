@@ -219,7 +219,7 @@ impl Submit {
         let left = certified.batch.valid_until().saturating_mul(1000).saturating_sub(self.clock.now_ms());
         let fits = nonce.saturating_sub(view.mined) < self.config.max_in_flight
             && self.backlog.has_room(view, nonce, bid, Duration::from_millis(left), inherited);
-        if fits { Ok(()) } else { Err(self.backlog.hold(certified, bid)) }
+        if fits { Ok(()) } else { Err(self.backlog.hold(certified, bid, view.head.number)) }
     }
 
     /// On a crowded chain, standbys take turns of one slot. During its own, a standby may use the gas of those before it.
@@ -242,7 +242,7 @@ impl Submit {
         if is_first && !view.is_sending(&self.rpc, batch.proposed.proposal.aggregator).await? {
             return Ok(());
         }
-        Err(SubmitError::ChainFull)
+        Err(SubmitError::ChainFull { head: view.head.number })
     }
 
     /// Whether its validity is over, or will be over in the next block.
