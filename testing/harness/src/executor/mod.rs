@@ -127,8 +127,8 @@ impl Fixture {
     pub async fn new(executors: u8) -> Self {
         let anvil = Anvil::start().await;
         anvil.set_balance(OWNER, U256::from(GWEI) * U256::from(GWEI) * U256::from(1_000_000)).await;
-        // Answers every question with [1e18]: one strategy with one share.
-        let code = "0x60205f526001602052670de0b6b3a764000060405260605ff3";
+        // Answers `operatorSaltIsSpent` with false, and every other question with [1e18]: one strategy with one share.
+        let code = "0x5f3560e01c63374823b514156020025f526001602052670de0b6b3a764000060405260605ff3";
         anvil.ask::<Value>("anvil_setCode", json!([RESTAKING, code])).await;
         let mut fixture = Self { anvil, dep: Address::ZERO, signers: Vec::new() };
         let fees = fixture.deploy(entry_point::protocol_fees(OWNER)).await;
