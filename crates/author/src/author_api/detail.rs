@@ -194,7 +194,10 @@ fn of_history(
         html += &format!("<p class=total><b>{}</b> <small>{token}</small></p>", Text(amount));
     }
     let sum = if html.is_empty() { "No transfer was found in" } else { "The sum of" };
-    let last = counted(history.len(), "execution");
+    let mut last = counted(history.len(), "execution");
+    if history.iter().any(|(execution, moved)| moved.is_none() && execution.ended != Ended::Reverted) {
+        last += " as far as their results are known";
+    }
     html += &format!("<p><small>{sum} the last {last}, without gas and ether received.</small></p>");
     html + &layout::list(history.iter().map(|(execution, moved)| {
         let result = match (&execution.ended, moved) {

@@ -29,6 +29,8 @@ const WORDS: u64 = 2_048;
 const MAX_REQUESTS: usize = 64;
 /// Maximum number of transactions that are examined.
 const TRANSACTIONS: usize = 200;
+/// An execution can precede the last block at its slot's start, because timestamps repeat or lag behind the clock.
+const EARLIER_BLOCKS: u64 = 64;
 
 /// Result of an execution.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -128,8 +130,8 @@ impl Operations {
         let since = nodes::blocks(&[(chain, network.rpc.clone())].into(), chain, At::Time(second), &at).await?;
         let topics = OutcomeDecoder::EVENTS;
         let filter = json!({ "address": network.contracts.entry_point, "topics": [topics, null, account.into_word()] });
-        let events = match logs(&network.rpc, &filter, (since[&chain].number, network.block.number), MAX_REQUESTS).await
-        {
+        let first = since[&chain].number.saturating_sub(EARLIER_BLOCKS);
+        let events = match logs(&network.rpc, &filter, (first, network.block.number), MAX_REQUESTS).await {
             Ok(found) => found.logs,
             Err(error) if error.is_pruned() => Vec::new(),
             Err(error) => return Err(error).context("cannot fetch the EntryPoint's events"),
