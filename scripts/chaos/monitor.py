@@ -38,7 +38,8 @@ class Monitor:
         self.history_read: dict[str, int] = defaultdict(int)
 
     def follow(self, stop: threading.Event) -> None:
-        while not stop.wait(self.slots.start(self.slots.now() + 1.6) - time.time()):
+        slot = self.slots.now()
+        while not stop.wait(self.slots.start(slot + 1.6) - time.time()):
             slot = self.slots.now()
             # Files may be deleted meanwhile.
             with contextlib.suppress(FileNotFoundError):
