@@ -8,6 +8,8 @@ const AVERAGE_PROGRESS: f64 = 0.5;
 const FULL_CONCURRENCY: usize = 4;
 /// The weight of a slot's busy time in the capacity. Operations end in groups, so a count is off by up to a fifth.
 const WEIGHT: f64 = 0.25;
+/// A faster slot counts this many times as much, because the first slots of a burst also check all triggers and load state.
+const RISE: f64 = 2.0;
 /// An operator that was busy for more than this part of the time, with at least [`MIN_OCCURRENCES`], is near its
 /// limit. It gets a quota before it is overloaded, because a burst would cost it several slots. With fewer
 /// occurrences, it may only have waited for a slow one.
@@ -102,7 +104,7 @@ impl Meter {
         let weight = WEIGHT * busy.min(2.0);
         self.capacity = Some(match self.capacity {
             Some(known) if was_guess => known.max(least).min(most),
-            Some(known) if known < least => known + (weight + 1.0 - used).min(1.0) * (least - known),
+            Some(known) if known < least => known + (RISE * weight + 1.0 - used).min(1.0) * (least - known),
             Some(known) => known - weight * (known - most).max(0.0),
             // A single slow slot may have waited for an endpoint.
             None if period.is_overloaded => least.max(before),
