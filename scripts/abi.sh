@@ -39,7 +39,7 @@ const contracts = [
   "OccurrenceCounter", "DemoToken", "DemoOracle", "DemoVault", "DemoPool", "DemoUpkeep", "Mischief",
   "AvsGovernance", "InternalTaskHandler", "Rewards", "ChallengeManager", "Slasher", "MessageHandler", "StakePowers", "StakerPayments",
   "DevnetAllocationManager", "DevnetDelegationManager", "DevnetAVSDirectory", "DevnetStrategy", "DevnetRewardsCoordinator",
-  "DevnetOthentic", "NetworkDeployer", "ContractCreator",
+  "DevnetOthentic", "NetworkDeployer", "ContractCreator", "AnnouncementGuard",
 ];
 
 const artifacts = new Map();

@@ -67,6 +67,8 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, Ree
     GasTerms private _gasTerms;
     /// @inheritdoc IAttestationCenter
     string public announcement;
+    /// @notice The latest Unix second from which a proposed task definition, with any id, can be applied.
+    uint256 public definitionNoticeEnds;
 
     /// @param owner_ governance
     /// @param hook_ a DittoHook deployed with this contract's address
@@ -367,6 +369,7 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, Ree
             _setRule(id, definition);
         } else {
             _proposed[id] = ProposedDefinition(from, keccak256(abi.encode(definition)));
+            if (from > definitionNoticeEnds) definitionNoticeEnds = from;
             emit TaskDefinitionProposed(id, definition, from);
         }
     }

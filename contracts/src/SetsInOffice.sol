@@ -101,6 +101,11 @@ abstract contract SetsInOffice is IOBLS {
         return block.timestamp < settling.nextFrom ? settling.current : settling.next;
     }
 
+    /// @notice The last value that was set for `settleSeconds`, and the Unix second from which it applies.
+    function nextSettleSeconds() external view returns (uint64 next, uint64 from) {
+        return (_settling.next, _settling.nextFrom);
+    }
+
     function _known(uint32 setId) internal view returns (Snapshot storage snapshot) {
         snapshot = _sets[setId];
         require(snapshot.size != 0, SetUnknown(setId));

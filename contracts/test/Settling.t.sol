@@ -91,6 +91,8 @@ contract SettlingTest is Network {
     function test_a_shorter_wait_waits() public {
         obls.setSettleSeconds(0);
         eq(obls.settleSeconds(), SETTLE, "still");
+        (uint64 next, uint64 from) = obls.nextSettleSeconds();
+        check(next == 0 && from == block.timestamp + SETTLE, "owners can see it");
         uint32 id = obls.commitSet();
         check(!obls.isAccepted(id), "the set waits as before");
         obls.setSettleSeconds(0);
@@ -207,6 +209,7 @@ contract SettlingTest is Network {
         center.setTaskDefinition(TASK, easy);
         eq(center.taskDefinition(TASK).maxAttesters, 0, "the old rule applies");
         uint256 from = block.timestamp + SETTLE;
+        eq(center.definitionNoticeEnds(), from, "owners can see it");
         vm.warp(from - 1);
         vm.expectRevert(abi.encodeWithSelector(IAttestationCenter.TaskDefinitionNotDue.selector, TASK, from));
         center.applyTaskDefinition(TASK, easy);

@@ -18,6 +18,8 @@ pub const OPTIONAL_FAULTS: [(u8, &str); 2] = [(2, "challenges.dissent_bps"), (3,
 /// A slot after every delay.
 pub const DISTANT_SLOT: u64 = 1 << 32;
 
+alloy::sol!(AnnouncementGuard, "../abi/AnnouncementGuard.json");
+
 alloy::sol! {
     interface NetworkDeployer {
         function deploy(string name, bytes code, bytes arguments) external;
@@ -34,6 +36,15 @@ alloy::sol! {
     interface Safe {
         function getOwners() external view returns (address[]);
         function getThreshold() external view returns (uint256);
+    }
+
+    /// Getters that tell EigenLayer's contracts apart.
+    interface EigenLayer {
+        function DEALLOCATION_DELAY() external view returns (uint32);
+        function avsOperatorStatus(address avs, address operator) external view returns (uint8);
+        function CALCULATION_INTERVAL_SECONDS() external view returns (uint32);
+        function delegation() external view returns (address);
+        function underlyingToken() external view returns (address);
     }
 
     interface Erc20 {

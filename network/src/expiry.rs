@@ -1,15 +1,14 @@
-//! Makes a Safe's batch revert if it would announce a change too late.
+//! Makes a Safe's batch revert if it would announce a change too late, or overwrite a newer announcement.
 //!
 //! Owners may sign for days, and the AttestationCenter accepts any text. Nodes would apply a late change to slots that
 //! they have already worked on: a longer pin lag would then deliver some events twice.
 
-use alloy::primitives::{Bytes, keccak256};
-use alloy::sol_types::SolCall;
+use alloy::primitives::keccak256;
+use alloy::sol_types::{SolCall, SolValue};
 use ditto_core::onchain_config::{Announced, NOTICE_SLOTS, validate};
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use revm::bytecode::opcode::{GT, JUMPDEST, JUMPI, PUSH0, PUSH1, PUSH8, REVERT, STOP, TIMESTAMP};
 
-use crate::bindings::NetworkDeployer;
+use crate::bindings::{AnnouncementGuard, NetworkDeployer};
 use crate::contracts::Contract;
 use crate::error::Result;
 use crate::fork::Message;
@@ -17,7 +16,7 @@ use crate::planner::Planner;
 use crate::units::date;
 
 /// The step's purpose. It must be in the same batch as the next step.
-pub const GUARD: &str = "refuse a late announcement";
+pub const GUARD: &str = "refuse an outdated announcement";
 /// Nodes still poll at least once in this time.
 const LAST_SLOTS: u64 = NOTICE_SLOTS / 2;
 
@@ -30,7 +29,7 @@ pub fn first_difference(old: &Announced, new: &Announced) -> Option<Slot> {
     changed.chain(editions.into_iter().filter(|[before, after]| before != after).flatten().flatten()).min()
 }
 
-/// Plans the guard, if the owner is a contract and the new text changes rules. A key sends at once, and needs none.
+/// Plans the guard, if the owner is a contract. A key sends at once, and needs none.
 pub fn guard(
     planner: &mut Planner,
     center: Contract,
@@ -40,7 +39,6 @@ pub fn guard(
     text: &str,
 ) -> Result<()> {
     let [Ok(old), Ok(new)] = [current, text].map(|text| validate(text, center.chain, slots)) else { return Ok(()) };
-    let Some(slot) = first_difference(&old, &new) else { return Ok(()) };
     let from = planner.owner(center)?;
     if !planner.has_code(center.chain, from)? {
         return Ok(());
@@ -49,17 +47,18 @@ pub fn guard(
     let deployer = match deployer {
         Some(deployer) if planner.owner(deployer)? == from => deployer,
         _ => {
-            planner.note("the owner has no NetworkDeployer, so nothing enforces the announcement's deadline");
+            planner
+                .note("the owner has no NetworkDeployer, so nothing stops this announcement if it is late or outdated");
             return Ok(());
         }
     };
-    // The constructor of an empty contract: `require(block.timestamp <= deadline)`.
-    let deadline = slots.start_seconds(slot.saturating_sub(LAST_SLOTS));
-    let check = [TIMESTAMP, GT, PUSH1, 15, JUMPI, STOP, JUMPDEST, PUSH0, PUSH0, REVERT];
-    let code = [&[PUSH8][..], &deadline.to_be_bytes(), &check].concat();
+    let deadline = first_difference(&old, &new).map(|slot| slots.start_seconds(slot.saturating_sub(LAST_SLOTS)));
+    let arguments = (center.address, keccak256(current), deadline.unwrap_or(u64::MAX)).abi_encode_params().into();
     let unique = keccak256([planner.head(center.chain)?.hash.as_slice(), text.as_bytes()].concat());
-    let call = NetworkDeployer::deployCall { name: unique.to_string(), code: code.into(), arguments: Bytes::new() };
+    let call =
+        NetworkDeployer::deployCall { name: unique.to_string(), code: AnnouncementGuard::BYTECODE.clone(), arguments };
     let message = Message { from, to: deployer.address, data: call.abi_encode().into(), ..Message::default() };
-    let shown = format!("create an empty contract, whose constructor reverts after {}", date(deadline));
+    let late = deadline.map(|deadline| format!(", or after {}", date(deadline))).unwrap_or_default();
+    let shown = format!("create an AnnouncementGuard, which reverts after another announcement{late}");
     planner.transact(GUARD, center.chain, shown, message)
 }

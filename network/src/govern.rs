@@ -70,6 +70,11 @@ pub fn set_jailed(planner: &mut Planner, deployment: &Deployment, controller: Ad
     let what = format!("{} {controller}", if jailed { "jail" } else { "release" });
     let registered = planner.read(obls, OBLS::operatorOfCall { controller })?;
     if let Some(source) = deployment.manual_power_source(planner)? {
+        require!(
+            !registered.member.key.is_empty(),
+            controller.to_string(),
+            "it is not a registered controller; `ditto-network operators` lists them"
+        );
         if registered.jailed != jailed {
             planner.call_as(Some(source), &what, obls, OBLS::setJailedCall { controller, jailed })?;
         }

@@ -20,7 +20,7 @@ const REPORTED_SECONDS: u64 = 86_400;
 pub(crate) fn describe() {
     describe_gauge!(
         METRIC,
-        "1 while a new hook or operator set is pending, and for a day after the power source changed."
+        "1 while a new hook, set, quorum rule or notice period is pending, and for a day after the power source changed."
     );
 }
 
@@ -57,6 +57,8 @@ impl Exporter {
         for (change, is_pending) in [
             ("hook", pending.hook.is_some()),
             ("set", pending.set.is_some()),
+            ("quorum", pending.quorum.is_some()),
+            ("notice", pending.notice.is_some()),
             ("power_source", now < self.reported_until),
         ] {
             gauge!(METRIC, "change" => change).set(f64::from(is_pending));

@@ -1,6 +1,7 @@
 //! Reads governance's pending changes to who can approve operations. Owners can leave until they take effect.
 
 use alloy::primitives::{Address, B256};
+use ditto_chain::bindings::attestation_center::AttestationCenter::definitionNoticeEndsCall;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::nextHookCall;
 use ditto_chain::{ContractsConfig, Rpc, RpcError};
@@ -11,6 +12,10 @@ pub struct Pending {
     /// The proposed hook, and the Unix time from which it can be applied.
     pub hook: Option<(Address, u64)>,
     pub set: Option<PendingSet>,
+    /// The Unix time from which a proposed quorum rule can be applied.
+    pub quorum: Option<u64>,
+    /// A shorter notice for sets and quorum rules, in seconds, and the Unix time from which it applies.
+    pub notice: Option<(u64, u64)>,
     /// The address that assigns voting power. It changes at once, but acts only through a new set.
     pub power_source: Address,
 }
@@ -47,11 +52,19 @@ impl Pending {
             }),
             None => None,
         };
-        Ok(Self { hook, set, power_source: rpc.call(obls, &OBLS::powerSourceCall {}, block).await? })
+        let quorum = optional(rpc.call(contracts.attestation_center, &definitionNoticeEndsCall {}, block).await)?;
+        let notice = optional(rpc.call(obls, &OBLS::nextSettleSecondsCall {}, block).await)?;
+        Ok(Self {
+            hook,
+            set,
+            quorum: quorum.map(|from| from.saturating_to()).filter(|from| *from > now),
+            notice: notice.filter(|notice| notice.from > now).map(Into::into),
+            power_source: rpc.call(obls, &OBLS::powerSourceCall {}, block).await?,
+        })
     }
 }
 
-/// The first release's contracts lack the functions for notice periods.
+/// Earlier releases' contracts lack some functions for notice periods.
 fn optional<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
     match answer {
         Err(RpcError::Reverted(_)) => Ok(None),

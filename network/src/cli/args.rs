@@ -19,17 +19,17 @@ pub struct Cli {
 
 #[derive(Args, Clone)]
 pub struct Common {
-    /// The file that describes the network
-    #[arg(long, global = true, default_value = "network.toml")]
-    pub file: PathBuf,
+    /// The file that describes the network. Default: network.toml
+    #[arg(long, global = true)]
+    pub file: Option<PathBuf>,
     /// A JSON-RPC endpoint of the target chain
     #[arg(long, global = true, value_name = "URL", env = "DITTO_NODE_URL", hide_env_values = true)]
     pub node_url: Option<String>,
     /// An endpoint of the chain that has the stake, if that is another one
     #[arg(long, global = true, value_name = "URL", env = "L1_NODE_URL", hide_env_values = true)]
     pub l1_url: Option<String>,
-    /// The network's AttestationCenter. Replaces the file, except for `plan`, `apply` and `schedule`. Default for
-    /// `check`, and without a file: DITTO_CONTRACT_ADDR
+    /// The network's AttestationCenter. Replaces the file, except for `plan`, `apply` and `schedule`. Without
+    /// `--file`, the default for `check`, and where there is no network.toml: DITTO_CONTRACT_ADDR
     #[arg(long, global = true, value_name = "ADDRESS", value_parser = parse_address)]
     pub contract_addr: Option<Address>,
     /// Print the result as JSON

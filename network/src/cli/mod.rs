@@ -20,7 +20,8 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
     // A variable that was exported for a node must not redirect the transactions for a file's network.
     if let Ok(text) = std::env::var("DITTO_CONTRACT_ADDR")
         && common.contract_addr.is_none()
-        && (matches!(command, Command::Check) || !common.file.exists())
+        && common.file.is_none()
+        && (matches!(command, Command::Check) || !common.file().exists())
     {
         common.contract_addr = Some(parse_address(&text).map_err(|problem| anyhow!("DITTO_CONTRACT_ADDR: {problem}"))?);
     }
@@ -66,7 +67,7 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
         }
         Command::Schedule { rules, after } => {
             common.spec()?;
-            let file = common.file.clone();
+            let file = common.file().to_owned();
             let (slot, start) = common.read(move |planner| spec_file::schedule(planner, &file, &rules, after)).await?;
             let text =
                 format!("Added a change for slot {slot}, at {}. `ditto-network apply` announces it.", date(start));
@@ -110,11 +111,11 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
 
 async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<()> {
     let args::Init { preset, name, founder, aggregator, bootstrap } = arguments;
-    let path = common.file.display();
-    ensure!(!common.file.exists(), "{path} exists already; name another `--file`");
+    let path = common.file().display();
+    ensure!(!common.file().exists(), "{path} exists already; name another `--file`");
     let founding = Founding { preset, name, founder, aggregator, bootstrap };
     let text = common.read(move |planner| spec_file::init(planner, &founding)).await?;
-    let written = std::fs::File::create_new(&common.file).and_then(|mut file| file.write_all(text.as_bytes()));
+    let written = std::fs::File::create_new(common.file()).and_then(|mut file| file.write_all(text.as_bytes()));
     written.map_err(|error| anyhow!("cannot write {path}: {error}"))?;
     common.print(
         &json!({ "file": path.to_string() }),

@@ -13,6 +13,10 @@ use serde_json::{Value, json};
 use super::args::{Common, Delivery};
 
 impl Common {
+    pub fn file(&self) -> &std::path::Path {
+        self.file.as_deref().unwrap_or("network.toml".as_ref())
+    }
+
     async fn connect(&self) -> anyhow::Result<Endpoints> {
         let url =
             self.node_url.clone().context("name a node of the target chain with `--node-url` or DITTO_NODE_URL")?;
@@ -20,7 +24,7 @@ impl Common {
     }
 
     pub fn spec(&self) -> anyhow::Result<Spec> {
-        let spec = spec_file::load(&self.file)?;
+        let spec = spec_file::load(self.file())?;
         let center = spec.layout().address(Kind::Center);
         let matches = self.contract_addr.is_none_or(|named| named == center);
         ensure!(
@@ -32,7 +36,7 @@ impl Common {
 
     /// Returns a function that finds the network of `--contract-addr`, or else that of the file.
     pub fn finder(&self) -> impl FnOnce(&mut Planner) -> Result<Deployment> + Send + use<> {
-        let (center, file) = (self.contract_addr, self.file.clone());
+        let (center, file) = (self.contract_addr, self.file().to_owned());
         move |planner| match center {
             Some(center) => Deployment::find(planner, center),
             None => Deployment::of(planner, &spec_file::load(&file)?),

@@ -3,10 +3,12 @@
 use std::path::Path;
 
 use alloy::primitives::{Address, B256, Bytes, address, b256};
+use alloy::sol_types::SolCall;
 use ditto_chain::Request;
 use serde::Deserialize;
 
 use super::deploy::{Setup, create2};
+use crate::bindings::EigenLayer;
 use crate::error::{Error, Result, require};
 use crate::layout::{CREATE2_PROXY, ENTRY_POINT};
 use crate::planner::Planner;
@@ -69,7 +71,46 @@ pub fn check(planner: &mut Planner, spec: &Spec) -> Result<()> {
             stake.chain
         );
     }
+
+    // The stake contracts store these addresses for ever, so having code is not enough.
+    let (chain, manager) = (stake.chain, stake.allocation_manager);
+    let delay = EigenLayer::DEALLOCATION_DELAYCall {};
+    identify(planner, (chain, manager), "stake.allocation_manager", "AllocationManager", &delay)?;
+    let delegation = identify(
+        planner,
+        (chain, manager),
+        "stake.allocation_manager",
+        "AllocationManager",
+        &EigenLayer::delegationCall {},
+    )?;
+    require!(
+        delegation == stake.delegation_manager,
+        "stake.delegation_manager",
+        "use {delegation}, as the AllocationManager does"
+    );
+    let status = EigenLayer::avsOperatorStatusCall { avs: Address::ZERO, operator: Address::ZERO };
+    identify(planner, (chain, stake.avs_directory), "stake.avs_directory", "AVSDirectory", &status)?;
+    for strategy in stake.weights.keys().filter(|strategy| **strategy != BEACON_ETHER) {
+        identify(planner, (chain, *strategy), "stake.weights", "strategy", &EigenLayer::underlyingTokenCall {})?;
+    }
+    if let Some(stakers) = &spec.stakers {
+        let (key, interval) = ("stakers.rewards_coordinator", EigenLayer::CALCULATION_INTERVAL_SECONDSCall {});
+        identify(planner, (chain, stakers.rewards_coordinator), key, "RewardsCoordinator", &interval)?;
+    }
     Ok(())
+}
+
+/// Calls a getter that this kind of EigenLayer contract has.
+fn identify<C: SolCall>(
+    planner: &mut Planner,
+    (chain, address): (u64, Address),
+    key: &str,
+    kind: &str,
+    getter: &C,
+) -> Result<C::Return> {
+    let problem =
+        || format!("{address} is no {kind} of EigenLayer; use an address from its deployment on chain {chain}");
+    planner.probe(chain, address, getter, 0)?.ok_or_else(|| Error::invalid(key, problem()))
 }
 
 /// Deploys ERC-4337's EntryPoint from its npm package. Public chains have it already.

@@ -97,7 +97,9 @@ fn check_finds_what_differs_and_apply_repairs_it() {
     founder.refuses_edit("slot_seconds = 12", "slot_seconds = 24", "restore 12");
     founder.refuses_edit("target_chain = 1", "target_chain = 5", "`network.target_chain`");
     founder.refuses_edit("pin_lag_seconds = 16", "pin_lag_seconds = 20", "The chain has: pin_lag_seconds = 16");
-    succeed(founder.command("check --file none").env("DITTO_CONTRACT_ADDR", center.to_string()));
+    succeed(founder.command("check").env("DITTO_CONTRACT_ADDR", center.to_string()).current_dir("/"));
+    let mistyped = founder.command("check --file none").env("DITTO_CONTRACT_ADDR", center.to_string()).output();
+    assert!(!mistyped.unwrap().status.success());
     founder.refused("schedule batch_tasks=8 --after 5", "slots of notice");
     founder.refused("call AttestationCenter.announce typo=1 --key founder.json --yes", "typo");
 

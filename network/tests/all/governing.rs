@@ -61,8 +61,12 @@ fn a_safe_takes_over_and_governs() {
     assert!(founder.run("check").to_string().contains("a minority can draw"));
 
     let next = founder.key("next");
+    founder.edit("bootstrap = []", r#"bootstrap = ["/ip4/127.0.0.1/tcp/9000"]"#);
+    founder.run("apply --safe-file older.json");
+    assert!(!safe.reverts(founder.path("older.json")));
     founder.run(&format!("schedule aggregator={next}"));
     by_safe("apply");
+    assert!(safe.reverts(founder.path("older.json")), "it would remove the change");
     chain.skip_days(7);
     assert_eq!(column(&founder.send("apply")["steps"], "what"), ["apply `vaults.terms`"]);
     assert!(founder.run("check").to_string().contains(&format!("the aggregator {next}")));

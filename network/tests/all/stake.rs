@@ -7,8 +7,8 @@ use crate::chain::Chain;
 use crate::founder::{Founder, REPOSITORY, column};
 use crate::safe::Safe;
 
-/// Uncomments the optional tables, and fills in their addresses.
-fn enable_stake(founder: &Founder, l1: &Chain) {
+/// Uncomments the optional tables, and fills in their addresses, which it returns.
+fn enable_stake(founder: &Founder, l1: &Chain) -> [Address; 6] {
     let deploy = |name: &str, arguments: Vec<u8>| l1.deploy(format!("{REPOSITORY}/abi/{name}.json"), &arguments);
     let delegation = deploy("DevnetDelegationManager", 100_800.abi_encode());
     let allocations = deploy("DevnetAllocationManager", (delegation, 100_800, 126_000).abi_encode());
@@ -23,13 +23,18 @@ fn enable_stake(founder: &Founder, l1: &Chain) {
     for address in [allocations, delegation, directory, strategy, coordinator, token, founder.address] {
         founder.edit("0x…", &address.to_string());
     }
+    [allocations, delegation, directory, strategy, coordinator, token]
 }
 
 #[test]
 fn stake_can_be_on_the_target_chain() {
     let founder = Founder::new(1);
     founder.init("ethereum", founder.address);
-    enable_stake(&founder, &founder.chain);
+    let addresses = enable_stake(&founder, &founder.chain).map(|address| address.to_string());
+    let keys = ["allocation_manager`", "delegation_manager`", "avs_directory`", "weights`", "rewards_coordinator`"];
+    for (key, neighbours) in keys.into_iter().zip(addresses.windows(2)) {
+        founder.refuses_edit(&neighbours[0], &neighbours[1], key);
+    }
     let native_ether = "0xbeac0eeeeeeeeeeeeeeeeeeeeeeeeeeeeeebeac0 = 5, ";
     founder.edit("weights = { ", &format!("weights = {{ {native_ether}"));
     founder.send("apply");

@@ -28,7 +28,16 @@ pub(crate) fn describe(pending: &Pending) -> Vec<String> {
     let set = pending.set.map(|PendingSet { id, from, members }| {
         format!("operator set {id}, with {}, approves operations from {}", counted(members, "member"), date(from))
     });
-    hook.into_iter().chain(set).collect()
+    let quorum = pending.quorum.map(|from| {
+        format!(
+            "governance proposed a quorum rule that can apply from {} (`ditto-network pending` shows it)",
+            date(from)
+        )
+    });
+    let notice = pending.notice.map(|(seconds, from)| {
+        format!("new operator sets and quorum rules need only {seconds} seconds of notice from {}", date(from))
+    });
+    [hook, set, quorum, notice].into_iter().flatten().collect()
 }
 
 impl Reported {
@@ -63,6 +72,8 @@ mod tests {
         assert!(
             matches!(&messages[..], [hook, source] if hook.text.contains("hook") && source.text.contains("power source"))
         );
+        (pending.quorum, pending.notice) = (Some(9_000), Some((60, 9_000)));
+        assert_eq!(reported.update(&pending).len(), 2);
         assert_eq!(reported.update(&pending), []);
     }
 }
