@@ -97,8 +97,14 @@ async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfi
             Some((rpc, state))
         }
         Err(RpcError::Reverted(_) | RpcError::Shape { .. }) => {
-            let fix = "Your network's announcement has its chain and address: `stake.chain`, `stake.governance`.";
-            findings.fail(SECTION, what, format!("there is no AvsGovernance at {governance}"), fix);
+            let fix = "Your network's announcement has its chain and address: `stake.chain`, `stake.governance`. \
+                       If it was deployed in the last 20 minutes, wait until its block is finalized.";
+            findings.fail(
+                SECTION,
+                what,
+                format!("there is no AvsGovernance at {governance} in the finalized block"),
+                fix,
+            );
             None
         }
         Err(error) => {
@@ -120,7 +126,8 @@ fn registration(findings: &mut Findings, l1: &L1State, keys: Option<&NodeKeys>) 
     }
     match l1.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power) {
         None => {
-            let fix = "If this operator has joined there and not left, `keys.consensus` is probably the wrong key: restore the registered one. \
+            let fix = "This is expected after `stake leave`, and until `stake join` is finalized. \
+                       If this operator has joined there and not left, `keys.consensus` is probably the wrong key: restore the registered one. \
                        A new operator begins with `ditto-operator stake register`.";
             findings.fail(SECTION, what, "AvsGovernance knows no operator with this consensus key", fix);
         }

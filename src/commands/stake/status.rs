@@ -92,7 +92,7 @@ pub(super) fn next_step(position: &Position) -> String {
             "`stake deposit --amount TOKENS`, or find delegators.".into()
         }
         (false, true) if !is_allocated => "`stake allocate --percent PERCENT`.".into(),
-        (false, true) => format!("{wait}`stake join`."),
+        (false, true) => format!("{wait}`stake join`. If the network has a whitelist, governance must admit it first."),
         (false, false) => {
             let step = match position.withdrawals.iter().map(|(_, due)| due).min() {
                 _ if is_allocated => format!("{wait}`stake leave` deallocates the rest; `stake register` joins."),

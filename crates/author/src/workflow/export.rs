@@ -2,10 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, Bytes, U256};
 use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;
+use ditto_chain::{Request, Rpc, RpcError};
 use ditto_sandbox::Call;
 use ditto_tx::safe::Batch;
 use ditto_tx::sender::Intent;
@@ -44,27 +45,28 @@ impl SigningFlags {
     }
 
     /// Writes the transactions, which `from` must send in this order.
-    pub(crate) fn write(&self, chain: u64, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
-        self.write_delegating(chain, (from, None), calls, quiet)
+    pub(crate) async fn write(&self, rpc: &Rpc, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
+        self.write_delegating(rpc, (from, None), calls, quiet).await
     }
 
     /// As [`Self::write`]. With a `delegate`, the last transaction asks the wallet to authorize it (EIP-7702).
-    pub(crate) fn write_delegating(
+    pub(crate) async fn write_delegating(
         &self,
-        chain: u64,
+        rpc: &Rpc,
         (from, delegate): (Address, Option<Address>),
         calls: &[Intent],
         quiet: bool,
     ) -> anyhow::Result<()> {
         let Some(path) = self.file() else { return Ok(()) };
+        let chain = rpc.chain();
         let written = match self.safe_file {
             Some(_) => Batch { chain, safe: from, name: "Ditto workflow", calls }.write(path).map_err(Into::into),
-            None => write_unsigned(path, chain, from, delegate, calls),
+            None => write_unsigned(path, chain, (from, next_nonce(rpc, from).await?), delegate, calls),
         };
         written.with_context(|| format!("cannot write {}", path.display()))?;
         if !quiet {
             println!(
-                "\nwrote {} to {}. Nothing changes until {from} sends them, in this order:",
+                "\nwrote {} to {}. Nothing changes until {from} sends them, once and in this order:",
                 counted(calls.len(), "transaction"),
                 path.display()
             );
@@ -99,10 +101,21 @@ pub(crate) async fn account_calls(
     Ok((account, intents.collect()))
 }
 
+/// The sender's next nonce, unless it is a contract. Without nonces, a file that is sent twice publishes or pays twice.
+async fn next_nonce(rpc: &Rpc, from: Address) -> Result<Option<U256>, RpcError> {
+    let params = json!([from, "latest"]);
+    let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &params)).await?;
+    // An EIP-7702 delegation is the only code with this prefix.
+    if !code.is_empty() && !code.starts_with(&[0xef, 0x01]) {
+        return Ok(None);
+    }
+    rpc.ask_for(Request::new("eth_getTransactionCount", &params)).await.map(Some)
+}
+
 fn write_unsigned(
     path: &Path,
     chain: u64,
-    from: Address,
+    (from, nonce): (Address, Option<U256>),
     delegate: Option<Address>,
     calls: &[Intent],
 ) -> anyhow::Result<()> {
@@ -112,6 +125,11 @@ fn write_unsigned(
     }
     let transaction = |call: &Intent| json!({ "chainId": U256::from(chain), "from": from, "to": call.to, "value": call.value, "data": call.data });
     let mut transactions: Vec<Value> = calls.iter().map(transaction).collect();
+    if let Some(first) = nonce {
+        for (index, transaction) in transactions.iter_mut().enumerate() {
+            transaction["nonce"] = json!(first + U256::from(index));
+        }
+    }
     if let Some((last, delegate)) = transactions.last_mut().zip(delegate) {
         last["type"] = json!("0x4");
         last["authorizationList"] = json!([{ "chainId": U256::from(chain), "address": delegate }]);

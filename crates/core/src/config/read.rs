@@ -74,6 +74,8 @@ impl Layers {
         let mut tree = Value::Object(tree);
         if let Some(key) = key_itself(&tree, &origins) {
             let cause = format!("{HIDDEN} stands here, and no key or seed phrase belongs in a configuration");
+            let remedy = ". Arguments are published. If this is a hash or an id, write it into the script";
+            let cause = if key.starts_with("args.") { cause + remedy } else { cause };
             return Err(ConfigError::Wrong { origin: origin(&origins, &key), key, cause: cause.into() });
         }
         let mut first: Option<(String, serde_json::Error, Option<Value>)> = None;

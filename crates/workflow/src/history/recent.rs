@@ -115,7 +115,7 @@ fn describe(event: &Event) -> Option<(&'static str, Option<String>)> {
         Event::Reverted { reason, .. } => ("reverted", Some(reason.clone())),
         Event::Expired => (
             "not_included",
-            Some("no block contained it while it was valid, or another operation of the workflow came first".into()),
+            Some("no block contained it while it was valid. That is normal if an earlier attempt executed".into()),
         ),
         Event::Judged { .. } | Event::Proposed { .. } | Event::Certified { .. } => return None,
     })

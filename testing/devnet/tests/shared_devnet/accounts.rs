@@ -63,7 +63,10 @@ pub fn a_wallet_publishes_and_cancels_from_files(shared: &SharedDevnet) {
         }
     };
     let state = || shared.json("cold", "ditto-operator workflow status cold --json --no-run")["state"].clone();
-    sign(&export("publish --unsigned"));
+    let publication = export("publish --unsigned");
+    sign(&publication);
+    let again = serde_json::from_value(publication["transactions"][0].clone()).unwrap();
+    assert!(shared.devnet.wait(shared.devnet.provider().send_transaction(again)).is_err(), "its nonce is used");
     shared.eventually("its only run", || (state() == "done").then_some(()));
 
     let batch = export("cancel cold --safe-file");

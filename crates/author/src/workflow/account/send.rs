@@ -91,7 +91,8 @@ pub(super) async fn run(options: &SendOptions) -> anyhow::Result<()> {
             Call { to: token.into(), value: [0; 32], data: data.into() }
         }
     };
-    let next = format!("The account keeps {}.", format(balance - amount));
+    let deposit = if token.is_none() { " `workflow withdraw` takes out its deposit for gas." } else { "" };
+    let next = format!("The account keeps {}.{deposit}", format(balance - amount));
     pay(&network, flags, account, &what, vec![call], &next, options.again || all).await
 }
 

@@ -131,6 +131,15 @@ impl Signer {
     /// those that operators have missed or lost.
     pub(super) async fn sign(&self, courier: &Courier, text: String) -> anyhow::Result<Value> {
         let covered = courier.covered_until().await?;
+        let recorded = self.recorded();
+        if recorded > covered.max(now() + LEAD) && courier.open.lock().is_empty() {
+            warn(anyhow!(
+                "operators lack an earlier value that applies until {}. To sign that time again, remove {}; either value \
+                 may then be used",
+                date(recorded),
+                self.record.display()
+            ));
+        }
         let from = reserve(&self.record, now() + LEAD, covered, self.period);
         let from = from.with_context(|| format!("cannot record the period in {}", self.record.display()))??;
         let value =

@@ -136,7 +136,7 @@ impl Permits {
         let (usual, most) = (Amount(self.run_wei).rounded(), Amount(self.most_wei).rounded());
         lines.push((
             "a run",
-            format!("costs {usual} of gas at the present fee, and {most} at most, by the policy's limits"),
+            format!("costs {usual} of gas at the present fee, and {most} at most, by the policy's limits and with honest operators"),
         ));
         if self.attempts > 1 {
             lines.push((

@@ -36,7 +36,9 @@ impl Purpose {
             })),
             None => parties.extend(written(&String::from_utf8_lossy(code))),
         }
-        parties.retain(|party| *party != workflow.account && !calls.iter().any(|(target, _)| target == party));
+        // The target of a plain transfer is a recipient.
+        let is_called = |party: &Address| calls.iter().any(|(target, selector)| target == party && !selector.is_zero());
+        parties.retain(|party| *party != workflow.account && !is_called(party));
         let triggers = workflow.triggers.iter().filter(|trigger| trigger.kind != KIND_LIMIT);
         Self { calls, parties, triggers: triggers.map(|trigger| (trigger.kind, trigger.data.to_vec())).collect() }
     }

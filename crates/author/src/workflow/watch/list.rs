@@ -207,6 +207,15 @@ impl Listed {
             println!("{DIM}and {hidden} that have ended: `--all` shows them{DIM:#}");
         }
         lines.iter().for_each(show);
+        let mut seen = BTreeSet::new();
+        for line in lines.iter().filter(|line| !line.state.is_over()) {
+            if let Some(name) = line.name.as_ref().filter(|name| !name.is_empty() && !seen.insert(*name)) {
+                println!(
+                    "\n{WARNING}workflow {} runs beside an earlier `{name}`{WARNING:#}. Publishing again leaves only one",
+                    line.workflow
+                );
+            }
+        }
         if !left_open.is_empty() {
             println!("\n{WARNING}sessions of workflows that have ended are still open{WARNING:#}. To close them:");
             for id in left_open {

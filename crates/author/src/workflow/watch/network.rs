@@ -33,8 +33,8 @@ pub struct NetworkFlags {
     #[arg(long, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS", requires = "node_url")]
     pub contract_addr: Option<Address>,
     /// Alternatively, a file with the network's settings: a workflow's directory, or a node's configuration.
-    /// Default: the workflow in the current directory
-    #[arg(long, value_name = "FILE", conflicts_with = "contract_addr")]
+    /// It overrides `--contract-addr`. Default: the workflow in the current directory
+    #[arg(long, value_name = "FILE")]
     pub network: Option<PathBuf>,
 }
 
@@ -115,7 +115,7 @@ impl NetworkFlags {
     /// # Errors
     /// When a setting is missing. The error explains how to provide it.
     pub async fn open(&self) -> anyhow::Result<Network> {
-        let (layers, flags) = match (&self.node_url, self.contract_addr) {
+        let (layers, flags) = match (&self.node_url, self.contract()) {
             (Some(node), Some(contract)) => announced(node, contract).await?,
             _ => self.file()?,
         };
@@ -153,7 +153,8 @@ impl NetworkFlags {
         let others = settings.chains.into_iter().filter(|(id, _)| *id != chain);
         let others = others.filter_map(|(id, table)| Some((id, serde_json::from_value::<ChainConfig>(table).ok()?)));
         let chains = others.chain([(chain, table)]).collect();
-        let (first_block, account) = (settings.registry_first_block, settings.account);
+        let first_block = settings.registry_first_block;
+        let account = settings.account.or_else(|| self.account_on(chain, contracts));
         let first_block = ditto_chain::first_block(&rpc, &contracts, first_block, (block.number, block.hash).into())
             .await
             .unwrap_or(first_block);
@@ -171,8 +172,20 @@ impl NetworkFlags {
         struct Executor {
             entry_point: Option<Address>,
         }
-        let (layers, _) = self.contract_addr.is_none().then(|| self.file().ok()).flatten()?;
+        let (layers, _) = self.contract().is_none().then(|| self.file().ok()).flatten()?;
         layers.load::<File>().ok()?.value.executor.entry_point
+    }
+
+    /// The contract that locates the network. A named file comes first, because the address may be from a variable.
+    pub(super) fn contract(&self) -> Option<Address> {
+        self.contract_addr.filter(|_| self.network.is_none())
+    }
+
+    /// The account of the workflow in the current directory, if that workflow belongs to this network.
+    fn account_on(&self, chain: u64, contracts: ContractsConfig) -> Option<Address> {
+        let settings: NetworkSettings = self.file().ok()?.0.load().ok()?.value;
+        let center = Address::deserialize(&settings.chains.get(&chain)?["contracts"]["attestation_center"]).ok()?;
+        settings.account.filter(|_| center == contracts.attestation_center)
     }
 
     fn file(&self) -> anyhow::Result<(Layers, String)> {

@@ -101,7 +101,7 @@ impl Sources {
 /// # Errors
 /// When the endpoint stops answering.
 pub(crate) async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<VaultRegistry>> {
-    let (Some(node), Some(contract)) = (&flags.node_url, flags.contract_addr) else { return Ok(None) };
+    let (Some(node), Some(contract)) = (&flags.node_url, flags.contract()) else { return Ok(None) };
     let node = RpcUrl::from(node.as_str());
     // If the node does not respond, opening the network reports it.
     let Ok(Some(_chain)) = entry_point_at(&node, contract).await else { return Ok(None) };

@@ -281,7 +281,7 @@ async fn send_and_report(
         .collect();
     if flags.signing.file().is_some() {
         let (from, intents) = export::account_calls(network, account, what, &calls).await?;
-        flags.signing.write(rpc.chain(), from, &intents, flags.json)?;
+        flags.signing.write(rpc, from, &intents, flags.json).await?;
         if !flags.json {
             return Ok(());
         }

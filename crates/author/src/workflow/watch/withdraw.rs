@@ -97,7 +97,7 @@ pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     }
     let data = withdrawToCall { withdrawAddress: to, withdrawAmount: amount }.abi_encode();
     let calls = vec![Call { to: entry_point.into(), value: [0; 32], data }];
-    let whom = if to == account { format!("{to}, the account itself") } else { to.to_string() };
+    let whom = if to == account { "the balance".to_owned() } else { to.to_string() };
     let what = format!("withdraw {} of the deposit to {whom}", Amount(amount));
     let next = if amount == deposit {
         "Nothing remains at the EntryPoint. The account's workflows can only run while it has ether of its own."

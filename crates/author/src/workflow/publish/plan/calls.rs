@@ -161,6 +161,13 @@ impl Plan {
                 last: last.max(options.earlier.last).max(counted.last),
             };
         }
+        if options.crossing.is_some() && !options.replaces.is_empty() {
+            self.warnings.push(
+                "if an earlier version has fired, this one acts only after the value has returned; to start armed, cancel \
+                 that version and use another `name`"
+                    .into(),
+            );
+        }
         if let Some(old) = self.replaced.last() {
             let (takeover, warning) = succession::takeover(network, old, &self.wanted.workflow, known).await?;
             options.takes_over = takeover;
