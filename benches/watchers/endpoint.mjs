@@ -6,8 +6,12 @@ import { text } from "node:stream/consumers";
 import { toQuantity } from "ethers";
 import { PUBLISHED, publication, word } from "./workflows.mjs";
 
-/** Publications in one block, and the most in an answer, as with many providers. */
-const PER_BLOCK = 10_000;
+/** Publications in one block, and the most in an answer. */
+const PER_BLOCK = 2000;
+/** Blocks from one with publications to the next. */
+const SPACING = 4;
+/** Blocks after the last publication: more than an operator expects a reorganisation to replace. */
+const FINAL_BLOCKS = 128;
 
 /**
  * Serves these watchers as publications of this age. Returns the server and its URL.
@@ -23,8 +27,12 @@ export async function serve(network, watchers, ageSeconds) {
   const blockTimestamp = toQuantity(Math.floor(Date.now() / 1000) - ageSeconds);
   /** @type {{ blockNumber: string, blockHash: string, first: number }[]} */
   const blocks = [];
+  const start = Number(real.at(-1).blockNumber) + 1;
+  const end = start + SPACING * Math.ceil(watchers.length / PER_BLOCK) + FINAL_BLOCKS;
+  const missing = end - Number(await network.rpc("eth_blockNumber"));
+  if (missing > 0) await network.rpc("anvil_mine", toQuantity(missing), "0x0");
   for (let first = 0; first < watchers.length; first += PER_BLOCK) {
-    const blockNumber = toQuantity(Number(real.at(-1).blockNumber) + 1 + blocks.length);
+    const blockNumber = toQuantity(start + SPACING * blocks.length);
     blocks.push({
       blockNumber,
       blockHash: (await network.rpc("eth_getBlockByNumber", blockNumber, false)).hash,
@@ -47,7 +55,7 @@ export async function serve(network, watchers, ageSeconds) {
       if (other) {
         Object.assign(reply, {
           result: undefined,
-          error: { code: -32005, message: "query returned more than 10000 results" },
+          error: { code: -32005, message: `query returned more than ${PER_BLOCK} results` },
         });
       } else if (block) {
         const { first, ...position } = block;

@@ -66,7 +66,7 @@ export class Network {
       mode: 0o755,
     });
     const usual = `--operators 1 --workflows 1 --watchers 0 --slots 1 --age-days 31 --keep --log info --block-gas ${BLOCK_GAS}`;
-    const args = [...usual.split(" "), "--dir", files, "--anvil", anvil, ...flags];
+    const args = [...usual.split(" "), "--seed", String(process.pid), "--dir", files, "--anvil", anvil, ...flags];
     const devnet = new Process(join(binaries, "ditto-devnet"), args, join(directory, "devnet.log"), {
       REAL_ANVIL: real,
     });

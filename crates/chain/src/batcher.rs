@@ -13,8 +13,10 @@ use alloy::primitives::{Address, B256, Bytes, U64, U256, address};
 use alloy::sol_types::SolCall;
 use ditto_evm::GasProfile;
 use tokio::sync::{mpsc, oneshot};
+use tokio_util::task::AbortOnDropHandle;
 
 use self::searches::Searches;
+use super::mirror::FULL_GAS;
 use super::priority_queues::{self, Waiting};
 use super::storage_price::{PROBE, PROBE_GAS, StoragePrice};
 use super::{Anchor, Answer, CALL_GAS, Request, Rpc, RpcError};
@@ -50,9 +52,13 @@ impl Batcher {
     /// # Errors
     /// As [`Rpc::ask`].
     pub async fn ask(&self, request: Request) -> Answer {
-        if let Some(answer) = self.rpc.answer(&request).await {
-            return answer;
+        match self.rpc.answer(&request).await {
+            Some(answer) => answer,
+            None => self.ask_node(request).await,
         }
+    }
+
+    async fn ask_node(&self, request: Request) -> Answer {
         let (asker, answer) = oneshot::channel();
         let ended = || RpcError::shape(self.rpc.chain(), "the batcher has ended");
         let waiting = Waiting { request, since: Instant::now(), asker };
@@ -88,10 +94,49 @@ impl Batcher {
         code_at_to: Option<&Bytes>,
         gas: &str,
     ) -> Result<C::Return, RpcError> {
-        let shape = |cause: String| RpcError::shape(self.rpc.chain(), cause);
         let request = request(to, &call.abi_encode(), block, code_at_to, gas);
-        let answer = if code_at_to.is_some() { self.rpc.ask(request).await? } else { self.ask(request).await? };
-        let returned: Bytes = serde_json::from_str(answer.get()).map_err(|error| shape(error.to_string()))?;
+        self.decode::<C>(to, if code_at_to.is_some() { self.rpc.ask(request).await } else { self.ask(request).await })
+    }
+
+    /// Like [`Self::call`], but never in this process. That is faster for state that no other call reads.
+    ///
+    /// # Errors
+    /// As [`Rpc::call`].
+    pub async fn call_at_node<C: SolCall>(&self, to: Address, call: &C, block: B256) -> Result<C::Return, RpcError> {
+        self.decode::<C>(to, self.ask_node(request(to, &call.abi_encode(), block, None, CALL_GAS)).await)
+    }
+
+    /// Like [`Self::call`] for each of some cheap calls. In this process they are one job, which saves most of their cost.
+    ///
+    /// # Errors
+    /// As [`Rpc::call`].
+    pub async fn call_all<C: SolCall>(
+        &self,
+        to: Address,
+        calls: &[C],
+        block: B256,
+    ) -> Result<Vec<C::Return>, RpcError> {
+        let mut local = Vec::new();
+        if self.runs_calls() {
+            let (rpc, data) = (self.rpc.clone(), calls.iter().map(|call| call.abi_encode().into()).collect());
+            let alone = move |data: &[u8]| request(to, data, block, None, CALL_GAS);
+            // Spawned, because other calls wait for its loads, and the caller may stop polling.
+            let running = tokio::spawn(async move { rpc.run_each((to, None), data, block, FULL_GAS, alone).await });
+            local = AbortOnDropHandle::new(running).await.unwrap_or_default();
+        }
+        local.resize(calls.len(), None);
+        let results = local.into_iter().enumerate().map(|(index, local)| async move {
+            match local.and_then(|(returned, _)| C::abi_decode_returns(&returned).ok()) {
+                Some(returned) => Ok(returned),
+                None => self.call_at_node(to, &calls[index], block).await,
+            }
+        });
+        futures::future::try_join_all(results).await
+    }
+
+    fn decode<C: SolCall>(&self, to: Address, answer: Answer) -> Result<C::Return, RpcError> {
+        let shape = |cause: String| RpcError::shape(self.rpc.chain(), cause);
+        let returned: Bytes = serde_json::from_str(answer?.get()).map_err(|error| shape(error.to_string()))?;
         C::abi_decode_returns(&returned)
             .map_err(|error| shape(format!("{} of {to} returned {} bytes: {error}", C::SIGNATURE, returned.len())))
     }
@@ -113,7 +158,7 @@ impl Batcher {
     ) -> Vec<Option<(C::Return, GasProfile)>> {
         let data = calls.iter().map(|call| call.abi_encode().into()).collect();
         let alone = |data: &[u8]| request(to, data, block, Some(code), &format!("{gas:#x}"));
-        let returned = self.rpc.run_each((to, code), data, block, gas, alone).await;
+        let returned = self.rpc.run_each((to, Some(code)), data, block, gas, alone).await;
         let decoded =
             |(returned, gas_profile): (Bytes, GasProfile)| Some((C::abi_decode_returns(&returned).ok()?, gas_profile));
         returned.into_iter().map(|returned| decoded(returned?)).collect()

@@ -435,15 +435,15 @@ impl Rpc {
     /// stands for a call that reverts, or that the node has to run.
     pub(super) async fn run_each(
         &self,
-        (to, code): (Address, &Bytes),
+        (to, code): (Address, Option<&Bytes>),
         data: Vec<Bytes>,
         block: B256,
         gas: u64,
         request: impl Fn(&[u8]) -> Request,
     ) -> Vec<Option<(Bytes, GasProfile)>> {
         let Some(evm) = &self.evm else { return vec![None; data.len()] };
-        let changed = Override { code: Some(evm.overriding(code.clone())), ..Override::default() };
-        let overrides = BTreeMap::from([(to, changed)]);
+        let changed = code.map(|code| Override { code: Some(evm.overriding(code.clone())), ..Override::default() });
+        let overrides = BTreeMap::from_iter(changed.map(|changed| (to, changed)));
         let call = |data| Call { to: Some(to), data, gas: Some(gas), overrides: overrides.clone(), ..Call::default() };
         let calls = data.into_iter().map(call).collect();
         evm.run_each(&self.endpoints(), block, calls, |call| request(&call.data)).await

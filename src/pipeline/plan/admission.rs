@@ -25,6 +25,9 @@ use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, SlotContext, Trouble};
 
+/// Occurrences whose code is fetched together, while the earlier ones run.
+const NEW_CODES: usize = 64;
+
 /// Admits occurrences, and notifies the later stages.
 pub struct Admission {
     /// Ditto's contracts on the target chain.
@@ -68,14 +71,14 @@ impl Admission {
         self.measure_room(context);
         let timing = Timing { now: Instant::now(), until_start: self.clock.until(context.slot, 0), ahead };
         let agreed = self.offers.agreed(context.slot, &context.set, rule);
-        // Other workflows are always checked, because that may let them sleep.
-        let is_scheduled = |check: &TriggerCheck| check.workflow.is_scheduled();
-        let scheduled = checks.iter().filter(|check| is_scheduled(check)).count();
-        let most = self.load.quota.open(context.slot, timing, scheduled, agreed);
-        if most >= scheduled {
+        // Event triggers are always checked, because only that shows whether they can sleep.
+        let may_wait = |check: &TriggerCheck| check.workflow.is_scheduled() || check.workflow.events().next().is_none();
+        let count = checks.iter().filter(|check| may_wait(check)).count();
+        let most = self.load.quota.open(context.slot, timing, count, agreed);
+        if most >= count {
             return Arc::default();
         }
-        let mut deferred: Vec<TriggerCheck> = checks.extract_if(.., |check| is_scheduled(check)).collect();
+        let mut deferred: Vec<TriggerCheck> = checks.extract_if(.., |check| may_wait(check)).collect();
         sort(
             &mut deferred,
             |check| (&check.workflow, check.occurrence, true),
@@ -154,18 +157,31 @@ impl Admission {
     }
 
     /// Passes due occurrences to the simulate stage. A local problem is reported as the occurrence's result.
-    pub(super) async fn dispatch(
-        &self,
-        registry: &Mutex<Registry>,
-        context: &Arc<SlotContext>,
-        mut due: Vec<Candidate>,
-    ) {
+    ///
+    /// Those with known code do not wait for the others' code.
+    pub(super) async fn dispatch(&self, registry: &Mutex<Registry>, context: &Arc<SlotContext>, due: Vec<Candidate>) {
+        let (known, new): (Vec<_>, Vec<_>) = {
+            let registry = registry.lock().await;
+            due.into_iter().partition(|due| registry.has_code(due.workflow.code_hash))
+        };
+        self.dispatch_part(registry, context, known).await;
+        let mut new = new.into_iter();
+        while new.len() > 0 {
+            // After the slot's end nothing is fetched, so one log line covers the rest.
+            let count = if context.end.expired() { new.len() } else { NEW_CODES };
+            self.dispatch_part(registry, context, new.by_ref().take(count).collect()).await;
+        }
+    }
+
+    async fn dispatch_part(&self, registry: &Mutex<Registry>, context: &Arc<SlotContext>, mut due: Vec<Candidate>) {
         let (slot, until) = (context.slot, context.results_until);
         let hashes: HashSet<_> = due.iter().map(|candidate| candidate.workflow.code_hash).collect();
         let codes =
             registry.lock().await.running(&self.target, hashes, (&context.head, context.edition), context.end).await;
-        for (hash, error) in codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?))) {
-            tracing::error!(slot, code = %hash, %error, "cannot get the code; abstaining from its workflows");
+        let mut failed = codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?)));
+        if let Some((hash, error)) = failed.next() {
+            let others = failed.count();
+            tracing::error!(slot, code = %hash, others, %error, "cannot get the code; abstaining from its workflows");
         }
         // Slow workflows come last, unless they would never get room there.
         if !context.room.is_scarce() {

@@ -63,9 +63,10 @@ impl Claim {
         let key = |preimage: &[u8]| Nibbles::unpack(keccak256(preimage));
         verify_proof(root, key(self.address.as_slice()), Some(encode(account)), &proof.account_proof)?;
         for (index, (slot, value)) in self.slots.iter().enumerate() {
-            let value = (!value.is_zero()).then(|| encode(value));
             let nodes = proof.storage_proof.get(index).map_or(&[][..], |one| &one.proof);
-            verify_proof(proof.storage_hash, key(&slot.to_be_bytes::<32>()), value, nodes)?;
+            let verify = |leaf| verify_proof(proof.storage_hash, key(&slot.to_be_bytes::<32>()), leaf, nodes);
+            // A zero has no leaf, except on anvil after the slot was cleared.
+            verify(Some(encode(value))).or_else(|error| if value.is_zero() { verify(None) } else { Err(error) })?;
         }
         Ok(())
     }

@@ -136,6 +136,12 @@ impl Registry {
         known.chain(fetched).collect()
     }
 
+    /// Whether [`Self::codes`] needs no request for this hash.
+    #[must_use]
+    pub fn has_code(&self, hash: B256) -> bool {
+        self.codes.contains_key(&hash)
+    }
+
     /// Drops code that no published workflow uses.
     pub fn forget_unused_code(&mut self) {
         let mut used: HashSet<_> = self.published.workflows().map(|workflow| workflow.code_hash).collect();
@@ -147,7 +153,7 @@ impl Registry {
 
 async fn fetch(node: &Batcher, registry: Address, hash: B256, block: B256) -> Result<Arc<[u8]>, CodeError> {
     let call = WorkflowRegistry::codeOfCall { codeHash: hash };
-    let bytes = node.call(registry, &call, block, None).await?;
+    let bytes = node.call_at_node(registry, &call, block).await?;
     let found = keccak256(&bytes);
     if found != hash {
         return Err(CodeError::Hash { expected: hash, found });

@@ -22,6 +22,8 @@ const CANCELLED: TableDefinition<'static, u64, u64> = TableDefinition::new("canc
 const BLOCK: TableDefinition<'static, (), (u64, [u8; 32])> = TableDefinition::new("registry_block");
 /// Blocks between two writes. After a restart, one request reads them again.
 const SAVE_BLOCKS: u64 = 256;
+/// This many events are written sooner, because each takes about 1 kB of memory until then.
+const SAVE_EVENTS: usize = 4_096;
 
 /// The store, and the events that it does not have yet.
 pub(super) struct EventStore {
@@ -31,6 +33,8 @@ pub(super) struct EventStore {
     is_valid: bool,
     /// The checkpoint from which on the next write is due.
     next_save: u64,
+    /// Whether the last write failed.
+    has_failed: bool,
 }
 
 #[derive(Clone)]
@@ -49,7 +53,8 @@ impl Registry {
             tracing::warn!(%error, "cannot load the stored workflows; reading them from the chain");
             None
         });
-        let store = EventStore { writer, unsaved: Vec::new(), is_valid: published.is_some(), next_save: 0 };
+        let store =
+            EventStore { writer, unsaved: Vec::new(), is_valid: published.is_some(), next_save: 0, has_failed: false };
         let mut registry =
             Self { published: published.unwrap_or_default(), store: Some(store), ..Self::new(address, first_block) };
         registry.audit.schedule();
@@ -82,7 +87,8 @@ impl Registry {
     /// Writes the events up to the oldest checkpoint, if a write is due. After a failure, the next one repeats them.
     pub(super) async fn save(&mut self) {
         let (Some(store), Some((number, hash))) = (&mut self.store, self.published.oldest_checkpoint()) else { return };
-        if number < store.next_save {
+        let are_many = || store.unsaved.get(SAVE_EVENTS).is_some_and(|event| event.block <= number);
+        if number < store.next_save && (store.has_failed || !are_many()) {
             return;
         }
         store.next_save = number + SAVE_BLOCKS;
@@ -103,9 +109,12 @@ impl Registry {
             tx.open_table(BLOCK)?.insert((), (number, hash.0))?;
             Ok(())
         });
-        match written.await {
+        let written = written.await;
+        store.has_failed = written.is_err();
+        match written {
             Ok(()) => {
                 store.unsaved.retain(|event| event.block > number);
+                store.unsaved.shrink_to_fit();
                 store.is_valid = true;
             }
             Err(error) => tracing::warn!(%error, "cannot store the workflows; the next start will take longer"),

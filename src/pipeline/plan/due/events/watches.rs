@@ -24,6 +24,10 @@ pub(super) type TriggerId = (WorkflowId, u8);
 /// The triggers that share a request: their contract, their event, and the first topic that they filter, or 0.
 pub(super) type Group = (Address, B256, usize);
 
+/// A group's triggers, each with a value that it accepts.
+type Members = BTreeSet<(B256, TriggerId)>;
+const LAST: TriggerId = (WorkflowId::MAX, u8::MAX);
+
 /// The events of a trigger after one block, up to another.
 #[derive(Clone, Debug)]
 pub(super) struct Known {
@@ -48,16 +52,20 @@ pub(super) struct Watches {
     pub changed: BTreeSet<WorkflowId>,
     /// The number of live triggers.
     pub live: usize,
-    watches: HashMap<TriggerId, Watch>,
+    /// Boxed, because a hash table is up to half empty.
+    watches: HashMap<TriggerId, Box<Watch>>,
     /// The live triggers, by the values that they accept.
-    groups: BTreeMap<Group, HashMap<B256, BTreeSet<TriggerId>>>,
+    groups: BTreeMap<Group, Members>,
     bytes: usize,
 }
 
 impl Watches {
     fn get(&self, workflow: &Arc<Workflow>, index: u8) -> Option<&Watch> {
         // After a reorganisation, the id may belong to another workflow.
-        self.watches.get(&(workflow.id, index)).filter(|watch| watch.workflow.as_ptr() == Arc::as_ptr(workflow))
+        self.watches
+            .get(&(workflow.id, index))
+            .map(Box::as_ref)
+            .filter(|watch| watch.workflow.as_ptr() == Arc::as_ptr(workflow))
     }
 
     pub(super) fn len(&self) -> usize {
@@ -90,20 +98,22 @@ impl Watches {
         self.live += usize::from(is_live);
         if is_live {
             let (group, values) = group_of(filter);
-            let group = self.groups.entry(group).or_default();
-            values.iter().for_each(|value| _ = group.entry(*value).or_default().insert(id));
+            self.groups.entry(group).or_default().extend(values.iter().map(|value| (*value, id)));
         }
         self.bytes += size(&known.logs);
-        self.watches.insert(id, Watch { workflow: Arc::downgrade(workflow), filter: filter.clone(), known, is_live });
+        self.watches
+            .insert(id, Watch { workflow: Arc::downgrade(workflow), filter: filter.clone(), known, is_live }.into());
     }
 
     /// The requests that find the logs of all live triggers in these blocks.
     pub(super) fn filters(&self, from: u64, to: u64) -> Vec<(Group, LogFilter)> {
-        let filters = self.groups.iter().map(|(&(emitter, signature, position), values)| {
+        let filters = self.groups.iter().map(|(&(emitter, signature, position), members)| {
+            let distinct = std::iter::successors(members.first(), |(value, _)| members.range((*value, LAST)..).next());
+            let values: Vec<B256> = distinct.map(|(value, _)| *value).take(ALTERNATIVES + 1).collect();
             let mut topics = vec![vec![signature]];
             if position > 0 && values.len() <= ALTERNATIVES {
                 topics.resize(position, Vec::new());
-                topics.push(values.keys().copied().collect());
+                topics.push(values);
             }
             ((emitter, signature, position), LogFilter { address: vec![emitter], topics, from, to })
         });
@@ -112,8 +122,9 @@ impl Watches {
 
     /// Hands a group's log to the triggers that it matches, unless they have it.
     pub(super) fn add(&mut self, group: Group, log: &Event) {
-        let ids = log.topics.get(group.2).and_then(|value| self.groups.get(&group)?.get(value));
-        for id in ids.cloned().unwrap_or_default() {
+        let Some((value, members)) = log.topics.get(group.2).zip(self.groups.get(&group)) else { return };
+        let ids: Vec<TriggerId> = members.range((*value, (0, 0))..=(*value, LAST)).map(|(_, id)| *id).collect();
+        for id in ids {
             let Some(watch) = self.watches.get_mut(&id) else { continue };
             if !watch.filter.matches(log.address, &log.topics) || log.block_number <= watch.known.after {
                 continue;
@@ -132,7 +143,7 @@ impl Watches {
 
     /// Lets a group's triggers read the blocks after `to` one by one.
     pub(super) fn detach_group(&mut self, group: Group, to: u64) {
-        self.groups.remove(&group).unwrap_or_default().into_values().flatten().for_each(|id| self.detach(id, to));
+        self.groups.remove(&group).unwrap_or_default().into_iter().for_each(|(_, id)| self.detach(id, to));
     }
 
     /// Forgets the events after a block, which a reorganisation may have replaced.
@@ -168,11 +179,7 @@ impl Watches {
         (watch.is_live, watch.known.to) = (false, to);
         let (key, values) = group_of(&watch.filter);
         let Some(group) = self.groups.get_mut(&key) else { return };
-        for value in values {
-            if group.get_mut(value).is_some_and(|ids| ids.remove(&id) && ids.is_empty()) {
-                group.remove(value);
-            }
-        }
+        values.iter().for_each(|value| _ = group.remove(&(*value, id)));
         if group.is_empty() {
             self.groups.remove(&key);
         }

@@ -136,16 +136,14 @@ impl Executions {
 
     /// The number of operations in a publication's lane.
     async fn sequence(&self, publication: Publication, context: &SlotContext) -> Result<u64, Unknown> {
-        let read = |key: U256| async move {
-            let call = getNonceCall { sender: publication.account, key: key.wrapping_to() };
-            self.node.call(self.contracts.entry_point, &call, context.head.hash, None).await
-        };
         // An account may change its layout.
-        let reads = nonce_keys(self.contracts.validator_module, publication.id as u32).map(read);
-        let nonces = futures::future::try_join_all(reads).await.map_err(|error| {
-            self.failures.explain("cannot read a workflow's nonce", &error);
-            Unknown
-        })?;
+        let calls = nonce_keys(self.contracts.validator_module, publication.id as u32)
+            .map(|key| getNonceCall { sender: publication.account, key: key.wrapping_to() });
+        let nonces =
+            self.node.call_all(self.contracts.entry_point, &calls, context.head.hash).await.map_err(|error| {
+                self.failures.explain("cannot read a workflow's nonce", &error);
+                Unknown
+            })?;
         Ok(nonces.iter().map(U256::wrapping_to::<u64>).fold(0, u64::saturating_add))
     }
 
