@@ -38,7 +38,7 @@ pub fn describe() {
     );
     describe_gauge!(
         "ditto_operator_workflows",
-        "Workflows in the last slot: awake, asleep, or waiting for their first search for events (starting)."
+        "Workflows in the last slot: awake, asleep, or queued because too many are new or awake."
     );
     describe_gauge!(
         "ditto_operator_watched_reads",

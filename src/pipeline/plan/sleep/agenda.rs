@@ -15,6 +15,7 @@ use ditto_workflow::registry::Workflow;
 use super::answer::Answer;
 use super::backlog::Backlog;
 use super::entry::{Entry, Reads, Skip};
+use super::rotation::Rotation;
 use crate::pipeline::hints::{Hint, Sleep};
 use crate::pipeline::messages::SlotContext;
 use crate::pipeline::plan::due::{Occurrences, TriggerCheck};
@@ -23,7 +24,7 @@ use crate::pipeline::plan::funds::least_prefund;
 /// A workflow's reads are watched only if it is checked again within this many slots. Otherwise reloading their state
 /// in every slot would cost more than reading them when needed.
 const WATCH_SLOTS: Slot = 64;
-/// The rotation checks a sleeper's funds again after this many slots.
+/// A recheck reads a sleeper's funds again after this many slots.
 const FUNDED_SLOTS: Slot = 1_800;
 /// A slot's proposals may be judged while this many later plans are made.
 const JUDGED_PLANS: u64 = 2;
@@ -55,6 +56,9 @@ pub(super) struct Agenda {
     timers: BTreeMap<Slot, BTreeSet<WorkflowId>>,
     /// The workflows to visit now.
     woken: Vec<WorkflowId>,
+    /// Those that the next plan visits, or adds to the rotation.
+    added: Vec<WorkflowId>,
+    pub rotation: Rotation,
     /// Those visited in this plan. A second plan of the same slot visits them again.
     visited: Vec<WorkflowId>,
     /// New workflows with event triggers, which begin a part at a time.
@@ -64,7 +68,7 @@ pub(super) struct Agenda {
     unfunded: BTreeSet<(u128, WorkflowId)>,
     /// The number of the present plan.
     plan: u64,
-    /// The last workflow of the rotation that rechecks sleepers.
+    /// The last sleeper that was rechecked.
     rechecked: WorkflowId,
 }
 
@@ -82,6 +86,8 @@ impl Agenda {
             backlog,
             waiting,
             unfunded,
+            added: Vec::new(),
+            rotation: Rotation::default(),
             removed: BTreeMap::new(),
             plan: 0,
             rechecked: 0,
@@ -122,7 +128,7 @@ impl Agenda {
         self.with_feeds.extend(workflow.uses_feeds().then(|| (id, workflow.clone())));
         match workflow.events().next() {
             Some(_) if !workflow.is_scheduled() => self.backlog.waiting.push_back(id),
-            _ => self.woken.push(id),
+            _ => self.added.push(id),
         }
     }
 
@@ -158,8 +164,8 @@ impl Agenda {
         self.woken.push(workflow.id);
     }
 
-    /// Begins a plan: wakes the workflows whose time has come.
-    pub(super) fn begin(&mut self, Now { occurrences, context }: Now<'_>, is_repeated: bool) {
+    /// Begins a plan: wakes the workflows whose time has come, and `most` of the rotation.
+    pub(super) fn begin(&mut self, Now { occurrences, context }: Now<'_>, is_repeated: bool, most: usize) {
         let is_unfinished = |entry: &Entry| {
             let is_awake = entry.is_waiting || (entry.evaluated_in == self.plan && entry.quiet.is_none());
             is_awake && !occurrences.follows_events(&entry.workflow)
@@ -174,9 +180,18 @@ impl Agenda {
             for id in ids {
                 let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.timer == Some(slot)) else { continue };
                 entry.timer = None;
-                self.woken.push(id);
+                let was_awake = entry.evaluated_in == entry.visited_in;
+                if was_awake { &mut self.added } else { &mut self.woken }.push(id);
             }
         }
+        for id in std::mem::take(&mut self.added) {
+            // Others would miss a due time.
+            let may_wait = self.entries.get(&id).is_some_and(|entry| {
+                entry.workflow.is_serial(context.edition) && occurrences.is_continuous(&entry.workflow, context.slot)
+            });
+            if may_wait { self.rotation.push(id) } else { self.woken.push(id) }
+        }
+        self.woken.extend(self.rotation.take(most));
         self.woken.extend(
             self.unfunded.split_off(&(least_prefund(context).saturating_to(), 0)).into_iter().map(|(_, id)| id),
         );
@@ -201,7 +216,7 @@ impl Agenda {
     /// Visits all workflows again, and forgets the runs of their scripts.
     pub(super) fn revisit_all(&mut self) {
         self.entries.values_mut().for_each(|entry| entry.release_script(&mut self.reads));
-        self.woken.extend(self.entries.keys());
+        self.added.extend(self.entries.keys());
     }
 
     /// Records a chain's changes up to the slot's pin, as [`Watched::advanced`](super::watched::Watched::advanced).
@@ -234,16 +249,18 @@ impl Agenda {
         visited
     }
 
-    /// The checks of the next `count` workflows of a rotation, as far as they sleep. Call it when all changes are known.
+    /// The checks of the next `count` workflows, as far as they sleep. Call it when all changes are known.
     pub(super) fn recheck(&mut self, count: usize, now: Now<'_>) -> Visited {
         let Now { occurrences, context } = now;
         let mut visited = Visited::default();
-        let rotation =
-            self.entries.range(self.rechecked.saturating_add(1)..).chain(self.entries.range(..=self.rechecked));
+        let next = self.entries.range(self.rechecked.saturating_add(1)..).chain(self.entries.range(..=self.rechecked));
         let ids: Vec<WorkflowId> =
-            rotation.take(if self.backlog.waiting.is_empty() { count } else { 0 }).map(|(id, _)| *id).collect();
+            next.take(if self.backlog.waiting.is_empty() { count } else { 0 }).map(|(id, _)| *id).collect();
         for id in ids {
             self.rechecked = id;
+            if self.rotation.contains(id) {
+                continue;
+            }
             let before = visited.checks.len();
             let skip = self.visit_one(id, now, &mut visited);
             let Some(entry) = self.entries.get_mut(&id) else { continue };
@@ -269,6 +286,7 @@ impl Agenda {
     fn visit_one(&mut self, id: WorkflowId, now: Now<'_>, visited: &mut Visited) -> Option<Skip> {
         let Now { occurrences, context } = now;
         let entry = self.entries.get_mut(&id).filter(|entry| entry.evaluated_in != self.plan)?;
+        entry.visited_in = self.plan;
         self.visited.push(id);
         self.unfunded.remove(&(entry.funds, id));
         let checks = occurrences.open_checks(&entry.workflow, context);

@@ -67,7 +67,8 @@ pub(super) struct Entry {
     pub workflow: Arc<Workflow>,
     /// The slot of its timer.
     pub timer: Option<Slot>,
-    /// The number of the last plan in which it was evaluated.
+    /// The numbers of the last plans in which it was visited, and evaluated.
+    pub visited_in: u64,
     pub evaluated_in: u64,
     /// Its evaluation in the first of these slots showed that it is not due before the second, unless it is woken.
     pub quiet: Option<(Slot, Slot)>,
@@ -92,6 +93,7 @@ impl Entry {
         Self {
             workflow,
             timer: None,
+            visited_in: 0,
             evaluated_in: 0,
             quiet: None,
             is_doubtful,

@@ -8,13 +8,14 @@
 //! ```
 //!
 //! The scheduler only selects work. Every operation comes from full evaluation ([`super::due`]), which also covers each
-//! proposed occurrence and a rotation of the sleepers.
+//! proposed occurrence and a sample of the sleepers.
 
 mod agenda;
 mod answer;
 mod backlog;
 mod entry;
 mod refresh;
+mod rotation;
 mod subscribers;
 mod watched;
 
@@ -227,7 +228,8 @@ impl Reserved<'_> {
             // An execution may have been undone.
             agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)));
         }
-        agenda.begin(now, is_repeated);
+        let most = scheduler.config.awake_per_second.get().saturating_mul(scheduler.slot.as_secs() as usize);
+        agenda.begin(now, is_repeated, most);
         plans.truncate(PLANS - 1);
         plans.push_front(Planned { slot, head, chains, hints: context.hints.clone() });
     }
@@ -260,15 +262,15 @@ impl Pass<'_> {
 
     fn report(&self) {
         let agenda = self.agenda();
-        let starting = agenda.backlog.waiting.len();
+        let queued = agenda.backlog.waiting.len() + agenda.rotation.len();
         let [current, stale, unknown] = agenda.reads.watched.counts();
         let (awake, unanswered) = (self.awake.load(Ordering::Relaxed), self.unanswered.load(Ordering::Relaxed));
         let (succeeded, failed) = ((current + stale).saturating_sub(unanswered), unknown + unanswered);
         self.scheduler.failures.count(Work::Conditions, self.now.context.slot, succeeded as u64, failed as u64);
         metrics::gauge!("ditto_operator_workflows", "state" => "awake").set(awake as f64);
         metrics::gauge!("ditto_operator_workflows", "state" => "asleep")
-            .set(agenda.len().saturating_sub(awake + starting) as f64);
-        metrics::gauge!("ditto_operator_workflows", "state" => "starting").set(starting as f64);
+            .set(agenda.len().saturating_sub(awake + queued) as f64);
+        metrics::gauge!("ditto_operator_workflows", "state" => "queued").set(queued as f64);
         metrics::gauge!("ditto_operator_watched_reads", "state" => "current").set(current as f64);
         metrics::gauge!("ditto_operator_watched_reads", "state" => "stale").set((stale + unknown) as f64);
     }

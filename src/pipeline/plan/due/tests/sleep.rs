@@ -118,3 +118,16 @@ async fn a_sleeper_that_a_recheck_contradicts_is_counted_and_stays_awake() {
     assert_eq!(awake, [vec![0, 1, 2, 3], vec![1], vec![1, 2], vec![1, 3]]);
     assert!((differences() - 1.0).abs() < 0.5);
 }
+
+#[tokio::test]
+async fn too_many_awake_workflows_take_turns_and_delay_no_slow_schedule() {
+    let operator = Bench::new().operator_of(newest(), 1);
+    let most = WatchersConfig::default().awake_per_second.get() * SLOT_SECONDS as usize;
+    let (frequent, last) = (workflow(vec![every(1)]), most as u64 + 100);
+    let mut workflows: Vec<_> = (1..=last).map(|id| Arc::new(Workflow { id, ..frequent.clone() })).collect();
+    workflows.push(Arc::new(Workflow { id: last + 1, ..workflow(vec![every(100)]) }));
+    for (slot, expected) in [(300, (most + 1, last + 1)), (301, (most, last))] {
+        let checks = operator.awake(&workflows, &operator.context(slot)).await;
+        assert_eq!((checks.len(), checks.iter().map(|check| check.workflow.id).max().unwrap()), expected);
+    }
+}
