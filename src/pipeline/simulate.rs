@@ -80,6 +80,8 @@ pub struct Simulate {
 
 impl Handler for Simulate {
     type Item = Due;
+    /// Operators that run only a part of a slot must run the same part.
+    const BEGINS_IN_ORDER: bool = true;
     const OUTCOMES: &'static [Outcome] = &[
         "calls",
         "nothing_to_do",

@@ -59,6 +59,9 @@ pub trait Handler: Send + Sync + 'static {
     /// Every label `handle` returns, so that each is exported as zero before it first happens.
     const OUTCOMES: &'static [Outcome] = &[DONE];
 
+    /// Whether items reach the first await of `handle` in the order of the queue. Tokio starts tasks in any order.
+    const BEGINS_IN_ORDER: bool = false;
+
     /// Handles one item. It is not cancelled at the deadline: limit every await with [`Deadline::remaining`].
     fn handle(&self, item: Self::Item, deadline: Deadline) -> impl Future<Output = Outcome> + Send;
 }
@@ -67,6 +70,7 @@ pub trait Handler: Send + Sync + 'static {
 impl<H: Handler> Handler for std::sync::Arc<H> {
     type Item = H::Item;
     const OUTCOMES: &'static [Outcome] = H::OUTCOMES;
+    const BEGINS_IN_ORDER: bool = H::BEGINS_IN_ORDER;
 
     fn handle(&self, item: Self::Item, deadline: Deadline) -> impl Future<Output = Outcome> + Send {
         H::handle(self, item, deadline)

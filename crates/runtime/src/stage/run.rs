@@ -8,6 +8,7 @@ use futures::FutureExt;
 use rayon::ThreadPool;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
+use tokio::task::coop::{consume_budget, unconstrained};
 use tokio::time::sleep_until;
 use tracing::Instrument;
 
@@ -41,13 +42,17 @@ pub(super) async fn io<H: Handler>(inbox: Inbox<H::Item>, handler: H) {
         let Some((item, service)) = entry.take() else { continue };
         let handler = handler.clone();
         let span = service.span.clone();
-        running.spawn(
-            async move {
-                let handled = AssertUnwindSafe(handler.handle(item, service.deadline)).catch_unwind().await;
-                service.end(handled);
-            }
-            .instrument(span),
-        );
+        let handling = async move {
+            let handled = AssertUnwindSafe(handler.handle(item, service.deadline)).catch_unwind().await;
+            service.end(handled);
+        };
+        let mut handling = Box::pin(handling.instrument(span));
+        // Unconstrained, because a task without budget would not join a lock's queue.
+        if H::BEGINS_IN_ORDER && unconstrained(&mut handling).now_or_never().is_some() {
+            consume_budget().await;
+        } else {
+            running.spawn(handling);
+        }
     }
     while let Some(joined) = running.join_next().await {
         ended(Some(joined));

@@ -195,3 +195,32 @@ async fn an_item_is_handled_in_the_span_that_it_was_sent_in() {
     drop((io, cpu, actor));
     assert!(pipeline.shutdown().await.is_clean());
 }
+
+/// Lists items behind a fair lock.
+struct InOrder(tokio::sync::Mutex<Vec<u64>>);
+
+impl Handler for InOrder {
+    type Item = u64;
+    const BEGINS_IN_ORDER: bool = true;
+
+    async fn handle(&self, item: u64, _deadline: Deadline) -> Outcome {
+        let mut seen = self.0.lock().await;
+        tokio::task::yield_now().await;
+        seen.push(item);
+        DONE
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_burst_begins_in_the_order_of_the_queue() {
+    let mut pipeline = Pipeline::new("test", Duration::from_secs(60));
+    let (outbox, inbox) = pipeline.queue("in_order", &StageConfig::waiting(2_000, 512));
+    for item in 0..2_000 {
+        outbox.send(item, Deadline::none()).await.unwrap();
+    }
+    let handler = Arc::new(InOrder(tokio::sync::Mutex::default()));
+    pipeline.io(inbox, handler.clone());
+    drop(outbox);
+    assert!(pipeline.shutdown().await.is_clean());
+    assert!(handler.0.lock().await.iter().copied().eq(0..2_000));
+}
