@@ -345,8 +345,8 @@ pub(super) struct Published {
     entries: BTreeMap<WorkflowId, Entry>,
     /// The checkpoints: the last one at least [`DEPTH`] below the newest, and all above it.
     checkpoints: BTreeMap<u64, B256>,
-    /// Every publication, including cancelled ones, in 40 bytes each.
-    publications: BTreeMap<WorkflowId, Publication>,
+    /// The publications that have left `entries`, because later ones may continue them.
+    removed: BTreeMap<WorkflowId, Publication>,
     /// The highest published id.
     count: WorkflowId,
     /// The block of that publication, or an earlier one.
@@ -371,7 +371,7 @@ impl Published {
 
     /// Removes a workflow that was cancelled before the oldest checkpoint.
     pub(super) fn remove(&mut self, id: WorkflowId) {
-        self.entries.remove(&id);
+        self.removed.extend(self.entries.remove(&id).map(|entry| (id, entry.workflow.publication())));
     }
 
     /// The workflows that are published and not cancelled.
@@ -417,12 +417,16 @@ impl Published {
                     .is_ok_and(|options| !options.replaces.is_empty() || options.takes_over.is_some())
                 {
                     let earlier = workflow.replaces().iter().filter(|id| **id < workflow.id);
-                    let known = earlier.filter_map(|id| self.publications.get(id).copied());
+                    let known = earlier.filter_map(|id| {
+                        self.entries
+                            .get(id)
+                            .map(|entry| entry.workflow.publication())
+                            .or_else(|| self.removed.get(id).copied())
+                    });
                     let own = known.filter(|publication| publication.account == workflow.account).collect();
                     Arc::make_mut(&mut workflow).set_predecessors(own);
                 }
                 self.changed.iter_mut().for_each(|changed| changed.push(workflow.id));
-                self.publications.insert(workflow.id, workflow.publication());
                 if workflow.id > self.count {
                     (self.count, self.last_published_in) = (workflow.id, block);
                 }

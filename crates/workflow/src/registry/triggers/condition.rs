@@ -82,7 +82,8 @@ impl Condition {
             position: published.position,
             reading: reading.ok_or_else(|| format!("there is no result {}", published.result))?,
             comparison: comparison.ok_or_else(|| format!("there is no comparison {}", published.comparison))?,
-            operands: published.operands,
+            // Without the decoder's spare capacity.
+            operands: published.operands.into_boxed_slice().into_vec(),
         };
         condition.check()?;
         Ok(condition)

@@ -32,8 +32,9 @@ impl EventFilter {
         }
         let event =
             WorkflowRegistry::EventTrigger::abi_decode_validate(data).map_err(|_| "not abi.encode(EventTrigger)")?;
-        let filter =
-            Self { chain_id: event.chainId, emitter: event.emitter, signature: event.signature, topics: event.topics };
+        // A copy has no spare capacity.
+        let topics = event.topics.clone();
+        let filter = Self { chain_id: event.chainId, emitter: event.emitter, signature: event.signature, topics };
         filter.check()?;
         Ok(filter)
     }

@@ -167,7 +167,12 @@ impl Trigger {
     /// # Errors
     /// When one of them can never fire, or there is none besides a limit.
     pub fn parse_all<'a>(triggers: impl IntoIterator<Item = (u8, &'a [u8])>) -> Result<Vec<Self>, TriggerError> {
-        let parsed = triggers.into_iter().map(|(kind, data)| Self::parse(kind, data)).collect::<Result<Vec<_>, _>>()?;
+        let triggers = triggers.into_iter();
+        // `collect` would reserve room for four, in each of a million workflows.
+        let mut parsed = Vec::with_capacity(triggers.size_hint().0);
+        for (kind, data) in triggers {
+            parsed.push(Self::parse(kind, data)?);
+        }
         match parsed.iter().filter(|trigger| matches!(trigger, Self::Limit(_))).count() {
             0 => Ok(parsed),
             1 if parsed.len() > 1 => Ok(parsed),
