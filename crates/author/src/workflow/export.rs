@@ -32,6 +32,16 @@ pub struct SigningFlags {
     pub safe_file: Option<PathBuf>,
 }
 
+/// The sender of a file's transactions.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Origin {
+    pub from: Address,
+    /// That of the first transaction.
+    pub nonce: Option<U256>,
+    /// The last transaction asks the wallet to authorize it (EIP-7702).
+    pub delegate: Option<Address>,
+}
+
 impl SigningFlags {
     /// The file to write instead of signing.
     pub(crate) fn file(&self) -> Option<&Path> {
@@ -44,24 +54,29 @@ impl SigningFlags {
         std::fs::remove_file(path).with_context(|| format!("cannot remove the outdated {}", path.display()))
     }
 
-    /// Writes the transactions, which `from` must send in this order.
-    pub(crate) async fn write(&self, rpc: &Rpc, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
-        self.write_delegating(rpc, (from, None), calls, quiet).await
+    /// Writes the transactions, which `from` must send in this order. They stay valid, so they can be kept for an emergency.
+    pub(crate) fn write(&self, chain: u64, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
+        self.write_as(chain, Origin { from, ..Origin::default() }, calls, quiet)
     }
 
-    /// As [`Self::write`]. With a `delegate`, the last transaction asks the wallet to authorize it (EIP-7702).
-    pub(crate) async fn write_delegating(
+    /// As [`Self::write`], with nonces, for transactions whose repetition would publish or pay twice.
+    pub(crate) async fn write_once(
         &self,
         rpc: &Rpc,
-        (from, delegate): (Address, Option<Address>),
+        from: Address,
         calls: &[Intent],
         quiet: bool,
     ) -> anyhow::Result<()> {
+        let nonce = if self.unsigned.is_some() { next_nonce(rpc, from).await? } else { None };
+        self.write_as(rpc.chain(), Origin { from, nonce, delegate: None }, calls, quiet)
+    }
+
+    pub(crate) fn write_as(&self, chain: u64, origin: Origin, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
         let Some(path) = self.file() else { return Ok(()) };
-        let chain = rpc.chain();
+        let from = origin.from;
         let written = match self.safe_file {
             Some(_) => Batch { chain, safe: from, name: "Ditto workflow", calls }.write(path).map_err(Into::into),
-            None => write_unsigned(path, chain, (from, next_nonce(rpc, from).await?), delegate, calls),
+            None => write_unsigned(path, chain, origin, calls),
         };
         written.with_context(|| format!("cannot write {}", path.display()))?;
         if !quiet {
@@ -71,6 +86,9 @@ impl SigningFlags {
                 path.display()
             );
             calls.iter().for_each(|call| println!("  {}", call.what));
+            if origin.nonce.is_some() {
+                println!("If another transaction takes their nonces first, repeat this command.");
+            }
         }
         Ok(())
     }
@@ -101,7 +119,7 @@ pub(crate) async fn account_calls(
     Ok((account, intents.collect()))
 }
 
-/// The sender's next nonce, unless it is a contract. Without nonces, a file that is sent twice publishes or pays twice.
+/// The sender's next nonce, unless it is a contract. A pending transaction is not counted: it may be an earlier copy.
 async fn next_nonce(rpc: &Rpc, from: Address) -> Result<Option<U256>, RpcError> {
     let params = json!([from, "latest"]);
     let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &params)).await?;
@@ -115,8 +133,7 @@ async fn next_nonce(rpc: &Rpc, from: Address) -> Result<Option<U256>, RpcError> 
 fn write_unsigned(
     path: &Path,
     chain: u64,
-    (from, nonce): (Address, Option<U256>),
-    delegate: Option<Address>,
+    Origin { from, nonce, delegate }: Origin,
     calls: &[Intent],
 ) -> anyhow::Result<()> {
     // A mistyped path may be a keystore's.

@@ -65,7 +65,7 @@ pub(super) struct Agenda {
     pub backlog: Backlog,
     waiting: BTreeSet<(QueryId, WorkflowId)>,
     /// By their payers' funds, because a lower base fee wakes them too.
-    unfunded: BTreeSet<(u128, WorkflowId)>,
+    unfunded: BTreeSet<(u64, WorkflowId)>,
     /// The number of the present plan.
     plan: u64,
     /// The last sleeper that was rechecked.
@@ -119,12 +119,14 @@ impl Agenda {
         if let Some(mut old) = self.entries.remove(&id) {
             self.unfunded.remove(&(old.funds, id));
             self.with_feeds.remove(&id);
+            self.rotation.count(old.workflow.account, -1);
             self.removed.insert(id, self.plan);
             set_timer(&mut self.timers, &mut old, None);
             old.release(&mut self.reads);
         }
         let Some(workflow) = workflow else { return };
         self.entries.insert(id, Box::new(Entry::new(workflow.clone())));
+        self.rotation.count(workflow.account, 1);
         self.with_feeds.extend(workflow.uses_feeds().then(|| (id, workflow.clone())));
         match workflow.events().next() {
             Some(_) if !workflow.is_scheduled() => self.backlog.waiting.push_back(id),
@@ -180,18 +182,17 @@ impl Agenda {
             for id in ids {
                 let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.timer == Some(slot)) else { continue };
                 entry.timer = None;
-                let was_awake = entry.evaluated_in == entry.visited_in;
-                if was_awake { &mut self.added } else { &mut self.woken }.push(id);
+                if entry.was_awake { &mut self.added } else { &mut self.woken }.push(id);
             }
         }
         for id in std::mem::take(&mut self.added) {
-            // Others would miss a due time.
-            let may_wait = self.entries.get(&id).is_some_and(|entry| {
-                entry.workflow.is_serial(context.edition) && occurrences.is_continuous(&entry.workflow, context.slot)
-            });
-            if may_wait { self.rotation.push(id) } else { self.woken.push(id) }
+            let Some(Entry { workflow, .. }) = self.entries.get(&id).map(Box::as_ref) else { continue };
+            // Others would miss a due time or a retry.
+            let may_wait =
+                depends_only_on_reads(workflow, context) && occurrences.is_continuous(workflow, context.slot);
+            if may_wait { self.rotation.push(workflow) } else { self.woken.push(id) }
         }
-        self.woken.extend(self.rotation.take(most));
+        self.woken.extend(self.rotation.take(context.slot, most));
         self.woken.extend(
             self.unfunded.split_off(&(least_prefund(context).saturating_to(), 0)).into_iter().map(|(_, id)| id),
         );
@@ -213,10 +214,13 @@ impl Agenda {
         self.wake(recent.map(|(id, _)| *id).collect::<Vec<_>>());
     }
 
-    /// Visits all workflows again, and forgets the runs of their scripts.
-    pub(super) fn revisit_all(&mut self) {
-        self.entries.values_mut().for_each(|entry| entry.release_script(&mut self.reads));
-        self.added.extend(self.entries.keys());
+    /// Forgets the runs of all scripts, and visits their workflows and the affected ones again.
+    pub(super) fn revisit(&mut self, is_affected: impl Fn(&Workflow) -> bool) {
+        for (id, entry) in &mut self.entries {
+            if entry.release_script(&mut self.reads) || is_affected(&entry.workflow) {
+                self.added.push(*id);
+            }
+        }
     }
 
     /// Records a chain's changes up to the slot's pin, as [`Watched::advanced`](super::watched::Watched::advanced).
@@ -273,7 +277,7 @@ impl Agenda {
                 let is_heavy = entry.has_heavy_condition(&self.reads);
                 let checks = occurrences.open_checks(&entry.workflow, context);
                 visited.checks.extend(checks.into_iter().map(|check| check.weighted(is_heavy)));
-                if entry.funded_in.is_some_and(|slot| slot + FUNDED_SLOTS < context.slot) {
+                if entry.funded_in.is_some_and(|slot| slot.get() + FUNDED_SLOTS < context.slot) {
                     entry.is_doubtful = true;
                     self.woken.push(id);
                 }
@@ -286,15 +290,15 @@ impl Agenda {
     fn visit_one(&mut self, id: WorkflowId, now: Now<'_>, visited: &mut Visited) -> Option<Skip> {
         let Now { occurrences, context } = now;
         let entry = self.entries.get_mut(&id).filter(|entry| entry.evaluated_in != self.plan)?;
-        entry.visited_in = self.plan;
         self.visited.push(id);
         self.unfunded.remove(&(entry.funds, id));
         let checks = occurrences.open_checks(&entry.workflow, context);
         let mut timer = occurrences.next_check(&entry.workflow, context.slot + 1, context);
         let skip = if checks.is_empty() { None } else { may_act(entry, &mut self.reads, self.target, now).err() };
         entry.is_waiting = matches!(skip, Some(Skip::Waits(_)));
+        entry.was_awake = skip.is_none() && !checks.is_empty();
         match skip {
-            None if !checks.is_empty() => {
+            None if entry.was_awake => {
                 entry.evaluated_in = self.plan;
                 let is_heavy = entry.has_heavy_condition(&self.reads);
                 visited.checks.extend(checks.into_iter().map(|check| check.weighted(is_heavy)));

@@ -1,5 +1,6 @@
 //! One workflow's watched reads, and what their answers say about it.
 
+use std::num::NonZero;
 use std::sync::Arc;
 
 use alloy::primitives::U256;
@@ -67,17 +68,18 @@ pub(super) struct Entry {
     pub workflow: Arc<Workflow>,
     /// The slot of its timer.
     pub timer: Option<Slot>,
-    /// The numbers of the last plans in which it was visited, and evaluated.
-    pub visited_in: u64,
+    /// The number of the last plan in which it was evaluated.
     pub evaluated_in: u64,
+    /// Whether its last visit led to an evaluation.
+    pub was_awake: bool,
     /// Its evaluation in the first of these slots showed that it is not due before the second, unless it is woken.
     pub quiet: Option<(Slot, Slot)>,
     /// Whether its session and funds are checked before its triggers.
     pub is_doubtful: bool,
     /// The slot in which they last sufficed.
-    pub funded_in: Option<Slot>,
+    pub funded_in: Option<NonZero<Slot>>,
     /// Its payer's wei when they last did not suffice.
-    pub funds: u128,
+    pub funds: u64,
     /// Its last visit lacked a read's answer.
     pub is_waiting: bool,
     /// It once slept wrongly.
@@ -93,8 +95,8 @@ impl Entry {
         Self {
             workflow,
             timer: None,
-            visited_in: 0,
             evaluated_in: 0,
+            was_awake: false,
             quiet: None,
             is_doubtful,
             funded_in: None,
@@ -144,7 +146,7 @@ impl Entry {
             self.funds = funds.saturating_to();
             return Err(Skip::Unfunded);
         }
-        (self.is_doubtful, self.funded_in) = (false, Some(context.slot));
+        (self.is_doubtful, self.funded_in) = (false, NonZero::new(context.slot));
         self.change(reads, |on| on.funding = Box::default());
         Ok(())
     }
@@ -236,8 +238,9 @@ impl Entry {
         self.change(reads, |on| (on.conditions, on.crossing, on.script) = Default::default());
     }
 
-    pub(super) fn release_script(&mut self, reads: &mut Reads) {
-        self.change(reads, |on| on.script = None);
+    /// Returns whether a run was remembered.
+    pub(super) fn release_script(&mut self, reads: &mut Reads) -> bool {
+        self.on.script.is_some().then(|| self.change(reads, |on| on.script = None)).is_some()
     }
 
     pub(super) fn release(&mut self, reads: &mut Reads) {

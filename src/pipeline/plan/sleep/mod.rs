@@ -215,8 +215,9 @@ impl Reserved<'_> {
         let is_repeated = last.is_some_and(|last| last.slot == slot);
         let has_other_rules =
             last.is_some_and(|last| last.slot > slot || !now.occurrences.has_same_rules(last.slot, slot));
-        if has_other_rules || last.is_some_and(|last| last.chains != chains) {
-            agenda.revisit_all();
+        if let Some(last) = last.filter(|last| has_other_rules || last.chains != chains) {
+            let has_changed = |chain| last.chains.contains(&chain) != chains.contains(&chain);
+            agenda.revisit(|workflow| has_other_rules || workflow.chains().any(has_changed));
             plans.clear();
         }
         if is_wrong {

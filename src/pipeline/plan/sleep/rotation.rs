@@ -1,35 +1,85 @@
 //! Limits the workflows that a slot visits although nothing has changed for them: new ones, and those that stay awake.
 //!
 //! Even deferring a workflow takes some microseconds, so some hundred thousand would leave no time to run any.
+//! Turns follow from the slot's number, so that operators work on the same workflows.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 
+use alloy::primitives::Address;
+use alloy::primitives::map::AddressMap;
+use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::Workflow;
 
-/// A queue that holds each workflow at most once. Below its limit, it is empty after every slot.
+/// Accounts with at most this many workflows do not wait for those with more.
+const FEW: u32 = 16;
+/// 2^64 divided by the golden ratio, which spreads ids evenly (Fibonacci hashing).
+const SPREAD: u64 = 0x9e37_79b9_7f4a_7c15;
+
+/// The workflows that wait for their turn. Below the limit, none is left after a slot.
 #[derive(Default)]
 pub(super) struct Rotation {
-    order: VecDeque<WorkflowId>,
-    members: BTreeSet<WorkflowId>,
+    /// Those of small and of large accounts, by hash.
+    waiting: [BTreeSet<(u64, WorkflowId)>; 2],
+    published: AddressMap<u32>,
 }
 
 impl Rotation {
     pub(super) fn len(&self) -> usize {
-        self.order.len()
+        self.waiting.iter().map(BTreeSet::len).sum()
     }
 
     pub(super) fn contains(&self, id: WorkflowId) -> bool {
-        self.members.contains(&id)
+        self.waiting.iter().any(|waiting| waiting.contains(&key(id)))
     }
 
-    pub(super) fn push(&mut self, id: WorkflowId) {
-        if self.members.insert(id) {
-            self.order.push_back(id);
+    /// Changes the number of an account's workflows.
+    pub(super) fn count(&mut self, account: Address, change: i32) {
+        let count = self.published.remove(&account).unwrap_or_default().saturating_add_signed(change);
+        self.published.extend((count > 0).then_some((account, count)));
+    }
+
+    pub(super) fn push(&mut self, workflow: &Workflow) {
+        let is_large = self.published.get(&workflow.account).is_some_and(|count| *count > FEW);
+        self.waiting[usize::from(is_large)].insert(key(workflow.id));
+    }
+
+    /// Removes the workflows whose turn it is: up to about `most` of small accounts, and as many of large ones.
+    pub(super) fn take(&mut self, slot: Slot, most: usize) -> impl Iterator<Item = WorkflowId> {
+        self.waiting.iter_mut().flat_map(move |waiting| {
+            let parts = waiting.len().div_ceil(most).next_power_of_two();
+            // With reversed bits, the part of an operator that counts more workflows lies within that of the others.
+            let (position, width) = (slot.reverse_bits(), u64::MAX >> parts.ilog2());
+            waiting.extract_if((position & !width, 0)..=(position | width, WorkflowId::MAX), |_| true).map(|(_, id)| id)
+        })
+    }
+}
+
+fn key(id: WorkflowId) -> (u64, WorkflowId) {
+    (id.wrapping_mul(SPREAD), id)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Workflow 0 has an account of its own.
+    fn turn(count: u64, slot: Slot) -> BTreeSet<WorkflowId> {
+        let mut rotation = Rotation::default();
+        rotation.count(Address::ZERO, count as i32);
+        rotation.push(&Workflow { account: Address::repeat_byte(1), ..Workflow::bare(0) });
+        (1..=count).for_each(|id| rotation.push(&Workflow::bare(id)));
+        rotation.take(slot, 100).collect()
+    }
+
+    #[test]
+    fn turns_are_bounded_complete_and_alike_on_all_operators() {
+        assert_eq!(turn(100, 5).len(), 101);
+        assert_eq!((5..13).flat_map(|slot| turn(790, slot)).collect::<BTreeSet<_>>().len(), 791);
+        for slot in 5..13 {
+            let (own, other) = (turn(790, slot), turn(810, slot));
+            assert!(own.len() < 105 && own.contains(&0));
+            assert!(other.range(..=790).all(|id| own.contains(id)));
         }
-    }
-
-    /// Removes the `most` workflows that have waited longest.
-    pub(super) fn take(&mut self, most: usize) -> impl Iterator<Item = WorkflowId> {
-        std::iter::from_fn(|| self.order.pop_front().inspect(|id| _ = self.members.remove(id))).take(most)
     }
 }

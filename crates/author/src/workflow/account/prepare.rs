@@ -15,6 +15,7 @@ use serde_json::json;
 use super::delegation::{self, Delegation};
 use super::modules::{install, is_installed};
 use super::safe;
+use crate::workflow::export::Origin;
 use crate::workflow::publish::owner;
 use crate::workflow::publish::wallet::{Maker, Wallet};
 use crate::workflow::watch::network::Network;
@@ -46,7 +47,7 @@ pub(super) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
     if wallet.maker == Maker::Safe {
         supported?;
         let (steps, warnings) = safe::plan(&network, account, options.adapter, options.replace).await?;
-        return for_safe(&network, flags, account, &steps, &warnings).await;
+        return for_safe(&network, flags, account, &steps, &warnings);
     }
     if !wallet.has_code || (wallet.delegate.is_some() && options.replace) {
         return for_plain_wallet(&network, flags, account, &wallet).await;
@@ -76,7 +77,7 @@ fn of_kernel() -> Bytes {
     [Address::ZERO.as_slice(), &rest].concat().into()
 }
 
-async fn for_safe(
+fn for_safe(
     network: &Network,
     flags: &OwnerFlags,
     safe: Address,
@@ -92,7 +93,7 @@ async fn for_safe(
          Transaction Builder"
     );
     show(network, flags, safe, steps, warnings);
-    flags.signing.write(&network.rpc, safe, steps, flags.json).await?;
+    flags.signing.write(network.rpc.chain(), safe, steps, flags.json)?;
     report(flags, safe, steps, warnings, None);
     Ok(())
 }
@@ -114,7 +115,8 @@ async fn for_plain_wallet(
     }
     let Some(plan) = Delegation::plan(network, account, wallet).await? else { return prepared(flags, account) };
     show(network, flags, account, &plan.steps, &plan.warnings);
-    flags.signing.write_delegating(&network.rpc, (account, Some(plan.delegate)), &plan.steps, flags.json).await?;
+    let origin = Origin { from: account, nonce: None, delegate: Some(plan.delegate) };
+    flags.signing.write_as(chain, origin, &plan.steps, flags.json)?;
     let transaction = match key {
         Some(key) => plan.send(network, key, flags).await?,
         None => None,

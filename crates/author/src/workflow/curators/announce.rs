@@ -126,7 +126,7 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
     }
     if options.signing.file().is_some() {
         let from = curator.context("name the address that will send the transactions: `--curator ADDRESS`")?;
-        options.signing.write(&rpc, from, &steps, options.json).await?;
+        options.signing.write_once(&rpc, from, &steps, options.json).await?;
     }
     let mut transactions = Vec::new();
     if let Some(sender) = sender.as_ref().filter(|_| !options.dry_run && !steps.is_empty()) {

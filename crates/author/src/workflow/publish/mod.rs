@@ -544,7 +544,7 @@ async fn write_file(
     }
     let (from, calls) = export::account_calls(network, plan.wanted.account, operation.0, operation.1).await?;
     intents.extend(calls);
-    signing.write(&network.rpc, from, &intents, quiet).await
+    signing.write_once(&network.rpc, from, &intents, quiet).await
 }
 
 fn id(receipt: &TransactionReceipt, contracts: &ContractsConfig) -> Option<u64> {

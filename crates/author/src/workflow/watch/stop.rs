@@ -281,7 +281,10 @@ async fn send_and_report(
         .collect();
     if flags.signing.file().is_some() {
         let (from, intents) = export::account_calls(network, account, what, &calls).await?;
-        flags.signing.write(rpc, from, &intents, flags.json).await?;
+        match once {
+            true => flags.signing.write_once(rpc, from, &intents, flags.json).await?,
+            false => flags.signing.write(rpc.chain(), from, &intents, flags.json)?,
+        }
         if !flags.json {
             return Ok(());
         }

@@ -126,8 +126,12 @@ async fn too_many_awake_workflows_take_turns_and_delay_no_slow_schedule() {
     let (frequent, last) = (workflow(vec![every(1)]), most as u64 + 100);
     let mut workflows: Vec<_> = (1..=last).map(|id| Arc::new(Workflow { id, ..frequent.clone() })).collect();
     workflows.push(Arc::new(Workflow { id: last + 1, ..workflow(vec![every(100)]) }));
-    for (slot, expected) in [(300, (most + 1, last + 1)), (301, (most, last))] {
+    let mut visited = Vec::new();
+    for slot in [300, 301] {
         let checks = operator.awake(&workflows, &operator.context(slot)).await;
-        assert_eq!((checks.len(), checks.iter().map(|check| check.workflow.id).max().unwrap()), expected);
+        assert!(checks.len() <= most);
+        visited.extend(checks.iter().map(|check| check.workflow.id));
     }
+    visited.sort_unstable();
+    assert!(visited.into_iter().eq(1..=last + 1));
 }
