@@ -67,7 +67,7 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, Ree
     GasTerms private _gasTerms;
     /// @inheritdoc IAttestationCenter
     string public announcement;
-    /// @notice The latest Unix second from which a proposed task definition, with any id, can be applied.
+    /// @inheritdoc IAttestationCenter
     uint256 public definitionNoticeEnds;
 
     /// @param owner_ governance

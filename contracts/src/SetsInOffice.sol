@@ -101,7 +101,7 @@ abstract contract SetsInOffice is IOBLS {
         return block.timestamp < settling.nextFrom ? settling.current : settling.next;
     }
 
-    /// @notice The last value that was set for `settleSeconds`, and the Unix second from which it applies.
+    /// @inheritdoc IOBLS
     function nextSettleSeconds() external view returns (uint64 next, uint64 from) {
         return (_settling.next, _settling.nextFrom);
     }

@@ -82,6 +82,9 @@ interface IAttestationCenter {
     /// @notice Applies a proposed rule (TaskDefinitionProposed) in the week after its waiting time. Anybody.
     function applyTaskDefinition(uint16 id, TaskDefinition calldata definition) external;
 
+    /// @notice The latest Unix second from which a proposed task definition, with any id, can be applied.
+    function definitionNoticeEnds() external view returns (uint256);
+
     /// @notice Sets the gas of a handover, within limits. Only the owner. It takes effect immediately.
     function setGasTerms(GasTerms calldata terms) external;
 

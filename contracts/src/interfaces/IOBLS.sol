@@ -145,6 +145,9 @@ interface IOBLS {
     function settleSeconds() external view returns (uint64);
     function pairingGas() external view returns (uint256);
 
+    /// @notice The last value that was set for `settleSeconds`, and the Unix second from which it applies.
+    function nextSettleSeconds() external view returns (uint64 next, uint64 from);
+
     /// @notice Unix second from which a set is in effect; the largest number for a withdrawn one.
     function countsFrom(uint32 setId) external view returns (uint64);
 
