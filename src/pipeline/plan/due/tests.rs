@@ -148,9 +148,10 @@ impl Operator {
     async fn awake(&self, workflows: &[Arc<Workflow>], context: &SlotContext) -> Vec<TriggerCheck> {
         let (scheduler, (sender, mut checks)) =
             (self.scheduler.reserve().await, tokio::sync::mpsc::unbounded_channel());
-        for id in 0..ID + 100 {
-            scheduler.set(id, workflows.iter().find(|workflow| workflow.id == id));
+        for id in (0..ID + 100).filter(|id| workflows.iter().all(|workflow| workflow.id != *id)) {
+            scheduler.set(id, None);
         }
+        workflows.iter().for_each(|workflow| scheduler.set(workflow.id, Some(workflow)));
         scheduler.run(&self.occurrences, context, sender).await;
         std::iter::from_fn(|| checks.try_recv().ok()).collect()
     }
