@@ -22,11 +22,16 @@ contract Watched {
     }
 
     /// Burns some 25 million gas, and depends on the time.
-    function heavy(uint256 key) external view returns (uint256) {
+    function heavy(uint256 key) public view returns (uint256) {
         assembly {
             for { let left := 600000 } left { left := sub(left, 1) } {}
         }
         return key + block.timestamp;
+    }
+
+    /// The same, but only once it knows a block's hash, which the operator's mirror does not have.
+    function unmetered(uint256 key) external view returns (uint256) {
+        return blockhash(block.number - 1) == 0 ? 0 : heavy(key);
     }
 
     function act(uint256 key, uint256 slot) external {

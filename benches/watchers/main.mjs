@@ -24,6 +24,7 @@ const LOADS = {
   mixed: { count: 1_000_000, kinds: ["condition", "event", "script"], touched: 1000 },
   scripts: { count: 10_000, kinds: ["script"], distinct: true, peer: "scripts" },
   "heavy-conditions": { count: 10_000, kinds: ["heavy"], hostile: true, touched: 0 },
+  "unmetered-conditions": { count: 10_000, kinds: ["unmetered"], hostile: true, touched: 0 },
   "heavy-scripts": { count: 10_000, kinds: ["script"], hostile: true, touched: 0 },
   burst: { count: 10_000, kinds: ["condition"], burst: true, touched: 0 },
 };

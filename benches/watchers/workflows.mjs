@@ -46,6 +46,7 @@ const TRIGGERS = {
   condition: [atLeastBound("value"), ONCE],
   clock: [atLeastBound("accrued"), ONCE],
   heavy: [atLeastBound("heavy"), ONCE],
+  unmetered: [atLeastBound("unmetered"), ONCE],
   event: [[2, coder.encode(["(uint64,address,bytes32,bytes32[][])"], [changed])]],
   script: [[0, `0x${word(1)}${word(0)}`], ONCE],
 };

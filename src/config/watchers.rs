@@ -14,7 +14,8 @@ pub struct WatchersConfig {
     pub trace_from: usize,
     /// The number of watched state entries on a chain from which on each payer is limited to its allowance.
     pub free_entries: usize,
-    /// Most workflows that are new or cannot sleep, per second of a slot. More take turns.
+    /// Most workflows that are new or cannot sleep, per second of a slot. More take turns. Small and large accounts
+    /// each have this limit.
     pub awake_per_second: NonZeroUsize,
 }
 

@@ -8,7 +8,7 @@
 use std::collections::{HashMap, HashSet};
 use std::time::Duration;
 
-use ditto_protocol::paymaster::Payer;
+use alloy::primitives::Address;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
@@ -30,8 +30,8 @@ const MAX_WORKFLOWS: usize = 65_536;
 #[derive(Debug)]
 pub struct Costs {
     costly: Mutex<HashSet<WorkflowId>>,
-    /// The weights of the last runs, for payers that have had a heavy one.
-    weights: Mutex<HashMap<(Payer, Option<WorkflowId>), u64>>,
+    /// The weights of the last runs, for accounts that have had a heavy one. Not by payer, because anybody may name a sponsor.
+    weights: Mutex<HashMap<(Address, Option<WorkflowId>), u64>>,
     permits: Semaphore,
 }
 
@@ -67,24 +67,24 @@ impl Costs {
     }
 
     /// Records the CPU time of a run for [`Self::weight`].
-    pub fn charge(&self, payer: Payer, workflow: WorkflowId, took: Duration) {
+    pub fn charge(&self, account: Address, workflow: WorkflowId, took: Duration) {
         let weight = if took > CHEAP_CPU_TIME { took.div_duration_f64(WEIGHT_UNIT).powi(2) as u64 } else { 1 };
         let mut weights = self.weights.lock();
         if weights.len() >= MAX_WORKFLOWS {
             let mut keep = keep_most();
             weights.retain(|_, _| keep());
         }
-        if weight > 1 || weights.contains_key(&(payer, None)) {
-            weights.extend([((payer, None), weight), ((payer, Some(workflow)), weight)]);
+        if weight > 1 || weights.contains_key(&(account, None)) {
+            weights.extend([((account, None), weight), ((account, Some(workflow)), weight)]);
         }
     }
 
     /// The number of its payer's turns that a workflow takes in the slot's order. One that has not run yet counts like
-    /// the payer's last run, so publishing copies gains nothing.
+    /// its account's last run, so publishing copies gains nothing.
     #[must_use]
-    pub fn weight(&self, payer: Payer, workflow: WorkflowId) -> u64 {
+    pub fn weight(&self, account: Address, workflow: WorkflowId) -> u64 {
         let weights = self.weights.lock();
-        weights.get(&(payer, Some(workflow))).or_else(|| weights.get(&(payer, None))).copied().unwrap_or(1)
+        weights.get(&(account, Some(workflow))).or_else(|| weights.get(&(account, None))).copied().unwrap_or(1)
     }
 
     /// Whether a workflow's last run was expensive.

@@ -25,6 +25,8 @@ pub enum Hint {
     NoCrossing,
     /// Its limit allows no run before this slot.
     NotBefore(Slot),
+    /// Its last execution has this slot. A reorganisation that undoes it may make the workflow due.
+    Executed(Slot),
     /// Its script returns nothing as long as these reads have answers with these hashes.
     IdleScript(Vec<(ReadRequest, [u8; 32])>),
     /// Its session or its payer's funds should be checked.

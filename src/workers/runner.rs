@@ -105,9 +105,9 @@ impl Runner {
     fn in_turns(&self, mut workflows: Vec<Arc<Workflow>>, slot: &SlotView) -> Vec<Arc<Workflow>> {
         let mut turns = HashMap::new();
         workflows.sort_by_cached_key(|workflow| {
-            let payer = workflow.payer(slot.edition);
-            let turn: &mut u64 = turns.entry(payer).or_default();
-            *turn += self.costs.weight(payer, workflow.id);
+            let weight = self.costs.weight(workflow.account, workflow.id);
+            let turn: &mut u64 = turns.entry((workflow.payer(slot.edition), weight > 1)).or_default();
+            *turn += weight;
             (*turn, mix(slot.input.slot, workflow.id))
         });
         workflows
@@ -123,7 +123,7 @@ impl Runner {
         results: Results,
     ) {
         let Ok(permit) = self.room.clone().acquire_owned().await else { return };
-        let (id, payer, costs) = (workflow.id, workflow.payer(slot.edition), self.costs.clone());
+        let (id, account, costs) = (workflow.id, workflow.account, self.costs.clone());
         let input = slot.input.of(workflow, Occurrence { workflow: id, slot: slot.input.slot });
         let limits = self.sandbox.limits_of(&input.workflow);
         let job = Job { code: code.bytes.clone(), input, limits, until: until.instant() };
@@ -134,7 +134,7 @@ impl Runner {
             drop(permit);
             // A run that the deadline cut short says nothing about its cost.
             if !until.expired() {
-                costs.charge(payer, id, report.cpu);
+                costs.charge(account, id, report.cpu);
                 drop(sender.try_send((id, Ran::of(report, is_own && observed == Observed::ReadsOnly))));
             }
         });

@@ -17,6 +17,7 @@ use tracing::Instrument;
 
 use super::due::{Candidate, Occurrences, TriggerCheck, sort};
 use super::prefetch;
+use super::sleep::sleeps_on_events;
 use crate::load::control::LoadControl;
 use crate::load::costs::Costs;
 use crate::load::offers::Offers;
@@ -72,7 +73,7 @@ impl Admission {
         let timing = Timing { now: Instant::now(), until_start: self.clock.until(context.slot, 0), ahead };
         let agreed = self.offers.agreed(context.slot, &context.set, rule);
         // Event triggers are always checked, because only that shows whether they can sleep.
-        let may_wait = |check: &TriggerCheck| check.workflow.is_scheduled() || check.workflow.events().next().is_none();
+        let may_wait = |check: &TriggerCheck| !sleeps_on_events(&check.workflow, context);
         let count = checks.iter().filter(|check| may_wait(check)).count();
         let most = self.load.quota.open(context.slot, timing, count, agreed);
         if most >= count {

@@ -92,7 +92,7 @@ pub(crate) fn all_published(workflow: &WorkflowRegistry::Workflow, known: &Decod
     let crossing = Options::read(&String::from_utf8_lossy(&workflow.args)).unwrap_or_default().crossing;
     (0..=u8::MAX).zip(&workflow.triggers).map(move |(index, one)| {
         let mut text = published(one.kind, &one.data, known);
-        if let Some(crossing) = crossing.filter(|crossing| crossing.trigger == index)
+        if let Some(crossing) = crossing.as_ref().filter(|crossing| crossing.trigger == index)
             && let Ok(condition) = Condition::parse(&one.data)
         {
             text +=

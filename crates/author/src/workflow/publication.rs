@@ -376,7 +376,7 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
         let problem = "with `state` or `once_per_crossing`, each run must see the result of the last one: remove it";
         return Err(ManifestError::new("overlap", problem));
     }
-    let options_wanted = options::Options { state, crossing, ..options_wanted };
+    let options_wanted = options::Options { state, crossing: crossing.map(Box::new), ..options_wanted };
     let with_name = options::Options { name: manifest.name.clone(), ..options_wanted.clone() };
     // Leaves the name out if there is no room for it.
     if let Some(written) = with_name.write(&args).filter(|written| named && written.len() <= MAX_ARGS) {
@@ -466,7 +466,7 @@ mod tests {
     fn a_crossing_names_its_trigger_and_level() {
         let manifest = with("", &format!("every = 2\n[[triggers]]\n{BELOW}\nrearm_at = -1"));
         let options = options::Options::read(&published_args(&manifest, Beside::default()).unwrap()).unwrap();
-        assert_eq!(options.crossing, Some(CrossingOption { trigger: 1, rearm_at: Some(U256::MAX.into()) }));
+        assert_eq!(options.crossing, Some(CrossingOption { trigger: 1, rearm_at: Some(U256::MAX.into()) }.into()));
         for (top, trigger, expected) in [
             ("", format!("{BELOW}\nrearm_at = -6"), "`triggers[0].rearm_at`: the condition still holds"),
             ("", format!("{BELOW}\nrearm_at = \"5%\""), "`triggers[0].rearm_at`"),

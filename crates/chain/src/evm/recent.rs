@@ -104,18 +104,23 @@ impl Recent {
     pub(crate) fn at(&self, pin: u64) -> BTreeSet<StateKey> {
         let mut keys = self.keys.lock();
         let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);
-        let guesses = keys.values().filter(|read| likely(read) && !read.is_regular(pin)).nth(GUESSED).is_none();
-        let mut fetched: Vec<(u64, StateKey)> = keys
-            .iter()
-            .filter(|(_, read)| read.is_regular(pin) || (guesses && likely(read)))
-            .map(|(key, read)| (read.last, *key))
-            .collect();
+        let (mut fetched, mut guessed) = (Vec::new(), Vec::new());
+        for (key, read) in keys.iter() {
+            if read.is_regular(pin) {
+                fetched.push((read.last, *key));
+            } else if likely(read) && guessed.len() <= GUESSED {
+                guessed.push((read.last, *key));
+            }
+        }
+        if guessed.len() <= GUESSED {
+            fetched.extend(guessed);
+        }
         for (_, key) in oldest_beyond(self.most, &mut fetched) {
             keys.remove(&key);
         }
-        // Leave capacity for this pin's reads.
+        // Leave capacity for this pin's reads. The margin keeps this pass from running at every pin.
         let kept = self.most + self.most / 2;
-        if keys.len() > kept {
+        if keys.len() > kept + self.most / 8 {
             let mut all: Vec<(u64, StateKey)> = keys.iter().map(|(key, read)| (read.last, *key)).collect();
             for (_, key) in oldest_beyond(kept, &mut all) {
                 keys.remove(&key);

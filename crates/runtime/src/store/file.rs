@@ -17,7 +17,7 @@ use crate::{owner, panics};
 
 /// The pages that a store keeps in the process's memory; the database's default is a gigabyte. Work touches the last slots' records,
 /// and the kernel caches the file, too.
-const CACHE_BYTES: usize = 64 << 20;
+const CACHE_BYTES: usize = 16 << 20;
 
 /// An open store.
 pub struct Store {

@@ -83,7 +83,7 @@ impl Workflow {
     /// Its crossing, if it has one.
     #[must_use]
     pub fn crossing(&self) -> Option<Crossing> {
-        self.options.as_ref().ok()?.crossing?.resolve(self.triggers()).ok()
+        self.options.as_ref().ok()?.crossing.as_ref()?.resolve(self.triggers()).ok()
     }
 
     /// Whether its crossing is armed, given the slots of its last success with calls, and of its last one of any kind.

@@ -45,7 +45,7 @@ impl Workflow {
     /// Its option `takes_over`.
     #[must_use]
     pub fn takeover(&self) -> Option<Takeover> {
-        self.options.as_ref().ok()?.takes_over
+        self.options.as_ref().ok()?.takes_over.as_deref().copied()
     }
 
     /// The Unix time of its oldest predecessor. A takeover reaches back no further, because the executions of versions

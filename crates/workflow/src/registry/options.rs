@@ -21,7 +21,7 @@ pub const MAX_REPLACES: usize = 16;
 /// day.
 pub const MAX_LATE_HOURS: u64 = 72;
 
-/// An author's options.
+/// An author's options. Rare ones are boxed, because an operator keeps those of every workflow.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Options {
@@ -50,13 +50,13 @@ pub struct Options {
     pub name: String,
     /// The runs that it takes over from the publications that it replaces. Invalid in the second edition.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_null")]
-    pub takes_over: Option<Takeover>,
+    pub takes_over: Option<Box<Takeover>>,
     /// Whether its runs keep [state](crate::state). Invalid in the second edition.
     #[serde(skip_serializing_if = "std::ops::Not::not", deserialize_with = "not_empty")]
     pub state: bool,
     /// The condition that fires once for each crossing. Invalid in the second edition.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
-    pub crossing: Option<CrossingOption>,
+    pub crossing: Option<Box<CrossingOption>>,
     /// Its sources of signed values, by name. Invalid in the second edition.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "not_empty")]
     pub feeds: BTreeMap<String, Source>,
@@ -78,8 +78,8 @@ pub struct Takeover {
 }
 
 /// Released operators refuse the key with any value, so `null` must not read as its absence.
-fn not_null<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Takeover>, D::Error> {
-    Takeover::deserialize(deserializer).map(Some)
+fn not_null<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Box<Takeover>>, D::Error> {
+    Box::deserialize(deserializer).map(Some)
 }
 
 /// The successes of a workflow.
@@ -212,9 +212,9 @@ mod tests {
         let earlier = Successes { count: 3, last: 1_790_000_000 };
         let options = Options {
             replaces: vec![4, 2],
-            takes_over: Some(Takeover { due_since: Some(1_790_000_060), events_since: None }),
+            takes_over: Some(Takeover { due_since: Some(1_790_000_060), events_since: None }.into()),
             state: true,
-            crossing: Some(CrossingOption { trigger: 1, rearm_at: None }),
+            crossing: Some(CrossingOption { trigger: 1, rearm_at: None }.into()),
             earlier,
             overlap: false,
             any_event: true,

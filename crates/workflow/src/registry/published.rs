@@ -142,7 +142,7 @@ impl Workflow {
         if predecessors.is_empty()
             && let Ok(Options { takes_over: Some(takeover), .. }) = &mut self.options
         {
-            *takeover = Default::default();
+            **takeover = Default::default();
         }
         self.predecessors = predecessors;
     }
@@ -288,7 +288,7 @@ impl Workflow {
         let triggers =
             Trigger::parse_all(published.triggers.iter().map(|trigger| (trigger.kind, trigger.data.as_ref())));
         let options = Options::read(&args).and_then(|options| {
-            match options.crossing.map(|crossing| crossing.resolve(triggers.as_deref().unwrap_or_default())) {
+            match options.crossing.as_ref().map(|crossing| crossing.resolve(triggers.as_deref().unwrap_or_default())) {
                 Some(Err(error)) => Err(OptionsError::Shape(format!("`crossing`: {error}"))),
                 _ => Ok(options),
             }

@@ -70,7 +70,7 @@ mod tests {
 
     fn edit(old: &Workflow, cron: &str, now: u64) -> Workflow {
         let new = scheduled(cron, now);
-        let takes_over = new.takeover_from(old, &PACE, now);
+        let takes_over = new.takeover_from(old, &PACE, now).map(Box::new);
         Workflow { options: Ok(Options { replaces: vec![1], takes_over, ..Options::default() }), ..new }
     }
 

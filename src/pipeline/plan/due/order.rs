@@ -71,10 +71,11 @@ pub fn sort<T>(
     let mut sorted: Vec<(f64, _, T)> = items.drain(..).map(position).collect();
     sorted.sort_unstable_by_key(|(_, key, _)| *key);
     if context.edition.rules().fair_order {
-        // For each payer: its only workflow, unless it has several, and the turns that it has used.
-        let mut payers: HashMap<Payer, (Option<u64>, f64)> = HashMap::new();
+        // For each payer: its only workflow, unless it has several, and the turns that its cheap and its slow ones
+        // have used. Anybody may name a sponsor, so slow scripts must not delay its other workflows.
+        let mut payers: HashMap<Payer, (Option<u64>, [f64; 2])> = HashMap::new();
         for (workflow, ..) in sorted.iter().map(|(.., item)| describe(item)) {
-            let (only, _) = payers.entry(workflow.payer(context.edition)).or_insert((Some(workflow.id), 0.0));
+            let (only, _) = payers.entry(workflow.payer(context.edition)).or_insert((Some(workflow.id), [0.0; 2]));
             *only = only.filter(|only| *only == workflow.id);
         }
         // On a full chain, processor time is not what payers compete for.
@@ -85,7 +86,8 @@ pub fn sort<T>(
             let (only, used) = payers.entry(payer).or_default();
             // One draw for each payer: the best of many workflows' positions would always come first.
             let draw = if only.is_some() { position.fraction() } else { draw(payer, context) };
-            let weight = if is_weighted { costs.weight(payer, workflow.id) as f64 } else { 1.0 };
+            let weight = if is_weighted { costs.weight(workflow.account, workflow.id) as f64 } else { 1.0 };
+            let used = &mut used[usize::from(weight > 1.0)];
             *turn = used.max(f64::from(position.is_carried)) + weight * draw;
             *used += if takes_work { weight } else { 0.0 };
         }
@@ -121,6 +123,8 @@ mod tests {
     use proptest::prelude::*;
 
     use ditto_protocol::network::Edition;
+    use ditto_protocol::paymaster::Paymaster;
+    use ditto_workflow::registry::options::Options;
 
     use super::*;
     use ditto_workflow::registry::triggers::Trigger;
@@ -172,10 +176,23 @@ mod tests {
         let workflows: Vec<Workflow> = heavy.chain((10_000..10_050).map(|id| of_payer(id, id))).collect();
         let costs = Costs::new(1);
         for workflow in &workflows[..1_000] {
-            costs.charge(workflow.payer(Edition::Three), workflow.id, Duration::from_millis(70));
+            costs.charge(workflow.account, workflow.id, Duration::from_millis(70));
         }
         for slot in 0..5 {
             assert_eq!(order(&workflows, &costs, slot)[..60].iter().filter(|id| **id >= 10_000).count(), 50);
+        }
+    }
+
+    #[test]
+    fn slow_scripts_that_name_a_sponsor_do_not_delay_its_other_accounts() {
+        let paymaster =
+            Some(Paymaster { address: Address::repeat_byte(9), verification_gas: 0, post_op_gas: 0, data: [].into() });
+        let options = Ok(Options { paymaster, ..Options::default() });
+        let sponsored = |id: u64| Workflow { options: options.clone(), ..of_payer(id, id.min(3)) };
+        let (workflows, costs) = ((0..100).map(sponsored).collect::<Vec<_>>(), Costs::new(1));
+        costs.charge(workflows[3].account, 3, Duration::from_millis(70));
+        for slot in 0..20 {
+            assert_eq!(order(&workflows, &costs, slot)[..4].iter().filter(|id| **id < 3).count(), 3);
         }
     }
 

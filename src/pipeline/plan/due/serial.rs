@@ -141,6 +141,9 @@ impl Occurrences {
             return Ok(DueState::NotNow);
         }
         let past = self.past(workflow, context).await?;
+        if let Some(last) = past.last {
+            context.hints.add(workflow, Hint::Executed(last));
+        }
         if let Some(why) = ended(workflow, &past) {
             let last = self.network.schedule().start_seconds(past.last.unwrap_or_default());
             self.ended.note(workflow.id, why, last, context.start_seconds);

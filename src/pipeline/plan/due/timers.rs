@@ -33,6 +33,7 @@ impl Occurrences {
         if is_expired
             || !workflow.has_triggers()
             || (is_serial && (workflow.options.is_err() || self.ended.contains(workflow.id)))
+            || (!is_serial && workflow.limit().is_some_and(|limit| self.executions.bitmap.are_used_up(workflow, limit)))
         {
             return None;
         }

@@ -101,6 +101,15 @@ impl Occurrences {
         workflow.events().map(|(at, event)| is_live(at, event.chain_id)).min() == Some(true)
     }
 
+    /// Stops following the events of a workflow that cannot run.
+    pub(crate) fn forget_events(&self, workflow: &Arc<Workflow>) {
+        for (at, event) in workflow.events() {
+            if let Some(index) = self.events.get(&event.chain_id) {
+                index.forget(workflow, at);
+            }
+        }
+    }
+
     fn without_logs(&self, error: &RpcError) -> Unknown {
         self.failures.explain("cannot read the logs of event triggers", error);
         Unknown

@@ -4,6 +4,7 @@
 //! reason to skip it; then it is not visited again until that reason may have ended. Needless visits are harmless.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZero;
 use std::sync::Arc;
 
 use ditto_chain::ContractsConfig;
@@ -49,8 +50,8 @@ pub(super) struct Agenda {
     target: (u64, ContractsConfig),
     entries: BTreeMap<WorkflowId, Box<Entry>>,
     pub with_feeds: BTreeMap<WorkflowId, Arc<Workflow>>,
-    /// The workflows that were removed in the last plans, each with the number of the plan before.
-    removed: BTreeMap<WorkflowId, u64>,
+    /// The workflows that were removed in the last plans, by id and the number of the plan before.
+    removed: BTreeMap<(WorkflowId, u64), Arc<Workflow>>,
     pub reads: Reads,
     /// The timer wheel: a bucket for each slot.
     timers: BTreeMap<Slot, BTreeSet<WorkflowId>>,
@@ -61,7 +62,7 @@ pub(super) struct Agenda {
     pub rotation: Rotation,
     /// Those visited in this plan. A second plan of the same slot visits them again.
     visited: Vec<WorkflowId>,
-    /// New workflows with event triggers, which begin a part at a time.
+    /// Workflows whose event triggers have yet to search their past.
     pub backlog: Backlog,
     waiting: BTreeSet<(QueryId, WorkflowId)>,
     /// By their payers' funds, because a lower base fee wakes them too.
@@ -108,7 +109,8 @@ impl Agenda {
 
     /// Whether a workflow may have been due in a recent slot, although it has no check there now.
     pub(super) fn is_uncertain(&self, id: WorkflowId) -> bool {
-        self.removed.contains_key(&id) || self.entries.get(&id).is_some_and(|entry| entry.never_sleeps)
+        self.removed.range((id, 0)..=(id, u64::MAX)).next().is_some()
+            || self.entries.get(&id).is_some_and(|entry| entry.never_sleeps)
     }
 
     /// Adds, replaces or removes a workflow.
@@ -120,7 +122,7 @@ impl Agenda {
             self.unfunded.remove(&(old.funds, id));
             self.with_feeds.remove(&id);
             self.rotation.count(old.workflow.account, -1);
-            self.removed.insert(id, self.plan);
+            self.removed.insert((id, self.plan), old.workflow.clone());
             set_timer(&mut self.timers, &mut old, None);
             old.release(&mut self.reads);
         }
@@ -128,19 +130,16 @@ impl Agenda {
         self.entries.insert(id, Box::new(Entry::new(workflow.clone())));
         self.rotation.count(workflow.account, 1);
         self.with_feeds.extend(workflow.uses_feeds().then(|| (id, workflow.clone())));
-        match workflow.events().next() {
-            Some(_) if !workflow.is_scheduled() => self.backlog.waiting.push_back(id),
-            _ => self.added.push(id),
-        }
+        self.added.push(id);
     }
 
-    /// Applies a hint of an earlier plan. `of_last` is that plan's slot, if no other plan came between.
-    pub(super) fn hint(&mut self, workflow: &Arc<Workflow>, hint: Hint, of_last: Option<Slot>, now: Now<'_>) {
+    /// Applies a hint of an earlier plan. `is_of_last` says that no other plan came between.
+    pub(super) fn hint(&mut self, workflow: &Arc<Workflow>, hint: Hint, is_of_last: bool, now: Now<'_>) {
         // A follower runs as a copy with its curator's code, which may change.
         let Some(entry) = self.entries.get_mut(&workflow.id) else { return };
         let is_own = Arc::ptr_eq(&entry.workflow, workflow);
         let Now { occurrences, context } = now;
-        let of_last = of_last.filter(|_| is_own && occurrences.is_continuous(workflow, context.slot));
+        let may_sleep = is_of_last && is_own && occurrences.is_continuous(workflow, context.slot);
         let is_soon = || {
             occurrences
                 .next_check(workflow, context.slot, context)
@@ -148,12 +147,13 @@ impl Agenda {
         };
         match hint {
             Hint::NoEvents if occurrences.follows_events(workflow) => {
-                entry.quiet = of_last.map(|slot| (slot, Slot::MAX))
+                entry.quiet = may_sleep.then_some(NonZero::<Slot>::MAX)
             }
             Hint::NoCrossing if entry.watches_crossing(&self.reads) => {
-                entry.quiet = of_last.map(|slot| (slot, Slot::MAX))
+                entry.quiet = may_sleep.then_some(NonZero::<Slot>::MAX)
             }
-            Hint::NotBefore(until) => entry.quiet = of_last.map(|slot| (slot, until)),
+            Hint::NotBefore(until) => entry.quiet = NonZero::new(until).filter(|_| may_sleep),
+            Hint::Executed(slot) => return entry.executed_in = entry.executed_in.max(slot),
             Hint::IdleScript(reads) if is_own && depends_only_on_reads(workflow, context) && is_soon() => {
                 entry.watch_script(&mut self.reads, reads, workflow.payer(context.edition));
                 entry.is_doubtful |= entry.funded_in.is_none();
@@ -168,30 +168,41 @@ impl Agenda {
 
     /// Begins a plan: wakes the workflows whose time has come, and `most` of the rotation.
     pub(super) fn begin(&mut self, Now { occurrences, context }: Now<'_>, is_repeated: bool, most: usize) {
-        let is_unfinished = |entry: &Entry| {
-            let is_awake = entry.is_waiting || (entry.evaluated_in == self.plan && entry.quiet.is_none());
-            is_awake && !occurrences.follows_events(&entry.workflow)
-        };
-        self.woken.extend(self.backlog.next_part(|id| self.entries.get(id).is_some_and(|entry| is_unfinished(entry))));
         self.plan += 1;
-        self.removed.retain(|_, plan| *plan + JUDGED_PLANS >= self.plan);
+        for ((id, _), workflow) in self.removed.extract_if(.., |(_, plan), _| plan + JUDGED_PLANS < self.plan) {
+            // A reorganisation may have undone its cancellation.
+            if !self.entries.get(&id).is_some_and(|entry| Arc::ptr_eq(&entry.workflow, &workflow)) {
+                occurrences.forget_events(&workflow);
+            }
+        }
         self.reads.watched.begin(context.slot);
         self.woken.extend(std::mem::take(&mut self.visited).into_iter().filter(|_| is_repeated));
         let later = self.timers.split_off(&(context.slot + 1));
         for (slot, ids) in std::mem::replace(&mut self.timers, later) {
             for id in ids {
-                let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.timer == Some(slot)) else { continue };
+                let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.timer == NonZero::new(slot)) else {
+                    continue;
+                };
                 entry.timer = None;
                 if entry.was_awake { &mut self.added } else { &mut self.woken }.push(id);
             }
         }
         for id in std::mem::take(&mut self.added) {
-            let Some(Entry { workflow, .. }) = self.entries.get(&id).map(Box::as_ref) else { continue };
+            let Some(Entry { workflow, evaluated_in, .. }) = self.entries.get(&id).map(Box::as_ref) else { continue };
+            if *evaluated_in == 0 && sleeps_on_events(workflow, context) {
+                self.backlog.push_new(id);
+                continue;
+            }
             // Others would miss a due time or a retry.
             let may_wait =
                 depends_only_on_reads(workflow, context) && occurrences.is_continuous(workflow, context.slot);
             if may_wait { self.rotation.push(workflow) } else { self.woken.push(id) }
         }
+        let is_unfinished = |entry: &Entry| {
+            let is_awake = entry.is_waiting || (entry.was_awake && entry.quiet.is_none());
+            is_awake && !occurrences.follows_events(&entry.workflow)
+        };
+        self.woken.extend(self.backlog.next_part(|id| self.entries.get(&id).is_some_and(|entry| is_unfinished(entry))));
         self.woken.extend(self.rotation.take(context.slot, most));
         self.woken.extend(
             self.unfunded.split_off(&(least_prefund(context).saturating_to(), 0)).into_iter().map(|(_, id)| id),
@@ -208,9 +219,9 @@ impl Agenda {
         }
     }
 
-    /// Wakes the workflows that sleep because of an evaluation in this slot or later.
+    /// Wakes the workflows whose sleep may rest on an execution in this slot or later; with 0, on any evaluation.
     pub(super) fn wake_quiet(&mut self, since: Slot) {
-        let recent = self.entries.iter().filter(|(_, entry)| entry.quiet.is_some_and(|(slot, _)| slot >= since));
+        let recent = self.entries.iter().filter(|(_, entry)| entry.quiet.is_some() && entry.executed_in >= since);
         self.wake(recent.map(|(id, _)| *id).collect::<Vec<_>>());
     }
 
@@ -239,9 +250,16 @@ impl Agenda {
         {
             self.reads.subscribers.affected(id, &old, new, &mut affected);
         }
+        let waiting = self.waiting.extract_if((id, 0)..=(id, WorkflowId::MAX), |_| true);
+        let waiting: Vec<_> = waiting.map(|(_, workflow)| workflow).collect();
+        let doubted = self.reads.watched.funds_check(id).and_then(|number| self.reads.subscribers.in_turn(id, number));
+        // A workflow that may act now must not wait for further reads. Its funds are read before it runs.
+        if let Some(workflow) = doubted.filter(|workflow| !affected.contains(workflow) && !waiting.contains(workflow)) {
+            self.entries.entry(workflow).and_modify(|entry| entry.is_doubtful = true);
+            self.woken.push(workflow);
+        }
         self.wake(affected);
-        self.woken
-            .extend(self.waiting.extract_if((id, 0)..=(id, WorkflowId::MAX), |_| true).map(|(_, workflow)| workflow));
+        self.woken.extend(waiting);
     }
 
     /// Visits the woken workflows.
@@ -258,11 +276,10 @@ impl Agenda {
         let Now { occurrences, context } = now;
         let mut visited = Visited::default();
         let next = self.entries.range(self.rechecked.saturating_add(1)..).chain(self.entries.range(..=self.rechecked));
-        let ids: Vec<WorkflowId> =
-            next.take(if self.backlog.waiting.is_empty() { count } else { 0 }).map(|(id, _)| *id).collect();
+        let ids: Vec<WorkflowId> = next.take(count).map(|(id, _)| *id).collect();
         for id in ids {
             self.rechecked = id;
-            if self.rotation.contains(id) {
+            if self.rotation.contains(id) || self.backlog.contains(id) {
                 continue;
             }
             let before = visited.checks.len();
@@ -294,9 +311,20 @@ impl Agenda {
         self.unfunded.remove(&(entry.funds, id));
         let checks = occurrences.open_checks(&entry.workflow, context);
         let mut timer = occurrences.next_check(&entry.workflow, context.slot + 1, context);
-        let skip = if checks.is_empty() { None } else { may_act(entry, &mut self.reads, self.target, now).err() };
+        let mut skip = None;
+        if !checks.is_empty() {
+            skip = may_act(entry, &mut self.reads, self.target, now).err().or_else(|| {
+                let searches =
+                    sleeps_on_events(&entry.workflow, context) && !occurrences.follows_events(&entry.workflow);
+                (searches && !self.backlog.admits(id)).then_some(Skip::Queued)
+            });
+        }
         entry.is_waiting = matches!(skip, Some(Skip::Waits(_)));
         entry.was_awake = skip.is_none() && !checks.is_empty();
+        if matches!(skip, Some(Skip::NoSession | Skip::Unfunded)) || (checks.is_empty() && timer.is_none()) {
+            occurrences.forget_events(&entry.workflow);
+            entry.quiet = None;
+        }
         match skip {
             None if entry.was_awake => {
                 entry.evaluated_in = self.plan;
@@ -305,12 +333,13 @@ impl Agenda {
             }
             None if timer.is_none_or(|next| next > context.slot + WATCH_SLOTS) => entry.release(&mut self.reads),
             None => {}
+            Some(Skip::Queued) => timer = None,
             Some(Skip::Waits(query)) => {
                 self.waiting.insert((query, id));
                 timer = None;
             }
             Some(Skip::Asleep(_)) if occurrences.is_continuous(&entry.workflow, context.slot) => {
-                timer = entry.quiet.map(|(_, until)| until).filter(|until| *until != Slot::MAX);
+                timer = entry.quiet.map(NonZero::get).filter(|until| *until != Slot::MAX);
             }
             Some(Skip::Asleep(_)) => visited.empty_runs.extend(checks.iter().map(|check| (id, check.due_slot()))),
             Some(Skip::NoSession | Skip::Unfunded) => {
@@ -330,7 +359,8 @@ impl Agenda {
 
 fn set_timer(timers: &mut BTreeMap<Slot, BTreeSet<WorkflowId>>, entry: &mut Entry, timer: Option<Slot>) {
     let id = entry.workflow.id;
-    if let Some(old) = std::mem::replace(&mut entry.timer, timer)
+    let timer = timer.map(|slot| slot.max(1));
+    if let Some(old) = std::mem::replace(&mut entry.timer, timer.and_then(NonZero::new)).map(NonZero::get)
         && timers.get_mut(&old).is_some_and(|bucket| bucket.remove(&id) && bucket.is_empty())
     {
         timers.remove(&old);
@@ -344,16 +374,16 @@ fn set_timer(timers: &mut BTreeMap<Slot, BTreeSet<WorkflowId>>, entry: &mut Entr
 fn may_act(entry: &mut Entry, reads: &mut Reads, target: (u64, ContractsConfig), now: Now<'_>) -> Result<(), Skip> {
     let Now { occurrences, context } = now;
     let workflow = &entry.workflow;
-    let has_pins = workflow.chains().all(|chain| context.pins.iter().any(|pin| pin.chain_id == chain));
+    let has_pins = has_pins(workflow, context);
     // Other schedules must record their due times at which there was nothing to do, with or without funds.
-    let needs_funds = workflow.is_serial(context.edition) && occurrences.is_continuous(workflow, context.slot);
+    let needs_funds = occurrences.is_continuous(workflow, context.slot);
     if entry.is_doubtful && needs_funds && context.edition.rules().checks_funds {
         entry.check_funding(reads, target, least_prefund(context), context)?;
     }
     if entry.never_sleeps || !has_pins {
         return Ok(());
     }
-    entry.quiet = entry.quiet.filter(|(_, until)| context.slot < *until);
+    entry.quiet = entry.quiet.filter(|until| context.slot < until.get());
     if entry.quiet.is_some() {
         return Err(Skip::Asleep(Sleep::Trigger));
     }
@@ -367,4 +397,14 @@ fn may_act(entry: &mut Entry, reads: &mut Reads, target: (u64, ContractsConfig),
 /// Whether a run that returns nothing has no other input than its reads, and no effect.
 pub(crate) fn depends_only_on_reads(workflow: &Workflow, context: &SlotContext) -> bool {
     workflow.is_serial(context.edition) && workflow.events().next().is_none() && !workflow.uses_feeds()
+}
+
+/// Whether only events make a workflow due, and the event index can follow them.
+pub(crate) fn sleeps_on_events(workflow: &Workflow, context: &SlotContext) -> bool {
+    let has_only_events = workflow.events().next().is_some() && !workflow.is_scheduled();
+    has_only_events && workflow.is_serial(context.edition) && has_pins(workflow, context)
+}
+
+fn has_pins(workflow: &Workflow, context: &SlotContext) -> bool {
+    workflow.chains().all(|chain| context.pins.iter().any(|pin| pin.chain_id == chain))
 }

@@ -1,39 +1,78 @@
-//! Starts new event triggers a part at a time. Each first searches its past, and all at once would stall every slot.
+//! Lets event triggers search their past a part at a time, because all at once would stall every slot.
 
-use std::collections::VecDeque;
+use std::collections::{HashMap, HashSet, VecDeque};
 
 use ditto_protocol::task::WorkflowId;
 
 /// The first part. Later ones grow by a quarter while they finish within a slot, and otherwise shrink by half.
 const FIRST_PART: usize = 256;
-/// This many start in every slot, even if earlier ones never finish.
+/// This many start in every slot, even if earlier ones do not finish.
 const LEAST_PART: usize = 16;
+/// Slots for which an unfinished search holds back others. Some never finish, for example with too many events.
+const COUNTED_SLOTS: u8 = 8;
 
 pub(super) struct Backlog {
-    pub waiting: VecDeque<WorkflowId>,
-    started: Vec<WorkflowId>,
+    queue: VecDeque<WorkflowId>,
+    queued: HashSet<WorkflowId>,
+    /// With the number of slots since their start.
+    started: HashMap<WorkflowId, u8>,
     part: usize,
+    /// The searches of this slot that did not wait in the queue.
+    unqueued: usize,
 }
 
 impl Default for Backlog {
     fn default() -> Self {
-        Self { waiting: VecDeque::new(), started: Vec::new(), part: FIRST_PART }
+        Self { queue: VecDeque::new(), queued: HashSet::new(), started: HashMap::new(), part: FIRST_PART, unqueued: 0 }
     }
 }
 
 impl Backlog {
+    pub(super) fn len(&self) -> usize {
+        self.queue.len()
+    }
+
+    pub(super) fn contains(&self, id: WorkflowId) -> bool {
+        self.queued.contains(&id)
+    }
+
+    /// Queues a workflow before the older ones, so that a new publication does not wait for an operator's start.
+    pub(super) fn push_new(&mut self, id: WorkflowId) {
+        if self.queued.insert(id) {
+            self.queue.push_front(id);
+        }
+    }
+
+    /// Whether a workflow may search now; otherwise it is queued. Some may do so without waiting, so that one failed
+    /// request delays nothing on a small network.
+    pub(super) fn admits(&mut self, id: WorkflowId) -> bool {
+        if self.started.contains_key(&id) {
+            return true;
+        }
+        self.unqueued += 1;
+        if self.unqueued > FIRST_PART && self.queued.insert(id) {
+            self.queue.push_back(id);
+        }
+        self.unqueued <= FIRST_PART
+    }
+
     /// The workflows that start in this slot.
-    pub(super) fn next_part(&mut self, is_unfinished: impl Fn(&WorkflowId) -> bool) -> &[WorkflowId] {
+    pub(super) fn next_part(&mut self, is_unfinished: impl Fn(WorkflowId) -> bool) -> Vec<WorkflowId> {
+        self.unqueued = 0;
         let was_full = self.started.len() >= self.part;
-        self.started.retain(is_unfinished);
+        self.started.retain(|id, slots| {
+            *slots += 1;
+            *slots <= COUNTED_SLOTS && is_unfinished(*id)
+        });
         let unfinished = self.started.len();
         if was_full {
             self.part =
                 if unfinished > self.part / 8 { self.part / 2 } else { self.part + self.part / 4 }.max(LEAST_PART);
         }
-        let count = self.part.saturating_sub(unfinished).max(LEAST_PART).min(self.waiting.len());
-        self.started.extend(self.waiting.drain(..count));
-        &self.started[unfinished..]
+        let count = self.part.saturating_sub(unfinished).max(LEAST_PART).min(self.queue.len());
+        let part: Vec<_> = self.queue.drain(..count).filter(|id| self.queued.remove(id)).collect();
+        self.started.extend(part.iter().map(|id| (*id, 0)));
+        part
     }
 }
 
@@ -41,10 +80,30 @@ impl Backlog {
 mod tests {
     use super::*;
 
+    fn backlog(count: WorkflowId) -> Backlog {
+        let mut backlog = Backlog::default();
+        (0..count).for_each(|id| backlog.push_new(id));
+        backlog
+    }
+
     #[test]
     fn parts_grow_while_they_finish_and_never_stop() {
-        let mut backlog = Backlog { waiting: (0..10_000).collect(), ..Backlog::default() };
+        let mut backlog = backlog(10_000);
         let sizes = [false, false, false, true, true, false].map(|is_stuck| backlog.next_part(|_| is_stuck).len());
         assert_eq!(sizes, [256, 320, 400, 16, 16, 125]);
+    }
+
+    #[test]
+    fn searches_that_never_finish_slow_the_others_only_for_a_while() {
+        let mut backlog = backlog(100_000);
+        assert_eq!((0..50).map(|_| backlog.next_part(|id| id >= 99_900).len()).sum::<usize>(), 100_000);
+    }
+
+    #[test]
+    fn a_new_workflow_comes_first_and_a_repeated_search_last() {
+        let mut backlog = backlog(2);
+        assert_eq!((100..358).chain([357]).filter(|id| backlog.admits(*id)).count(), FIRST_PART);
+        backlog.push_new(2);
+        assert_eq!(backlog.next_part(|_| false), [2, 1, 0, 356, 357]);
     }
 }

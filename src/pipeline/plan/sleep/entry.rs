@@ -40,6 +40,8 @@ pub(super) enum Skip {
     Unfunded,
     /// This read has no current answer yet.
     Waits(QueryId),
+    /// Its event triggers wait for their turn to search the past.
+    Queued,
 }
 
 /// The reads that a workflow depends on.
@@ -67,13 +69,15 @@ type ScriptRead = (QueryId, [u8; 32]);
 pub(super) struct Entry {
     pub workflow: Arc<Workflow>,
     /// The slot of its timer.
-    pub timer: Option<Slot>,
+    pub timer: Option<NonZero<Slot>>,
     /// The number of the last plan in which it was evaluated.
     pub evaluated_in: u64,
     /// Whether its last visit led to an evaluation.
     pub was_awake: bool,
-    /// Its evaluation in the first of these slots showed that it is not due before the second, unless it is woken.
-    pub quiet: Option<(Slot, Slot)>,
+    /// Its last evaluation showed that it is not due before this slot, unless it is woken.
+    pub quiet: Option<NonZero<Slot>>,
+    /// The slot of the last execution that an evaluation has seen, or 0.
+    pub executed_in: Slot,
     /// Whether its session and funds are checked before its triggers.
     pub is_doubtful: bool,
     /// The slot in which they last sufficed.
@@ -98,6 +102,7 @@ impl Entry {
             evaluated_in: 0,
             was_awake: false,
             quiet: None,
+            executed_in: 0,
             is_doubtful,
             funded_in: None,
             funds: 0,

@@ -42,8 +42,8 @@ use crate::config::WatchersConfig;
 use crate::observe::failures::{Failures, Work};
 use crate::pipeline::hints::{Hint, Hints, Sleep};
 use crate::pipeline::messages::SlotContext;
-pub(super) use agenda::depends_only_on_reads;
 use agenda::{Agenda, Now, Visited};
+pub(super) use agenda::{depends_only_on_reads, sleeps_on_events};
 use refresh::Refresh;
 
 /// Plans whose hints are still collected. A run may end in the slot after its own.
@@ -208,7 +208,7 @@ impl Reserved<'_> {
                     count_difference(if sleep == Sleep::Script { "script" } else { "trigger" });
                     is_wrong = true;
                 }
-                agenda.hint(&workflow, hint, (age == 0).then_some(plan.slot), now);
+                agenda.hint(&workflow, hint, age == 0, now);
             }
         }
         let last = plans.front();
@@ -227,7 +227,7 @@ impl Reserved<'_> {
             agenda.wake_quiet(0);
         } else if is_reorganised {
             // An execution may have been undone.
-            agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)));
+            agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)).max(1));
         }
         let most = scheduler.config.awake_per_second.get().saturating_mul(scheduler.slot.as_secs() as usize);
         agenda.begin(now, is_repeated, most);
@@ -263,7 +263,7 @@ impl Pass<'_> {
 
     fn report(&self) {
         let agenda = self.agenda();
-        let queued = agenda.backlog.waiting.len() + agenda.rotation.len();
+        let queued = agenda.backlog.len() + agenda.rotation.len();
         let [current, stale, unknown] = agenda.reads.watched.counts();
         let (awake, unanswered) = (self.awake.load(Ordering::Relaxed), self.unanswered.load(Ordering::Relaxed));
         let (succeeded, failed) = ((current + stale).saturating_sub(unanswered), unknown + unanswered);

@@ -9,6 +9,7 @@ use ditto_runtime::stage::Deadline;
 use futures::StreamExt;
 
 use super::answer::{Answer, read_of};
+use super::watched::LIGHT_GAS;
 use super::{Pass, count_difference};
 
 /// Local reads may begin during this part of a slot. The rest is for the workflows that act.
@@ -17,6 +18,9 @@ const LOCAL_PERCENT: u32 = 40;
 const CHUNK_GAS: u64 = FULL_GAS;
 /// Reads that wait for the node at the same time.
 const CONCURRENT: usize = 256;
+/// Calls that the mirror cannot answer have no known cost. So only this many run at once, during this part of a slot.
+const UNMETERED: usize = 8;
+const UNMETERED_PERCENT: u32 = 20;
 
 /// One chain's progress in a plan.
 pub(super) struct Refresh<'a> {
@@ -45,11 +49,14 @@ impl<'a> Refresh<'a> {
                 self.advance(pass).await;
             }
             let queue = pass.agenda().reads.watched.queue(chain);
-            let remote = match self.local_until {
-                Some(until) => self.run_locally(queue, until, pass).await,
-                None => queue.into_iter().map(|(job, _)| job).collect(),
-            };
-            poll(chain, remote, pass).await;
+            if let Some(until) = self.local_until {
+                let mut remote = self.run_locally(queue, until, pass).await;
+                pass.agenda().reads.watched.sort_by_age(chain, &mut remote);
+                let until = Deadline::after(pass.scheduler.slot * UNMETERED_PERCENT / 100);
+                poll(chain, remote, UNMETERED, until, pass).await;
+            } else {
+                poll(chain, queue.into_iter().map(|(job, _)| job).collect(), CONCURRENT, Deadline::none(), pass).await;
+            }
         }
     }
 
@@ -84,12 +91,16 @@ impl<'a> Refresh<'a> {
                         agenda.answered(job.id, Answer::local(returned), is_volatile || !is_mirrored);
                     }
                     Ran::NeedsGas => agenda.reads.watched.needs_gas(job.id),
-                    Ran::AtNode => remote.push(job),
+                    Ran::AtNode => {
+                        // Its local run may have used all its gas.
+                        agenda.reads.watched.charge(job.id, job.gas, 0, false);
+                        remote.push(job);
+                    }
                 }
             }
             pass.visit().await;
             // The reads of the workflows that this has woken do not wait behind heavy ones.
-            if queue.peek().is_some_and(|(job, _)| job.gas == FULL_GAS)
+            if queue.peek().is_some_and(|(job, _)| job.gas > LIGHT_GAS)
                 && pass.agenda().reads.watched.on(self.pin.chain_id).has_new
             {
                 pass.agenda().reads.watched.requeue(self.pin.chain_id, queue.map(|(job, _)| job.id));
@@ -100,13 +111,16 @@ impl<'a> Refresh<'a> {
     }
 }
 
-/// Asks the node. Nothing is known about the inputs of its answers, so they count for one slot.
-async fn poll(chain: u64, jobs: Vec<Job>, pass: &Pass<'_>) {
+/// Asks the node. Nothing is known about the inputs of its answers, so they count for one slot. A read that cannot
+/// begin before `until` stays stale.
+async fn poll(chain: u64, jobs: Vec<Job>, concurrent: usize, until: Deadline, pass: &Pass<'_>) {
     pass.unanswered.fetch_add(jobs.len(), Ordering::Relaxed);
     let reads = &pass.now.context.reads;
     let ask =
         |job: Job| async move { (job.id, Answer::remote(&job.query, reads.read(chain, read_of(&job.query)).await)) };
-    let mut answers = futures::stream::iter(jobs).map(ask).buffer_unordered(CONCURRENT).ready_chunks(CONCURRENT);
+    let mut jobs = jobs.into_iter();
+    let in_time = std::iter::from_fn(|| if until.expired() { None } else { jobs.next() });
+    let mut answers = futures::stream::iter(in_time).map(ask).buffer_unordered(concurrent).ready_chunks(concurrent);
     while let Some(answers) = answers.next().await.filter(|_| !pass.now.context.gate.is_void()) {
         for (id, answer) in answers {
             pass.unanswered.fetch_sub(usize::from(answer != Answer::Unknown), Ordering::Relaxed);
@@ -114,4 +128,6 @@ async fn poll(chain: u64, jobs: Vec<Job>, pass: &Pass<'_>) {
         }
         pass.visit().await;
     }
+    drop(answers);
+    pass.unanswered.fetch_sub(jobs.len(), Ordering::Relaxed);
 }

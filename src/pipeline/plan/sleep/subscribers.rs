@@ -35,7 +35,17 @@ impl Subscribers {
     }
 
     pub(super) fn has(&self, query: QueryId) -> bool {
-        self.0.range((query, Part::Whole, U256::ZERO, 0)..).next().is_some_and(|key| key.0 == query)
+        self.of(query).next().is_some()
+    }
+
+    /// One of a read's subscribers. Consecutive numbers reach all of them.
+    pub(super) fn in_turn(&self, query: QueryId, number: usize) -> Option<WorkflowId> {
+        self.of(query).nth(number.checked_rem(self.of(query).count())?)
+    }
+
+    /// A read's subscribers, with duplicates.
+    fn of(&self, query: QueryId) -> impl Iterator<Item = WorkflowId> {
+        self.0.range((query, Part::Whole, U256::ZERO, 0)..).take_while(move |key| key.0 == query).map(|key| key.3)
     }
 
     /// Appends the workflows for which the new answer may mean something else than the old one.

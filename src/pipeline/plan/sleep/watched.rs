@@ -14,7 +14,12 @@ use ditto_protocol::paymaster::Payer;
 use super::answer::Answer;
 
 /// The gas with which a call runs first: enough for a lending pool's health factor. A call that needs more is heavy.
-const LIGHT_GAS: u64 = 300_000;
+pub(super) const LIGHT_GAS: u64 = 300_000;
+/// A call that runs out of gas gets this many times as much, so that it does not wait behind far heavier ones.
+const GAS_STEP: u64 = 5;
+/// Funds are checked again when a read has used this much gas, or about a tenth of a second. Otherwise one deposit could
+/// move from payer to payer.
+const GAS_PER_FUNDS_CHECK: u64 = 100_000_000;
 /// The assumed gas of a read that has not run yet.
 const USUAL_GAS: u64 = 30_000;
 /// A payer's allowance of mirrored state: this many entries, and one more for each 0.001 ether of its funds.
@@ -28,7 +33,10 @@ struct Watch {
     payer: Payer,
     /// The gas of its last run.
     gas: u64,
-    is_heavy: bool,
+    /// The gas limit of its next run.
+    limit: u64,
+    /// The gas of all its runs.
+    spent: u64,
     /// The state entries that count against its payer's allowance.
     entries: usize,
 }
@@ -96,7 +104,7 @@ impl Watched {
             on_chain.ids.insert(query.clone(), id);
             on_chain.stale.insert(id, self.slot);
             on_chain.has_new = true;
-            let watch = Watch { chain, query, answer, payer, gas: USUAL_GAS, is_heavy: false, entries: 0 };
+            let watch = Watch { chain, query, answer, payer, gas: USUAL_GAS, limit: LIGHT_GAS, spent: 0, entries: 0 };
             self.watches.insert(id, Box::new(watch));
             return id;
         };
@@ -130,7 +138,7 @@ impl Watched {
     }
 
     pub(super) fn is_heavy(&self, id: QueryId) -> bool {
-        self.watches.get(&id).is_some_and(|watch| watch.is_heavy)
+        self.watches.get(&id).is_some_and(|watch| watch.limit > LIGHT_GAS)
     }
 
     /// Records a chain's changes up to the slot's pin. Without a list, any answer may have changed.
@@ -165,16 +173,13 @@ impl Watched {
         let mut used: HashMap<Payer, u64> = HashMap::default();
         for (cost, _, watch) in &mut queue {
             let used = used.entry(watch.payer).or_default();
-            // A heavy read never overtakes the first light reads of other payers.
-            *cost = *used + if watch.is_heavy { LIGHT_GAS + *cost } else { watch.gas.midpoint(*cost) };
+            // A heavy read never overtakes the first light reads of other payers, and lighter heavy ones only slowly.
+            let is_heavy = watch.limit > LIGHT_GAS;
+            *cost = *used + if is_heavy { LIGHT_GAS + (watch.gas * *cost).isqrt() } else { watch.gas.midpoint(*cost) };
             *used += watch.gas;
         }
         queue.sort_by_key(|(turn, ..)| *turn);
-        let job = |id, watch: &Watch| Job {
-            id,
-            query: watch.query.clone(),
-            gas: if watch.is_heavy { FULL_GAS } else { LIGHT_GAS },
-        };
+        let job = |id, watch: &Watch| Job { id, query: watch.query.clone(), gas: watch.limit };
         queue.into_iter().map(|(_, id, watch)| (job(id, watch), watch.gas)).collect()
     }
 
@@ -184,10 +189,11 @@ impl Watched {
         ids.for_each(|id| _ = tried.remove(&id));
     }
 
-    /// Gives a call all its gas from now on, and another turn in this slot.
+    /// Gives a call more gas from now on, and another turn in this slot.
     pub(super) fn needs_gas(&mut self, id: QueryId) {
         if let Some(watch) = self.watches.get_mut(&id) {
-            (watch.is_heavy, watch.gas) = (true, FULL_GAS);
+            watch.limit = FULL_GAS.min(GAS_STEP * watch.limit);
+            watch.gas = watch.limit;
             self.chains.entry(watch.chain).or_default().tried.remove(&id);
         }
     }
@@ -208,8 +214,23 @@ impl Watched {
         let watch = self.watches.get_mut(&id)?;
         let chain = self.chains.entry(watch.chain).or_default();
         chain.stale.remove(&id);
+        watch.spent += watch.gas;
         chain.volatile.extend(is_volatile.then_some(id));
         Some((std::mem::replace(&mut watch.answer, answer), &watch.answer))
+    }
+
+    /// The number of the check of funds that a read's last run makes due, if any.
+    pub(super) fn funds_check(&self, id: QueryId) -> Option<usize> {
+        let watch = self.watches.get(&id)?;
+        // The offset spreads the checks of reads that began together.
+        let spent = watch.spent + id * USUAL_GAS;
+        (spent % GAS_PER_FUNDS_CHECK < watch.gas).then_some((spent / GAS_PER_FUNDS_CHECK) as usize)
+    }
+
+    /// Puts first the reads that have been stale the longest.
+    pub(super) fn sort_by_age(&mut self, chain: u64, jobs: &mut [Job]) {
+        let stale = &self.on(chain).stale;
+        jobs.sort_by_cached_key(|job| stale.get(&job.id).copied());
     }
 
     /// The number of reads with a current answer, of stale ones, and of those whose chain has not advanced.
@@ -246,6 +267,34 @@ mod tests {
         let cheap: Vec<QueryId> =
             (0..30).map(|number| watch(&mut watched, 20_000 + number, 5_000 + number % 10)).collect();
         assert!(watched.queue(1)[..30].iter().all(|(job, _)| cheap.contains(&job.id)));
+    }
+
+    #[test]
+    fn a_somewhat_heavy_read_comes_before_the_heaviest_although_they_have_waited() {
+        let mut watched = Watched::default();
+        for number in 0..10_000 {
+            let id = watch(&mut watched, number, number % 1_000);
+            (0..3).for_each(|_| watched.needs_gas(id));
+        }
+        // The time in which one core runs each of them once.
+        watched.begin(370);
+        let id = watch(&mut watched, 20_000, 5_000);
+        watched.needs_gas(id);
+        let queue = watched.queue(1);
+        assert_eq!((queue[0].0.id, queue[0].0.gas, queue[1].0.gas), (id, 1_500_000, FULL_GAS));
+    }
+
+    #[test]
+    fn funds_are_checked_in_proportion_to_gas() {
+        let mut watched = Watched::default();
+        let checks = [USUAL_GAS, 25_000_000].map(|gas| {
+            let id = watch(&mut watched, gas, 1);
+            watched.charge(id, gas, 1, false);
+            (0..100)
+                .filter(|_| watched.answered(id, Answer::Unknown, true).is_some() && watched.funds_check(id).is_some())
+                .count()
+        });
+        assert_eq!(checks, [0, 25]);
     }
 
     #[test]

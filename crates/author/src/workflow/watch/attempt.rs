@@ -205,7 +205,8 @@ fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Proj
     manifest.triggers = triggers.map(published).collect();
     manifest.feeds = found.options().feeds;
     (manifest.state, manifest.session_key) = (options.state, Some(workflow.sessionKey));
-    if let Some(table) = options.crossing.and_then(|crossing| manifest.triggers.get_mut(usize::from(crossing.trigger)))
+    if let Some(table) =
+        options.crossing.as_ref().and_then(|crossing| manifest.triggers.get_mut(usize::from(crossing.trigger)))
     {
         table.once_per_crossing = Some(true);
     }

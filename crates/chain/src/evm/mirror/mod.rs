@@ -77,16 +77,16 @@ pub struct Mirror {
     trace_from: usize,
     /// The first block that may be traced.
     next_trace: u64,
-    /// The slots that the spot checks have yet to reach.
-    unchecked: Vec<(Address, U256)>,
+    /// The position of the next spot check among the slots.
+    checked: usize,
     /// The steps that have begun since the last one that finished.
     unfinished: u32,
 }
 
 impl Mirror {
     pub(crate) fn new(evm: Option<Arc<Evm>>, endpoints: Endpoints, trace_from: usize) -> Self {
-        let (state, read_sets, unchecked) = Default::default();
-        Self { evm, endpoints, at: None, state, read_sets, trace_from, next_trace: 0, unchecked, unfinished: 0 }
+        let (state, read_sets) = Default::default();
+        Self { evm, endpoints, at: None, state, read_sets, trace_from, next_trace: 0, checked: 0, unfinished: 0 }
     }
 
     /// The number of mirrored accounts, codes and storage slots.
@@ -183,10 +183,8 @@ impl Mirror {
     async fn reload(&mut self, evm: &Evm, source: &Source, pin: BlockNumHash) -> Option<(Layer, bool)> {
         let written = self.written(evm, source, pin).await;
         if let Some(written) = &written {
-            if self.unchecked.is_empty() {
-                self.unchecked.extend(self.state.read().slots.keys());
-            }
-            let sample = self.unchecked.split_off(self.unchecked.len().saturating_sub(SPOT_CHECKS));
+            let sample: Vec<_> = self.state.read().slots.keys().skip(self.checked).take(SPOT_CHECKS).copied().collect();
+            self.checked = if sample.len() < SPOT_CHECKS { 0 } else { self.checked + SPOT_CHECKS };
             let keys = {
                 let state = self.state.read();
                 keys(&state, written.iter().chain(&sample).filter(|slot| state.slots.contains_key(*slot)))

@@ -25,8 +25,6 @@ use watches::{Known, Watches};
 /// Blocks between two rereads of all recent blocks. Groups that are too large for a filter are left out, because their
 /// answers would be too.
 const REREAD_BLOCKS: u64 = 16;
-/// Blocks between two searches for the triggers of cancelled workflows.
-const SWEEP_BLOCKS: u64 = 4_096;
 
 pub(super) struct EventIndex {
     node: Batcher,
@@ -97,9 +95,6 @@ impl EventIndex {
                 None => watches.detach_group(group, after),
             }
         }
-        if tip.number / SWEEP_BLOCKS != pin.number / SWEEP_BLOCKS {
-            watches.sweep();
-        }
         watches.tip = Some(pin);
         Ok(())
     }
@@ -115,6 +110,11 @@ impl EventIndex {
     /// Whether new blocks are matched against a trigger.
     pub(super) fn is_live(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
         self.watches.lock().is_live(workflow, index)
+    }
+
+    /// Drops a trigger, which then has to search its past again.
+    pub(super) fn forget(&self, workflow: &Arc<Workflow>, index: u8) {
+        self.watches.lock().forget(workflow, index);
     }
 
     /// The workflows with a trigger whose events have changed since the last call, or that is no longer live.

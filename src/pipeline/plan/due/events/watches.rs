@@ -1,7 +1,7 @@
 //! The waiting events of one chain's triggers, and the lookup from a log to the triggers that it may match.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
@@ -37,11 +37,16 @@ pub(super) struct Known {
 }
 
 struct Watch {
-    workflow: Weak<Workflow>,
-    filter: EventFilter,
+    workflow: Arc<Workflow>,
     known: Known,
     /// Whether new blocks are matched against it. Then its events are known up to the tip.
     is_live: bool,
+}
+
+impl Watch {
+    fn filter(&self, index: u8) -> Option<&EventFilter> {
+        self.workflow.events().find(|(at, _)| *at == index).map(|(_, filter)| filter)
+    }
 }
 
 #[derive(Default)]
@@ -62,10 +67,7 @@ pub(super) struct Watches {
 impl Watches {
     fn get(&self, workflow: &Arc<Workflow>, index: u8) -> Option<&Watch> {
         // After a reorganisation, the id may belong to another workflow.
-        self.watches
-            .get(&(workflow.id, index))
-            .map(Box::as_ref)
-            .filter(|watch| watch.workflow.as_ptr() == Arc::as_ptr(workflow))
+        self.watches.get(&(workflow.id, index)).map(Box::as_ref).filter(|watch| Arc::ptr_eq(&watch.workflow, workflow))
     }
 
     pub(super) fn len(&self) -> usize {
@@ -89,10 +91,10 @@ impl Watches {
     pub(super) fn keep(&mut self, workflow: &Arc<Workflow>, (index, filter): (u8, &EventFilter), known: Known) {
         let id = (workflow.id, index);
         let is_live = self.tip.is_some_and(|tip| tip.number == known.to);
-        let is_unchanged = is_live && !self.changed.contains(&workflow.id);
-        self.remove(id);
-        if is_unchanged {
-            self.changed.remove(&workflow.id);
+        if is_live {
+            self.remove_silently(id)
+        } else {
+            self.remove(id)
         }
         self.make_room();
         self.live += usize::from(is_live);
@@ -101,8 +103,7 @@ impl Watches {
             self.groups.entry(group).or_default().extend(values.iter().map(|value| (*value, id)));
         }
         self.bytes += size(&known.logs);
-        self.watches
-            .insert(id, Watch { workflow: Arc::downgrade(workflow), filter: filter.clone(), known, is_live }.into());
+        self.watches.insert(id, Watch { workflow: workflow.clone(), known, is_live }.into());
     }
 
     /// The requests that find the logs of all live triggers in these blocks.
@@ -126,7 +127,8 @@ impl Watches {
         let ids: Vec<TriggerId> = members.range((*value, (0, 0))..=(*value, LAST)).map(|(_, id)| *id).collect();
         for id in ids {
             let Some(watch) = self.watches.get_mut(&id) else { continue };
-            if !watch.filter.matches(log.address, &log.topics) || log.block_number <= watch.known.after {
+            let matches = watch.filter(id.1).is_some_and(|filter| filter.matches(log.address, &log.topics));
+            if !matches || log.block_number <= watch.known.after {
                 continue;
             }
             let position = |log: &Event| (log.block_number, log.log_index);
@@ -135,6 +137,8 @@ impl Watches {
                 self.detach(id, log.block_number - 1);
             } else {
                 self.bytes += log.bytes();
+                // Most triggers have one event, and a vector would begin with room for four.
+                watch.known.logs.reserve_exact(usize::from(watch.known.logs.is_empty()));
                 watch.known.logs.insert(index, log.clone());
                 self.changed.insert(id.0);
             }
@@ -149,7 +153,8 @@ impl Watches {
     /// Forgets the events after a block, which a reorganisation may have replaced.
     pub(super) fn rewind(&mut self, to: u64) {
         // The time at which these begin may now belong to another block.
-        self.remove_if(|watch| watch.known.after > to);
+        let moved = self.watches.iter().filter(|(_, watch)| watch.known.after > to).map(|(id, _)| *id);
+        moved.collect::<Vec<_>>().into_iter().for_each(|id| self.remove(id));
         for ((workflow, _), watch) in &mut self.watches {
             let known = &mut watch.known;
             self.changed.extend(known.logs.last().filter(|log| log.block_number > to).map(|_| *workflow));
@@ -158,14 +163,19 @@ impl Watches {
         }
     }
 
-    /// Forgets the triggers of cancelled workflows.
-    pub(super) fn sweep(&mut self) {
-        self.remove_if(|watch| watch.workflow.strong_count() == 0);
+    /// Drops a trigger, without reporting that as a change.
+    pub(super) fn forget(&mut self, workflow: &Arc<Workflow>, index: u8) {
+        if self.get(workflow, index).is_some() {
+            self.remove_silently((workflow.id, index));
+        }
     }
 
-    fn remove_if(&mut self, is_gone: impl Fn(&Watch) -> bool) {
-        let gone = self.watches.iter().filter(|(_, watch)| is_gone(watch)).map(|(id, _)| *id);
-        gone.collect::<Vec<_>>().into_iter().for_each(|id| self.remove(id));
+    fn remove_silently(&mut self, id: TriggerId) {
+        let was_changed = self.changed.contains(&id.0);
+        self.remove(id);
+        if !was_changed {
+            self.changed.remove(&id.0);
+        }
     }
 
     /// Stops matching new blocks against a trigger, whose events are complete up to block `to`.
@@ -177,7 +187,7 @@ impl Watches {
             self.changed.insert(id.0);
         }
         (watch.is_live, watch.known.to) = (false, to);
-        let (key, values) = group_of(&watch.filter);
+        let Some((key, values)) = watch.filter(id.1).map(group_of) else { return };
         let Some(group) = self.groups.get_mut(&key) else { return };
         values.iter().for_each(|value| _ = group.remove(&(*value, id)));
         if group.is_empty() {

@@ -11,7 +11,7 @@ const STEP: u64 = 6;
 /// Fires above 100, and re-arms at 90.
 fn crossing(others: Vec<(u8, Vec<u8>)>) -> Arc<Workflow> {
     let crossing = Some(CrossingOption { trigger: 0, rearm_at: Some(U256::from(90).into()) });
-    let options = Ok(Options { crossing, ..Options::default() });
+    let options = Ok(Options { crossing: crossing.map(Box::new), ..Options::default() });
     Arc::new(Workflow { options, ..workflow([vec![above(100)], others].concat()) })
 }
 

@@ -17,7 +17,7 @@ fn second() -> NetworkConfig {
 /// The next version of a workflow, published in time for slot 400. Its first turn is slot 405.
 fn corrected(old: &Workflow) -> Arc<Workflow> {
     let published_at = GENESIS + 400 * SLOT_SECONDS - 1;
-    let takes_over = old.takeover_from(old, &pace(), published_at);
+    let takes_over = old.takeover_from(old, &pace(), published_at).map(Box::new);
     let options = Ok(Options { replaces: vec![ID], takes_over, ..Options::default() });
     Arc::new(Workflow { id: ID + 1, published_at, options, predecessors: vec![old.publication()], ..old.clone() })
 }

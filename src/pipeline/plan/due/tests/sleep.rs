@@ -66,14 +66,45 @@ async fn skipping_never_changes_what_is_due() {
 
 #[tokio::test]
 async fn no_condition_runs_without_a_session_and_funds() {
-    let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![above(0)]))]);
-    *bench.chain() = Chain { oracle: vec![(0, 1)], session_from: 604, deposit_from: 608, ..Chain::default() };
-    let operator = bench.operator_of(newest(), 1);
-    for slot in 300..305 {
+    for overlap in [false, true] {
+        let options = Ok(Options { overlap, ..Options::default() });
+        let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { options, ..workflow(vec![above(0)]) })]);
+        *bench.chain() = Chain { oracle: vec![(0, 1)], session_from: 604, deposit_from: 608, ..Chain::default() };
+        let operator = bench.operator_of(newest(), 1);
+        for slot in 300..305 {
+            assert!(operator.all_candidates(slot, &workflows).await.is_empty());
+        }
+        assert_eq!(bench.chain().oracle_calls, 0);
+        assert_eq!(operator.all_candidates(305, &workflows).await[0].occurrence.slot, 305);
+    }
+}
+
+#[tokio::test]
+async fn a_reorganisation_wakes_only_the_sleepers_that_executed() {
+    let bench = Bench::new();
+    *bench.chain() = Chain { logs: vec![(300, 0)], executed: vec![(295, 591, true)], ..Chain::default() };
+    let of_topic = |topic| Arc::new(Workflow { id: ID + u64::from(topic), ..workflow(vec![event(Some(topic))]) });
+    let (operator, workflows) = (bench.operator_of(newest(), 1), [0, 1, 2].map(of_topic));
+    for slot in 300..303 {
         assert!(operator.all_candidates(slot, &workflows).await.is_empty());
     }
-    assert_eq!(bench.chain().oracle_calls, 0);
-    assert_eq!(operator.all_candidates(305, &workflows).await.len(), 1);
+    bench.chain().fork = (590, 1);
+    bench.chain().executed.clear();
+    let awake = operator.awake(&workflows, &operator.context(303)).await;
+    assert_eq!(awake.iter().map(|check| check.workflow.id).collect::<Vec<_>>(), [ID]);
+}
+
+#[tokio::test]
+async fn the_logs_of_an_expired_or_cancelled_trigger_are_no_longer_requested() {
+    for (valid_until, cancelled_in) in [(GENESIS + 303 * SLOT_SECONDS, Slot::MAX), (0, 302)] {
+        let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { valid_until, ..workflow(vec![event(None)]) })]);
+        let (operator, mut searched) = (bench.operator_of(newest(), 1), Vec::new());
+        for slot in 300..308 {
+            operator.all_candidates(slot, if slot < cancelled_in { &workflows } else { &[] }).await;
+            searched.extend((std::mem::take(&mut bench.chain().event_searches) > 0).then_some(slot));
+        }
+        assert_eq!(searched, [300, 301, 302, 303]);
+    }
 }
 
 /// The hint of a run that read this value of the oracle.

@@ -170,7 +170,7 @@ impl Plan {
         }
         if let Some(old) = self.replaced.last() {
             let (takeover, warning) = succession::takeover(network, old, &self.wanted.workflow, known).await?;
-            options.takes_over = takeover;
+            options.takes_over = takeover.map(Box::new);
             self.warnings.extend(warning);
         }
         let args = options.write(&args).filter(|args| args.len() <= publication::MAX_ARGS);
