@@ -17,7 +17,7 @@ use crate::pipeline::messages::{JudgeInput, ValueInput};
 #[allow(clippy::too_many_arguments)] // called once, by the pipeline
 /// Reads the network's events until it ends. Proposals are decoded and sent to the judge. Gossiped votes are for
 /// the aggregator: they are forwarded, and also given to the standby in this process.
-pub async fn listen(
+pub(crate) async fn forward(
     mut events: mpsc::Receiver<Event>,
     transport: Arc<dyn Transport>,
     sets: AcceptedSets,
@@ -26,7 +26,7 @@ pub async fn listen(
     standby: Feed,
     internal: stake::Feed,
     offers: Arc<Offers>,
-    values: Outbox<ValueInput>,
+    values: Option<Outbox<ValueInput>>,
     stopping: CancellationToken,
 ) {
     loop {
@@ -83,7 +83,9 @@ pub async fn listen(
                 transport.report(token, offers.hear(&bytes, role));
             }
             Some(Event::Gossip { topic: Topic::Feeds, bytes, token, .. }) => {
-                values.offer_now(ValueInput::Gossiped { bytes, token }, Deadline::none());
+                if let Some(values) = &values {
+                    values.offer_now(ValueInput::Gossiped { bytes, token }, Deadline::none());
+                }
             }
             Some(Event::Vote { bytes, from, role, reply }) => standby.direct(bytes, from, role, reply),
             // The network logs both events itself.
@@ -96,6 +98,23 @@ pub async fn listen(
             Some(Event::PeerLost { .. }) => {}
         }
     }
+}
+
+// Released signature, without feeds.
+#[doc(hidden)]
+#[allow(clippy::too_many_arguments)]
+pub async fn listen(
+    events: mpsc::Receiver<Event>,
+    transport: Arc<dyn Transport>,
+    sets: AcceptedSets,
+    judge: Outbox<JudgeInput>,
+    collectors: mpsc::Sender<[u8; 20]>,
+    standby: Feed,
+    internal: stake::Feed,
+    offers: Arc<Offers>,
+    stopping: CancellationToken,
+) {
+    forward(events, transport, sets, judge, collectors, standby, internal, offers, None, stopping).await;
 }
 
 /// Reject undecodable votes, which penalises the sender. Ignore votes of unknown members: another node may know
@@ -178,7 +197,6 @@ mod tests {
             Feed::none(),
             stake::Feed::new(certify),
             Offers::new(nowhere.clone(), AcceptedSets::new(), clock),
-            pipeline.queue("feeds", &StageConfig::waiting(2, 1)).0,
             CancellationToken::new(),
         )
         .await;

@@ -406,7 +406,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         None => stake::Feed::none(),
     };
     pipeline.source("gossip", |stopping| {
-        gossip::listen(events, transport, admitted, judge, arrived, feed, internal, offers, values, stopping)
+        gossip::forward(events, transport, admitted, judge, arrived, feed, internal, offers, Some(values), stopping)
     });
     Ok(pipeline)
 }
