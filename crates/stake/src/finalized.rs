@@ -43,6 +43,15 @@ impl L1Block {
         Ok(l1.ask_for::<RawBlock>(tag).await?.into())
     }
 
+    /// Reads the newest block.
+    ///
+    /// # Errors
+    /// When there is no answer.
+    pub async fn latest(l1: &Rpc) -> Result<Self, RpcError> {
+        let tag = Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]));
+        Ok(l1.ask_for::<RawBlock>(tag).await?.into())
+    }
+
     /// Reads a block by its number.
     ///
     /// # Errors

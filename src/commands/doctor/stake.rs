@@ -21,7 +21,8 @@ const SECTION: &str = "stake";
 pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, heads: &Heads) {
     let Some(stake) = &config.stake else { return };
     if let Some((rpc, l1)) = l1(findings, config, stake).await {
-        registration(findings, &l1, keys);
+        let latest = async { L1State::read(&rpc, stake.governance, L1Block::latest(&rpc).await?).await }.await;
+        registration(findings, &l1, latest.as_ref().unwrap_or(&l1), keys);
         if let Some(keys) = keys {
             signer(findings, &rpc, stake.governance, &l1, keys).await;
         }
@@ -115,8 +116,8 @@ async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfi
     }
 }
 
-/// Whether this operator is registered on L1, and its power.
-fn registration(findings: &mut Findings, l1: &L1State, keys: Option<&NodeKeys>) {
+/// Whether this operator is registered on L1, and its power. Only the finalized state counts.
+fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: Option<&NodeKeys>) {
     let what = "registration on L1";
     let Some(keys) = keys else { return findings.skip(SECTION, what, "needs the right keys") };
     let own = own_key(&keys.consensus.public());
@@ -124,9 +125,14 @@ fn registration(findings: &mut Findings, l1: &L1State, keys: Option<&NodeKeys>) 
         let fix = "It was slashed, or governance excluded it. Ask the network's governance.";
         return findings.fail(SECTION, what, "barred: this operator is jailed, and no set takes it in", fix);
     }
-    match l1.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power) {
+    let power = |state: &L1State| state.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power);
+    match power(l1) {
+        None | Some(0) if power(latest) > Some(0) => {
+            let fix = "Wait until L1 finalizes the block, which takes about 15 minutes on Ethereum.";
+            findings.warn(SECTION, what, "its stake gives power, but is not finalized yet", fix);
+        }
         None => {
-            let fix = "This is expected after `stake leave`, and until `stake join` is finalized. \
+            let fix = "This is expected after `stake leave`. \
                        If this operator has joined there and not left, `keys.consensus` is probably the wrong key: restore the registered one. \
                        A new operator begins with `ditto-operator stake register`.";
             findings.fail(SECTION, what, "AvsGovernance knows no operator with this consensus key", fix);
@@ -205,8 +211,8 @@ mod tests {
         let own = own_key(&keys.consensus.public());
         let block = L1Block { number: 1, hash: B256::ZERO, timestamp: 1 };
         let findings_for = |stakes: Vec<Stake>, barred: Vec<B256>| {
-            let mut findings = Findings::default();
-            registration(&mut findings, &L1State { block, members: 4, stakes, barred }, Some(&keys));
+            let (mut findings, state) = (Findings::default(), L1State { block, members: 4, stakes, barred });
+            registration(&mut findings, &state, &state, Some(&keys));
             let found = findings.list().remove(0);
             (found.status, found.detail)
         };
@@ -216,5 +222,11 @@ mod tests {
         assert_eq!(findings_for(stake(own, 0), vec![]).0, Status::Fail);
         assert_eq!(findings_for(stake(B256::ZERO, 250), vec![]).0, Status::Fail, "somebody else");
         assert!(findings_for(stake(own, 250), vec![own]).1.contains("barred"));
+
+        let [finalized, latest] =
+            [vec![], stake(own, 250)].map(|stakes| L1State { block, members: 4, stakes, barred: vec![] });
+        let mut findings = Findings::default();
+        registration(&mut findings, &finalized, &latest, Some(&keys));
+        assert_eq!(findings.list()[0].status, Status::Warn);
     }
 }
