@@ -19,6 +19,12 @@ use ditto_operator::commands::trace::{self, TraceOptions};
 use ditto_operator::commands::worker::{self, WorkerOptions};
 use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, stake, status, top};
 use ditto_operator::observe::metrics;
+use ditto_sandbox::HostAllocator;
+use mimalloc::MiMalloc;
+
+/// Stages free what other threads allocated, which costs the C library's allocator a fifth of the operator's time.
+#[global_allocator]
+static ALLOCATOR: HostAllocator<MiMalloc> = HostAllocator(MiMalloc);
 
 /// Operator of the Ditto network
 #[derive(Parser)]

@@ -23,6 +23,18 @@ const V8X: Package = Package {
 /// `unchanged.c` includes the fourth source file, `quickjs.c`.
 const QUICKJS_SOURCES: [&str; 3] = ["libregexp.c", "libunicode.c", "dtoa.c"];
 
+/// Changes to the copied sources, as file, text and replacement. They make forks cheaper, and change no verdict.
+const EDITS: [(&str, &str, &str); 2] = [
+    // Linking a workflow would resolve all imports within the SDK again.
+    (
+        "src/quickjs/module.rs",
+        "!visited.insert(handle_key(m))",
+        "v8__Module__GetStatus(m) == ModuleStatus::Evaluated || !visited.insert(handle_key(m))",
+    ),
+    // The lockdown removes `Temporal`, but its polyfill would still take half of the zygote's memory.
+    ("src/quickjs/core.rs", "super::temporal::install(ctx, global);", ""),
+];
+
 fn main() -> ExitCode {
     match build() {
         Ok(()) => ExitCode::SUCCESS,
@@ -44,13 +56,13 @@ fn build() -> Result<(), Box<dyn Error>> {
     fs::write(out.join("bc_embed.rs"), "pub static EMBEDDED_BC: &[u8] = &[];")?;
 
     compile_c(&sources.join(QUICKJS));
-    for path in ["build.rs", "accessed.c", "no_wasm.c", "unchanged.c"] {
+    for path in ["build.rs", "accessed.c", "immortal.c", "immortal.h", "no_wasm.c", "unchanged.c"] {
         println!("cargo:rerun-if-changed={path}");
     }
     Ok(())
 }
 
-/// Copies the files unchanged, except that `lib.rs` loses its inner attributes, which `include!` does not accept.
+/// Copies the files and applies [`EDITS`]. `lib.rs` loses its inner attributes, which `include!` does not accept.
 fn copy_sources(from: &Path, to: &Path) -> Result<(), Box<dyn Error>> {
     for file in V8X.files(from)? {
         let target = to.join(&file);
@@ -58,10 +70,30 @@ fn copy_sources(from: &Path, to: &Path) -> Result<(), Box<dyn Error>> {
         // `fs::copy` would keep the permissions of a read-only cache, and the next build could not overwrite the file.
         fs::write(target, fs::read(from.join(file))?)?;
     }
+    for (file, text, replacement) in EDITS {
+        let source = fs::read_to_string(to.join(file))?;
+        if source.matches(text).count() != 1 {
+            return Err(format!("v8x's {file} does not contain `{text}` exactly once").into());
+        }
+        fs::write(to.join(file), source.replace(text, replacement))?;
+    }
+    let quickjs = to.join(QUICKJS).join("quickjs.c");
+    fs::write(&quickjs, with_immortals(fs::read_to_string(&quickjs)?))?;
     let root = to.join("src/lib.rs");
     let source = fs::read_to_string(&root)?;
     let items: Vec<&str> = source.lines().filter(|line| !line.starts_with("//!") && !line.starts_with("#![")).collect();
     Ok(fs::write(root, items.join("\n"))?)
+}
+
+/// Makes QuickJS count references with the macros of `immortal.h`. These are its names for the types that can be immortal.
+fn with_immortals(source: String) -> String {
+    ["p", "sh", "str", "b", "var_ref", "ctx"].into_iter().fold(source, |source, name| {
+        let (count, release) = (format!("JS_REF_COUNT({name})"), format!("DITTO_RELEASE({name})"));
+        source
+            .replace(&format!("{count}++;"), &format!("DITTO_RETAIN({name});"))
+            .replace(&format!("{count}--;"), &format!("{release};"))
+            .replace(&format!("--{count}"), &release)
+    })
 }
 
 fn compile_c(quickjs: &Path) {

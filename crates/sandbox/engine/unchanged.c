@@ -3,6 +3,7 @@
  * 64-bit words, and `ditto_unchanged` does so again and compares. In JavaScript, this would take as long as a short run.
  *
  * QuickJS has no interface for it, so this file is compiled together with QuickJS. */
+#include "immortal.h"
 #include "quickjs.c"
 
 /* Maximum number of objects: scanning more would take longer than a fork. */
@@ -270,3 +271,4 @@ bool ditto_idle(const JSValue *context)
 }
 
 #include "accessed.c"
+#include "immortal.c"

@@ -1,8 +1,8 @@
 //! Removes privileges from zygote, template and run before they touch untrusted code.
 //!
 //! System call filters are layered, because attaching one costs time in every process. The zygote attaches the long
-//! allow-list once, and its forks inherit it. A run adds a short deny-list, so that only `CHILD` remains. A
-//! template adds one that also leaves `TEMPLATE`, and its runs add another that removes those calls. Every layer
+//! allow-list once, and its forks inherit it. A run adds a short one, so that only `CHILD` remains. A
+//! template adds a deny-list that also leaves `TEMPLATE`, and its runs add another that removes those calls. Every layer
 //! kills the process on a violation. Memory can never become executable.
 
 use std::{
@@ -88,7 +88,7 @@ const TEMPLATE: [libc::c_long; 8] = [
 const TEMPLATE_DESCRIPTORS: u64 = 2;
 
 fn filter(calls: impl Iterator<Item = libc::c_long>) -> Result<BpfProgram, ConfineError> {
-    let mut rules: BTreeMap<i64, Vec<SeccompRule>> = calls.map(|call| (call, Vec::new())).collect();
+    let mut rules = listed(calls);
     // The third argument is the protection: any value with PROT_EXEC does not match, and so kills the process.
     let executable = SeccompCmpOp::MaskedEq(libc::PROT_EXEC as u64);
     for call in [libc::SYS_mmap, libc::SYS_mprotect] {
@@ -98,15 +98,20 @@ fn filter(calls: impl Iterator<Item = libc::c_long>) -> Result<BpfProgram, Confi
     // Debug builds check descriptors before closing them: allow that call of fcntl, and no other.
     let look = SeccompCondition::new(1, SeccompCmpArgLen::Dword, SeccompCmpOp::Eq, libc::F_GETFD as u64)?;
     rules.insert(libc::SYS_fcntl, vec![SeccompRule::new(vec![look])?]);
+    allow_only(rules)
+}
+
+fn allow_only(rules: BTreeMap<i64, Vec<SeccompRule>>) -> Result<BpfProgram, ConfineError> {
     let filter = SeccompFilter::new(rules, SeccompAction::KillProcess, SeccompAction::Allow, TargetArch::x86_64)?;
     Ok(filter.try_into()?)
 }
 
-/// Kills on these calls and allows every other; the layer below allows only its own list.
-fn forbid(calls: impl Iterator<Item = libc::c_long>) -> Result<BTreeMap<i64, Vec<SeccompRule>>, ConfineError> {
-    Ok(calls.map(|call| (call, Vec::new())).collect())
+/// Rules that match these calls with any arguments.
+fn listed(calls: impl Iterator<Item = libc::c_long>) -> BTreeMap<i64, Vec<SeccompRule>> {
+    calls.map(|call| (call, Vec::new())).collect()
 }
 
+/// Kills on these calls and allows every other; the layer below allows only its own list.
 fn layer(rules: BTreeMap<i64, Vec<SeccompRule>>) -> Result<BpfProgram, ConfineError> {
     let filter = SeccompFilter::new(rules, SeccompAction::Allow, SeccompAction::KillProcess, TargetArch::x86_64)?;
     Ok(filter.try_into()?)
@@ -126,9 +131,12 @@ impl Filters {
     pub(crate) fn new(heap_end: u64) -> Result<Filters, ConfineError> {
         let beyond = SeccompCondition::new(0, SeccompCmpArgLen::Qword, SeccompCmpOp::Gt, heap_end)?;
         let outgrows = vec![SeccompRule::new(vec![beyond])?];
-        let mut child = forbid(ZYGOTE.into_iter())?;
-        child.insert(libc::SYS_brk, outgrows.clone());
-        let mut template = forbid(ZYGOTE.into_iter().filter(|call| !TEMPLATE.contains(call)))?;
+        // An allow-list, because it is shorter, and the kernel compiles it for every run. The zygote's filter checks the
+        // arguments of the last three.
+        let mut child = listed(CHILD.into_iter().chain([libc::SYS_mmap, libc::SYS_mprotect, libc::SYS_fcntl]));
+        let within = SeccompCondition::new(0, SeccompCmpArgLen::Qword, SeccompCmpOp::Le, heap_end)?;
+        child.insert(libc::SYS_brk, vec![SeccompRule::new(vec![within])?]);
+        let mut template = listed(ZYGOTE.into_iter().filter(|call| !TEMPLATE.contains(call)));
         template.insert(libc::SYS_brk, outgrows);
         // Only one kind of fork: no threads, no namespaces, and always with the zygote as the parent that reaps the
         // child.
@@ -136,9 +144,9 @@ impl Filters {
         let other = SeccompCondition::new(0, SeccompCmpArgLen::Qword, SeccompCmpOp::Ne, flags)?;
         template.insert(libc::SYS_clone, vec![SeccompRule::new(vec![other])?]);
         Ok(Filters {
-            child: layer(child)?,
+            child: allow_only(child)?,
             template: layer(template)?,
-            run_of_template: layer(forbid(TEMPLATE.into_iter())?)?,
+            run_of_template: layer(listed(TEMPLATE.into_iter()))?,
         })
     }
 }
@@ -329,7 +337,7 @@ mod tests {
             drop_capabilities().unwrap();
             set(libc::PR_SET_NO_NEW_PRIVS, 1, "no new privileges").unwrap();
             let refuse = SeccompAction::Errno(libc::EPERM as u32);
-            let rules = forbid([libc::SYS_capset].into_iter()).unwrap();
+            let rules = listed([libc::SYS_capset].into_iter());
             let filter = SeccompFilter::new(rules, SeccompAction::Allow, refuse, TargetArch::x86_64).unwrap();
             let program: BpfProgram = filter.try_into().unwrap();
             seccompiler::apply_filter(&program).unwrap();

@@ -29,6 +29,7 @@
 //!
 //! It knows nothing about blocks, stages or consensus: the program that embeds it answers the reads ([`Reads`]).
 
+mod allocator;
 mod child;
 mod config;
 mod confine;
@@ -50,6 +51,7 @@ mod zygote;
 
 use ditto_sandbox_api::{edition, event, job, limits, outcome, read};
 
+pub use allocator::HostAllocator;
 pub use config::{SandboxConfig, StricterLimits};
 pub use edition::Edition;
 pub use engine::{compile_module, compile_module_of};

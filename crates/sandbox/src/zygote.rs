@@ -35,6 +35,8 @@ pub(crate) const EDITION: &str = "DITTO_SANDBOX_EDITION";
 const SPARE_ADDRESS_SPACE: u64 = 128 << 20;
 /// How much a process's heap may exceed the limit of its JavaScript data.
 const SPARE_HEAP: u64 = 64 << 20;
+/// More runs and templates than a zygote has with the default limits.
+const USUAL_CHILDREN: usize = 1_024;
 
 #[derive(Debug, Error)]
 enum ZygoteError {
@@ -75,6 +77,14 @@ pub fn enter_if_zygote() {
     std::process::exit(0);
 }
 
+/// Whether [`CEILING`] is set. Allocates nothing.
+pub(crate) fn has_zygote_environment() -> bool {
+    let mut name = [0; CEILING.len() + 1];
+    name.iter_mut().zip(CEILING.bytes()).for_each(|(to, from)| *to = from);
+    // SAFETY: the name ends with a zero.
+    !unsafe { libc::getenv(name.as_ptr().cast()) }.is_null()
+}
+
 struct Child {
     pid: i32,
     token: u64,
@@ -96,6 +106,8 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
     // SAFETY: requests a signal for the death of the worker's thread; accesses no memory.
     unsafe { libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL as libc::c_ulong, 0, 0, 0) };
     lower_priority();
+    // Allocated before the engine's large pages, because a write after a fork would split one.
+    let mut children: Vec<Child> = Vec::with_capacity(USUAL_CHILDREN);
     let mut engine = Some(Engine::new(edition, memory_ceiling)?);
     // From here on a panic must neither unwind into the engine's frames nor print from a confined child.
     std::panic::set_hook(Box::new(|_| {
@@ -118,7 +130,6 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
     let own_pid = unsafe { libc::getpid() };
     fd_passing::send(control, &Notice::Ready { edition: edition.number() }.to_bytes(), None).map_err(call("send"))?;
 
-    let mut children: Vec<Child> = Vec::new();
     loop {
         let mut polled = [PollFd::new(&control, PollFlags::IN), PollFd::new(&deaths, PollFlags::IN)];
         match poll(&mut polled, None) {

@@ -1,4 +1,4 @@
-//! Prepares the heap for forks: fills its holes, and postpones garbage collection.
+//! Prepares the heap for forks: fills its holes, makes its objects immortal, and postpones garbage collection.
 //!
 //! After loading the SDK and compiling a module, the heap has many holes from temporary objects. Children would
 //! allocate in these holes, and the first write to each page that is shared since the fork makes the kernel copy
@@ -20,10 +20,27 @@ const STEP: usize = 8;
 const ARENA: usize = 3_500;
 /// Most strings of one length: a heap of this size has a few hundred holes of one size.
 const MOST: usize = 1_024;
+/// x86_64 has one page size.
+const PAGE: usize = 4096;
+/// The end of the zygote's heap has an open arena for each block size.
+const KEPT_ARENAS: usize = 32 * PAGE;
+/// The shortest run adds about this much to the heap.
+const LEAST_GROWTH: usize = 14 * PAGE;
 
 /// Bytes by which the heap is enlarged temporarily, so that the next collection happens only after a run has
 /// allocated more. Half of the smallest configurable heap.
 const BALLAST: usize = 8 << 20;
+
+unsafe extern "C" {
+    fn ditto_make_immortal(context: *const v8::Context);
+}
+
+/// Stops counting the references to everything that exists now, so that forks can use it without copying its pages.
+pub(super) fn make_immortal(scope: &mut v8::PinScope<'_, '_>) {
+    let context = scope.get_current_context();
+    // SAFETY: it is a handle of this thread's engine, and outlives the call.
+    unsafe { ditto_make_immortal(&raw const *context) }
+}
 
 /// Collects now, and not again before a run has allocated more than `BALLAST`.
 pub(super) fn postpone_collection(scope: &mut v8::PinScope<'_, '_>) {
@@ -56,11 +73,12 @@ pub(super) fn fill(scope: &mut v8::PinScope<'_, '_>) {
         }
     }
     fill_library();
+    keep_arenas(scope);
 }
 
-/// Keeps one block of every size permanently, in a process that makes further runs. Otherwise each run sets up some 80
-/// arenas: the engine frees an arena with its last block, and there are no holes to use instead.
-pub(super) fn keep_arenas(scope: &mut v8::PinScope<'_, '_>) {
+/// Keeps one block of every size permanently. Otherwise each run sets up some 80 arenas:
+/// the engine frees an arena with its last block, and there are no holes to use instead.
+fn keep_arenas(scope: &mut v8::PinScope<'_, '_>) {
     let text = [b'x'; LONGEST];
     for length in (0..=LONGEST).step_by(STEP) {
         let Some(text) = text.get(..length.max(1)) else { continue };
@@ -76,10 +94,23 @@ fn in_use() -> usize {
     unsafe { libc::mallinfo2() }.uordblks
 }
 
+/// The start of the unused end of the C library's heap.
+pub(super) fn top() -> usize {
+    // SAFETY: reads counters, and the end of the heap.
+    unsafe { (libc::sbrk(0) as usize).saturating_sub(libc::mallinfo2().keepcost) }
+}
+
+/// Copies, in one system call, the pages around the zygote's [`top`], to which every run writes. If the kernel refuses,
+/// each is copied at its first write.
+pub(super) fn copy_pages_around(top: usize) {
+    let start = top / PAGE * PAGE - KEPT_ARENAS;
+    // SAFETY: makes pages writable without changing them.
+    unsafe { libc::madvise(start as *mut libc::c_void, KEPT_ARENAS + LEAST_GROWTH, libc::MADV_POPULATE_WRITE) };
+}
+
 /// Fills every free chunk below the top of the C library's heap.
 fn fill_library() {
-    // SAFETY: reads counters, and the end of the heap.
-    let top = unsafe { (libc::sbrk(0) as usize).saturating_sub(libc::mallinfo2().keepcost) };
+    let top = top();
     let large = (0..7).map(|power| (64 << 10) >> power);
     let small = (1..=64).rev().map(|step| step * 16 + 8);
     for size in large.chain(small).chain([1]) {

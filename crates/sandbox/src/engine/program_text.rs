@@ -5,28 +5,59 @@
 //! hundred. So this writes the first byte of each mapping with its own value. The content and the protection of all
 //! pages stay as they are.
 
-use std::{fs::File, os::unix::fs::FileExt};
+use std::{fs::File, ops::Range, os::unix::fs::FileExt};
+
+/// Resident kilobytes below which a mapping is not inherited: runs hardly use it, and each such mapping slows a fork.
+const LEAST_SHARED: u64 = 256;
+
+/// A read-only mapping of a file, without private pages.
+#[derive(Debug, PartialEq, Eq)]
+struct Text {
+    range: Range<u64>,
+    resident_kilobytes: u64,
+}
+
+/// Call this when the process has used what most children will not. Each mapped page slows every fork and exit.
+pub(super) fn unmap() {
+    for Text { range, .. } in own_texts() {
+        // SAFETY: the mapping has no private page, so the kernel maps the same content again when it is used.
+        unsafe { libc::madvise(range.start as *mut _, (range.end - range.start) as usize, libc::MADV_DONTNEED) };
+    }
+}
 
 /// Call this when the process has used what its children will use. If the kernel refuses it, everything works as
 /// before, but slower.
 pub(super) fn share() {
-    let maps = std::fs::read_to_string("/proc/self/maps").unwrap_or_default();
     let Ok(memory) = File::options().read(true).write(true).open("/proc/self/mem") else { return };
-    for start in maps.lines().filter_map(start_of_text) {
+    for Text { range, .. } in own_texts().into_iter().filter(|text| text.resident_kilobytes >= LEAST_SHARED) {
         let mut byte = [0];
-        if memory.read_exact_at(&mut byte, start).is_ok() {
-            memory.write_all_at(&byte, start).ok();
+        if memory.read_exact_at(&mut byte, range.start).is_ok() {
+            memory.write_all_at(&byte, range.start).ok();
         }
     }
 }
 
-/// The start of a mapping, if it is a file's and read-only.
-fn start_of_text(line: &str) -> Option<u64> {
+fn own_texts() -> Vec<Text> {
+    texts(&std::fs::read_to_string("/proc/self/smaps").unwrap_or_default())
+}
+
+fn texts(smaps: &str) -> Vec<Text> {
+    let lines: Vec<&str> = smaps.lines().collect();
+    lines.split(|line| line.starts_with("VmFlags:")).filter_map(text).collect()
+}
+
+/// Reads the lines about one mapping.
+fn text(lines: &[&str]) -> Option<Text> {
+    let kilobytes =
+        |name| lines.iter().find_map(|line| line.strip_prefix(name)?.split_whitespace().next()?.parse().ok());
     // Address range, rights, offset, device, inode, path.
-    let mut fields = line.split_whitespace();
-    let (range, rights, inode) = (fields.next()?, fields.next()?, fields.nth(2)?);
-    let text = rights.starts_with("r-") && rights.ends_with('p') && inode != "0";
-    u64::from_str_radix(range.split('-').next()?, 16).ok().filter(|_| text)
+    let mut fields = lines.first()?.split_whitespace();
+    let ((start, end), rights, inode) = (fields.next()?.split_once('-')?, fields.next()?, fields.nth(2)?);
+    let range = u64::from_str_radix(start, 16).ok()?..u64::from_str_radix(end, 16).ok()?;
+    // Relocated data is read-only too, but differs from the file.
+    let is_unchanged = [kilobytes("Anonymous:")?, kilobytes("Swap:")?] == [0; 2];
+    let is_text = rights.starts_with("r-") && rights.ends_with('p') && inode != "0" && is_unchanged;
+    is_text.then_some(Text { range, resident_kilobytes: kilobytes("Rss:")? })
 }
 
 #[cfg(test)]
@@ -59,9 +90,14 @@ mod tests {
 
     #[test]
     fn only_read_only_file_mappings_are_selected() {
-        let start =
-            |rights: &str, inode: u32| start_of_text(&format!("1000-3000 {rights} 00000000 fe:00 {inode}   /x"));
-        assert_eq!([start("r-xp", 7), start("r--p", 7)], [Some(0x1000); 2]);
-        assert_eq!([start("rw-p", 7), start("r-xs", 7), start("r--p", 0), start("---p", 7)], [None; 4]);
+        let read = |rights: &str, inode: u32, (private, swapped)| {
+            let sizes = format!("Rss:  8 kB\nAnonymous:  {private} kB\nSwap:  {swapped} kB\nVmFlags: rd mr\n");
+            texts(&format!("1000-3000 {rights} 00000000 fe:00 {inode}   /x\n{sizes}"))
+        };
+        for rights in ["r-xp", "r--p"] {
+            assert_eq!(read(rights, 7, (0, 0)), [Text { range: 0x1000..0x3000, resident_kilobytes: 8 }]);
+            assert_eq!([read(rights, 7, (4, 0)), read(rights, 7, (0, 4)), read(rights, 0, (0, 0))], [[], [], []]);
+        }
+        assert_eq!(["rw-p", "r-xs", "---p"].map(|rights| read(rights, 7, (0, 0))), [[], [], []]);
     }
 }

@@ -58,6 +58,8 @@ pub(crate) struct Engine {
     drive: v8::Global<v8::Function>,
     answer: v8::Global<v8::Function>,
     stack: Watermark,
+    /// The end of the used heap, once the SDK is loaded.
+    heap_top: usize,
 }
 
 /// A source with its compiled module; or how every run of it ends.
@@ -85,8 +87,6 @@ const AHEAD_BYTES: usize = 10 << 20;
 
 thread_local! {
     static MODULES: std::cell::RefCell<Vec<(&'static str, v8::Global<v8::Module>)>> = const { std::cell::RefCell::new(Vec::new()) };
-    /// The identity hashes of `MODULES`.
-    static IDENTITIES: std::cell::RefCell<Vec<std::num::NonZeroI32>> = const { std::cell::RefCell::new(Vec::new()) };
     /// Set when the SDK is loaded: every later import comes from a workflow.
     static LOADED: std::cell::Cell<bool> = const { std::cell::Cell::new(false) };
 }
@@ -104,7 +104,11 @@ impl Engine {
             ..Default::default()
         });
         script(&mut runtime, "ditto:boot", "globalThis.__ditto = Deno.core.ops; undefined")?;
+        // The C library looks for the time zone's file at its first use, which a confined process must not do.
+        script(&mut runtime, "ditto:zone", "new Date(0).toString()")?;
         compile::rehearse(edition);
+        // Most runs use neither the compiler nor the code that started the process.
+        program_text::unmap();
         ops::rehearse();
         abi::rehearse();
         lines::rehearse();
@@ -131,12 +135,14 @@ impl Engine {
         let isolate = runtime.v8_isolate();
         isolate.set_prepare_stack_trace_callback(lines::prepare_stack_trace);
         isolate.set_promise_reject_callback(ops::note_rejection);
-        let mut engine = Engine { edition, runtime, prepare, drive, answer, stack };
+        let mut engine = Engine { edition, runtime, prepare, drive, answer, stack, heap_top: 0 };
         {
             deno_core::scope!(scope, engine.runtime);
             holes::postpone_collection(scope);
+            holes::make_immortal(scope);
         }
         engine.about_to_fork();
+        engine.heap_top = holes::top();
         large_pages.collapse();
         program_text::share();
         Ok(engine)
@@ -146,6 +152,11 @@ impl Engine {
     pub(crate) fn about_to_fork(&mut self) {
         deno_core::scope!(scope, self.runtime);
         holes::fill(scope);
+    }
+
+    /// Saves a new fork of the zygote a third of its page faults.
+    pub(crate) fn forked(&self) {
+        holes::copy_pages_around(self.heap_top);
     }
 
     /// Compiles and links a module for a template, without evaluating it. So a run cannot tell whether this happened
@@ -267,7 +278,6 @@ impl Engine {
         self.stack.clear();
         // Created once, because the engine scans all its handles when one is released.
         let context = self.runtime.main_context();
-        let mut again = false;
         loop {
             ops::limit(&job.limits);
             self.limit_heap(usize::try_from(job.limits.memory_bytes).unwrap_or(usize::MAX));
@@ -287,11 +297,6 @@ impl Engine {
                 ops::leave();
             }
             job = ops::next_job();
-            if !again {
-                again = true;
-                v8::scope_with_context!(scope, self.runtime.v8_isolate(), &context);
-                holes::keep_arenas(scope);
-            }
         }
     }
 
@@ -421,7 +426,6 @@ fn load<'s>(
         return Err(EngineError::Load(name, message));
     };
     MODULES.with_borrow_mut(|modules| modules.push((name, v8::Global::new(scope, module))));
-    IDENTITIES.with_borrow_mut(|identities| identities.push(module.get_identity_hash()));
     module.get_module_namespace().try_into().map_err(|_| EngineError::Load(name, "no namespace".into()))
 }
 
@@ -441,13 +445,11 @@ fn resolve<'s>(
     context: v8::Local<'s, v8::Context>,
     specifier: v8::Local<'s, v8::String>,
     _attributes: v8::Local<'s, v8::FixedArray>,
-    referrer: v8::Local<'s, v8::Module>,
+    _referrer: v8::Local<'s, v8::Module>,
 ) -> Option<v8::Local<'s, v8::Module>> {
     v8::callback_scope!(unsafe scope, context);
     let specifier = specifier.to_rust_string_lossy(scope);
-    // The engine resolves the SDK's own imports again with every module that imports the SDK.
-    let own = !LOADED.get() || IDENTITIES.with_borrow(|own| own.contains(&referrer.get_identity_hash()));
-    if !own && specifier.starts_with("ditto:") {
+    if LOADED.get() && specifier.starts_with("ditto:") {
         return None;
     }
     MODULES.with_borrow(|modules| {

@@ -79,11 +79,7 @@ impl Meter {
     }
 
     pub(crate) fn show(&mut self, ready: bool, children: usize, templates: &Templates, waiting: usize) {
-        let (mut count, mut bytes) = (0, 0);
-        for (_, template) in templates.iter() {
-            count += 1;
-            bytes += template.bytes;
-        }
+        let (count, bytes) = templates.size();
         self.zygotes.is(u64::from(ready));
         self.children.is(children as u64);
         self.templates.is(count);

@@ -108,8 +108,8 @@ pub(crate) struct Run {
     started: Option<Instant>,
     /// Timeout for the zygote to fork and to reap.
     patience: Duration,
-    /// Number and CPU time of earlier runs in the same process.
-    before: (u32, Duration),
+    /// If its process made earlier runs: its memory after the first, and their CPU time.
+    before: (Option<u64>, Duration),
     /// The run has ended, and its process may make another one.
     pub(crate) stays: bool,
     /// When the child is killed. Before it exists and after its end: when the zygote is given up.
@@ -150,7 +150,7 @@ impl Run {
             observed: Observed::Slot,
             vacancy: None,
             started: None,
-            before: (0, Duration::ZERO),
+            before: (None, Duration::ZERO),
             stays: false,
             patience,
             deadline: Instant::now() + patience,
@@ -167,11 +167,11 @@ impl Run {
         process: Process,
         patience: Duration,
     ) -> Run {
-        let Process { pid, pidfd, counters, socket, runs, time } = process;
+        let Process { pid, pidfd, counters, socket, first_memory, time } = process;
         let mut run = Run::new(queued, origin, token, limits, socket, patience);
         run.pid = Some(pid);
         run.counters = Some(counters);
-        run.before = (runs, time);
+        run.before = (Some(first_memory), time);
         run.start(Some(pidfd));
         run
     }
@@ -415,7 +415,7 @@ impl Run {
     /// Whether earlier runs of the same process may have caused this outcome, usually by using memory.
     pub(crate) fn may_be_caused_by_reuse(&self) -> bool {
         let plain = |(outcome, _): &(Outcome, _)| !matches!(outcome, Outcome::OutOfMemory | Outcome::Crashed);
-        self.before.0 > 0 && !self.ended.as_ref().is_some_and(plain)
+        self.before.0.is_some() && !self.ended.as_ref().is_some_and(plain)
     }
 
     /// The run has ended, and its process stays for another run of the same code.
@@ -435,13 +435,13 @@ impl Run {
             counters,
             decoder,
             limits,
-            before: (runs, earlier),
+            before: (first_memory, earlier),
             ..
         } = self;
         let counters = counters.unwrap_or_else(|| Counters::of(pid));
         let (time, memory) = counters.read();
         if let Some(pidfd) = pidfd {
-            let process = Process { pid, pidfd, counters, socket, runs: runs + 1, time };
+            let process = Process { pid, pidfd, counters, socket, first_memory: first_memory.unwrap_or(memory), time };
             spares.keep(template, process, memory, decoder, limits);
         }
         queued.report_observed(report_of(ended, reads, consumed, logs, time.saturating_sub(earlier), memory), observed);

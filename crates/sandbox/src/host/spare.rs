@@ -29,8 +29,8 @@ use crate::{
 const CHECK_TIMEOUT: Duration = Duration::from_millis(50);
 /// How long the process is kept for another run: until the next slot, if slots are short.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(3);
-/// Most runs of one process, because it keeps their garbage, some 30 KiB each.
-const MOST_RUNS: u32 = 64;
+/// Most memory that a process may gain after its first run, because it keeps the garbage of all: up to some 30 KiB each.
+const MOST_GARBAGE: u64 = 2 << 20;
 /// Most CPU time of one process, so that every run has the time that its limits allow.
 pub(crate) const MOST_TIME: Duration = Duration::from_secs(1);
 /// Most resident memory of one process, most of it shared with the zygote.
@@ -45,7 +45,8 @@ pub(crate) struct Process {
     pub(crate) pidfd: OwnedFd,
     pub(crate) counters: Counters,
     pub(crate) socket: OwnedFd,
-    pub(crate) runs: u32,
+    /// Its resident memory after its first run.
+    pub(crate) first_memory: u64,
     pub(crate) time: Duration,
 }
 
@@ -103,7 +104,7 @@ pub(crate) struct Spares(Vec<Spare>);
 impl Spares {
     /// Keeps a process whose run has ended, if it is within the limits. `decoder` has its later messages.
     pub(crate) fn keep(&mut self, template: u64, process: Process, memory: u64, decoder: Decoder, limits: Limits) {
-        let worn = process.runs >= MOST_RUNS || process.time > MOST_TIME || memory > MOST_MEMORY;
+        let worn = process.time > MOST_TIME || memory > MOST_MEMORY.min(process.first_memory + MOST_GARBAGE);
         if worn || !self.has_room_for(template) {
             return process.end();
         }
@@ -139,8 +140,9 @@ impl Spares {
         self.0.iter().map(|spare| spare.deadline)
     }
 
+    /// The sockets of the processes that are not ready yet. The zygote reports the end of the others.
     pub(crate) fn fds(&self) -> impl Iterator<Item = (u32, BorrowedFd<'_>)> {
-        self.0.iter().map(|spare| (spare.process.pid, spare.process.socket.as_fd()))
+        self.0.iter().filter(|spare| !spare.ready).map(|spare| (spare.process.pid, spare.process.socket.as_fd()))
     }
 
     /// Reads a process's messages; ends it if it sends anything but that it is ready.

@@ -1,7 +1,7 @@
 //! A worker's templates: which code has one, which gets one, and which one is dropped when memory is short.
 
 use std::{
-    collections::{HashMap, VecDeque},
+    collections::{BTreeSet, HashMap, VecDeque},
     hash::{BuildHasher, RandomState},
     sync::Arc,
 };
@@ -42,6 +42,10 @@ pub(crate) struct Templates {
     /// Most private memory of all templates together, in bytes.
     budget: u64,
     by_token: HashMap<u64, Template>,
+    /// Their memory at the last change.
+    bytes: u64,
+    /// Those that may be compiling or forking. The worker's loop does not visit the hundreds that only wait.
+    active: BTreeSet<u64>,
     by_code: HashMap<Key, u64>,
     /// Finds an allocation that was probably seen before by its address, without comparing bytes.
     by_address: HashMap<(usize, usize, u32), u64>,
@@ -83,6 +87,8 @@ impl Templates {
         Templates {
             budget,
             by_token: HashMap::new(),
+            bytes: 0,
+            active: BTreeSet::new(),
             by_code: HashMap::new(),
             by_address: HashMap::new(),
             hasher: RandomState::new(),
@@ -120,8 +126,9 @@ impl Templates {
 
     /// Whether there is room for the template of a code with this many runs, or one that it may displace.
     fn admits(&self, uses: u32) -> bool {
-        self.bytes() + ASSUMED_BYTES <= self.budget
-            || self.by_token.values().any(|template| template.uses + 1 < uses / DISPLACEMENT_FACTOR)
+        let displaced_below = (uses / DISPLACEMENT_FACTOR).saturating_sub(1);
+        self.bytes + ASSUMED_BYTES <= self.budget
+            || (displaced_below > 0 && self.by_token.values().any(|template| template.uses < displaced_below))
     }
 
     /// Halves all counts from time to time, so that they follow the current load.
@@ -139,8 +146,9 @@ impl Templates {
         });
     }
 
-    fn bytes(&self) -> u64 {
-        self.by_token.values().map(|template| template.bytes).sum()
+    /// Their number, and their memory in bytes.
+    pub(crate) fn size(&self) -> (u64, u64) {
+        (self.by_token.len() as u64, self.bytes)
     }
 
     pub(crate) fn insert(&mut self, token: u64, mut template: Template) {
@@ -151,32 +159,37 @@ impl Templates {
         self.by_code.insert((template.code.clone(), template.nesting), token);
         self.by_address.insert((template.code.as_ptr() as usize, template.code.len(), template.nesting), token);
         self.by_token.insert(token, template);
+        self.active.insert(token);
         self.evict(token);
     }
 
     /// Drops the least used templates until the rest fits; never `keep`, nor one with pending runs.
     pub(crate) fn evict(&mut self, keep: u64) {
-        let mut bytes = self.bytes();
-        while bytes > self.budget {
+        self.bytes = self.by_token.values().map(|template| template.bytes).sum();
+        while self.bytes > self.budget {
             let candidates = self.by_token.iter().filter(|(token, template)| **token != keep && template.idle());
             let Some((token, _)) = candidates.min_by_key(|(_, template)| (template.uses, template.last_use)) else {
                 return;
             };
-            let token = *token;
-            bytes -= self.remove(token).map_or(0, |template| template.bytes);
+            self.remove(*token);
         }
     }
 
     pub(crate) fn get_mut(&mut self, token: u64) -> Option<&mut Template> {
+        self.active.insert(token);
         self.by_token.get_mut(&token)
     }
 
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (u64, &Template)> {
-        self.by_token.iter().map(|(token, template)| (*token, template))
+    /// The templates that have a deadline or a descriptor to poll.
+    pub(crate) fn active(&mut self) -> impl Iterator<Item = (u64, &Template)> {
+        let is_active = |template: &Template| template.deadline.is_some() || template.fd().is_some();
+        self.active.retain(|token| self.by_token.get(token).is_some_and(is_active));
+        self.active.iter().filter_map(|token| Some((*token, self.by_token.get(token)?)))
     }
 
     fn remove(&mut self, token: u64) -> Option<Template> {
         let template = self.by_token.remove(&token)?;
+        self.bytes -= template.bytes;
         self.by_code.remove(&(template.code.clone(), template.nesting));
         self.by_address.remove(&(template.code.as_ptr() as usize, template.code.len(), template.nesting));
         self.uses.insert(self.hasher.hash_one((&template.code, template.nesting)), template.uses.max(1));
@@ -252,7 +265,7 @@ mod tests {
         // If one exceeds the whole budget, the others are dropped.
         templates.get_mut(4).unwrap().bytes = 100 * ASSUMED_BYTES;
         templates.evict(4);
-        assert_eq!(templates.iter().map(|(token, _)| token).collect::<Vec<_>>(), [4]);
+        assert_eq!(templates.size(), (1, 100 * ASSUMED_BYTES));
         assert!(matches!(Templates::new(0).lookup(&code("a"), 256), Lookup::None));
     }
 

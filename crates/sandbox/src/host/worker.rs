@@ -313,7 +313,7 @@ impl Worker {
             }
         }
         let late =
-            self.templates.iter().find(|(_, template)| template.deadline.is_some_and(|deadline| deadline <= now));
+            self.templates.active().find(|(_, template)| template.deadline.is_some_and(|deadline| deadline <= now));
         if let Some((token, _)) = late {
             self.lose_template(token, &Fault("takes too long"));
         }

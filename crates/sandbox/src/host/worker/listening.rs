@@ -102,7 +102,7 @@ impl Worker {
     /// Sleeps until something happens, and handles all messages of the children and the zygote.
     pub(super) fn wait(&mut self) {
         let now = Instant::now();
-        let of_templates = self.templates.iter().filter_map(|(_, template)| template.deadline);
+        let of_templates = self.templates.active().filter_map(|(_, template)| template.deadline);
         let deadlines = self.runs.values().map(|run| run.deadline).chain(of_templates);
         let mut until = deadlines.chain(self.spares.deadlines()).min();
         match &self.zygote {
@@ -134,7 +134,7 @@ impl Worker {
         }
         let first_template = fds.len();
         let mut templates = Vec::new();
-        for (token, template) in self.templates.iter() {
+        for (token, template) in self.templates.active() {
             let Some((fd, writes)) = template.fd() else { continue };
             templates.push(token);
             fds.push(PollFd::from_borrowed_fd(fd, if writes { PollFlags::OUT } else { PollFlags::IN }));
