@@ -11,6 +11,9 @@ target=x86_64-unknown-linux-gnu
 
 scripts/tools.sh cargo-deb cargo-about cargo-cyclonedx
 tools=target/tools/bin
+# The allocator's C code and the bill of materials would otherwise contain the time of the build.
+SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || echo 0)
+export SOURCE_DATE_EPOCH
 # Not the whole workspace: with it, the features that only other crates need would be in these binaries.
 cargo build --release --locked --package ditto-operator --package ditto-aggregator --package ditto-network \
   --bin ditto-operator --bin ditto-aggregator --bin ditto-network
@@ -23,7 +26,7 @@ mkdir -p target/package/man target/package/contracts target/debian
 # Equal sources must give an equal list, without the path of this directory. The tool writes it next to each
 # Cargo.toml, however deep that is.
 trap 'find . \( -path ./target -o -path ./node_modules -o -path ./.git \) -prune -o -name bill.ditto-sbom.json -exec rm -f {} +' EXIT
-SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || echo 0) $tools/cargo-cyclonedx cyclonedx --quiet --format json --spec-version 1.5 \
+$tools/cargo-cyclonedx cyclonedx --quiet --format json --spec-version 1.5 \
   --no-build-deps --target $target --override-filename bill.ditto-sbom
 for name in ditto-operator ditto-aggregator ditto-network; do
   directory=.

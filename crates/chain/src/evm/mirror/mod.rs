@@ -33,8 +33,8 @@ use read_sets::ReadSets;
 
 /// Slots that are reloaded in each traced step although no trace names them.
 const SPOT_CHECKS: usize = 256;
-/// Blocks without traces after a failed one. Most providers refuse them.
-const UNTRACED_BLOCKS: u64 = 256;
+/// Blocks without traces after one, two or more failures in a row. A node may be slow once, but most providers refuse all.
+const UNTRACED_BLOCKS: [u64; 3] = [4, 32, 256];
 /// Most entries that one round loads, in some 2 MB. The remaining queries have no result.
 const MAX_MISSING: usize = 16_384;
 /// Steps in a row that may fail or be cancelled. Then the state is too large for its endpoint, and is dropped, so that
@@ -77,6 +77,8 @@ pub struct Mirror {
     trace_from: usize,
     /// The first block that may be traced.
     next_trace: u64,
+    /// The index in [`UNTRACED_BLOCKS`] for the next failure.
+    failed_traces: usize,
     /// The position of the next spot check among the slots.
     checked: usize,
     /// The steps that have begun since the last one that finished.
@@ -86,7 +88,18 @@ pub struct Mirror {
 impl Mirror {
     pub(crate) fn new(evm: Option<Arc<Evm>>, endpoints: Endpoints, trace_from: usize) -> Self {
         let (state, read_sets) = Default::default();
-        Self { evm, endpoints, at: None, state, read_sets, trace_from, next_trace: 0, checked: 0, unfinished: 0 }
+        Self {
+            evm,
+            endpoints,
+            at: None,
+            state,
+            read_sets,
+            trace_from,
+            next_trace: 0,
+            failed_traces: 0,
+            checked: 0,
+            unfinished: 0,
+        }
     }
 
     /// The number of mirrored accounts, codes and storage slots.
@@ -214,9 +227,10 @@ impl Mirror {
         }
         let blocks = diffs::blocks_between(&evm.headers, self.at?.0, pin)?;
         // Set first, so that a trace that outlasts the slot counts as failed.
-        self.next_trace = pin.number + UNTRACED_BLOCKS;
+        self.next_trace = pin.number + UNTRACED_BLOCKS[self.failed_traces];
+        self.failed_traces = (self.failed_traces + 1).min(UNTRACED_BLOCKS.len() - 1);
         let written = diffs::written(source, &blocks).await?;
-        self.next_trace = 0;
+        (self.next_trace, self.failed_traces) = (0, 0);
         Some(written)
     }
 
