@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 pub struct Limits {
     /// Wall clock time from the moment when the child has its job, in milliseconds, including waits for reads.
     pub wall_ms: u64,
-    /// JavaScript heap, in bytes (the engine and the SDK themselves take about 4 MiB of it).
+    /// JavaScript heap, in bytes (the engine and the SDK themselves take a few MiB of it).
     pub memory_bytes: u64,
     /// Most chain reads.
     pub reads: u32,
