@@ -132,10 +132,11 @@ groups:
         expr: |
           sum by (job, instance) (increase(ditto_operator_put_off_total[10m]))
             > 0.1 * sum by (job, instance) (increase(ditto_operator_due_total[10m]))
+          or sum by (job, instance) (ditto_operator_workflows{state="queued"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} is overloaded and defers over 10% of due occurrences"
+          summary: "{{ $labels.instance }} is overloaded and defers workflows"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittooverloaded"
 
       - alert: DittoChainFull

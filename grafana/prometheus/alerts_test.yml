@@ -234,6 +234,10 @@ tests:
         values: 0+100x40
       - series: ditto_operator_put_off_total{job="ditto-operator",instance="good"}
         values: 0x5 0+50x3 150x30
+      - series: ditto_operator_workflows{job="ditto-operator",instance="good",state="queued"}
+        values: 0x24 9000x6 0x10
+      - series: ditto_operator_workflows{job="ditto-operator",instance="slow",state="queued"}
+        values: 9000x40
     alert_rule_test:
       - eval_time: 8m
         alertname: DittoOverloaded
@@ -245,7 +249,14 @@ tests:
               job: ditto-operator
               instance: bad
             exp_annotations:
-              summary: "bad is overloaded and defers over 10% of due occurrences"
+              summary: "bad is overloaded and defers workflows"
+              runbook: docs/runbook.md#dittooverloaded
+          - exp_labels:
+              severity: warning
+              job: ditto-operator
+              instance: slow
+            exp_annotations:
+              summary: "slow is overloaded and defers workflows"
               runbook: docs/runbook.md#dittooverloaded
   - name: 'DittoChainFull: a backlog for five minutes, and not a burst'
     interval: 1m
