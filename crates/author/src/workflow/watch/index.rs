@@ -42,6 +42,21 @@ pub(crate) async fn publications(
     first_block: u64,
     account: Address,
 ) -> anyhow::Result<Vec<Publication>> {
+    let read = || read_publications(rpc, registry, block, first_block, account);
+    match read().await {
+        // Only an unknown id reverts. A node that is adding a block may have counted that block's workflows too.
+        Err(error) if matches!(error.downcast_ref(), Some(RpcError::Reverted(_))) => read().await,
+        result => result,
+    }
+}
+
+async fn read_publications(
+    rpc: &Rpc,
+    registry: Address,
+    block: &Block,
+    first_block: u64,
+    account: Address,
+) -> anyhow::Result<Vec<Publication>> {
     let count = rpc.call(registry, &countCall {}, block.hash).await.context("the registry does not answer")?;
     if count == 0 {
         return Ok(Vec::new());
