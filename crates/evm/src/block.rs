@@ -16,7 +16,7 @@ pub struct Block {
     pub base_fee: u64,
     /// The beacon chain's randomness.
     pub prev_randao: B256,
-    /// The header has fields of a fork that is not known here.
+    /// The header has the fields that Amsterdam adds.
     pub is_later: bool,
 }
 

@@ -9,10 +9,11 @@ use revm::context::result::{EVMError, ExecutionResult, HaltReason};
 use revm::context::{BlockEnv, Context, ContextError, Evm, FrameStack, JournalTr, TxEnv};
 use revm::handler::instructions::EthInstructions;
 use revm::handler::{EthFrame, EthPrecompiles, EvmTr, FrameResult, Handler, ItemOrResult, MainnetContext, MainnetEvm};
-use revm::interpreter::instructions::system;
+use revm::interpreter::instructions::{block_info, system};
 use revm::interpreter::interpreter_action::FrameInit;
 use revm::interpreter::interpreter_types::Jumps;
 use revm::interpreter::{CreateScheme, FrameInput, Instruction, InstructionExecResult, InstructionResult};
+use revm::primitives::eip7825::TX_GAS_LIMIT_CAP;
 
 use crate::inputs::{self, Running};
 use crate::trace::Trace;
@@ -76,6 +77,11 @@ fn run(
     if gas > limits.gas {
         return Err(Elsewhere::TooLarge);
     }
+    // geth reserves the gas beyond the cap for new state, and reth does not. They agree on a call that fits into the
+    // cap and does not depend on its gas.
+    let is_capped = rules.has_state_gas() && gas > TX_GAS_LIMIT_CAP;
+    let gas = if is_capped { TX_GAS_LIMIT_CAP } else { gas };
+    gas_profile.has_state_gas = rules.has_state_gas();
     let precompiles = rules.precompiles();
     // geth runs the code that replaces a precompile, reth the precompile.
     if call.overrides.keys().any(|address| precompiles.contains(address)) {
@@ -120,7 +126,9 @@ fn run(
         precompiles: EthPrecompiles { precompiles, spec: rules.spec() },
         frame_stack: FRAMES.take().unwrap_or_default(),
     };
-    machine.instruction.insert_instruction(opcode::BLOBBASEFEE, Instruction::new(blob_base_fee), 0);
+    // BLOBBASEFEE follows a schedule that changes without a fork, and Base's nodes have their own.
+    machine.instruction.insert_instruction(opcode::BLOBBASEFEE, Instruction::new(leave_to_node), 0);
+    machine.instruction.instruction_table_mut()[usize::from(opcode::SLOTNUM)] = Instruction::new(slot_number);
     machine.instruction.insert_instruction(opcode::GAS, Instruction::new(gas_left), GAS_PRICE);
     machine.instruction.insert_instruction(opcode::KECCAK256, Instruction::new(keccak), KECCAK_PRICE);
     inputs::report(machine.instruction.instruction_table_mut());
@@ -130,7 +138,10 @@ fn run(
         FRAMES.set(Some(machine.frame_stack));
     }
     let state_keys = std::mem::take(&mut machine.ctx.journaled_state.db_mut().lacks);
-    let outcome = ended(result, limits);
+    let outcome = match ended(result, limits) {
+        Ok(_) if is_capped && gas_profile.depends_on_gas() => Err(Elsewhere::Request),
+        outcome => outcome,
+    };
     if state_keys.is_empty() {
         return outcome;
     }
@@ -173,8 +184,14 @@ fn ended(
     }
 }
 
-/// BLOBBASEFEE follows a schedule that changes without a fork, and Base's nodes have their own.
-fn blob_base_fee(context: Running<'_, '_>) -> InstructionExecResult {
+/// SLOTNUM, which [`Block`] does not have. The probe stops right after it, so there the value does not matter.
+fn slot_number(context: Running<'_, '_>) -> InstructionExecResult {
+    let Running { interpreter, host } = context;
+    block_info::slot_num(Running { interpreter, host })?;
+    if interpreter.bytecode.opcode() == opcode::STOP { Ok(()) } else { leave_to_node(Running { interpreter, host }) }
+}
+
+fn leave_to_node(context: Running<'_, '_>) -> InstructionExecResult {
     context.host.error = Err(ContextError::Db(Elsewhere::Native));
     Err(InstructionResult::FatalExternalError)
 }
@@ -289,5 +306,53 @@ impl<'call> Handler for Calls<'_, 'call> {
     /// The default would read the beneficiary's account, to pay it nothing.
     fn reward_beneficiary(&self, _: &mut Self::Evm, _: &mut FrameResult) -> Result<(), Self::Error> {
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy_core::primitives::{Address, Bytes};
+    use revm::bytecode::opcode::{GAS, MLOAD, MSTORE, PUSH0, PUSH1, PUSH3, RETURN, SLOTNUM, SSTORE};
+
+    use super::*;
+    use crate::{Code, EmptyState, Fork, Override};
+
+    /// Runs code, and returns the top of its stack.
+    fn run(fork: Fork, code: &[u8], gas: u64) -> (Outcome, GasProfile) {
+        let code = Some(Code::new([code, &[PUSH0, MSTORE, PUSH1, 32, PUSH0, RETURN]].concat().into()));
+        let to = Address::repeat_byte(0xc0);
+        let overrides = [(to, Override { code, ..Override::default() })].into();
+        let call = Call { to: Some(to), gas: Some(gas), overrides, ..Call::default() };
+        call_with_gas_profile(&call, &Block::default(), Rules::anvil(1, fork), &EmptyState, &Limits::default())
+    }
+
+    fn returned(word: u64) -> Outcome {
+        Outcome::Returned(U256::from(word).to_be_bytes::<32>().into())
+    }
+
+    #[test]
+    fn amsterdam_leaves_calls_to_the_node_if_gas_beyond_the_cap_matters() {
+        assert_eq!(run(Fork::Amsterdam, &[PUSH1, 7], 30_000_000).0, returned(7));
+        assert_eq!(run(Fork::Amsterdam, &[GAS], TX_GAS_LIMIT_CAP).0, returned(TX_GAS_LIMIT_CAP - 15_002));
+        assert_eq!(run(Fork::Amsterdam, &[GAS], TX_GAS_LIMIT_CAP + 1).0, Outcome::Elsewhere(Elsewhere::Request));
+        // 3 MB of memory cost 19 million gas.
+        let heavy = [PUSH3, 0x30, 0, 0, MLOAD];
+        assert_eq!(run(Fork::Osaka, &heavy, 30_000_000).0, returned(0));
+        assert_eq!(run(Fork::Amsterdam, &heavy, 30_000_000).0, Outcome::Elsewhere(Elsewhere::OutOfGas));
+    }
+
+    #[test]
+    fn no_gas_limit_is_derived_where_state_gas_returns() {
+        let lock = [PUSH1, 1, PUSH0, SSTORE, PUSH0, PUSH0, SSTORE, PUSH0];
+        let (outcome, profile) = run(Fork::Amsterdam, &lock, 200_000);
+        assert_eq!((outcome, profile.depends_on_gas()), (returned(0), false));
+        assert_eq!(run(Fork::Amsterdam, &lock, 2 * profile.spent()).0, Outcome::Elsewhere(Elsewhere::OutOfGas));
+        assert_eq!(profile.enough_gas(0, profile.spent()), None);
+    }
+
+    #[test]
+    fn only_the_node_knows_the_slot_number() {
+        assert_eq!(run(Fork::Amsterdam, &[SLOTNUM], 100_000).0, Outcome::Elsewhere(Elsewhere::Native));
+        assert_eq!(run(Fork::Osaka, &[SLOTNUM], 100_000).0, Outcome::Reverted(Bytes::new()));
     }
 }

@@ -12,6 +12,8 @@ pub struct GasProfile {
     /// The greatest depth at which a contract halted, or read its gas for another purpose than to pass it on.
     pub(crate) heeds_gas: Option<usize>,
     pub(crate) spent: u64,
+    /// State gas returns when a write is undone (EIP-8037), so a contract may need much more than it uses.
+    pub(crate) has_state_gas: bool,
 }
 
 impl GasProfile {
@@ -19,6 +21,12 @@ impl GasProfile {
     #[must_use]
     pub fn spent(&self) -> u64 {
         self.spent
+    }
+
+    /// Whether more gas might give another answer.
+    #[must_use]
+    pub fn depends_on_gas(&self) -> bool {
+        self.heeds_gas.is_some()
     }
 
     pub(crate) fn record_gas_read(&mut self, depth: usize) {
@@ -29,7 +37,7 @@ impl GasProfile {
     /// its callees used `used` gas. `None` when that cannot be known without running it.
     #[must_use]
     pub fn enough_gas(&self, depth: usize, used: u64) -> Option<u64> {
-        if self.heeds_gas >= Some(depth) {
+        if self.has_state_gas || self.heeds_gas >= Some(depth) {
             return None;
         }
         // Each call keeps a 64th of the gas for the caller (EIP-150).

@@ -23,7 +23,6 @@ pub(crate) fn report(table: &mut InstructionTable<EthInterpreter, MainnetContext
     wrap(opcode::DIFFICULTY, Instruction::new(|context| block_info::difficulty(volatile(context))));
     wrap(opcode::GASLIMIT, Instruction::new(|context| block_info::gaslimit(volatile(context))));
     wrap(opcode::BASEFEE, Instruction::new(|context| block_info::basefee(volatile(context))));
-    wrap(opcode::SLOTNUM, Instruction::new(|context| block_info::slot_num(volatile(context))));
     wrap(opcode::SELFDESTRUCT, Instruction::new(|context| host::selfdestruct(volatile(context))));
 }
 

@@ -6,8 +6,8 @@
 use alloy_core::primitives::{Address, B256, Bytes, KECCAK256_EMPTY, U256};
 use revm::bytecode::opcode::{
     ADD, ADDRESS, BLOBBASEFEE, CALL, CALLDATALOAD, CALLER, DUP1, DUP2, DUP6, EQ, GAS, GT, ISZERO, JUMP, JUMPDEST,
-    JUMPI, KECCAK256, LT, MSTORE, MUL, OR, POP, PUSH0, PUSH1, PUSH2, PUSH3, PUSH32, RETURN, SHL, STATICCALL, STOP, SUB,
-    SWAP1, XOR,
+    JUMPI, KECCAK256, LT, MSTORE, MUL, OR, POP, PUSH0, PUSH1, PUSH2, PUSH3, PUSH32, RETURN, SHL, SSTORE, STATICCALL,
+    STOP, SUB, SWAP1, XOR,
 };
 
 use crate::{Account, Code, State};
@@ -17,10 +17,12 @@ use crate::{Account, Code, State};
 const RUN_ONE: u8 = 10;
 const TABLE: u16 = 33;
 const LOOPS: u16 = TABLE + 4 * 256;
-/// Gas for an instruction: 50,000, more than a new contract costs.
+/// Gas for an instruction: 50,000, more than a new contract costs before Amsterdam.
 const FOR_INSTRUCTION: [u8; 3] = [0x00, 0xc3, 0x50];
 /// Gas for a precompile: 100,000, more than a pairing of nothing costs.
 const FOR_PRECOMPILE: [u8; 3] = [0x01, 0x86, 0xa0];
+/// The measured price of a new slot before Amsterdam. Only another price changes the result.
+const NEW_SLOT: [u8; 2] = 22_108_u16.to_be_bytes();
 /// Precompiles are looked for up to this address, and at 0x100. Base's node may run other accounts between them itself, and calls of
 /// those go to the node anyway.
 const fn last(chain: u64) -> u8 {
@@ -69,7 +71,10 @@ pub fn probe(chain: u64) -> Bytes {
     code.extend(NOTE);
     code.extend([DUP1, PUSH2, end, end_low, GT, PUSH2, again[0], again[1], JUMPI]);
 
-    code.extend([PUSH1, 5, SHL, PUSH1, 0x20, ADD, PUSH1, 0x40, KECCAK256, PUSH0, MSTORE, PUSH1, 0x20, PUSH0, RETURN]);
+    code.extend([PUSH1, 5, SHL, PUSH1, 0x20, ADD, PUSH1, 0x40, KECCAK256]);
+    // Since Amsterdam, a new slot costs more than an instruction gets above.
+    code.extend([GAS, PUSH1, 1, PUSH1, 2, SSTORE, GAS, SWAP1, SUB, PUSH2, NEW_SLOT[0], NEW_SLOT[1], XOR, XOR]);
+    code.extend([PUSH0, MSTORE, PUSH1, 0x20, PUSH0, RETURN]);
     code.into()
 }
 
@@ -118,8 +123,8 @@ mod tests {
 
     fn run(chain: u64, rules: Rules) -> Bytes {
         let changed = Override { code: Some(Code::new(probe(chain))), ..Override::default() };
-        let call =
-            Call { to: Some(AT), gas: Some(30_000_000), overrides: BTreeMap::from([(AT, changed)]), ..Call::default() };
+        let gas = if rules.has_state_gas() { 1 << 24 } else { 30_000_000 };
+        let call = Call { to: Some(AT), gas: Some(gas), overrides: BTreeMap::from([(AT, changed)]), ..Call::default() };
         match crate::call(&call, &Block::default(), rules, &EmptyState, &Limits::default()) {
             Outcome::Returned(hash) if hash.len() == 32 => hash,
             outcome => panic!("{outcome:?}"),
@@ -132,6 +137,9 @@ mod tests {
         // EthereumJS 10.1 returns the same for both, so they do not depend on the client.
         assert_eq!(prague, Bytes::from(hex!("8b439c03190e8a0dafaa2734d88cd86bfb9ce6309fa0b38c0acc6cc28eef3a87")));
         assert_eq!(osaka, Bytes::from(hex!("b067eb2bb892f2b5ce328f56149f003961096c6d5de76d90f5e747f433cd5391")));
+        // EthereumJS 10.1.3 differs only in CREATE and CREATE2 without funds, where geth and revm charge no state gas.
+        let amsterdam = hex!("e6bbe6abb262b8348e07012519db2bebfef68bb84069b534716296321c418436");
+        assert_eq!(run(1, Rules::anvil(1, Fork::Amsterdam)), Bytes::from(amsterdam));
         let now = |chain| Rules::of(chain, &Block { timestamp: 1_800_000_000, ..Block::default() }).unwrap();
         assert_eq!(run(1, now(1)), osaka, "the result depends on the rules alone");
         assert_eq!(run(8_453, now(8_453)), run(8_453, Rules::anvil(1, Fork::Osaka)));

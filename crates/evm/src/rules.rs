@@ -17,6 +17,7 @@ const USUAL_GAS: u64 = 50_000_000;
 pub enum Fork {
     Prague,
     Osaka,
+    Amsterdam,
 }
 
 /// The rules for calls at a block.
@@ -46,10 +47,11 @@ impl Rules {
             8453 => (Nodes::Base, BASE_AZUL),
             _ => return Err(Elsewhere::Chain),
         };
-        if block.is_later || block.timestamp < since {
+        // Base may adopt Amsterdam's header without all of its rules.
+        if (block.is_later && nodes == Nodes::Base) || block.timestamp < since {
             return Err(Elsewhere::Fork);
         }
-        Ok(Self { chain, nodes, fork: Fork::Osaka })
+        Ok(Self { chain, nodes, fork: if block.is_later { Fork::Amsterdam } else { Fork::Osaka } })
     }
 
     /// The rules of an anvil with this fork. `anvil_nodeInfo` names it.
@@ -62,7 +64,13 @@ impl Rules {
         match self.fork {
             Fork::Prague => SpecId::PRAGUE,
             Fork::Osaka => SpecId::OSAKA,
+            Fork::Amsterdam => SpecId::AMSTERDAM,
         }
+    }
+
+    /// Whether new state is paid with a gas of its own (EIP-8037).
+    pub(crate) fn has_state_gas(self) -> bool {
+        self.fork >= Fork::Amsterdam
     }
 
     /// The result of BASEFEE in a call without a gas price.
@@ -86,7 +94,7 @@ impl Fork {
     /// The fork that a client calls by this name.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
-        [("prague", Self::Prague), ("osaka", Self::Osaka)]
+        [("prague", Self::Prague), ("osaka", Self::Osaka), ("amsterdam", Self::Amsterdam)]
             .into_iter()
             .find_map(|(known, fork)| name.eq_ignore_ascii_case(known).then_some(fork))
     }
@@ -102,7 +110,10 @@ mod tests {
         assert_eq!(Rules::of(1, &at(ETHEREUM_OSAKA)).map(Rules::spec), Ok(SpecId::OSAKA));
         assert_eq!(Rules::of(1, &at(ETHEREUM_OSAKA - 1)), Err(Elsewhere::Fork));
         assert_eq!(Rules::of(8453, &at(BASE_AZUL - 1)), Err(Elsewhere::Fork));
-        assert_eq!(Rules::of(1, &Block { is_later: true, ..at(ETHEREUM_OSAKA) }), Err(Elsewhere::Fork));
+        let later = Block { is_later: true, ..at(BASE_AZUL) };
+        assert_eq!(Rules::of(1, &later).map(Rules::spec), Ok(SpecId::AMSTERDAM));
+        assert_eq!(Rules::of(8453, &later), Err(Elsewhere::Fork));
+        assert_eq!(Fork::named("Amsterdam"), Some(Fork::Amsterdam));
         assert_eq!(Rules::of(42_161, &at(BASE_AZUL)), Err(Elsewhere::Chain));
         assert_eq!((Fork::named("Prague"), Fork::named("London")), (Some(Fork::Prague), None));
     }

@@ -6,15 +6,15 @@
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use alloy::primitives::{Address, B256, address};
+use alloy::eips::eip7825::MAX_TX_GAS_LIMIT_OSAKA;
+use alloy::primitives::{Address, B256, U64, address};
 use ditto_evm::{Block, Call, EmptyState, Outcome, Rules, probe};
 use metrics::Gauge;
 use parking_lot::Mutex;
-use serde_json::{Map, json};
+use serde_json::json;
 
 use super::LIMITS;
-use super::load::call;
-use crate::Request;
+use crate::{Anchor, Request, at};
 
 /// An unused address for the probe.
 const PROBE: Address = address!("d177000000000000000000000000000000000005");
@@ -57,7 +57,10 @@ impl ForkGuard {
     pub(crate) fn request(&self, block: B256) -> Request {
         // Anybody can send something to the address, and then some instructions would cost more.
         let code = json!({ "code": probe(self.chain), "balance": "0x0" });
-        call(PROBE, &[], Map::from_iter([(PROBE.to_string(), code)]), block)
+        // Since Amsterdam, clients differ in what they do with more gas.
+        let call =
+            json!({ "from": Address::ZERO, "to": PROBE, "data": "0x", "gas": U64::from(MAX_TX_GAS_LIMIT_OSAKA) });
+        Request::new("eth_call", &json!([call, at(block), { PROBE.to_string(): code }])).anchored(Anchor::Hash(block))
     }
 
     /// Whether the block has these rules, by the probe's result there.
@@ -108,6 +111,15 @@ impl ForkGuard {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_probe_tells_amsterdam_from_osaka() {
+        let [osaka, amsterdam] = [false, true].map(|is_later| {
+            let block = Block { timestamp: u64::MAX, is_later, ..Block::default() };
+            ForkGuard::new(1).expected(Rules::of(1, &block).unwrap(), &block).unwrap()
+        });
+        assert_ne!(osaka, amsterdam);
+    }
 
     #[test]
     fn rules_are_checked_at_pins_and_heads_trust_them_for_a_while() {

@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use alloy::eips::{eip2935, eip4788, eip7002, eip7251};
+use alloy::eips::{eip2935, eip4788, eip7002, eip7251, eip8282};
 use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_evm::{Account, Call, Code, Elsewhere, Outcome, State, StateKey};
 
@@ -15,11 +15,13 @@ pub const FULL_GAS: u64 = 30_000_000;
 /// The gas at which a query that is not a call is counted: about that of the cheapest call.
 const READ_GAS: u64 = 23_000;
 /// Contracts whose storage changes outside transactions, where traces do not show it.
-const SYSTEM_CONTRACTS: [Address; 4] = [
+const SYSTEM_CONTRACTS: [Address; 6] = [
     eip2935::HISTORY_STORAGE_ADDRESS,
     eip4788::BEACON_ROOTS_ADDRESS,
     eip7002::WITHDRAWAL_REQUEST_PREDEPLOY_ADDRESS,
     eip7251::CONSOLIDATION_REQUEST_PREDEPLOY_ADDRESS,
+    eip8282::BUILDER_DEPOSIT_CONTRACT_ADDRESS,
+    eip8282::BUILDER_EXIT_CONTRACT_ADDRESS,
 ];
 
 /// A read of a block's state. A balance and a storage slot are answered with 32 bytes.
@@ -99,7 +101,7 @@ impl Recorder<'_> {
                     Outcome::Lacks { places, .. } if places.iter().all(is_loadable) => return Err(places),
                     Outcome::Elsewhere(Elsewhere::OutOfGas) if limit < FULL_GAS => return Ok(Ran::NeedsGas),
                     Outcome::Lacks { .. } | Outcome::Elsewhere(_) => return Ok(Ran::AtNode),
-                    _ if limit < FULL_GAS && profile.enough_gas(0, 0).is_none() => return Ok(Ran::NeedsGas),
+                    _ if limit < FULL_GAS && profile.depends_on_gas() => return Ok(Ran::NeedsGas),
                     Outcome::Returned(data) => Ok(data),
                     Outcome::Reverted(data) => Err(data),
                 };
