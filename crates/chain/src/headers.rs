@@ -30,6 +30,8 @@ pub(super) struct CachedHeader {
     pub number: u64,
     pub parent: B256,
     pub state_root: B256,
+    /// Since Amsterdam (EIP-7928).
+    pub access_list_hash: Option<B256>,
     /// The node's answer, without transactions.
     pub json: Box<RawValue>,
     bloom: Bloom,
@@ -60,7 +62,8 @@ impl CachedHeader {
         let is_exact = NAME_LOGS.contains(&chain) && (inner.gas_used == 0 || !inner.logs_bloom.is_zero());
         let (number, parent, state_root) = (inner.number, inner.parent_hash, inner.state_root);
         let json = to_raw_value(&fields).ok()?;
-        Some((hash, Self { number, parent, state_root, json, bloom: inner.logs_bloom, is_exact }))
+        let (access_list_hash, bloom) = (inner.block_access_list_hash, inner.logs_bloom);
+        Some((hash, Self { number, parent, state_root, access_list_hash, json, bloom, is_exact }))
     }
 
     /// Whether the block may have logs that match the filter.
@@ -255,6 +258,19 @@ mod tests {
         assert!(headers.get(of.hash).is_none());
         headers.note(&json);
         assert!(headers.get(of.hash).is_some());
+    }
+
+    #[test]
+    fn the_hash_covers_the_fields_of_amsterdam() {
+        let sealed = Inner { block_access_list_hash: Some(TOPIC), slot_number: Some(7), ..Inner::default() };
+        let header = json!(Header::new(sealed));
+        let read = |header: &Value| CachedHeader::read(1, &to_raw_value(header).unwrap());
+        assert_eq!(read(&header).unwrap().1.access_list_hash, Some(TOPIC));
+        for (field, value) in [("blockAccessListHash", json!(B256::ZERO)), ("slotNumber", json!("0x8"))] {
+            let mut lie = header.clone();
+            lie[field] = value;
+            assert!(read(&lie).is_none(), "{field}");
+        }
     }
 
     #[test]

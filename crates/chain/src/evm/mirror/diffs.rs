@@ -1,6 +1,7 @@
-//! Reads from a node's traces which storage slots the blocks between two pins wrote.
+//! Reads from access lists or traces which storage slots the blocks between two pins wrote.
 
 use alloy::eips::BlockNumHash;
+use alloy::eips::eip7928::{AccountChanges, compute_block_access_list_hash};
 use alloy::primitives::map::{HashMap, HashSet};
 use alloy::primitives::{Address, B256, U256};
 use serde::Deserialize;
@@ -43,8 +44,26 @@ pub(super) fn blocks_between(headers: &Headers, from: BlockNumHash, to: BlockNum
     Some(blocks)
 }
 
+/// The slots that these blocks wrote; `None` unless an endpoint returns access lists (EIP-7928) with these hashes.
+pub(super) async fn listed(source: &Source, blocks: &[B256], hashes: &[B256]) -> Option<HashSet<(Address, U256)>> {
+    let request = |hash: &B256| Request::new("eth_getBlockAccessList", &json!([hash])).anchored(Anchor::Hash(*hash));
+    let requests: Vec<Request> = blocks.iter().map(request).collect();
+    let mut slots = HashSet::default();
+    for (answer, hash) in source.ask_one(*blocks.first()?, &requests).await?.1.iter().zip(hashes) {
+        slots.extend(writes(answer.get(), *hash)?);
+    }
+    Some(slots)
+}
+
+/// The written slots in an access list; `None` if it does not have this hash.
+fn writes(json: &str, hash: B256) -> Option<Vec<(Address, U256)>> {
+    let list: Vec<AccountChanges> = serde_json::from_str(json).ok()?;
+    let slots = list.iter().flat_map(|account| account.storage_changes.iter().map(|of| (account.address, of.slot)));
+    (compute_block_access_list_hash(&list) == hash).then(|| slots.collect())
+}
+
 /// The slots that these blocks wrote; `None` if no endpoint traces them.
-pub(super) async fn written(source: &Source, blocks: &[B256]) -> Option<HashSet<(Address, U256)>> {
+pub(super) async fn traced(source: &Source, blocks: &[B256]) -> Option<HashSet<(Address, U256)>> {
     let tracer = json!({ "tracer": "prestateTracer", "tracerConfig": { "diffMode": true, "disableCode": true } });
     let request =
         |hash: &B256| Request::new("debug_traceBlockByHash", &json!([hash, tracer])).anchored(Anchor::Hash(*hash));
@@ -58,4 +77,32 @@ pub(super) async fn written(source: &Source, blocks: &[B256]) -> Option<HashSet<
         }
     }
     Some(slots)
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy::primitives::{hex, keccak256};
+
+    use super::*;
+
+    #[test]
+    fn an_access_list_counts_only_if_it_has_its_hash() {
+        let (address, word) = (Address::repeat_byte(0xaa), B256::with_last_byte);
+        // The format of ethereum/execution-apis, and the encoding of EIP-7928.
+        let mut list = json!([{
+            "address": address,
+            "storageChanges": [{ "key": word(3), "changes": [{ "index": "0x1", "value": word(0) }] }],
+            "storageReads": [word(4)],
+            "balanceChanges": [{ "index": "0x1", "value": "0x5" }],
+            "nonceChanges": [{ "index": "0x1", "value": "0x6" }],
+            "codeChanges": [{ "index": "0x1", "code": "0x07" }],
+        }]);
+        let changes = hex!("c6c503c3c20180" "c104" "c3c20105" "c3c20106" "c3c20107");
+        let hash = keccak256([&hex!("ebea94")[..], &address[..], &changes].concat());
+        assert_eq!(writes(&list.to_string(), hash), Some(vec![(address, U256::from(3))]));
+        list[0]["storageChanges"] = json!([]);
+        for wrong in [list, json!([]), json!("0xc0")] {
+            assert_eq!(writes(&wrong.to_string(), hash), None);
+        }
+    }
 }

@@ -1,8 +1,8 @@
 //! A copy of the state that standing queries read. It follows a chain from pin to pin, and reports the queries whose
 //! inputs changed.
 //!
-//! Values always come from the node's state. Traces only select the slots to reload, and each step checks some of the
-//! other slots. Accounts are always reloaded, because traces do not show withdrawals.
+//! Values always come from the node's state. Access lists or traces only select the slots to reload, and each step
+//! checks some of the other slots. Accounts are always reloaded, because traces do not show withdrawals.
 //!
 //! Every future here may be cancelled.
 
@@ -33,7 +33,8 @@ use read_sets::ReadSets;
 
 /// Slots that are reloaded in each traced step although no trace names them.
 const SPOT_CHECKS: usize = 256;
-/// Blocks without traces after one, two or more failures in a row. A node may be slow once, but most providers refuse all.
+/// Blocks without traces, or without access lists, after one, two or more failures in a row. A node may be slow once,
+/// but most providers refuse all.
 const UNTRACED_BLOCKS: [u64; 3] = [4, 32, 256];
 /// Most entries that one round loads, in some 2 MB. The remaining queries have no result.
 const MAX_MISSING: usize = 16_384;
@@ -66,6 +67,27 @@ pub struct Step {
 /// Returns the present endpoints, which a reload of the configuration may replace.
 type Endpoints = Box<dyn Fn() -> Arc<[Endpoint]> + Send + Sync>;
 
+/// Pauses a kind of request after failures.
+#[derive(Default)]
+struct Pause {
+    /// The first block at which it may be sent.
+    until: u64,
+    /// The index in [`UNTRACED_BLOCKS`] for the next failure.
+    failures: usize,
+}
+
+impl Pause {
+    async fn attempt<T>(&mut self, block: u64, request: impl Future<Output = Option<T>>) -> Option<T> {
+        if block < self.until {
+            return None;
+        }
+        // Set first, so that a request that outlasts the slot counts as failed.
+        self.until = block + UNTRACED_BLOCKS[self.failures];
+        self.failures = (self.failures + 1).min(UNTRACED_BLOCKS.len() - 1);
+        request.await.inspect(|_| *self = Self::default())
+    }
+}
+
 /// The mirrored state of one chain.
 pub struct Mirror {
     evm: Option<Arc<Evm>>,
@@ -73,12 +95,10 @@ pub struct Mirror {
     at: Option<(BlockNumHash, Base)>,
     state: Arc<RwLock<Layer>>,
     read_sets: ReadSets,
-    /// The number of slots from which on traces are used.
+    /// The number of slots from which on access lists or traces are used.
     trace_from: usize,
-    /// The first block that may be traced.
-    next_trace: u64,
-    /// The index in [`UNTRACED_BLOCKS`] for the next failure.
-    failed_traces: usize,
+    lists: Pause,
+    traces: Pause,
     /// The position of the next spot check among the slots.
     checked: usize,
     /// The steps that have begun since the last one that finished.
@@ -87,19 +107,8 @@ pub struct Mirror {
 
 impl Mirror {
     pub(crate) fn new(evm: Option<Arc<Evm>>, endpoints: Endpoints, trace_from: usize) -> Self {
-        let (state, read_sets) = Default::default();
-        Self {
-            evm,
-            endpoints,
-            at: None,
-            state,
-            read_sets,
-            trace_from,
-            next_trace: 0,
-            failed_traces: 0,
-            checked: 0,
-            unfinished: 0,
-        }
+        let (state, read_sets, lists, traces) = Default::default();
+        Self { evm, endpoints, at: None, state, read_sets, trace_from, lists, traces, checked: 0, unfinished: 0 }
     }
 
     /// The number of mirrored accounts, codes and storage slots.
@@ -115,7 +124,7 @@ impl Mirror {
 
     /// Reloads all slots in every step from now on.
     pub fn distrust_traces(&mut self) {
-        self.next_trace = u64::MAX;
+        self.trace_from = usize::MAX;
     }
 
     /// Moves to a pin, on any fork. `None` if queries cannot run locally there.
@@ -220,18 +229,19 @@ impl Mirror {
         Some((fetch(evm, source, pin, &all).await?, written.is_some()))
     }
 
-    /// The slots that were written since the present pin, if traces are worth using and available.
+    /// The slots that were written since the present pin, if that is worth asking and the node tells.
     async fn written(&mut self, evm: &Evm, source: &Source, pin: BlockNumHash) -> Option<HashSet<(Address, U256)>> {
-        if self.state.read().slots.len() < self.trace_from || pin.number < self.next_trace {
+        if self.state.read().slots.len() < self.trace_from {
             return None;
         }
         let blocks = diffs::blocks_between(&evm.headers, self.at?.0, pin)?;
-        // Set first, so that a trace that outlasts the slot counts as failed.
-        self.next_trace = pin.number + UNTRACED_BLOCKS[self.failed_traces];
-        self.failed_traces = (self.failed_traces + 1).min(UNTRACED_BLOCKS.len() - 1);
-        let written = diffs::written(source, &blocks).await?;
-        (self.next_trace, self.failed_traces) = (0, 0);
-        Some(written)
+        let hashes: Option<Vec<_>> = blocks.iter().map(|block| evm.headers.get(*block)?.access_list_hash).collect();
+        if let Some(hashes) = hashes
+            && let Some(written) = self.lists.attempt(pin.number, diffs::listed(source, &blocks, &hashes)).await
+        {
+            return Some(written);
+        }
+        self.traces.attempt(pin.number, diffs::traced(source, &blocks)).await
     }
 
     /// Stores loaded entries, and returns the readers of those that changed.
