@@ -24,7 +24,7 @@ const V8X: Package = Package {
 const QUICKJS_SOURCES: [&str; 3] = ["libregexp.c", "libunicode.c", "dtoa.c"];
 
 /// Changes to the copied sources, as file, text and replacement. They make forks cheaper, and change no verdict.
-const EDITS: [(&str, &str, &str); 2] = [
+const EDITS: [(&str, &str, &str); 6] = [
     // Linking a workflow would resolve all imports within the SDK again.
     (
         "src/quickjs/module.rs",
@@ -33,6 +33,26 @@ const EDITS: [(&str, &str, &str); 2] = [
     ),
     // The lockdown removes `Temporal`, but its polyfill would still take half of the zygote's memory.
     ("src/quickjs/core.rs", "super::temporal::install(ctx, global);", ""),
+    // Each call of an op would add an entry for a pointer that its object holds already.
+    (
+        "src/quickjs/function.rs",
+        "external_values()\n    .lock()\n    .unwrap()\n    .insert(external_key(obj), value as usize);",
+        "if value.is_null() { external_values().lock().unwrap().insert(external_key(obj), 0); }",
+    ),
+    // A run copies the pages of one arena for each of 31 block sizes.
+    ("vendor/quickjs-ng/quickjs.c", "#define JS_ARENA_SIZE              4096", "#define JS_ARENA_SIZE 1024"),
+    // `import.meta` cannot be spelled with escapes, and few modules use it.
+    (
+        "src/quickjs/module.rs",
+        "unsafe { populate_import_meta(ctx, module_def, &module_name) };\n  module_def",
+        "if source_text.contains(\"meta\") { unsafe { populate_import_meta(ctx, module_def, &module_name) } } module_def",
+    ),
+    // Storing the same status again would copy its page.
+    (
+        "src/quickjs/module.rs",
+        "if m.status == ModuleStatus::Errored {\n        continue;",
+        "if matches!(m.status, ModuleStatus::Errored | ModuleStatus::Evaluated) { continue;",
+    ),
 ];
 
 fn main() -> ExitCode {
@@ -56,7 +76,7 @@ fn build() -> Result<(), Box<dyn Error>> {
     fs::write(out.join("bc_embed.rs"), "pub static EMBEDDED_BC: &[u8] = &[];")?;
 
     compile_c(&sources.join(QUICKJS));
-    for path in ["build.rs", "accessed.c", "immortal.c", "immortal.h", "no_wasm.c", "unchanged.c"] {
+    for path in ["build.rs", "accessed.c", "arenas.c", "immortal.c", "immortal.h", "no_wasm.c", "unchanged.c"] {
         println!("cargo:rerun-if-changed={path}");
     }
     Ok(())

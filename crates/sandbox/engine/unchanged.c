@@ -271,4 +271,5 @@ bool ditto_idle(const JSValue *context)
 }
 
 #include "accessed.c"
+#include "arenas.c"
 #include "immortal.c"

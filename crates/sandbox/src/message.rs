@@ -357,5 +357,13 @@ fn calls(mut body: &[u8], limit: usize) -> Result<Vec<Call>, MessageError> {
     Ok(calls)
 }
 
+/// Maps the code that reads a job, so that no run has to.
+pub(crate) fn rehearse(edition: Edition) {
+    let (mut job, mut decoder) = (Vec::new(), frame::Decoder::new(usize::MAX));
+    write_job(&mut job, &Input { edition, ..Input::default() }, &Limits::default(), &[]);
+    decoder.push(&job);
+    std::hint::black_box(decoder.next().ok().flatten().and_then(|(tag, payload)| read_job(tag, payload)));
+}
+
 #[cfg(test)]
 mod tests;

@@ -3,7 +3,7 @@
 //! After loading the SDK and compiling a module, the heap has many holes from temporary objects. Children would
 //! allocate in these holes, and the first write to each page that is shared since the fork makes the kernel copy
 //! it: that is most of a short run's cost. With the holes filled, a child's allocations are adjacent, on new pages.
-//! QuickJS allocates small blocks of each size from its own pages ("arenas"); the C library allocates the others.
+//! QuickJS allocates small blocks of each size from its own arenas; the C library allocates the others.
 
 //! A collection visits every object, and so touches nearly every page. The engine collects when the heap is one and
 //! a half times as large as after the last collection, which happens soon after loading; short runs must not pay
@@ -11,21 +11,12 @@
 
 use deno_core::v8;
 
-/// Strings of up to this length cover every block size that QuickJS allocates from arenas (up to 512 bytes
-/// including the header); longer ones may not come from an arena.
-const LONGEST: usize = 464;
-/// Block sizes are multiples of this.
-const STEP: usize = 8;
-/// An arena is about one page: if the C library's usage grows by this much at once, QuickJS started a new one.
-const ARENA: usize = 3_500;
-/// Most strings of one length: a heap of this size has a few hundred holes of one size.
-const MOST: usize = 1_024;
-/// x86_64 has one page size.
-const PAGE: usize = 4096;
+use super::stack::PAGE;
+
 /// The end of the zygote's heap has an open arena for each block size.
-const KEPT_ARENAS: usize = 32 * PAGE;
+const KEPT_ARENAS: usize = 6 * PAGE;
 /// The shortest run adds about this much to the heap.
-const LEAST_GROWTH: usize = 14 * PAGE;
+const LEAST_GROWTH: usize = 22 * PAGE;
 
 /// Bytes by which the heap is enlarged temporarily, so that the next collection happens only after a run has
 /// allocated more. Half of the smallest configurable heap.
@@ -33,6 +24,7 @@ const BALLAST: usize = 8 << 20;
 
 unsafe extern "C" {
     fn ditto_make_immortal(context: *const v8::Context);
+    fn ditto_renew_arenas(context: *const v8::Context);
 }
 
 /// Stops counting the references to everything that exists now, so that forks can use it without copying its pages.
@@ -55,43 +47,12 @@ pub(super) fn postpone_collection(scope: &mut v8::PinScope<'_, '_>) {
 /// Fills every hole permanently. Completely free pages are returned to the kernel, because pages that do not exist
 /// need not be forked.
 pub(super) fn fill(scope: &mut v8::PinScope<'_, '_>) {
+    let context = scope.get_current_context();
     // SAFETY: releases free memory; the process has one thread.
     unsafe { libc::malloc_trim(0) };
     fill_library();
-    let text = [b'x'; LONGEST];
-    for length in (0..=LONGEST).step_by(STEP) {
-        let Some(text) = text.get(..length.max(1)) else { continue };
-        for _ in 0..MOST {
-            let before = in_use();
-            v8::scope!(let scope, scope);
-            let Some(string) = v8::String::new_from_one_byte(scope, text, v8::NewStringType::Normal) else { return };
-            // Release the string that started a new arena, and with it the arena.
-            if in_use() >= before + ARENA {
-                break;
-            }
-            std::mem::forget(v8::Global::new(scope, string));
-        }
-    }
-    fill_library();
-    keep_arenas(scope);
-}
-
-/// Keeps one block of every size permanently. Otherwise each run sets up some 80 arenas:
-/// the engine frees an arena with its last block, and there are no holes to use instead.
-fn keep_arenas(scope: &mut v8::PinScope<'_, '_>) {
-    let text = [b'x'; LONGEST];
-    for length in (0..=LONGEST).step_by(STEP) {
-        let Some(text) = text.get(..length.max(1)) else { continue };
-        v8::scope!(let scope, scope);
-        let Some(string) = v8::String::new_from_one_byte(scope, text, v8::NewStringType::Normal) else { return };
-        std::mem::forget(v8::Global::new(scope, string));
-    }
-}
-
-/// Bytes allocated from the C library.
-fn in_use() -> usize {
-    // SAFETY: reads counters of the allocator.
-    unsafe { libc::mallinfo2() }.uordblks
+    // SAFETY: it is a handle of this thread's engine, and outlives the call.
+    unsafe { ditto_renew_arenas(&raw const *context) }
 }
 
 /// The start of the unused end of the C library's heap.

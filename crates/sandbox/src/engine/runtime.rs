@@ -12,7 +12,12 @@ use super::{
     stack::{Watched, Watermark},
     state,
 };
-use crate::{edition::Edition, event, message::JobHead, outcome::Outcome};
+use crate::{
+    edition::Edition,
+    event,
+    message::{self, JobHead},
+    outcome::Outcome,
+};
 
 #[derive(Debug, Error)]
 pub(crate) enum EngineError {
@@ -112,6 +117,9 @@ impl Engine {
         ops::rehearse();
         abi::rehearse();
         lines::rehearse();
+        message::rehearse(edition);
+        // Maps the C library's formatting, with which the engine escapes the mark of a bigint.
+        script(&mut runtime, "ditto:escape", r"JSON.stringify('\0')")?;
         let sdk = Sdk::of(edition);
         for (name, source) in sdk.modules {
             deno_core::scope!(scope, runtime);

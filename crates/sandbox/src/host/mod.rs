@@ -12,6 +12,7 @@ mod link;
 mod meter;
 mod pool;
 mod run;
+mod scheduling;
 mod spare;
 mod template;
 mod templates;

@@ -13,7 +13,7 @@ use crossbeam_channel::{Receiver, Sender, TrySendError, bounded};
 use parking_lot::Mutex;
 use thiserror::Error;
 
-use super::{code_cache::CodeCache, run::Queued, wake::Bell, worker::Booted, worker::Worker};
+use super::{code_cache::CodeCache, run::Queued, scheduling, wake::Bell, worker::Booted, worker::Worker};
 use crate::{config::SandboxConfig, edition::Edition};
 
 /// Workers without a job for this long end if another edition has jobs: a network changes its edition only once.
@@ -47,7 +47,13 @@ impl Pool {
             let worker =
                 Worker::new(edition, config.clone(), cache.clone(), queue.clone(), bell.clone(), booted.clone());
             bells.push(bell);
-            threads.push(std::thread::Builder::new().name(format!("sandbox-{index}")).spawn(move || worker.work())?);
+            let workers = config.workers;
+            let work = move || {
+                scheduling::run_in_batches();
+                scheduling::bind(index, workers);
+                worker.work();
+            };
+            threads.push(std::thread::Builder::new().name(format!("sandbox-{index}")).spawn(work)?);
         }
         let (turn, threads, last_use) = (AtomicUsize::new(0), Mutex::new(threads), Mutex::new(Instant::now()));
         Ok((Pool { edition, jobs, bells, turn, threads, last_use }, ready))

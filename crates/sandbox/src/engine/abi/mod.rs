@@ -73,10 +73,16 @@ thread_local! {
     static LISTS: Kept<Vec<Typed>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Initialises this thread's storage, so that no run has to.
+/// Initialises this thread's storage and maps the code of a usual read, so that no run has to.
 pub(super) fn rehearse() {
-    FUNCTIONS.with_borrow(|_| {});
-    LISTS.with_borrow(|_| {});
+    let (list, word) = (r#"[{"type":"uint256"}]"#, format!("0x{:064x}", 1));
+    std::hint::black_box(&[
+        parse(r#"["function f(uint256) view returns (uint256)"]"#),
+        encode_function(&format!(r#"{{"name":"f","inputs":{list}}}"#), r#"["\u0000n1"]"#),
+        decode_params(list, &word),
+    ]);
+    FUNCTIONS.take();
+    LISTS.take();
 }
 
 /// The cached result of `parse` for a text. `parse` must be deterministic.
