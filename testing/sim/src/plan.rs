@@ -182,6 +182,7 @@ impl Setting {
         setting.add_features(&mut Random::new(seed, 3), end);
         setting.add_aggregator_kills(&mut rare, end);
         setting.add_common_faults(&mut Random::new(seed, 21), end);
+        setting.add_gauge_forks(&mut Random::new(seed, 22), end);
         setting.performs_badly(&mut Random::new(seed, 5));
         setting.mute = setting.standby && Random::new(seed, 6).happens(400);
         setting.happenings.sort_by_key(|(time, _)| *time);
@@ -275,6 +276,20 @@ impl Setting {
             let begins = random.within(0, end / 2);
             self.happenings
                 .extend([(begins, FaultEvent::Logs(logs)), (end - 1, FaultEvent::Logs(LogFaults::default()))]);
+        }
+    }
+
+    /// Adds reorganisations where workflows have conditions, because few of the others replace a pin. Networks with
+    /// events get none: skipped events are only detected without reorganisations.
+    fn add_gauge_forks(&mut self, random: &mut Random, end: u64) {
+        if !self.triggers.conditions || self.triggers.events {
+            return;
+        }
+        for _ in 0..random.within(1, 4) {
+            let (depth, is_source) = (DEEPEST as usize, self.triggers.source && random.happens(500));
+            let fault =
+                if is_source { FaultEvent::SourceReorganised(depth) } else { FaultEvent::Reorganised(depth, false) };
+            self.happenings.push((random.within(1_000, end - 1), fault));
         }
     }
 

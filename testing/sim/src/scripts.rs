@@ -74,7 +74,8 @@ impl Runs for Scripts {
                         && Chain::is_true_balance(&balance)
                     {
                         with(|world| {
-                            if !world.may_run(workflow, input.slot) {
+                            if !world.may_run(workflow, input.slot, serde_json::from_str(&balance).unwrap_or_default())
+                            {
                                 let what = format!("(2) {node} ran workflow {workflow}, whose condition does not hold");
                                 world.checker.violation(what);
                             }

@@ -22,8 +22,8 @@ pub const PAYEE: Address = Address::repeat_byte(0x7a);
 pub const SESSION: Address = Address::repeat_byte(0x5e);
 pub const FRUGAL_SESSION: Address = Address::repeat_byte(0x5f);
 const SELECTOR: [u8; 4] = [1, 2, 3, 4];
-/// The gauge's least value at which a condition holds: it does in three quarters of the time.
-const LEAST: u64 = 1;
+/// The gauge's least value at which a condition holds: it does half of the time.
+const LEAST: u64 = 2;
 
 /// The triggers of some workflows in a network, besides intervals.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

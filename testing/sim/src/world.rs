@@ -8,18 +8,18 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use alloy::primitives::B256;
+use alloy::primitives::{B256, U256};
 use ditto_p2p::{Event, PeerId, PeerInfo, Role};
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
-use crate::chain::{Chain, SOURCE, TARGET, View, gauge};
+use crate::chain::{Chain, SOURCE, TARGET, View};
 use crate::invariants::InvariantChecker;
 use crate::liar::Liar;
 use crate::machine::Machine;
 use crate::os::{self, Disk, MS, NEVER};
 use crate::random::Random;
-use crate::workflows::{self, Triggers};
+use crate::workflows::{self, PAYEE, Triggers};
 
 /// An event on the agenda.
 pub type Action = Box<dyn FnOnce(&mut World)>;
@@ -186,13 +186,16 @@ impl World {
         }
     }
 
-    /// Whether a workflow may run in a slot: if it has a condition, this must hold at the slot's block.
-    pub fn may_run(&mut self, workflow: u64, slot: u64) -> bool {
-        if !self.triggers.has_condition(workflow) {
+    /// Whether a workflow may run in a slot: if it has a condition, this must hold at the slot's block. The balance
+    /// that the run has read identifies the fork.
+    pub fn may_run(&mut self, workflow: u64, slot: u64, balance: U256) -> bool {
+        if !self.triggers.has_condition(workflow) && !self.triggers.reads_gauge(workflow) {
             return true;
         }
         let watched = self.triggers.chain(workflow);
-        self.chain_of(watched).is_none_or(|chain| workflows::holds(gauge(chain.pin(slot).time)))
+        self.chain_of(watched).is_none_or(|chain| {
+            chain.pins(slot).any(|pin| Chain::balance(pin, PAYEE) == balance && workflows::holds(pin.state.gauge))
+        })
     }
 
     /// Adds an event that happens after this many nanoseconds.

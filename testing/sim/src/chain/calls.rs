@@ -14,7 +14,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule as Module;
 use ditto_settlement::submit::call::intrinsic_gas;
 
 use super::submit::{failed_op, refused};
-use super::{Block, Chain, GAUGE, State, gauge, market};
+use super::{Block, Chain, GAUGE, State, market};
 
 #[allow(missing_docs, clippy::pub_underscore_fields)]
 mod probe {
@@ -199,7 +199,7 @@ impl Chain {
                 let rest = |(operator, until): (&Address, &u64)| Resting { operator: *operator, until: *until };
                 restingCall::abi_encode_returns(&resting.map(rest).collect())
             }
-            _ if to == GAUGE => U256::from(gauge(block.time)).to_be_bytes::<32>().to_vec(),
+            _ if to == GAUGE => state.gauge.abi_encode(),
             _ if to == contracts.obls => return self.operators(block, data),
             _ => return Err(Bytes::new()),
         };

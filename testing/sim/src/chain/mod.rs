@@ -27,7 +27,7 @@ pub use market::{Demand, Market};
 pub use node::{LogFaults, View};
 pub use state::{Executed, State};
 pub use submit::{Certificate, REVERTS};
-pub use watched::{BELL, GAUGE, gauge, rings};
+pub use watched::{BELL, GAUGE, rings};
 
 /// The chain on which workflows execute.
 pub const TARGET: u64 = 31_337;
@@ -178,6 +178,8 @@ pub struct Chain {
     pub terms: Terms,
     /// The canonical blocks, by number.
     pub blocks: Vec<Block>,
+    /// The blocks that reorganisations have replaced.
+    replaced: Vec<Block>,
     /// The transactions that wait for a block.
     pub pool: Vec<Transaction>,
     /// The actions of the next block.
@@ -224,6 +226,7 @@ impl Chain {
         Self {
             terms,
             blocks,
+            replaced: Vec::new(),
             pool,
             actions,
             base_fee: 1_000_000_000,
@@ -249,6 +252,12 @@ impl Chain {
         self.blocks.iter().rev().find(|block| block.time <= until).unwrap_or(&self.blocks[0])
     }
 
+    /// A slot's pin on every fork so far. Blocks with the same number have the same time.
+    pub fn pins(&self, slot: u64) -> impl Iterator<Item = &Block> {
+        let pin = self.pin(slot);
+        self.replaced.iter().filter(|block| block.number == pin.number).chain([pin])
+    }
+
     /// Mines a block of the waiting transactions, in the order of their nonces. Of two with the same nonce, the one
     /// with the higher fee comes first.
     pub fn mine(&mut self, time: u64) {
@@ -258,6 +267,7 @@ impl Chain {
             [parent.as_slice(), &number.to_be_bytes(), &time.to_be_bytes(), &self.fork.to_be_bytes()].concat(),
         );
         let (mut logs, mut receipts, mut demand) = (Vec::new(), Vec::new(), Vec::new());
+        state.gauge = watched::gauge(time, self.fork);
         let actions = std::mem::take(&mut self.actions);
         for action in &actions {
             logs.extend(state.carry_out(&self.terms, action, number, time, randomness));
@@ -314,6 +324,7 @@ impl Chain {
         self.fork += 1;
         let keep = self.blocks.len().saturating_sub(depth).max(1);
         let gone = self.blocks.split_off(keep);
+        self.replaced.extend_from_slice(&gone);
         let times: Vec<u64> = gone.iter().map(|block| block.time).collect();
         let mut actions = Vec::new();
         for block in gone {

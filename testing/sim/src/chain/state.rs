@@ -69,6 +69,8 @@ pub struct State {
     pub jailed: BTreeSet<Address>,
     /// The controllers of suspended performers, with the Unix second at which the suspension ends.
     pub suspended: BTreeMap<Address, u64>,
+    /// The gauge's value.
+    pub gauge: u64,
     /// The executed operations, in order.
     pub executed: Vec<Executed>,
 }

@@ -15,7 +15,7 @@ pub const BELL: Address = Address::repeat_byte(0xbe);
 /// The gauge's address on every chain.
 pub const GAUGE: Address = Address::repeat_byte(0x6a);
 /// Seconds between two changes of the gauge.
-const STEADY: u64 = 8;
+const STEADY: u64 = 5;
 
 /// The signature of the bell's event.
 #[must_use]
@@ -28,8 +28,8 @@ pub(super) fn ring(number: u64) -> LogData {
     bell::Rang { number: U256::from(number) }.encode_log_data()
 }
 
-/// The gauge's value at a block with this time: 0 to 3. So a reorganisation does not change it.
-#[must_use]
-pub fn gauge(time: u64) -> u64 {
-    time / STEADY % 4
+/// The value that a new block stores in the gauge: 0 to 3. Each fork is half a cycle ahead of the last, so a condition
+/// has the opposite result there.
+pub(super) fn gauge(time: u64, fork: u64) -> u64 {
+    (time / STEADY + 2 * fork) % 4
 }
