@@ -9,6 +9,7 @@ mod evm;
 mod limits;
 mod logs;
 mod mirror;
+mod mirror_seeds;
 mod replace;
 mod slow;
 
