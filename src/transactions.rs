@@ -111,7 +111,7 @@ impl ContractView {
 
     /// Reads OBLS at the chain's latest block.
     pub async fn now(rpc: Arc<Rpc>, obls: Address) -> anyhow::Result<Self> {
-        let block: Block = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["latest", false]))).await?;
+        let block: Block = rpc.ask_for(Request::latest_block()).await?;
         Ok(Self { rpc, obls, name: "OBLS", block })
     }
 

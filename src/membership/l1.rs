@@ -12,7 +12,6 @@ use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
 use futures::future::try_join_all;
 use serde::Deserialize;
-use serde_json::json;
 
 use super::eigenlayer::{self as eigen, BEACON_ETHER};
 use crate::config::OperatorConfig;
@@ -29,7 +28,7 @@ pub(super) struct Block {
 
 impl Block {
     pub(super) async fn latest(rpc: &Rpc) -> Result<Self, RpcError> {
-        rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["latest", false]))).await
+        rpc.ask_for(Request::latest_block()).await
     }
 }
 

@@ -8,7 +8,6 @@ use alloy::rpc::types::Header;
 use ditto_chain::{ContractsConfig, Request, Rpc, RpcError};
 use ditto_workflow::governance::Pending;
 use metrics::{describe_gauge, gauge};
-use serde_json::json;
 use tokio_util::sync::CancellationToken;
 
 const METRIC: &str = "ditto_operator_governance_pending";
@@ -39,7 +38,7 @@ pub(crate) fn follow(rpc: Arc<Rpc>, contracts: ContractsConfig, stop: Cancellati
 }
 
 async fn read(rpc: &Rpc, contracts: &ContractsConfig) -> Result<(Pending, u64), RpcError> {
-    let head: Header = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["latest", false]))).await?;
+    let head: Header = rpc.ask_for(Request::latest_block()).await?;
     Ok((Pending::read(rpc, contracts, head.hash, head.timestamp).await?, head.timestamp))
 }
 

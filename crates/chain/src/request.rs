@@ -109,6 +109,12 @@ impl Request {
         Self::new("eth_getBlockByNumber", &serde_json::json!([format!("0x{number:x}"), false]))
     }
 
+    /// Requests the endpoint's latest block, without its transactions.
+    #[must_use]
+    pub fn latest_block() -> Self {
+        Self::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]))
+    }
+
     /// The same request about this block.
     #[must_use]
     pub fn anchored(self, anchor: Anchor) -> Self {

@@ -48,7 +48,7 @@ impl L1Block {
     /// # Errors
     /// When there is no answer.
     pub async fn latest(l1: &Rpc) -> Result<Self, RpcError> {
-        let tag = Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]));
+        let tag = Request::latest_block();
         Ok(l1.ask_for::<RawBlock>(tag).await?.into())
     }
 

@@ -162,7 +162,7 @@ impl RewardsReader {
 
     /// The latest block. The values read at it are fixed since the epoch's end, and nodes do not keep old states.
     async fn latest(&self) -> Result<BlockNumHash, RpcError> {
-        let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]));
+        let request = Request::latest_block();
         let block: Latest = self.chain.rpc().ask_for(request).await?;
         Ok(BlockNumHash { number: block.number.to(), hash: block.hash })
     }
