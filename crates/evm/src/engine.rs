@@ -313,17 +313,18 @@ impl<'call> Handler for Calls<'_, 'call> {
 mod tests {
     use alloy_core::primitives::{Address, Bytes};
     use revm::bytecode::opcode::{GAS, MLOAD, MSTORE, PUSH0, PUSH1, PUSH3, RETURN, SLOTNUM, SSTORE};
+    use revm::primitives::hardfork::SpecId;
 
     use super::*;
-    use crate::{Code, EmptyState, Fork, Override};
+    use crate::{Code, EmptyState, Override};
 
     /// Runs code, and returns the top of its stack.
-    fn run(fork: Fork, code: &[u8], gas: u64) -> (Outcome, GasProfile) {
+    fn run(spec: SpecId, code: &[u8], gas: u64) -> (Outcome, GasProfile) {
         let code = Some(Code::new([code, &[PUSH0, MSTORE, PUSH1, 32, PUSH0, RETURN]].concat().into()));
         let to = Address::repeat_byte(0xc0);
         let overrides = [(to, Override { code, ..Override::default() })].into();
         let call = Call { to: Some(to), gas: Some(gas), overrides, ..Call::default() };
-        call_with_gas_profile(&call, &Block::default(), Rules::anvil(1, fork), &EmptyState, &Limits::default())
+        call_with_gas_profile(&call, &Block::default(), Rules::ethereum(spec), &EmptyState, &Limits::default())
     }
 
     fn returned(word: u64) -> Outcome {
@@ -332,27 +333,27 @@ mod tests {
 
     #[test]
     fn amsterdam_leaves_calls_to_the_node_if_gas_beyond_the_cap_matters() {
-        assert_eq!(run(Fork::Amsterdam, &[PUSH1, 7], 30_000_000).0, returned(7));
-        assert_eq!(run(Fork::Amsterdam, &[GAS], TX_GAS_LIMIT_CAP).0, returned(TX_GAS_LIMIT_CAP - 15_002));
-        assert_eq!(run(Fork::Amsterdam, &[GAS], TX_GAS_LIMIT_CAP + 1).0, Outcome::Elsewhere(Elsewhere::Request));
+        assert_eq!(run(SpecId::AMSTERDAM, &[PUSH1, 7], 30_000_000).0, returned(7));
+        assert_eq!(run(SpecId::AMSTERDAM, &[GAS], TX_GAS_LIMIT_CAP).0, returned(TX_GAS_LIMIT_CAP - 15_002));
+        assert_eq!(run(SpecId::AMSTERDAM, &[GAS], TX_GAS_LIMIT_CAP + 1).0, Outcome::Elsewhere(Elsewhere::Request));
         // 3 MB of memory cost 19 million gas.
         let heavy = [PUSH3, 0x30, 0, 0, MLOAD];
-        assert_eq!(run(Fork::Osaka, &heavy, 30_000_000).0, returned(0));
-        assert_eq!(run(Fork::Amsterdam, &heavy, 30_000_000).0, Outcome::Elsewhere(Elsewhere::OutOfGas));
+        assert_eq!(run(SpecId::OSAKA, &heavy, 30_000_000).0, returned(0));
+        assert_eq!(run(SpecId::AMSTERDAM, &heavy, 30_000_000).0, Outcome::Elsewhere(Elsewhere::OutOfGas));
     }
 
     #[test]
     fn no_gas_limit_is_derived_where_state_gas_returns() {
         let lock = [PUSH1, 1, PUSH0, SSTORE, PUSH0, PUSH0, SSTORE, PUSH0];
-        let (outcome, profile) = run(Fork::Amsterdam, &lock, 200_000);
+        let (outcome, profile) = run(SpecId::AMSTERDAM, &lock, 200_000);
         assert_eq!((outcome, profile.depends_on_gas()), (returned(0), false));
-        assert_eq!(run(Fork::Amsterdam, &lock, 2 * profile.spent()).0, Outcome::Elsewhere(Elsewhere::OutOfGas));
+        assert_eq!(run(SpecId::AMSTERDAM, &lock, 2 * profile.spent()).0, Outcome::Elsewhere(Elsewhere::OutOfGas));
         assert_eq!(profile.enough_gas(0, profile.spent()), None);
     }
 
     #[test]
     fn only_the_node_knows_the_slot_number() {
-        assert_eq!(run(Fork::Amsterdam, &[SLOTNUM], 100_000).0, Outcome::Elsewhere(Elsewhere::Native));
-        assert_eq!(run(Fork::Osaka, &[SLOTNUM], 100_000).0, Outcome::Reverted(Bytes::new()));
+        assert_eq!(run(SpecId::AMSTERDAM, &[SLOTNUM], 100_000).0, Outcome::Elsewhere(Elsewhere::Native));
+        assert_eq!(run(SpecId::OSAKA, &[SLOTNUM], 100_000).0, Outcome::Reverted(Bytes::new()));
     }
 }

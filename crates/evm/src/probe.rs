@@ -139,7 +139,7 @@ mod tests {
         assert_eq!(osaka, Bytes::from(hex!("b067eb2bb892f2b5ce328f56149f003961096c6d5de76d90f5e747f433cd5391")));
         // EthereumJS 10.1.3 differs only in CREATE and CREATE2 without funds, where geth and revm charge no state gas.
         let amsterdam = hex!("e6bbe6abb262b8348e07012519db2bebfef68bb84069b534716296321c418436");
-        assert_eq!(run(1, Rules::anvil(1, Fork::Amsterdam)), Bytes::from(amsterdam));
+        assert_eq!(run(1, Rules::ethereum(revm::primitives::hardfork::SpecId::AMSTERDAM)), Bytes::from(amsterdam));
         let now = |chain| Rules::of(chain, &Block { timestamp: 1_800_000_000, ..Block::default() }).unwrap();
         assert_eq!(run(1, now(1)), osaka, "the result depends on the rules alone");
         assert_eq!(run(8_453, now(8_453)), run(8_453, Rules::anvil(1, Fork::Osaka)));

@@ -12,12 +12,11 @@ const BASE_AZUL: u64 = 1_779_991_200;
 /// Gas of a call that names none: the default limit of geth and reth.
 const USUAL_GAS: u64 = 50_000_000;
 
-/// A version of the EVM's rules.
+/// A version of the EVM's rules that anvil can run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Fork {
     Prague,
     Osaka,
-    Amsterdam,
 }
 
 /// The rules for calls at a block.
@@ -25,7 +24,7 @@ pub enum Fork {
 pub struct Rules {
     pub(crate) chain: u64,
     pub(crate) nodes: Nodes,
-    fork: Fork,
+    spec: SpecId,
 }
 
 /// The kinds of nodes that answer calls differently.
@@ -51,26 +50,31 @@ impl Rules {
         if (block.is_later && nodes == Nodes::Base) || block.timestamp < since {
             return Err(Elsewhere::Fork);
         }
-        Ok(Self { chain, nodes, fork: if block.is_later { Fork::Amsterdam } else { Fork::Osaka } })
+        Ok(Self { chain, nodes, spec: if block.is_later { SpecId::AMSTERDAM } else { SpecId::OSAKA } })
     }
 
     /// The rules of an anvil with this fork. `anvil_nodeInfo` names it.
     #[must_use]
     pub fn anvil(chain: u64, fork: Fork) -> Self {
-        Self { chain, nodes: Nodes::Anvil, fork }
+        let spec = match fork {
+            Fork::Prague => SpecId::PRAGUE,
+            Fork::Osaka => SpecId::OSAKA,
+        };
+        Self { chain, nodes: Nodes::Anvil, spec }
     }
 
     pub(crate) fn spec(self) -> SpecId {
-        match self.fork {
-            Fork::Prague => SpecId::PRAGUE,
-            Fork::Osaka => SpecId::OSAKA,
-            Fork::Amsterdam => SpecId::AMSTERDAM,
-        }
+        self.spec
+    }
+
+    #[cfg(test)]
+    pub(crate) fn ethereum(spec: SpecId) -> Self {
+        Self { chain: 1, nodes: Nodes::Ethereum, spec }
     }
 
     /// Whether new state is paid with a gas of its own (EIP-8037).
     pub(crate) fn has_state_gas(self) -> bool {
-        self.fork >= Fork::Amsterdam
+        self.spec >= SpecId::AMSTERDAM
     }
 
     /// The result of BASEFEE in a call without a gas price.
@@ -94,7 +98,7 @@ impl Fork {
     /// The fork that a client calls by this name.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
-        [("prague", Self::Prague), ("osaka", Self::Osaka), ("amsterdam", Self::Amsterdam)]
+        [("prague", Self::Prague), ("osaka", Self::Osaka)]
             .into_iter()
             .find_map(|(known, fork)| name.eq_ignore_ascii_case(known).then_some(fork))
     }
@@ -113,7 +117,6 @@ mod tests {
         let later = Block { is_later: true, ..at(BASE_AZUL) };
         assert_eq!(Rules::of(1, &later).map(Rules::spec), Ok(SpecId::AMSTERDAM));
         assert_eq!(Rules::of(8453, &later), Err(Elsewhere::Fork));
-        assert_eq!(Fork::named("Amsterdam"), Some(Fork::Amsterdam));
         assert_eq!(Rules::of(42_161, &at(BASE_AZUL)), Err(Elsewhere::Chain));
         assert_eq!((Fork::named("Prague"), Fork::named("London")), (Some(Fork::Prague), None));
     }

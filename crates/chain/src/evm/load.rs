@@ -29,8 +29,8 @@ pub(super) const READ_ACCOUNTS: &str = "0x60005b3681101560205780358031828001523f
 /// Returns `EXTCODESIZE` and the code of the addresses in the call data.
 pub(super) const READ_CODES: &str =
     "0x600060005b36811015602b578035803b80845280600085602001843c9050602001820191506020016004565b506000f3";
-/// Most state entries per request. A slot in a separate contract costs about 5,000 gas, so these need half a call's gas.
-pub(super) const TOGETHER: usize = 3_000;
+/// Most state entries per request. Under Glamsterdam, the call data of more slots in separate contracts exceeds the gas cap.
+pub(super) const TOGETHER: usize = 2_500;
 /// Most codes in one request: at 24 kB each, 1.5 MB of memory.
 const CODES_TOGETHER: usize = 64;
 /// Most bytes of codes that are kept. Beyond that all are forgotten, and read again as calls need them.
