@@ -37,7 +37,8 @@ const EDITS: [(&str, &str, &str); 6] = [
     (
         "src/quickjs/function.rs",
         "external_values()\n    .lock()\n    .unwrap()\n    .insert(external_key(obj), value as usize);",
-        "if value.is_null() { external_values().lock().unwrap().insert(external_key(obj), 0); }",
+        "let (mut nulls, key) = (external_values().lock().unwrap(), external_key(obj));
+         if value.is_null() { nulls.insert(key, 0); } else { nulls.remove(&key); }",
     ),
     // A run copies the pages of one arena for each of 31 block sizes.
     ("vendor/quickjs-ng/quickjs.c", "#define JS_ARENA_SIZE              4096", "#define JS_ARENA_SIZE 1024"),

@@ -10,7 +10,7 @@ pub(super) fn run_in_batches() {
 }
 
 /// Binds a worker to one processor, whose caches then hold what a new fork reads. Only if each processor has one worker:
-/// otherwise some would be idle while workers wait.
+/// otherwise some would be idle while workers wait. A thread that a callback started here would inherit the binding.
 pub(super) fn bind(index: usize, workers: usize) {
     let Some(allowed) = sched_getaffinity(None).ok().filter(|set| set.count() as usize == workers) else { return };
     let Some(processor) = (0..CpuSet::MAX_CPU).filter(|processor| allowed.is_set(*processor)).nth(index) else {
