@@ -25,6 +25,7 @@ const LOADS = {
   scripts: { count: 10_000, kinds: ["script"], distinct: true, peer: "scripts" },
   "heavy-conditions": { count: 10_000, kinds: ["heavy"], hostile: true, touched: 0 },
   "unmetered-conditions": { count: 10_000, kinds: ["unmetered"], hostile: true, touched: 0 },
+  "heavy-at-node": { count: 10_000, kinds: ["heavy"], hostile: true, atNode: true, touched: 0 },
   "heavy-scripts": { count: 10_000, kinds: ["script"], hostile: true, touched: 0 },
   burst: { count: 10_000, kinds: ["condition"], burst: true, touched: 0 },
 };

@@ -18,6 +18,7 @@ import { BOUND, HEAVY_SCRIPT, script, word } from "./workflows.mjs";
  * @property {number} [touched] how many see a change in each slot; 1% by default
  * @property {boolean} [distinct] whether each has its own script
  * @property {boolean} [reloads] whether the operator does without traces
+ * @property {boolean} [atNode] whether the node runs all calls
  * @property {boolean} [hostile] whether they are heavy, and their payers hold 0.01 ether
  * @property {boolean} [burst] whether all watch one value, and act at once
  * @property {boolean} [released] whether the operator is that of `eb6ccadc`, which cannot start with old workflows
@@ -121,7 +122,8 @@ export async function measure(network, binaries, load) {
   for (const file of ["index.redb", "moments.redb"]) rmSync(join(network.setting("state_dir"), file), { force: true });
   const config = join(network.directory, "measured.toml");
   const tracing = load.released ? "" : `\n[watchers]\ntrace_from = ${load.reloads ? KEYS : 0}\n`;
-  writeFileSync(config, network.config.replace(network.url, url) + tracing);
+  const settings = load.atNode ? network.config.replace('calls = "auto"', 'calls = "node"') : network.config;
+  writeFileSync(config, settings.replace(network.url, url) + tracing);
   // The pin has to reach the new count of workflows.
   await sleep(2000 * SLOT_SECONDS);
   const began = Date.now();

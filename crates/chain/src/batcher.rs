@@ -13,10 +13,8 @@ use alloy::primitives::{Address, B256, Bytes, U64, U256, address};
 use alloy::sol_types::SolCall;
 use ditto_evm::GasProfile;
 use tokio::sync::{mpsc, oneshot};
-use tokio_util::task::AbortOnDropHandle;
 
 use self::searches::Searches;
-use super::mirror::FULL_GAS;
 use super::priority_queues::{self, Waiting};
 use super::storage_price::{PROBE, PROBE_GAS, StoragePrice};
 use super::{Anchor, Answer, CALL_GAS, Request, Rpc, RpcError};
@@ -106,32 +104,12 @@ impl Batcher {
         self.decode::<C>(to, self.ask_node(request(to, &call.abi_encode(), block, None, CALL_GAS)).await)
     }
 
-    /// Like [`Self::call`] for each of some cheap calls. In this process they are one job, which saves most of their cost.
-    ///
-    /// # Errors
-    /// As [`Rpc::call`].
-    pub async fn call_all<C: SolCall>(
-        &self,
-        to: Address,
-        calls: &[C],
-        block: B256,
-    ) -> Result<Vec<C::Return>, RpcError> {
-        let mut local = Vec::new();
-        if self.runs_calls() {
-            let (rpc, data) = (self.rpc.clone(), calls.iter().map(|call| call.abi_encode().into()).collect());
-            let alone = move |data: &[u8]| request(to, data, block, None, CALL_GAS);
-            // Spawned, because other calls wait for its loads, and the caller may stop polling.
-            let running = tokio::spawn(async move { rpc.run_each((to, None), data, block, FULL_GAS, alone).await });
-            local = AbortOnDropHandle::new(running).await.unwrap_or_default();
-        }
-        local.resize(calls.len(), None);
-        let results = local.into_iter().enumerate().map(|(index, local)| async move {
-            match local.and_then(|(returned, _)| C::abi_decode_returns(&returned).ok()) {
-                Some(returned) => Ok(returned),
-                None => self.call_at_node(to, &calls[index], block).await,
-            }
-        });
-        futures::future::try_join_all(results).await
+    /// Whether a call runs out of this much gas at the node.
+    pub async fn lacks_gas(&self, (from, to): (Address, Address), data: &Bytes, block: B256, gas: u64) -> bool {
+        let call =
+            serde_json::json!([{ "from": from, "to": to, "data": data, "gas": U64::from(gas) }, super::at(block)]);
+        let answer = self.ask_node(Request::new("eth_call", &call).anchored(Anchor::Hash(block))).await;
+        answer.is_err_and(|error| error.to_string().to_lowercase().replace(' ', "").contains("outofgas"))
     }
 
     fn decode<C: SolCall>(&self, to: Address, answer: Answer) -> Result<C::Return, RpcError> {
@@ -158,7 +136,7 @@ impl Batcher {
     ) -> Vec<Option<(C::Return, GasProfile)>> {
         let data = calls.iter().map(|call| call.abi_encode().into()).collect();
         let alone = |data: &[u8]| request(to, data, block, Some(code), &format!("{gas:#x}"));
-        let returned = self.rpc.run_each((to, Some(code)), data, block, gas, alone).await;
+        let returned = self.rpc.run_each((to, code), data, block, gas, alone).await;
         let decoded =
             |(returned, gas_profile): (Bytes, GasProfile)| Some((C::abi_decode_returns(&returned).ok()?, gas_profile));
         returned.into_iter().map(|returned| decoded(returned?)).collect()

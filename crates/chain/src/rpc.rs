@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, Bytes};
+use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::SolCall;
 use backon::{BackoffBuilder, ExponentialBuilder};
 use ditto_evm::{Call, GasProfile, Override, StateKey};
@@ -435,18 +435,23 @@ impl Rpc {
     /// stands for a call that reverts, or that the node has to run.
     pub(super) async fn run_each(
         &self,
-        (to, code): (Address, Option<&Bytes>),
+        (to, code): (Address, &Bytes),
         data: Vec<Bytes>,
         block: B256,
         gas: u64,
         request: impl Fn(&[u8]) -> Request,
     ) -> Vec<Option<(Bytes, GasProfile)>> {
         let Some(evm) = &self.evm else { return vec![None; data.len()] };
-        let changed = code.map(|code| Override { code: Some(evm.overriding(code.clone())), ..Override::default() });
-        let overrides = BTreeMap::from_iter(changed.map(|changed| (to, changed)));
+        let changed = Override { code: Some(evm.overriding(code.clone())), ..Override::default() };
+        let overrides = BTreeMap::from([(to, changed)]);
         let call = |data| Call { to: Some(to), data, gas: Some(gas), overrides: overrides.clone(), ..Call::default() };
         let calls = data.into_iter().map(call).collect();
         evm.run_each(&self.endpoints(), block, calls, |call| request(&call.data)).await
+    }
+
+    /// Storage slots of a contract at a recent pin or head, from the state of local calls. `None` if the node runs calls.
+    pub async fn stored(&self, contract: Address, slots: &[U256], block: B256) -> Option<Vec<U256>> {
+        self.evm.as_ref()?.stored(&self.endpoints(), block, contract, slots).await
     }
 
     /// An empty mirror of this chain, which uses traces once it has `trace_from` storage slots.

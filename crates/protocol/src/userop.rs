@@ -182,6 +182,13 @@ pub fn nonce_keys(module: Address, lane: u32) -> [U256; 3] {
     [lane_key(module, lane), of_nexus, kernel_key(module, lane)]
 }
 
+/// The storage slot in which EntryPoint v0.7 counts the operations of a nonce key. Its table of nonces is in slot 1.
+#[must_use]
+pub fn nonce_slot(account: Address, key: U256) -> U256 {
+    let keys = keccak256((account, U256::ONE).abi_encode());
+    keccak256((key, keys).abi_encode()).into()
+}
+
 /// A Kernel account's nonce key for a lane.
 #[must_use]
 pub fn kernel_key(module: Address, lane: u32) -> U256 {

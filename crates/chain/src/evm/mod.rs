@@ -26,6 +26,7 @@ mod reads;
 mod recent;
 mod rounds;
 mod source;
+mod storage;
 mod support;
 
 use std::sync::Arc;

@@ -96,12 +96,7 @@ impl Evm {
                 return ended;
             }
             let keys = missing.iter().flat_map(|(_, _, keys, _)| keys).copied().collect();
-            let load = |keys| async move {
-                let loaded = load(source, pinned.hash, &keys, Vec::new(), &self.codes).await;
-                self.note_load(loaded.is_some());
-                loaded.map(|loaded| loaded.layer)
-            };
-            if !pinned.load_missing(keys, load).await || pinned.is_false() {
+            if !self.load_missing(source, pinned, keys).await {
                 return ended;
             }
             for (index, call, keys, if_empty) in missing {
@@ -113,6 +108,16 @@ impl Evm {
         }
         open.iter().for_each(|(index, _)| end(&mut ended, *index, Err(AtNode::Rounds)));
         ended
+    }
+
+    /// Loads state together with that of other calls. Returns whether to look for it again.
+    pub(super) async fn load_missing(&self, source: &Source, pinned: &Pinned, keys: Vec<StateKey>) -> bool {
+        let load = |keys| async move {
+            let loaded = load(source, pinned.hash, &keys, Vec::new(), &self.codes).await;
+            self.note_load(loaded.is_some());
+            loaded.map(|loaded| loaded.layer)
+        };
+        pinned.load_missing(keys, load).await && !pinned.is_false()
     }
 
     /// Runs calls once, a part of them on each processor.

@@ -22,6 +22,7 @@ mod executions;
 mod feeds;
 mod logs;
 mod order;
+mod overlap;
 mod past;
 mod serial;
 mod timers;
@@ -39,6 +40,7 @@ use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, Region, WorkflowId};
 use ditto_runtime::stage::Deadline;
 use ditto_sandbox::{Read, ReadAnswer};
+use tokio::sync::Semaphore;
 
 use crate::feeds::Feeds;
 use crate::observe::failures::{Failures, Work};
@@ -100,6 +102,8 @@ pub struct Occurrences {
     outcomes: Outcomes,
     /// By chain.
     events: BTreeMap<u64, EventIndex>,
+    /// Permits for adding a workflow with `overlap` to these indexes.
+    indexing: Semaphore,
     failures: Arc<Failures>,
     ended: Ended,
     feeds: Arc<Feeds>,
@@ -136,6 +140,7 @@ impl Occurrences {
             failures: index.failures.clone(),
             executions: Executions::start(network.clone(), node, contracts, index),
             events: reads.chains().iter().map(|(id, node)| (*id, EventIndex::new(node.clone()))).collect(),
+            indexing: Semaphore::new(overlap::INDEXING),
             network,
             configs,
             blocks: Blocks::new(reads.clone()),
@@ -202,6 +207,9 @@ impl Occurrences {
         let checked = context.end.within(self.check(&check, context)).await.unwrap_or(Err(Unknown));
         self.count(&check, context.slot, checked.is_ok());
         let TriggerCheck { occurrence, workflow, .. } = check;
+        if checked == Ok(None) && occurrence.slot == context.slot {
+            self.sleep_without_events(&workflow, context).await;
+        }
         let evidence = checked.transpose().map(|evidence| evidence.map(Arc::from));
         let (due_slot, events, in_flight) = (occurrence.slot, Events::default(), false);
         let candidate = |evidence| Candidate { occurrence, workflow, due_slot, evidence, events, in_flight };

@@ -95,5 +95,6 @@ impl Occurrences {
     pub(crate) fn has_same_rules(&self, one: Slot, other: Slot) -> bool {
         self.network.edition(one) == self.network.edition(other)
             && self.network.validity_in(one) == self.network.validity_in(other)
+            && self.network.attempts_in(one, true) == self.network.attempts_in(other, true)
     }
 }

@@ -7,7 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZero;
 use std::sync::Arc;
 
+use alloy::primitives::Address;
+use alloy::sol_types::SolCall;
 use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::EntryPoint::balanceOfCall;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::QueryId;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
@@ -101,6 +105,10 @@ impl Agenda {
 
     pub(super) fn ids(&self) -> impl Iterator<Item = WorkflowId> {
         self.entries.keys().copied()
+    }
+
+    pub(super) fn workflows(&self) -> impl Iterator<Item = &Arc<Workflow>> {
+        self.entries.values().map(|entry| &entry.workflow)
     }
 
     pub(super) fn workflow(&self, id: WorkflowId) -> Option<Arc<Workflow>> {
@@ -260,6 +268,16 @@ impl Agenda {
         }
         self.wake(affected);
         self.woken.extend(waiting);
+    }
+
+    /// Whether a call's cost at the node is not known. The checks of sessions and funds are always light.
+    pub(super) fn needs_trial(&self, id: QueryId, chain: u64, to: Address, data: &[u8]) -> bool {
+        let (target, contracts) = &self.target;
+        let own =
+            [(contracts.validator_module, sessionOfCall::SELECTOR), (contracts.entry_point, balanceOfCall::SELECTOR)];
+        let is_own =
+            chain == *target && own.iter().any(|(contract, selector)| *contract == to && data.starts_with(selector));
+        !is_own && self.reads.watched.is_unknown(id)
     }
 
     /// Visits the woken workflows.

@@ -12,6 +12,7 @@
 
 mod agenda;
 mod answer;
+mod at_node;
 mod backlog;
 mod entry;
 mod refresh;
@@ -53,6 +54,7 @@ const PLANS: usize = 3;
 pub struct Scheduler {
     config: WatchersConfig,
     slot: Duration,
+    chains: Chains,
     target: Arc<Rpc>,
     failures: Arc<Failures>,
     agenda: Mutex<Agenda>,
@@ -69,6 +71,8 @@ struct Followed {
 struct Planned {
     slot: Slot,
     head: BlockNumHash,
+    /// Whether its edition has serial workflows.
+    has_serial: bool,
     chains: Vec<u64>,
     hints: Arc<Hints>,
 }
@@ -106,6 +110,7 @@ impl Scheduler {
         Self {
             config,
             slot: Duration::from_secs(network.slot_seconds),
+            chains: chains.clone(),
             target: chains[&network.target_chain].rpc().clone(),
             failures,
             agenda: Mutex::new(Agenda::new((network.target_chain, contracts))),
@@ -187,8 +192,9 @@ impl Reserved<'_> {
         let Followed { mirrors, plans } = &mut **followed;
         let (slot, head) = (context.slot, BlockNumHash::new(context.head.number, context.head.hash));
         let chains: Vec<u64> = context.pins.iter().map(|pin| pin.chain_id).collect();
+        let has_serial = context.edition.rules().one_in_flight;
         // Only serial workflows sleep because of their executions.
-        let is_reorganised = match plans.front().filter(|_| context.edition.rules().one_in_flight) {
+        let is_reorganised = match plans.front().filter(|_| has_serial) {
             Some(last) => {
                 !matches!(context.end.within(scheduler.target.is_ancestor(last.head, head)).await, Some(Ok(true)))
             }
@@ -212,6 +218,10 @@ impl Reserved<'_> {
             }
         }
         let last = plans.front();
+        if last.is_some_and(|last| last.has_serial != has_serial) {
+            // Serial workflows search a longer past, and have to take turns at that.
+            agenda.workflows().for_each(|workflow| now.occurrences.forget_events(workflow));
+        }
         let is_repeated = last.is_some_and(|last| last.slot == slot);
         let has_other_rules =
             last.is_some_and(|last| last.slot > slot || !now.occurrences.has_same_rules(last.slot, slot));
@@ -232,7 +242,7 @@ impl Reserved<'_> {
         let most = scheduler.config.awake_per_second.get().saturating_mul(scheduler.slot.as_secs() as usize);
         agenda.begin(now, is_repeated, most);
         plans.truncate(PLANS - 1);
-        plans.push_front(Planned { slot, head, chains, hints: context.hints.clone() });
+        plans.push_front(Planned { slot, head, has_serial, chains, hints: context.hints.clone() });
     }
 }
 
@@ -255,10 +265,18 @@ impl Pass<'_> {
 
     /// Wakes the workflows with new events on a chain. Returns whether its logs could be read.
     async fn follow_events(&self, pin: Pin) -> bool {
-        let Ok(woken) = self.now.occurrences.new_events(pin, self.now.context).await else { return false };
+        let Now { occurrences, context } = self.now;
+        let woken = occurrences.new_events(pin, context).await;
+        let is_read = woken.is_ok();
+        // Only serial workflows catch up on old events. The others have to search with their own filters now.
+        let cannot_wait = |workflow: &&Arc<Workflow>| {
+            !workflow.is_serial(context.edition) && workflow.events().any(|(_, event)| event.chain_id == pin.chain_id)
+        };
+        let woken = woken
+            .unwrap_or_else(|_| self.agenda().workflows().filter(cannot_wait).map(|workflow| workflow.id).collect());
         self.agenda().wake(woken);
         self.visit().await;
-        true
+        is_read
     }
 
     fn report(&self) {

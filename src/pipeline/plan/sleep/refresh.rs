@@ -1,26 +1,18 @@
 //! Brings one chain's watched reads up to a slot's pin: locally where the mirror can, and otherwise at the node.
 
-use std::sync::atomic::Ordering;
-
 use alloy::eips::BlockNumHash;
 use ditto_chain::mirror::{FULL_GAS, Job, Mirror, Ran};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
-use futures::StreamExt;
 
-use super::answer::{Answer, read_of};
+use super::answer::Answer;
 use super::watched::LIGHT_GAS;
-use super::{Pass, count_difference};
+use super::{Pass, at_node, count_difference};
 
 /// Local reads may begin during this part of a slot. The rest is for the workflows that act.
 const LOCAL_PERCENT: u32 = 40;
 /// The expected gas of the reads that run together: some thousand usual ones, or one of the heaviest.
 const CHUNK_GAS: u64 = FULL_GAS;
-/// Reads that wait for the node at the same time.
-const CONCURRENT: usize = 256;
-/// Calls that the mirror cannot answer have no known cost. So only this many run at once, during this part of a slot.
-const UNMETERED: usize = 8;
-const UNMETERED_PERCENT: u32 = 20;
 
 /// One chain's progress in a plan.
 pub(super) struct Refresh<'a> {
@@ -28,11 +20,13 @@ pub(super) struct Refresh<'a> {
     mirror: &'a mut Mirror,
     /// Set if the mirror is at the pin.
     local_until: Option<Deadline>,
+    /// Set when the first heavy read goes to the node.
+    heavy_until: Option<Deadline>,
 }
 
 impl<'a> Refresh<'a> {
     pub(super) fn new(pin: Pin, mirror: &'a mut Mirror) -> Self {
-        Self { pin, mirror, local_until: None }
+        Self { pin, mirror, local_until: None, heavy_until: None }
     }
 
     pub(super) fn has_work(&self, pass: &Pass<'_>) -> bool {
@@ -52,10 +46,9 @@ impl<'a> Refresh<'a> {
             if let Some(until) = self.local_until {
                 let mut remote = self.run_locally(queue, until, pass).await;
                 pass.agenda().reads.watched.sort_by_age(chain, &mut remote);
-                let until = Deadline::after(pass.scheduler.slot * UNMETERED_PERCENT / 100);
-                poll(chain, remote, UNMETERED, until, pass).await;
+                at_node::poll_unmetered(self.pin, remote, pass).await;
             } else {
-                poll(chain, queue.into_iter().map(|(job, _)| job).collect(), CONCURRENT, Deadline::none(), pass).await;
+                at_node::poll_by_gas(self.pin, queue, &mut self.heavy_until, pass).await;
             }
         }
     }
@@ -109,25 +102,4 @@ impl<'a> Refresh<'a> {
         }
         remote
     }
-}
-
-/// Asks the node. Nothing is known about the inputs of its answers, so they count for one slot. A read that cannot
-/// begin before `until` stays stale.
-async fn poll(chain: u64, jobs: Vec<Job>, concurrent: usize, until: Deadline, pass: &Pass<'_>) {
-    pass.unanswered.fetch_add(jobs.len(), Ordering::Relaxed);
-    let reads = &pass.now.context.reads;
-    let ask =
-        |job: Job| async move { (job.id, Answer::remote(&job.query, reads.read(chain, read_of(&job.query)).await)) };
-    let mut jobs = jobs.into_iter();
-    let in_time = std::iter::from_fn(|| if until.expired() { None } else { jobs.next() });
-    let mut answers = futures::stream::iter(in_time).map(ask).buffer_unordered(concurrent).ready_chunks(concurrent);
-    while let Some(answers) = answers.next().await.filter(|_| !pass.now.context.gate.is_void()) {
-        for (id, answer) in answers {
-            pass.unanswered.fetch_sub(usize::from(answer != Answer::Unknown), Ordering::Relaxed);
-            pass.agenda().answered(id, answer, true);
-        }
-        pass.visit().await;
-    }
-    drop(answers);
-    pass.unanswered.fetch_sub(jobs.len(), Ordering::Relaxed);
 }

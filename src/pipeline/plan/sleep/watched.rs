@@ -41,6 +41,12 @@ struct Watch {
     entries: usize,
 }
 
+impl Watch {
+    fn is_heavy(&self) -> bool {
+        self.limit > LIGHT_GAS
+    }
+}
+
 #[derive(Default)]
 struct Usage {
     /// The allowance beyond [`FREE_ENTRIES`].
@@ -138,7 +144,12 @@ impl Watched {
     }
 
     pub(super) fn is_heavy(&self, id: QueryId) -> bool {
-        self.watches.get(&id).is_some_and(|watch| watch.limit > LIGHT_GAS)
+        self.watches.get(&id).is_some_and(|watch| watch.is_heavy())
+    }
+
+    /// Whether a read is new, or its last attempt has failed.
+    pub(super) fn is_unknown(&self, id: QueryId) -> bool {
+        self.watches.get(&id).is_some_and(|watch| watch.answer == Answer::Unknown)
     }
 
     /// Records a chain's changes up to the slot's pin. Without a list, any answer may have changed.
@@ -174,8 +185,8 @@ impl Watched {
         for (cost, _, watch) in &mut queue {
             let used = used.entry(watch.payer).or_default();
             // A heavy read never overtakes the first light reads of other payers, and lighter heavy ones only slowly.
-            let is_heavy = watch.limit > LIGHT_GAS;
-            *cost = *used + if is_heavy { LIGHT_GAS + (watch.gas * *cost).isqrt() } else { watch.gas.midpoint(*cost) };
+            *cost = *used
+                + if watch.is_heavy() { LIGHT_GAS + (watch.gas * *cost).isqrt() } else { watch.gas.midpoint(*cost) };
             *used += watch.gas;
         }
         queue.sort_by_key(|(turn, ..)| *turn);

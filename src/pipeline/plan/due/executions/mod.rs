@@ -20,7 +20,7 @@ use ditto_chain::{Batcher, ContractsConfig};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Region;
-use ditto_protocol::userop::nonce_keys;
+use ditto_protocol::userop::{nonce_keys, nonce_slot};
 use ditto_runtime::store::Writer;
 use ditto_workflow::registry::{Publication, Workflow};
 use tokio::sync::watch;
@@ -137,13 +137,18 @@ impl Executions {
     /// The number of operations in a publication's lane.
     async fn sequence(&self, publication: Publication, context: &SlotContext) -> Result<u64, Unknown> {
         // An account may change its layout.
-        let calls = nonce_keys(self.contracts.validator_module, publication.id as u32)
-            .map(|key| getNonceCall { sender: publication.account, key: key.wrapping_to() });
-        let nonces =
-            self.node.call_all(self.contracts.entry_point, &calls, context.head.hash).await.map_err(|error| {
+        let keys = nonce_keys(self.contracts.validator_module, publication.id as u32);
+        let (sender, entry_point, block) = (publication.account, self.contracts.entry_point, context.head.hash);
+        let ask = |key: U256| async move {
+            self.node.call_at_node(entry_point, &getNonceCall { sender, key: key.wrapping_to() }, block).await
+        };
+        let nonces = match self.node.rpc().stored(entry_point, &keys.map(|key| nonce_slot(sender, key)), block).await {
+            Some(nonces) => nonces,
+            None => futures::future::try_join_all(keys.into_iter().map(ask)).await.map_err(|error| {
                 self.failures.explain("cannot read a workflow's nonce", &error);
                 Unknown
-            })?;
+            })?,
+        };
         Ok(nonces.iter().map(U256::wrapping_to::<u64>).fold(0, u64::saturating_add))
     }
 

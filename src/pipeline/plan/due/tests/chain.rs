@@ -17,6 +17,8 @@ pub struct Chain {
     pub session_from: u64,
     pub deposit_from: u64,
     pub oracle_calls: u64,
+    /// The gas without which a call of the oracle fails.
+    pub oracle_gas: u64,
     /// Spent slots.
     pub spent: Vec<u64>,
     /// Operations in the workflow's lane: slot, block, and whether each succeeded.
@@ -109,6 +111,9 @@ impl Chain {
                     })
                 };
                 logs.map(log).collect()
+            }
+            "eth_call" if params[0]["to"] == json!(ORACLE) && number(&params[0]["gas"]) < self.oracle_gas => {
+                return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": "out of gas" } });
             }
             "eth_call" => match numbered(&params[1]["blockHash"]) {
                 Some(block) => self.call(&params[0], block),

@@ -17,7 +17,7 @@ fn random_workflow(id: u64, random: &mut StdRng) -> Arc<Workflow> {
         random.random_ratio(1, 2).then(|| above(random.random_range(0..10))),
         random.random_ratio(1, 3).then(|| limit(random.random_range(0..4), 60)),
     ];
-    let options = Ok(Options { overlap: id != ID && random.random_ratio(1, 10), ..Options::default() });
+    let options = Ok(Options { overlap: id != ID && random.random_ratio(1, 4), ..Options::default() });
     let time = |slot: Slot| GENESIS + slot * SLOT_SECONDS;
     let (valid_after, valid_until) = (time(random.random_range(250..320)), time(random.random_range(350..450)));
     Arc::new(Workflow { id, options, valid_after, valid_until, ..workflow(triggers.into_iter().flatten().collect()) })
@@ -104,6 +104,36 @@ async fn the_logs_of_an_expired_or_cancelled_trigger_are_no_longer_requested() {
             searched.extend((std::mem::take(&mut bench.chain().event_searches) > 0).then_some(slot));
         }
         assert_eq!(searched, [300, 301, 302, 303]);
+    }
+}
+
+#[tokio::test]
+async fn an_event_trigger_with_overlap_sleeps_except_while_an_event_is_attempted() {
+    let options = Ok(Options { overlap: true, ..Options::default() });
+    let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { options, ..workflow(vec![event(Some(0))]) })]);
+    bench.chain().logs.push((window(305)[0], 0));
+    let network = || NetworkConfig { attempts: 3, event_catch_up_slots: 0, ..newest() };
+    let (operator, mut awake, mut due) = (bench.operator_of(network(), 1), Vec::new(), Vec::new());
+    for slot in 300..350 {
+        let context = operator.context(slot);
+        let checks = operator.awake(&workflows, &context).await;
+        awake.extend(checks.first().map(|_| slot));
+        due.extend(operator.evaluate(checks, &context).await.iter().map(|due| due.occurrence.slot));
+    }
+    assert_eq!(due, [305; 3]);
+    assert!(awake.starts_with(&[300, 305]) && awake.last() < Some(&340), "{awake:?}");
+}
+
+#[tokio::test]
+async fn a_condition_that_needs_much_gas_at_the_node_counts_as_heavy_and_is_still_due() {
+    for (oracle_gas, is_heavy) in [(300_000, false), (300_001, true), (25_000_000, true)] {
+        let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![above(0)]))]);
+        *bench.chain() = Chain { oracle: vec![(0, 1)], oracle_gas, ..Chain::default() };
+        let operator = bench.operator_of(newest(), 1);
+        let context = operator.context(300);
+        let checks = operator.awake(&workflows, &context).await;
+        assert_eq!(checks[0].is_heavy, is_heavy);
+        assert!(operator.evaluate(checks, &context).await[0].evidence.is_ok());
     }
 }
 

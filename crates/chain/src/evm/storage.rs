@@ -1,0 +1,40 @@
+//! Reads known storage slots from the state of local calls, without running a call.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use alloy::primitives::{Address, B256, U256};
+use ditto_evm::{State, StateKey};
+use tokio_util::task::AbortOnDropHandle;
+
+use super::Evm;
+use crate::endpoint::Endpoint;
+
+impl Evm {
+    /// The values of these slots; `None` leaves them to the node.
+    pub(crate) async fn stored(
+        self: &Arc<Self>,
+        endpoints: &Arc<[Endpoint]>,
+        block: B256,
+        contract: Address,
+        slots: &[U256],
+    ) -> Option<Vec<U256>> {
+        let pinned = self.pinned(block).filter(|_| self.runs_calls() && !self.backoff.is_active(Instant::now()))?;
+        let source = self.source(endpoints);
+        self.base(&source, &pinned).await.ok()?;
+        let read = || {
+            let view = pinned.view(pinned.base.get()?.as_ref().ok()?);
+            let values: Vec<U256> = slots.iter().map(|slot| view.slot(contract, *slot)).collect::<Option<_>>()?;
+            pinned.note(view, false);
+            (!pinned.is_false()).then_some(values)
+        };
+        if let Some(values) = read() {
+            return Some(values);
+        }
+        let keys = slots.iter().map(|slot| StateKey::Slot(contract, *slot)).collect();
+        let (evm, at) = (self.clone(), pinned.clone());
+        // Spawned, because other calls wait for its load, and the caller may stop polling.
+        AbortOnDropHandle::new(tokio::spawn(async move { evm.load_missing(&source, &at, keys).await })).await.ok()?;
+        read()
+    }
+}
