@@ -10,8 +10,9 @@ use super::template::{ASSUMED_BYTES, Template};
 
 /// Most remembered codes that get no further template.
 const REMEMBERED: usize = 4_096;
-/// Most codes without a template whose runs are counted.
-const COUNTED: usize = 65_536;
+/// Most codes without a template whose runs are counted. A code that runs only once among so many others gets no template,
+/// which would cost two runs and half a megabyte to save a part of each rare run.
+const COUNTED: usize = 1_024;
 /// Counts are halved after this many runs per code: enough that equally busy codes have similar counts.
 const RUNS_PER_HALVING: usize = 16;
 /// A code displaces a template only if it runs this many times as often, because a template costs several runs.
@@ -284,6 +285,14 @@ mod tests {
         let rounds = (1..100).flat_map(|round| (0..211).map(move |place| place * round % 211));
         assert_eq!(rounds.map(|number| run(&number.to_string())).max(), Some(10));
         assert_eq!((0..200).map(|_| run("busy")).max(), Some(11));
+    }
+
+    #[test]
+    fn among_many_rare_codes_only_a_frequent_one_gets_a_template() {
+        let mut templates = Templates::new(64 << 20);
+        let texts = (0..30_000).map(|run| if run % 100 == 0 { 0 } else { run % 10_000 });
+        let is_wanted = |text: &u32| matches!(templates.lookup(&code(&text.to_string()), 256), Lookup::Wanted { .. });
+        assert_eq!(texts.filter(is_wanted).collect::<BTreeSet<_>>(), [0].into());
     }
 
     #[test]
