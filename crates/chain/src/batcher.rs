@@ -16,6 +16,7 @@ use tokio::sync::{mpsc, oneshot};
 
 use self::searches::Searches;
 use super::priority_queues::{self, Waiting};
+use super::request::is_out_of_gas;
 use super::storage_price::{PROBE, PROBE_GAS, StoragePrice};
 use super::{Anchor, Answer, CALL_GAS, Request, Rpc, RpcError};
 
@@ -109,7 +110,7 @@ impl Batcher {
         let call =
             serde_json::json!([{ "from": from, "to": to, "data": data, "gas": U64::from(gas) }, super::at(block)]);
         let answer = self.ask_node(Request::new("eth_call", &call).anchored(Anchor::Hash(block))).await;
-        answer.is_err_and(|error| error.to_string().to_lowercase().replace(' ', "").contains("outofgas"))
+        answer.is_err_and(|error| is_out_of_gas(&error.to_string()))
     }
 
     fn decode<C: SolCall>(&self, to: Address, answer: Answer) -> Result<C::Return, RpcError> {

@@ -228,6 +228,11 @@ pub(super) fn reverted(error: &ErrorPayload) -> Option<Bytes> {
     halted.then(Bytes::new)
 }
 
+/// Whether an error's text says "out of gas", as geth and Besu do, or "OutOfGas", as anvil does.
+pub(super) fn is_out_of_gas(error: &str) -> bool {
+    error.to_lowercase().replace(' ', "").contains("outofgas")
+}
+
 /// Whether the error says that the endpoint does not have a block.
 pub(super) fn is_unknown_block(error: &ErrorPayload) -> bool {
     let message = error.message.to_lowercase();

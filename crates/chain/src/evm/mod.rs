@@ -316,18 +316,9 @@ impl Evm {
         request: impl Fn(&Call) -> Request,
     ) -> Vec<Option<(Bytes, GasProfile)>> {
         let source = self.source(endpoints);
-        let pinned = async {
-            if self.backoff.is_active(Instant::now()) {
-                return Err(AtNode::State);
-            }
-            let pinned = self.pinned(block).ok_or(AtNode::Block)?;
-            self.base(&source, &pinned).await?;
-            Ok(pinned)
-        };
         let calls: Vec<_> = calls.into_iter().map(Arc::new).collect();
-        let are_trials = calls.iter().any(|call| !call.overrides.is_empty());
-        let ended = match pinned.await {
-            Ok(pinned) => self.rounds(&source, &pinned, &calls, Rounds { most: ROUNDS, are_trials }).await,
+        let ended = match self.loaded(&source, block).await {
+            Ok(pinned) => self.rounds(&source, &pinned, &calls, Rounds { most: ROUNDS, are_trials: true }).await,
             Err(reason) => calls.iter().map(|_| Err(reason)).collect(),
         };
         let returned = |(ended, call): (Ended, &Arc<Call>)| match ended {
@@ -392,6 +383,16 @@ impl Evm {
 
     fn pinned(&self, block: B256) -> Option<Arc<Pinned>> {
         self.pins.get(block).or_else(|| self.heads.get(block))
+    }
+
+    /// A recent pin or head, once its first state has arrived.
+    async fn loaded(self: &Arc<Self>, source: &Source, block: B256) -> Result<Arc<Pinned>, AtNode> {
+        if !self.runs_calls() || self.backoff.is_active(Instant::now()) {
+            return Err(AtNode::State);
+        }
+        let pinned = self.pinned(block).ok_or(AtNode::Block)?;
+        self.base(source, &pinned).await?;
+        Ok(pinned)
     }
 
     /// Records whether a state load succeeded.

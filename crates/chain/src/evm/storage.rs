@@ -1,7 +1,6 @@
 //! Reads known storage slots from the state of local calls, without running a call.
 
 use std::sync::Arc;
-use std::time::Instant;
 
 use alloy::primitives::{Address, B256, U256};
 use ditto_evm::{State, StateKey};
@@ -19,9 +18,8 @@ impl Evm {
         contract: Address,
         slots: &[U256],
     ) -> Option<Vec<U256>> {
-        let pinned = self.pinned(block).filter(|_| self.runs_calls() && !self.backoff.is_active(Instant::now()))?;
         let source = self.source(endpoints);
-        self.base(&source, &pinned).await.ok()?;
+        let pinned = self.loaded(&source, block).await.ok()?;
         let read = || {
             let view = pinned.view(pinned.base.get()?.as_ref().ok()?);
             let values: Vec<U256> = slots.iter().map(|slot| view.slot(contract, *slot)).collect::<Option<_>>()?;

@@ -4,8 +4,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, U256, address, keccak256};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::{Anchor, Batcher, CallsAt, ChainConfig, Heads, Request, Rpc, Sender, at};
 use ditto_core::telemetry::measured;
+use ditto_protocol::userop::{nonce_keys, nonce_slot};
 use serde_json::{Value, json};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -300,4 +303,32 @@ async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
     assert!((here() - before).abs() < 0.5, "the node runs the calls itself");
     assert!(measured("ditto_evm_node_calls_total", &[("chain", "1"), ("reason", "state")]) > 0.5);
     assert!(measured("ditto_evm_state_requests_total", &[("chain", "1")]) > 5.0);
+}
+
+#[tokio::test]
+async fn nonces_from_storage_equal_those_that_the_entry_point_returns() {
+    let artifact = ditto_testing::npm::find("@account-abstraction/contracts/artifacts/EntryPoint.json").unwrap();
+    let artifact: Value = serde_json::from_slice(&std::fs::read(artifact).unwrap()).unwrap();
+    let anvil = Anvil::start(0).await;
+    anvil.ask("anvil_setCode", json!([CONTRACT, artifact["deployedBytecode"]])).await;
+    let (sender, keys) = (Address::repeat_byte(6), nonce_keys(Address::repeat_byte(7), 12));
+    for (key, sequence) in keys.into_iter().zip(41..) {
+        let [slot, value] = [nonce_slot(sender, key), U256::from(sequence)].map(B256::from);
+        anvil.ask("anvil_setStorageAt", json!([CONTRACT, slot, value])).await;
+    }
+    anvil.mine(10).await;
+    anvil.mine(20).await;
+    let proxy = Proxy::start(&anvil).await;
+    let rpc = rpc(&own(&proxy));
+    let (heads, _guard) = follow(&rpc);
+    let block = pin(&heads, GENESIS + 15).await;
+    let slots = keys.map(|key| nonce_slot(sender, key));
+    let stored = rpc.stored(CONTRACT, &slots, block).await.unwrap();
+    assert_eq!((stored.len(), stored[0]), (keys.len(), U256::from(41)));
+    for (key, stored) in keys.into_iter().zip(stored) {
+        let data = Bytes::from(getNonceCall { sender, key: key.wrapping_to() }.abi_encode());
+        let nonce = anvil.ask("eth_call", json!([{ "to": CONTRACT, "data": data }, at(block)])).await;
+        assert_eq!(nonce, json!(B256::from((key << 64) | stored)));
+    }
+    assert_eq!(rpc.stored(CONTRACT, &slots, B256::repeat_byte(1)).await, None, "an unknown block is left to the node");
 }

@@ -207,7 +207,7 @@ impl Occurrences {
         let checked = context.end.within(self.check(&check, context)).await.unwrap_or(Err(Unknown));
         self.count(&check, context.slot, checked.is_ok());
         let TriggerCheck { occurrence, workflow, .. } = check;
-        if checked == Ok(None) && occurrence.slot == context.slot {
+        if checked == Ok(None) && occurrence.slot == context.slot && workflow.events().next().is_some() {
             self.sleep_without_events(&workflow, context).await;
         }
         let evidence = checked.transpose().map(|evidence| evidence.map(Arc::from));

@@ -125,6 +125,24 @@ async fn an_event_trigger_with_overlap_sleeps_except_while_an_event_is_attempted
 }
 
 #[tokio::test]
+async fn a_failed_log_request_wakes_only_the_triggers_that_cannot_catch_up() {
+    for overlap in [false, true] {
+        let options = Ok(Options { overlap, ..Options::default() });
+        let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { options, ..workflow(vec![event(Some(0))]) })]);
+        bench.chain().logs.push((window(302)[0], 0));
+        let operator = bench.operator_of(newest(), 1);
+        assert!(operator.all_candidates(300, &workflows).await.is_empty());
+        assert!(operator.awake(&workflows, &operator.context(301)).await.is_empty());
+        bench.chain().fails.push("eth_getLogs");
+        let context = operator.context(302);
+        let checks = operator.awake(&workflows, &context).await;
+        bench.chain().fails.clear();
+        let due = [operator.evaluate(checks, &context).await, operator.all_candidates(303, &workflows).await];
+        assert_eq!(due.map(|due| due.iter().any(|due| due.evidence.is_ok())), [overlap, !overlap]);
+    }
+}
+
+#[tokio::test]
 async fn a_condition_that_needs_much_gas_at_the_node_counts_as_heavy_and_is_still_due() {
     for (oracle_gas, is_heavy) in [(300_000, false), (300_001, true), (25_000_000, true)] {
         let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![above(0)]))]);
