@@ -5,7 +5,7 @@
 //! and the most expensive ones may use only half of the processors. Those that have not started by the slot's end get
 //! an abstention.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use std::time::Duration;
 
 use alloy::primitives::Address;
@@ -23,15 +23,21 @@ pub(crate) const CHEAP_CPU_TIME: Duration = Duration::from_millis(15);
 /// A longer run weighs the square of its time in this unit. So many payers with slow scripts together still use less
 /// time than they would with ordinary ones.
 const WEIGHT_UNIT: Duration = Duration::from_millis(4);
-/// Most expensive workflows that are remembered; when exceeded, the memory is cleared.
-const MAX_WORKFLOWS: usize = 65_536;
+/// Most remembered times; beyond that, a part is forgotten.
+const MAX_TIMES: usize = 65_536;
+
+#[derive(Debug, PartialEq, Eq, Hash)]
+enum Of {
+    /// Not the payer, because anybody may name a sponsor.
+    Account(Address),
+    Workflow(WorkflowId),
+}
 
 /// The expensive workflows, and the permits that they share.
 #[derive(Debug)]
 pub struct Costs {
-    costly: Mutex<HashSet<WorkflowId>>,
-    /// The weights of the last runs, for accounts that have had a heavy one. Not by payer, because anybody may name a sponsor.
-    weights: Mutex<HashMap<(Address, Option<WorkflowId>), u64>>,
+    /// The CPU times of the last runs, for accounts that have had a slow one.
+    times: Mutex<HashMap<Of, Duration>>,
     permits: Semaphore,
 }
 
@@ -42,55 +48,45 @@ impl Costs {
     /// For a sandbox with this many workers, one per processor.
     #[must_use]
     pub fn new(workers: usize) -> Self {
-        Self {
-            costly: Mutex::default(),
-            weights: Mutex::default(),
-            permits: Semaphore::new(workers.div_ceil(2).max(1)),
-        }
+        Self { times: Mutex::default(), permits: Semaphore::new(workers.div_ceil(2).max(1)) }
     }
 
-    /// Records the CPU time of a run. Ignores runs that did not finish: they may have been stopped early, or never
-    /// started.
+    /// Records the CPU time of a workflow's run. One that did not finish cannot lower it.
     pub fn note(&self, workflow: WorkflowId, took: Duration, to_its_end: bool) {
-        let mut costly = self.costly.lock();
-        if took < EXPENSIVE_CPU_TIME {
-            if to_its_end {
-                costly.remove(&workflow);
-            }
-            return;
-        }
-        if costly.len() >= MAX_WORKFLOWS {
+        let mut times = self.times.lock();
+        if times.len() >= MAX_TIMES {
             let mut keep = keep_most();
-            costly.retain(|_| keep());
+            times.retain(|_, _| keep());
         }
-        costly.insert(workflow);
+        let time = times.entry(Of::Workflow(workflow)).or_default();
+        *time = if to_its_end { took } else { took.max(*time) };
     }
 
-    /// Records the CPU time of a run for [`Self::weight`].
-    pub fn charge(&self, account: Address, workflow: WorkflowId, took: Duration) {
-        let weight = if took > CHEAP_CPU_TIME { took.div_duration_f64(WEIGHT_UNIT).powi(2) as u64 } else { 1 };
-        let mut weights = self.weights.lock();
-        if weights.len() >= MAX_WORKFLOWS {
-            let mut keep = keep_most();
-            weights.retain(|_, _| keep());
+    /// Like [`Self::note`], and also for the account.
+    pub fn charge(&self, account: Address, workflow: WorkflowId, took: Duration, to_its_end: bool) {
+        let is_known = || [Of::Account(account), Of::Workflow(workflow)].iter().any(|of| self.time(of).is_some());
+        if took > CHEAP_CPU_TIME || (to_its_end && is_known()) {
+            self.note(workflow, took, to_its_end);
+            self.times.lock().insert(Of::Account(account), took);
         }
-        if weight > 1 || weights.contains_key(&(account, None)) {
-            weights.extend([((account, None), weight), ((account, Some(workflow)), weight)]);
-        }
+    }
+
+    fn time(&self, of: &Of) -> Option<Duration> {
+        self.times.lock().get(of).copied()
     }
 
     /// The number of its payer's turns that a workflow takes in the slot's order. One that has not run yet counts like
     /// its account's last run, so publishing copies gains nothing.
     #[must_use]
     pub fn weight(&self, account: Address, workflow: WorkflowId) -> u64 {
-        let weights = self.weights.lock();
-        weights.get(&(account, Some(workflow))).or_else(|| weights.get(&(account, None))).copied().unwrap_or(1)
+        let took = self.time(&Of::Workflow(workflow)).or_else(|| self.time(&Of::Account(account))).unwrap_or_default();
+        if took > CHEAP_CPU_TIME { took.div_duration_f64(WEIGHT_UNIT).powi(2) as u64 } else { 1 }
     }
 
     /// Whether a workflow's last run was expensive.
     #[must_use]
     pub fn are_high(&self, workflow: WorkflowId) -> bool {
-        self.costly.lock().contains(&workflow)
+        self.time(&Of::Workflow(workflow)) >= Some(EXPENSIVE_CPU_TIME)
     }
 
     /// Waits until a workflow may run; only expensive ones wait. `None` when that is not before `until`.

@@ -147,8 +147,7 @@ impl Handler for Simulate {
                 return kind;
             }
         };
-        self.costs.note(due.workflow.id, report.cpu, !report.outcome.trouble());
-        self.costs.charge(due.workflow.account, due.workflow.id, report.cpu);
+        self.costs.charge(due.workflow.account, due.workflow.id, report.cpu, !report.outcome.trouble());
         due.context.hints.ran(&due.workflow, &report, observed == Observed::ReadsOnly);
         let kind = report.outcome.kind();
         self.stats.record(due.occurrence, due.context.slot, || Event::Simulated {

@@ -134,7 +134,7 @@ impl Runner {
             drop(permit);
             // A run that the deadline cut short says nothing about its cost.
             if !until.expired() {
-                costs.charge(account, id, report.cpu);
+                costs.charge(account, id, report.cpu, !report.outcome.trouble());
                 drop(sender.try_send((id, Ran::of(report, is_own && observed == Observed::ReadsOnly))));
             }
         });

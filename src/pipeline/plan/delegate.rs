@@ -104,7 +104,7 @@ impl Plan {
         context: &SlotContext,
     ) {
         if let Some(cpu_ms) = cpu_ms {
-            self.finder.costs.charge(workflow.account, workflow.id, Duration::from_millis(cpu_ms.into()));
+            self.finder.costs.charge(workflow.account, workflow.id, Duration::from_millis(cpu_ms.into()), true);
             context.hints.add(workflow, Hint::Doubtful);
         }
         if let Some(reads) = reads {

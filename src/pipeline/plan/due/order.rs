@@ -176,7 +176,7 @@ mod tests {
         let workflows: Vec<Workflow> = heavy.chain((10_000..10_050).map(|id| of_payer(id, id))).collect();
         let costs = Costs::new(1);
         for workflow in &workflows[..1_000] {
-            costs.charge(workflow.account, workflow.id, Duration::from_millis(70));
+            costs.charge(workflow.account, workflow.id, Duration::from_millis(70), true);
         }
         for slot in 0..5 {
             assert_eq!(order(&workflows, &costs, slot)[..60].iter().filter(|id| **id >= 10_000).count(), 50);
@@ -190,7 +190,7 @@ mod tests {
         let options = Ok(Options { paymaster, ..Options::default() });
         let sponsored = |id: u64| Workflow { options: options.clone(), ..of_payer(id, id.min(3)) };
         let (workflows, costs) = ((0..100).map(sponsored).collect::<Vec<_>>(), Costs::new(1));
-        costs.charge(workflows[3].account, 3, Duration::from_millis(70));
+        costs.charge(workflows[3].account, 3, Duration::from_millis(70), true);
         for slot in 0..20 {
             assert_eq!(order(&workflows, &costs, slot)[..4].iter().filter(|id| **id < 3).count(), 3);
         }
