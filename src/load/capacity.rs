@@ -15,8 +15,6 @@ const RISE: f64 = 2.0;
 /// occurrences, it may only have waited for a slow one.
 const BUSY: f64 = 0.6;
 const MIN_OCCURRENCES: usize = 24;
-/// It stays near its limit down to this part of the time. Otherwise a burst could follow a slot that was a little faster.
-const STILL_BUSY: f64 = 0.4;
 /// The speed in a process's first slot with work may be only this part of that in later ones: it also compiles code and loads contracts.
 const COLD: f64 = 0.6;
 
@@ -84,8 +82,7 @@ impl Meter {
         let was_guess = std::mem::replace(&mut self.is_guess, !self.is_warm);
         self.is_warm |= done > 0;
         let used = if busy < period.passed { busy.div_duration_f64(period.passed) } else { 1.0 };
-        let near = if self.capacity.is_some() { STILL_BUSY } else { BUSY };
-        let is_near_limit = used > near && period.begun >= MIN_OCCURRENCES;
+        let is_near_limit = used > BUSY && period.begun >= MIN_OCCURRENCES;
         // Without a capacity, earlier slots had time to spare.
         let before = period.most_before as f64 / BUSY;
         if !period.is_overloaded && !is_near_limit {
@@ -142,11 +139,6 @@ mod tests {
         /// The occurrences that ended since the last measurement, and the plans and occurrences in progress.
         pub(crate) fn counts(&self) -> (usize, usize) {
             (self.done, self.plans + self.in_progress)
-        }
-
-        /// Acts as if `count` occurrences had been in progress since before the last measurement.
-        pub(crate) fn hold(&mut self, count: usize) {
-            (self.in_progress, self.was_in_progress) = (count, count);
         }
     }
 

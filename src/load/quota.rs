@@ -24,15 +24,11 @@ const EARLY_LEAD: f64 = 0.35;
 const GAIN: f64 = 0.5;
 /// A longer lead counts up to this much. The operations of a much larger quota would reach the chain late.
 const MOST_GAINED: f64 = 0.3;
-/// The work that may be left when the next pins are known, in slots. More counts against the lead, even if begun.
-const OVERLAP: f64 = 0.3;
 /// An operator that keeps up may attempt this multiple of its recent load or its capacity, if it can finish in time.
 const HEADROOM: f64 = 1.3;
 /// The part of the slot by which an operator that works ahead must finish. Using up a lead costs nothing, whereas
 /// deferred work waits for several slots. Any later, the performer's cut-off would divide the work between ranks.
 const IN_TIME: f64 = 0.7;
-/// The relative speed of workflows that an operator has not run recently: it must fetch their state first.
-const NEW_WORKFLOW_SPEED: f64 = 0.7;
 /// An operator follows an agreed quota up to this multiple of its own. Equal machines' measurements differ that much.
 const STRETCH: f64 = 1.4;
 /// The minimum quota: with less, only a slot's fixed overhead would be measured.
@@ -145,14 +141,13 @@ pub struct Timing {
 
 impl Timing {
     /// How much earlier than wanted the last slot's last occurrence began, in slots. Negative if the operator is
-    /// behind. The work in progress still takes `left` slots.
-    fn spare(&self, last: &Counts, left: f64, length: Duration) -> f64 {
+    /// behind.
+    fn spare(&self, last: &Counts, length: Duration) -> f64 {
         let ready = last.last_begun.filter(|_| last.have_all_begun()).unwrap_or(self.now);
         let lead = (self.now + self.until_start).saturating_duration_since(ready);
         let ahead = self.ahead.div_duration_f64(length);
         let wanted = if self.ahead.is_zero() { LEAD } else { ahead + EARLY_LEAD };
-        let at_most = self.until_start.div_duration_f64(length) - left - (ahead - OVERLAP);
-        (lead.div_duration_f64(length) - wanted).min(at_most)
+        lead.div_duration_f64(length) - wanted
     }
 
     /// The time available for the slot's work, in slots, after the work `left` from the previous slot.
@@ -286,18 +281,13 @@ impl State {
         let last = self.slots.values().next_back().copied().unwrap_or_default();
         let most_done = most_done(self.slots.values());
         // If the last slot only waited for an endpoint, this one can do what those before it did.
-        let least = if self.meter.capacity.is_none() { most_done } else { 0 };
+        let least = if self.meter.capacity.is_none() && last.is_overloaded() { most_done } else { 0 };
         let capacity = self.measure(&last, timing.now, length);
         let left = capacity.map_or(0.0, |capacity| self.meter.left() / capacity.max(MIN_QUOTA as f64));
         // A slot that the operator skipped gives it no lead.
         let follows = self.slots.contains_key(&slot.saturating_sub(1));
-        let spare = if follows { timing.spare(&last, left, length) } else { 0.0 };
-        let own = capacity.map(|capacity| match last.is_overloaded() {
-            true => with_lead(capacity, spare).max(least),
-            // Then the capacity was measured with new work.
-            false if self.has_recently_deferred() => with_lead(capacity, spare),
-            false => with_lead(capacity * NEW_WORKFLOW_SPEED, spare),
-        });
+        let spare = if follows { timing.spare(&last, length) } else { 0.0 };
+        let own = capacity.map(|capacity| with_lead(capacity, spare).max(least));
         let ceiling = capacity.map_or(0, |capacity| {
             let wanted = if last.is_overloaded() { capacity } else { HEADROOM * capacity.max(most_done as f64) };
             with_lead(capacity, spare).max(wanted.min(capacity * timing.time(left, length)) as usize)
@@ -329,10 +319,6 @@ impl State {
             },
         );
         checked
-    }
-
-    fn has_recently_deferred(&self) -> bool {
-        self.slots.values().any(Counts::has_deferred)
     }
 
     /// The capacity after the last slot's work.

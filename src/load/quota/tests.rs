@@ -191,25 +191,6 @@ fn after_one_small_slot_an_operator_that_is_behind_does_all_that_fits_its_capaci
 }
 
 #[test]
-fn a_burst_finds_a_quota_also_after_a_faster_slot() {
-    let mut machine = Machine::new(1.0);
-    machine.after(3, (130, 130), 200.0);
-    machine.next((130, 130), 260.0);
-    assert!(machine.next((1_300, 1_300), 200.0).have_all_begun());
-}
-
-#[test]
-fn work_that_has_begun_and_is_far_from_done_is_no_lead() {
-    let admitted = [0, 300].map(|in_progress| {
-        let mut machine = Machine::new(1.0);
-        machine.after(20, (1_000, 1_000), 200.0);
-        machine.state.meter.hold(in_progress);
-        machine.next((1_000, 1_000), 200.0).admitted
-    });
-    assert!(admitted[1] * 10 < admitted[0] * 9, "{admitted:?}");
-}
-
-#[test]
 fn one_more_due_occurrence_changes_little() {
     let admitted = |due| {
         let mut machine = Machine::new(1.0);
