@@ -86,6 +86,7 @@ pub enum Fault {
 /// A running operator.
 pub struct Node {
     pipeline: Pipeline,
+    in_flight: Arc<InFlight>,
     /// Cancelled when the journal accepts no more changes.
     journal_failed: CancellationToken,
     presence: Option<Presence>,
@@ -419,7 +420,7 @@ impl Node {
             consensus: keys.consensus,
             signer: keys.signer,
             journal,
-            turns: in_flight,
+            turns: in_flight.clone(),
             transport,
             events,
             deliveries,
@@ -439,7 +440,19 @@ impl Node {
         if let Some(executor) = &executor {
             status.executor(executor.report(), executor.depths());
         }
-        Ok(Self { pipeline, journal_failed, presence, standby, executor, readiness, network, serving, sandbox, stop })
+        Ok(Self {
+            pipeline,
+            in_flight,
+            journal_failed,
+            presence,
+            standby,
+            executor,
+            readiness,
+            network,
+            serving,
+            sandbox,
+            stop,
+        })
     }
 
     /// Waits for a fault after which this operator cannot continue.
@@ -487,6 +500,7 @@ impl Node {
         for left in &drained.left_behind {
             tracing::warn!(stage = left.stage, items = left.items, "a stage did not finish in time");
         }
+        self.in_flight.save().await;
         if let Some(standby) = self.standby {
             standby.shutdown().await;
         }

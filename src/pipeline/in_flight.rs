@@ -7,7 +7,8 @@
 //!   chain shows its outcome, the chain would refuse another one. An overloaded operator plans a slot before it has
 //!   approved anything in the previous one, so every workflow that it attempted there counts as in flight.
 //! - **no operation**: the last due time of a schedule at which there was nothing to do. It is stored on disk, so
-//!   that after a restart "at noon, if the price is below 100" does not execute at one o'clock.
+//!   that after a restart "at noon, if the price is below 100" does not execute at one o'clock. With `overlap`,
+//!   each such occurrence is stored while it could be retried.
 //!
 //! An operator that was offline has no such record and follows the majority. If there was nothing to do, more than
 //! a third of the power knows that and prevents a quorum for a late operation; if only the quorum was missing, no
@@ -25,6 +26,8 @@ use parking_lot::Mutex;
 
 /// Workflow -> the slot of the last due time at which there was nothing to do.
 const NOTHING: TableDefinition<'static, u64, u64> = TableDefinition::new("nothing");
+/// The slots and workflows of recent occurrences with `overlap` at which there was nothing to do.
+const OCCURRENCES: TableDefinition<'static, (u64, u64), ()> = TableDefinition::new("occurrences");
 /// The file name in the state directory.
 const FILE: &str = "moments.redb";
 const SCHEMA: u32 = 1;
@@ -50,6 +53,7 @@ struct Records {
     unsaved: HashMap<WorkflowId, Slot>,
     /// Occurrences without result, by slot, of workflows with several operations in flight.
     occurrences: BTreeSet<(Slot, WorkflowId)>,
+    unsaved_occurrences: BTreeSet<(Slot, WorkflowId)>,
 }
 
 impl InFlight {
@@ -72,7 +76,12 @@ impl InFlight {
             Err(redb::TableError::TableDoesNotExist(_)) => Ok(HashMap::new()),
             Err(error) => Err(error.into()),
         });
-        let known = Records { nothing: nothing?, ..Records::default() };
+        let occurrences = writer.store().read(|tx| match tx.open_table(OCCURRENCES) {
+            Ok(table) => Ok(table.iter()?.map(|entry| entry.map(|(key, _)| key.value())).collect::<Result<_, _>>()?),
+            Err(redb::TableError::TableDoesNotExist(_)) => Ok(BTreeSet::new()),
+            Err(error) => Err(error.into()),
+        });
+        let known = Records { nothing: nothing?, occurrences: occurrences?, ..Records::default() };
         Ok(Self { known: Mutex::new(known), writer: Some(writer) })
     }
 
@@ -154,9 +163,11 @@ impl InFlight {
     /// Records an occurrence without result, of a workflow with several operations in flight.
     pub fn record_empty_occurrence(&self, occurrence: Occurrence) {
         let known = &mut *self.known();
-        known.occurrences.insert((occurrence.slot, occurrence.workflow));
         let oldest = occurrence.slot.saturating_sub(RETENTION_SLOTS);
-        known.occurrences = known.occurrences.split_off(&(oldest, 0));
+        for occurrences in [&mut known.occurrences, &mut known.unsaved_occurrences] {
+            occurrences.insert((occurrence.slot, occurrence.workflow));
+            *occurrences = occurrences.split_off(&(oldest, 0));
+        }
     }
 
     /// Whether an occurrence had no result.
@@ -168,20 +179,30 @@ impl InFlight {
     pub async fn save(&self) {
         let Some(writer) = &self.writer else { return };
         let changes = std::mem::take(&mut self.known().unsaved);
-        if changes.is_empty() {
+        let occurrences = std::mem::take(&mut self.known().unsaved_occurrences);
+        if changes.is_empty() && occurrences.is_empty() {
             return;
         }
         let entries: Vec<(WorkflowId, Slot)> = changes.iter().map(|(workflow, slot)| (*workflow, *slot)).collect();
+        let keys = occurrences.clone();
         let written = writer.write(move |tx| {
             let mut table = tx.open_table(NOTHING)?;
             for (workflow, slot) in &entries {
                 table.insert(*workflow, *slot)?;
+            }
+            if let Some((newest, _)) = keys.last() {
+                let mut table = tx.open_table(OCCURRENCES)?;
+                table.retain_in(..(newest.saturating_sub(RETENTION_SLOTS), 0), |_, ()| false)?;
+                for occurrence in &keys {
+                    table.insert(occurrence, ())?;
+                }
             }
             Ok(())
         });
         if let Err(error) = written.await {
             tracing::warn!(%error, "cannot save the due times that produced no operation");
             let mut known = self.known();
+            known.unsaved_occurrences.extend(occurrences);
             for (workflow, slot) in changes {
                 known.unsaved.entry(workflow).or_insert(slot);
             }
@@ -242,13 +263,19 @@ mod tests {
         assert!(state.path().join("moments.redb.damaged").exists());
     }
 
-    #[test]
-    fn occurrences_are_forgotten_once_they_are_too_old_to_be_carried_over() {
-        let in_flight = InFlight::default();
+    #[tokio::test]
+    async fn empty_occurrences_survive_a_restart_until_they_are_too_old_to_be_carried_over() {
+        let state = tempfile::tempdir().unwrap();
+        let open = || InFlight::open(state.path(), "test/eip155:1", "key").unwrap();
         let at = |slot| Occurrence { workflow: 3, slot };
-        in_flight.record_empty_occurrence(at(10));
-        assert!(in_flight.occurrence_is_over(at(10)) && !in_flight.occurrence_is_over(at(11)));
-        in_flight.record_empty_occurrence(at(10 + RETENTION_SLOTS + 1));
-        assert!(!in_flight.occurrence_is_over(at(10)));
+        let over = |in_flight: &InFlight| [10, 11, 12].map(|slot| in_flight.occurrence_is_over(at(slot)));
+        for (slots, expected) in [([12, 10], [true, false, true]), ([11 + RETENTION_SLOTS; 2], [false, false, true])] {
+            let in_flight = open();
+            slots.into_iter().for_each(|slot| in_flight.record_empty_occurrence(at(slot)));
+            in_flight.save().await;
+            assert_eq!(over(&in_flight), expected);
+            drop(in_flight);
+            assert_eq!(over(&open()), expected);
+        }
     }
 }
