@@ -42,8 +42,8 @@ pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bo
     let Some(first) = lines.first() else {
         let which = slot.map_or_else(String::new, |slot| format!(" in slot {slot}"));
         eprintln!(
-            "nothing is known of workflow {workflow}{which}: it was not due; or this operator did not run, or had neither a rank nor a \
-             vote in the slot; or it is too long ago"
+            "nothing is known of workflow {workflow}{which}: it was not due, was asleep, or lacked a session or funds; or this \
+             operator did not run, or had neither a rank nor a vote in the slot; or it is too long ago"
         );
         return Ok(false);
     };

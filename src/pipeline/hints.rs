@@ -7,14 +7,10 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_sandbox::{Outcome, ReadRequest, Report};
 use ditto_workflow::registry::Workflow;
+use ditto_workflow::watching::are_few;
 use parking_lot::Mutex;
 
 use crate::load::costs::CHEAP_CPU_TIME;
-
-/// A script with more reads does not sleep. Watching them would cost about as much as running it.
-const MAX_READS: usize = 32;
-/// The same for the length of a read's parameters, in hexadecimal digits.
-const MAX_PARAMS: usize = 8_192;
 
 /// A finding about one workflow.
 #[derive(Debug)]
@@ -60,10 +56,10 @@ impl Hints {
 
     /// Records a run. `is_pure` says that it observed nothing of its slot but the answers to its reads.
     pub fn ran(&self, workflow: &Arc<Workflow>, report: &Report, is_pure: bool) {
-        let is_small =
-            || report.reads.len() <= MAX_READS && report.reads.iter().all(|(read, _)| read.params.len() <= MAX_PARAMS);
         match report.outcome {
-            Outcome::NothingToDo if is_pure && is_small() => self.add(workflow, Hint::IdleScript(report.reads.clone())),
+            Outcome::NothingToDo if is_pure && are_few(&report.reads) => {
+                self.add(workflow, Hint::IdleScript(report.reads.clone()))
+            }
             Outcome::Calls(_) => self.found_work(workflow, Sleep::Script),
             _ if report.cpu > CHEAP_CPU_TIME => self.add(workflow, Hint::Doubtful),
             _ => {}

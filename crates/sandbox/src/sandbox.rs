@@ -101,20 +101,25 @@ impl Sandbox {
 
     /// Runs a job and waits for it. For tests and tools: it retries while the queue is full.
     pub fn run_blocking(&self, job: Job, reads: Arc<dyn Reads>) -> Report {
+        self.run_observed(job, reads).0
+    }
+
+    /// Like [`Self::run_blocking`], and also returns what the run observed.
+    pub fn run_observed(&self, job: Job, reads: Arc<dyn Reads>) -> (Report, Observed) {
         let (sender, receiver) = bounded(1);
         loop {
             let sender = sender.clone();
-            let done = Box::new(move |report| {
+            let done = Box::new(move |report, observed| {
                 // The receiver waits below, so it exists.
-                sender.send(report).ok();
+                sender.send((report, observed)).ok();
             });
-            if self.submit(job.clone(), reads.clone(), done).is_ok() {
+            if self.submit_observed(job.clone(), reads.clone(), done).is_ok() {
                 break;
             }
             std::thread::sleep(Duration::from_millis(1));
         }
         drop(sender);
-        receiver.recv().unwrap_or_else(|_| Report::without_run(Outcome::Crashed))
+        receiver.recv().unwrap_or_else(|_| (Report::without_run(Outcome::Crashed), Observed::Slot))
     }
 
     /// Accepts no more jobs, waits until every accepted job is reported, and ends zygotes and threads.

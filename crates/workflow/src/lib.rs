@@ -22,3 +22,4 @@ pub mod reads;
 pub mod registry;
 pub mod slot;
 pub mod state;
+pub mod watching;

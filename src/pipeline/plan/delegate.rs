@@ -103,8 +103,9 @@ impl Plan {
         Idle { cpu_ms, reads }: Idle,
         context: &SlotContext,
     ) {
-        if let Some(cpu_ms) = cpu_ms {
-            self.finder.costs.charge(workflow.account, workflow.id, Duration::from_millis(cpu_ms.into()), true);
+        let took = Duration::from_millis(cpu_ms.unwrap_or_default().into());
+        self.finder.costs.charge(workflow.account, workflow.id, took, true);
+        if cpu_ms.is_some() {
             context.hints.add(workflow, Hint::Doubtful);
         }
         if let Some(reads) = reads {

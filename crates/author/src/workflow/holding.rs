@@ -19,7 +19,7 @@ use super::watch::logs::logs;
 use super::{describe, due, publication};
 use ditto_workflow::registry::triggers::{Condition, EventFilter, Trigger};
 
-const NO_RESULT: &str = "it returns nothing that compares";
+const NO_RESULT: &str = "the call returns no value: is there a contract at this address?";
 const REVERTS: &str = "the call reverts";
 
 /// A trigger and its current state.
@@ -36,6 +36,10 @@ impl Holding {
     /// Whether it is a condition whose call gives no value.
     pub(super) fn is_broken(&self) -> bool {
         [NO_RESULT, REVERTS].contains(&self.detail.as_str())
+    }
+
+    pub(super) fn as_warning(&self) -> String {
+        format!("its trigger cannot be evaluated: {}: {}", self.trigger, self.detail)
     }
 }
 
@@ -61,7 +65,7 @@ pub(crate) async fn triggers(
             Trigger::Condition(condition) => describe::unit(condition, known),
             _ => None,
         };
-        if unit.is_some() {
+        if unit.is_some() || table.published.is_some() {
             words = describe::published(one.kind, &one.data, known) + &describe::crossing(table);
         }
         let at = |chain: u64| chains.get(&chain).zip(blocks.get(&chain));

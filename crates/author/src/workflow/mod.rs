@@ -51,6 +51,7 @@ pub mod scaffold;
 mod schedule;
 mod sdk;
 pub(crate) mod show;
+mod sleep;
 mod sponsor;
 mod state;
 pub(crate) mod tokens;

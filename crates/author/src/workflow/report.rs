@@ -67,6 +67,8 @@ pub struct RunReport {
     pub cost: Option<Cost>,
     /// Whether each trigger holds now.
     pub triggers: Vec<Holding>,
+    /// How operators watch it while it is idle, as text.
+    pub watching: Vec<String>,
     /// Warnings: behaviour that operators would execute but that is probably unintended.
     pub warnings: Vec<String>,
     /// The subset that are definite mistakes: `publish` rejects the workflow.

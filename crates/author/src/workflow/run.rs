@@ -13,7 +13,8 @@ use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox::{
-    Call, Edition as Sdk, Event, Input, Job, Outcome, Report, Sandbox, SandboxConfig, compile_module_of, engine_id_of,
+    Call, Edition as Sdk, Event, Input, Job, Observed, Outcome, Report, Sandbox, SandboxConfig, compile_module_of,
+    engine_id_of,
 };
 use tokio::runtime::Handle;
 use tracing::Span;
@@ -155,7 +156,8 @@ pub(super) async fn simulate_with(
 
     let batchers =
         chains.iter().map(|(id, rpc)| (*id, Batcher::start(rpc.clone(), manifest.chains[id].batch))).collect();
-    let reads = Arc::new(SlotReads::new(Arc::new(batchers), &pins));
+    let batchers: Arc<slot::Chains> = Arc::new(batchers);
+    let reads = Arc::new(SlotReads::new(batchers.clone(), &pins));
     let mut made = match &project.declared {
         Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
         None => {
@@ -175,6 +177,7 @@ pub(super) async fn simulate_with(
     }
     let mut described = described(project, &made, &pinned, &known, notes, &limits);
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
+    described.watching = super::sleep::in_words(manifest, (&made.report, made.observed), &batchers, &blocks).await;
     (described.discards, described.state) = (discards, state);
     if !edition.rules().discards && (discards || sdk::may_discard(&project.code)) {
         let problem =
@@ -398,17 +401,17 @@ async fn sandboxed(
     job.input.additions.extend(options.feeds.for_script(manifest, pinned.seconds).await?);
     let recorder = Arc::new(Recorder::new(Arc::new(Reader { reads, runtime: Handle::current(), span: Span::none() })));
     let answers = recorder.clone();
-    let report = tokio::task::spawn_blocking(move || -> anyhow::Result<Report> {
+    let (report, observed) = tokio::task::spawn_blocking(move || -> anyhow::Result<_> {
         let sandbox =
             Sandbox::start_with(sdk, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
-        let report = sandbox.run_blocking(job, answers);
+        let report = sandbox.run_observed(job, answers);
         sandbox.shutdown();
         Ok(report)
     })
     .await
     .context("the sandbox was interrupted")??;
 
-    Ok(RecordedRun { report, reads: recorder.noted() })
+    Ok(RecordedRun { report, observed, reads: recorder.noted() })
 }
 
 /// The target chain's block if no flag names one.
@@ -465,6 +468,7 @@ fn first_slot_at(schedule: SlotSchedule, seconds: u64) -> u64 {
 /// A run and its reads.
 struct RecordedRun {
     report: Report,
+    observed: Observed,
     reads: Vec<super::recorder::RecordedRead>,
 }
 
@@ -472,7 +476,7 @@ impl RecordedRun {
     fn without_run(outcome: Outcome) -> Self {
         let (wall, cpu) = (std::time::Duration::ZERO, std::time::Duration::ZERO);
         let report = Report { outcome, reads: Vec::new(), logs: Vec::new(), wall, cpu, peak_memory_bytes: 0 };
-        Self { report, reads: Vec::new() }
+        Self { report, observed: Observed::Slot, reads: Vec::new() }
     }
 }
 
@@ -484,7 +488,7 @@ fn described(
     notes: &Notes,
     limits: &ditto_sandbox::Limits,
 ) -> RunReport {
-    let RecordedRun { report, reads } = made;
+    let RecordedRun { report, reads, .. } = made;
     let notes = notes.take();
     let facts =
         Facts { code: &project.code, args: &project.manifest.args, limits, wall: report.wall, reads, notes: &notes };
@@ -527,6 +531,7 @@ fn described(
         changes: Vec::new(),
         cost: None,
         triggers: Vec::new(),
+        watching: Vec::new(),
         warnings: Vec::new(),
         mistakes: Vec::new(),
     }

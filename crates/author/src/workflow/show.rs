@@ -88,6 +88,7 @@ pub(crate) fn run(project: &Project, report: &RunReport) {
         costs(cost);
     }
     report.triggers.iter().for_each(trigger);
+    report.watching.iter().for_each(|line| entry("idle", &hanging(line, INDENT)));
     for mistake in &report.mistakes {
         entry("wrong", &hanging(&format!("{BAD}{mistake}{BAD:#}"), INDENT));
     }

@@ -1,7 +1,5 @@
 //! The host learns whether an empty run depended on its slot, and the script cannot tell.
 
-use std::sync::mpsc;
-
 use ditto_sandbox::{Edition, Job, Observed, Outcome, Report};
 
 use crate::support::*;
@@ -9,10 +7,7 @@ use crate::support::*;
 fn run(edition: Edition, mut job: Job) -> (Report, Observed) {
     job.input.edition = edition;
     job.limits.wall_ms = 20_000;
-    let (sender, receiver) = mpsc::channel();
-    let done = Box::new(move |report, observed| sender.send((report, observed)).unwrap());
-    shared(edition).submit_observed(job, always("\"0x7\""), done).unwrap();
-    receiver.recv().unwrap()
+    shared(edition).run_observed(job, always("\"0x7\""))
 }
 
 #[test]

@@ -72,7 +72,12 @@ impl Occurrences {
     pub(crate) fn expiry(&self, workflow: &Workflow, context: &SlotContext) -> Option<Slot> {
         // Other workflows carry occurrences beyond their validity.
         let grace = if workflow.is_serial(context.edition) { 1 } else { HORIZON_SECONDS };
-        (workflow.valid_until != 0).then(|| self.pace(workflow).slot_from(workflow.valid_until.saturating_add(grace)))
+        (workflow.valid_until != 0).then(|| self.slot_from(workflow, workflow.valid_until.saturating_add(grace)))
+    }
+
+    /// The first slot that starts at this second or later.
+    pub(crate) fn slot_from(&self, workflow: &Workflow, seconds: u64) -> Slot {
+        self.pace(workflow).slot_from(seconds)
     }
 
     /// Whether a skipped slot needs no record, because no due time of the workflow stays open until a retry.

@@ -16,6 +16,7 @@ use ditto_chain::mirror::QueryId;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
+use ditto_workflow::watching::WATCH_SLOTS;
 
 use super::answer::Answer;
 use super::backlog::Backlog;
@@ -26,9 +27,6 @@ use crate::pipeline::messages::SlotContext;
 use crate::pipeline::plan::due::{Occurrences, TriggerCheck};
 use crate::pipeline::plan::funds::least_prefund;
 
-/// A workflow's reads are watched only if it is checked again within this many slots. Otherwise reloading their state
-/// in every slot would cost more than reading them when needed.
-const WATCH_SLOTS: Slot = 64;
 /// A recheck reads a sleeper's funds again after this many slots.
 const FUNDED_SLOTS: Slot = 1_800;
 /// A slot's proposals may be judged while this many later plans are made.
@@ -339,7 +337,9 @@ impl Agenda {
         }
         entry.is_waiting = matches!(skip, Some(Skip::Waits(_)));
         entry.was_awake = skip.is_none() && !checks.is_empty();
-        if matches!(skip, Some(Skip::NoSession | Skip::Unfunded)) || (checks.is_empty() && timer.is_none()) {
+        if matches!(skip, Some(Skip::NoSession | Skip::Paused(_) | Skip::Unfunded))
+            || (checks.is_empty() && timer.is_none())
+        {
             occurrences.forget_events(&entry.workflow);
             entry.quiet = None;
         }
@@ -360,6 +360,10 @@ impl Agenda {
                 timer = entry.quiet.map(NonZero::get).filter(|until| *until != Slot::MAX);
             }
             Some(Skip::Asleep(_)) => visited.empty_runs.extend(checks.iter().map(|check| (id, check.due_slot()))),
+            Some(Skip::Paused(until)) => {
+                entry.release_triggers(&mut self.reads);
+                timer = Some(occurrences.slot_from(&entry.workflow, until));
+            }
             Some(Skip::NoSession | Skip::Unfunded) => {
                 self.unfunded.extend((skip == Some(Skip::Unfunded)).then_some((entry.funds, id)));
                 entry.release_triggers(&mut self.reads);
@@ -368,7 +372,7 @@ impl Agenda {
         }
         if skip.is_some() {
             // Its reads are released then.
-            timer = timer.or_else(|| occurrences.expiry(&entry.workflow, context));
+            timer = timer.into_iter().chain(occurrences.expiry(&entry.workflow, context)).min();
         }
         set_timer(&mut self.timers, entry, timer);
         skip

@@ -5,11 +5,11 @@ use std::sync::atomic::Ordering;
 use ditto_chain::mirror::{FULL_GAS, Job, Query};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
+use ditto_workflow::watching::LIGHT_GAS;
 use futures::StreamExt;
 
 use super::Pass;
 use super::answer::{Answer, read_of};
-use super::watched::LIGHT_GAS;
 
 /// Light reads that wait for the node at the same time. Heavier ones get as much gas together.
 const CONCURRENT: u64 = 256;

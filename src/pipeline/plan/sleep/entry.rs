@@ -36,6 +36,8 @@ pub(super) enum Skip {
     Asleep(Sleep),
     /// Its session is missing or over.
     NoSession,
+    /// Its session opens at this second.
+    Paused(u64),
     /// Its payer cannot pay for an operation.
     Unfunded,
     /// This read has no current answer yet.
@@ -133,13 +135,12 @@ impl Entry {
             self.change(reads, |on| on.funding = ids);
         }
         let mut answers = self.on.funding.iter().map(|id| reads.watched.current(*id).ok_or(Skip::Waits(*id)));
-        let is_over = |data: &[u8]| {
-            sessionOfCall::abi_decode_returns(data)
-                .is_ok_and(|session| (1..context.start_seconds).contains(&session.validUntil.to()))
-        };
-        match answers.next().transpose()? {
-            Some((_, Answer::Reverted(_))) => return Err(Skip::NoSession),
-            Some((_, Answer::Returned(data))) if is_over(data) => return Err(Skip::NoSession),
+        let answer = answers.next().transpose()?.map(|(_, answer)| answer);
+        let session = answer.and_then(Answer::returned).and_then(|data| sessionOfCall::abi_decode_returns(data).ok());
+        match session.map(|session| (session.validAfter.to(), session.validUntil.to())) {
+            _ if matches!(answer, Some(Answer::Reverted(_))) => return Err(Skip::NoSession),
+            Some((_, until)) if (1..context.start_seconds).contains(&until) => return Err(Skip::NoSession),
+            Some((from, _)) if from > context.start_seconds => return Err(Skip::Paused(from)),
             _ => {}
         }
         let mut funds = U256::ZERO;

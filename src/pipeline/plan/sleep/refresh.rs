@@ -4,9 +4,9 @@ use alloy::eips::BlockNumHash;
 use ditto_chain::mirror::{FULL_GAS, Job, Mirror, Ran};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
+use ditto_workflow::watching::LIGHT_GAS;
 
 use super::answer::Answer;
-use super::watched::LIGHT_GAS;
 use super::{Pass, at_node, count_difference};
 
 /// Local reads may begin during this part of a slot. The rest is for the workflows that act.

@@ -10,11 +10,10 @@ use alloy::primitives::map::HashMap;
 use ditto_chain::mirror::{FULL_GAS, Job, Query, QueryId};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::paymaster::Payer;
+use ditto_workflow::watching::LIGHT_GAS;
 
 use super::answer::Answer;
 
-/// The gas with which a call runs first: enough for a lending pool's health factor. A call that needs more is heavy.
-pub(super) const LIGHT_GAS: u64 = 300_000;
 /// A call that runs out of gas gets this many times as much, so that it does not wait behind far heavier ones.
 const GAS_STEP: u64 = 5;
 /// Funds are checked again when a read has used this much gas, or about a tenth of a second. Otherwise one deposit could

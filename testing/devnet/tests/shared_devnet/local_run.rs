@@ -81,3 +81,24 @@ pub fn a_run_reports_its_effects_without_a_policy(shared: &SharedDevnet) {
     assert!(output.contains("allowance makes 3 calls. It has a mistake, so `publish` refuses it"), "{output}");
     assert!(output.contains("wrong") && output.contains("`await`"), "{output}");
 }
+
+pub fn a_run_says_how_an_idle_workflow_is_watched(shared: &SharedDevnet) {
+    let (account, rpc, chain) = (&shared.account, &shared.rpc, anvil::CHAIN_ID);
+    shared.done("", &format!("ditto-operator workflow new idle --account {account}"));
+    let file = |name: &str| shared.dir.path().join("idle").join(name);
+    for (body, expected) in [
+        ("await chain.getBalance(ctx.account)", "may sleep until a value"),
+        ("Date.now()", "every due time, because it uses the time"),
+        ("await chain.getBlockNumber()", "every due time, because it reads blocks"),
+    ] {
+        let head = format!("name = \"idle\"\naccount = \"{account}\"\ntarget_chain = {chain}\n");
+        std::fs::write(file("workflow.toml"), format!("{head}[[triggers]]\nevery = 1\n")).unwrap();
+        let code = format!(
+            "import {{ defineWorkflow }} from '@ditto/workflow';
+             export default defineWorkflow({{ async run(ctx) {{ const chain = ctx.chain({chain}); {body}; }} }});"
+        );
+        std::fs::write(file("workflow.ts"), code).unwrap();
+        let report = printed(&shared.sh("", &format!("ditto-operator workflow run idle --rpc {rpc} --json")));
+        assert!(report["watching"].to_string().contains(expected), "{report:#}");
+    }
+}

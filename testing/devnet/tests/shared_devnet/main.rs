@@ -47,13 +47,14 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 23] = [
+static STORIES: [Story; 24] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
     ("registered", registration::a_controller_registers_once_and_changes_its_signer_on_request),
     ("payments", payments::due_payments_are_made_once),
     ("rehearsed", local_run::a_run_reports_its_effects_without_a_policy),
+    ("idle", local_run::a_run_says_how_an_idle_workflow_is_watched),
     ("watched", after_publishing::a_published_workflow_is_paused_explained_and_watched),
     ("edited", after_publishing::an_edit_reports_its_due_time_and_operations_in_flight),
     ("upkeep", after_publishing::an_automation_compatible_contract_works_unchanged),

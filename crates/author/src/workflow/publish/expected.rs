@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use alloy::primitives::{Address, U256};
 
 use crate::workflow::feeds::FeedFlags;
+use crate::workflow::holding::Holding;
 use crate::workflow::nodes::Block;
 use crate::workflow::notes::Notes;
 use crate::workflow::project::Project;
@@ -31,17 +32,21 @@ pub(crate) struct Expected {
     pub warnings: Vec<String>,
     /// Whether the script ended with an error.
     pub threw: bool,
+    /// How operators watch it while it is idle.
+    pub watching: Vec<String>,
 }
 
 /// Runs the workflow as of now.
 pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags, resets_state: bool) -> Expected {
     let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
     let units = BTreeMap::new();
-    let mut threw = false;
+    let (mut threw, mut watching) = (false, Vec::new());
     let (cost, changes, warnings) = match run::simulate(project, &options, &Notes::default()).await {
         Ok(report) => {
             threw = matches!(report.outcome, "threw" | "forbidden_import");
+            watching = report.watching;
             let mut warnings = report.warnings;
+            warnings.extend(report.triggers.iter().filter(|held| held.is_broken()).map(Holding::as_warning));
             let breach = report.policy.and_then(|verdict| verdict.breach);
             let fails = report.trial.filter(|trial| trial.works == Some(false)).map(|trial| trial.explanation);
             let problem = report.problem.map(|problem| problem.message).or(breach).or(fails);
@@ -66,7 +71,7 @@ pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags, reset
     };
     if let Some(cost) = cost {
         let (run_wei, most_wei, sponsor) = (cost.run_wei, cost.most_wei, cost.paymaster);
-        return Expected { run_wei, most_wei, sponsor, changes, units, warnings, threw };
+        return Expected { run_wei, most_wei, sponsor, changes, units, warnings, threw, watching };
     }
     // The cost of a small call.
     let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
@@ -81,5 +86,6 @@ pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags, reset
         units,
         warnings,
         threw,
+        watching,
     }
 }

@@ -239,6 +239,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         warnings.push("without the owner's key, it cannot be checked whether the account accepts its operation".into());
     }
 
+    let mut watching = Vec::new();
     let permits = if plan.steps.is_empty() {
         None
     } else {
@@ -261,6 +262,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         // The two checks overlap.
         let more: Vec<String> = expected.warnings.into_iter().filter(|warning| !warnings.contains(warning)).collect();
         warnings.extend(permits.warning().into_iter().chain(more));
+        watching = expected.watching;
         Some(permits)
     };
 
@@ -270,7 +272,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         false => Some(payer.balance().await?),
     };
     if !options.json {
-        summary::show(&project, &plan, permits.as_ref(), &payer, balance);
+        summary::show(&project, &plan, permits.as_ref(), &watching, &payer, balance);
         for warning in &warnings {
             println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8));
         }

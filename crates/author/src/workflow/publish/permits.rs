@@ -268,6 +268,7 @@ mod tests {
             outdated: Vec::new(),
         };
         let expected = Expected {
+            watching: Vec::new(),
             run_wei: U256::from(10_u64.pow(14)),
             most_wei: U256::from(8 * 10_u64.pow(16)),
             sponsor: None,

@@ -18,16 +18,24 @@ const INDENT: usize = 11;
 
 /// The rule for checks that produce no operation: docs/idle-workflows.md.
 const WATCHING: &str = "free while the session is open and one run can be paid. Busy operators share their time equally between \
-    payers, and check slow scripts and conditions above 300,000 gas last.";
+    payers, and check slow scripts and heavy conditions last.";
 
 /// Shows the plan. `balance` is the sender's, if its address is known.
-pub(crate) fn show(project: &Project, plan: &Plan, permits: Option<&Permits>, payer: &Payer, balance: Option<U256>) {
+pub(crate) fn show(
+    project: &Project,
+    plan: &Plan,
+    permits: Option<&Permits>,
+    watching: &[String],
+    payer: &Payer,
+    balance: Option<U256>,
+) {
     println!("{BOLD}{}{BOLD:#} for account {}", project.manifest.name, plan.wanted.account);
     entry("kind", &plan.wanted.wallet.in_words());
     entry("code", &plan.wanted.code_hash.to_string());
     entry("policy", &plan.wanted.policy_hash.to_string());
     entry("session", &plan.wanted.session_key.to_string());
     entry("watching", WATCHING);
+    watching.iter().for_each(|line| entry("", line));
     feeds::in_words(&project.manifest.feeds).for_each(|feed| entry("feed", &feed));
     if let Some(follows) = &plan.wanted.follows {
         entry("follows", &follows.in_words());

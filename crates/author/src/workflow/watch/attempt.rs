@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use alloy::primitives::{Bytes, U256};
+use alloy::primitives::{Bytes, U256, keccak256};
 use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::Slot;
@@ -20,6 +20,7 @@ use crate::workflow::amount::Amount;
 use crate::workflow::curators::following::{self, Following};
 use crate::workflow::decoder::Decoder;
 use crate::workflow::feeds::FeedFlags;
+use crate::workflow::holding::Holding;
 use crate::workflow::limits::onchain;
 use crate::workflow::manifest::{AllowTable, Manifest, PolicyTable, TriggerTable};
 use crate::workflow::nodes::{self, RpcFlag};
@@ -29,7 +30,7 @@ use crate::workflow::report::RunReport;
 use crate::workflow::run::{self, RunOptions};
 use crate::workflow::show;
 use crate::workflow::units::counted;
-use crate::workflow::{cost, sdk};
+use crate::workflow::{cost, sdk, sleep};
 use ditto_workflow::curated::Follow;
 use ditto_workflow::policy::Policy;
 use ditto_workflow::registry::declared_calls;
@@ -54,6 +55,10 @@ pub struct Attempt {
     pub tells: bool,
     /// Probable mistakes, as `workflow run` reports them.
     pub warnings: Vec<String>,
+    /// How operators watch it while it is idle, and what it waits for.
+    pub watching: Vec<String>,
+    /// Whether a condition's call reverts or returns no value.
+    pub has_broken_condition: bool,
 }
 
 impl Attempt {
@@ -128,9 +133,13 @@ pub async fn attempt(
     });
     for (trigger, held) in triggers.iter().zip(&report.triggers) {
         if trigger.reads_a_chain() && (held.holds.is_none() || held.is_broken()) {
-            report.warnings.push(format!("its trigger cannot be evaluated: {}: {}", held.trigger, held.detail));
+            report.warnings.push(held.as_warning());
+        } else if matches!(trigger, Trigger::Condition(_)) && held.holds == Some(false) {
+            report.watching.push(format!("this does not hold: {} ({})", held.trigger, held.detail));
         }
     }
+    // A curator's code never sleeps.
+    report.watching.retain(|line| line != sleep::SCRIPT_SLEEPS || keccak256(code) == found.workflow.codeHash);
     let refused = of_session(network, found, &project.code, &report).await;
     let mut attempt = summarize(report, conclusive, network.rpc.chain());
     // The current value may be handled already.
@@ -175,6 +184,8 @@ fn summarize(report: RunReport, conclusive: bool, chain: u64) -> Attempt {
         problems: failed.into_iter().chain(refused).chain(reverts).map(|problem| plain(&problem)).collect(),
         tells: conclusive,
         warnings: report.warnings,
+        watching: report.watching.iter().map(|line| plain(line)).collect(),
+        has_broken_condition: report.triggers.iter().any(Holding::is_broken),
     }
 }
 

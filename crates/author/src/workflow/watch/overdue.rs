@@ -209,6 +209,8 @@ mod tests {
     #[test]
     fn a_run_with_nothing_to_do_is_not_missed() {
         let tried = |outcome, problems: &[&str]| Attempt {
+            watching: Vec::new(),
+            has_broken_condition: false,
             block: 1,
             outcome,
             calls: Vec::new(),

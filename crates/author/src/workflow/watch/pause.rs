@@ -79,10 +79,11 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
         Opening::Paused(Some(until)) => format!("It resumes at {}", date(until)),
         _ => format!("`ditto-operator workflow resume {id}{}` resumes it", network.flags),
     };
-    let next = format!(
-        "From this block on, nothing executes for it. {goes_on}; runs that were missed within `late_hours` before \
-         that are then made up for by one run."
-    );
+    let missed = match found.options().overlap {
+        true => "only the runs of the last slots before that are then retried",
+        false => "runs that were missed within `late_hours` before that are then made up for by one run",
+    };
+    let next = format!("From this block on, nothing executes for it. {goes_on}; {missed}.");
     send(&network, flags, found.workflow.account, &what, vec![opened(&network, session, begin)], &next).await
 }
 

@@ -463,6 +463,7 @@ fn show(network: &Network, status: &Status) {
         (None, Some(why)) => entry("tried", &format!("{WARNING}a dry run was not possible{WARNING:#}: {why}")),
         (None, None) => {}
     }
+    status.attempt.iter().flat_map(|attempt| &attempt.watching).for_each(|line| entry("idle", line));
     for (index, run) in status.runs.iter().enumerate() {
         let reason = run.reason.as_deref().map_or_else(String::new, |reason| format!(": {reason}"));
         let text = format!("{} {}{reason}", date(run.at), run.state.replace('_', " "));
@@ -482,6 +483,9 @@ fn show(network: &Network, status: &Status) {
             _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
             _ if status.feeds.iter().any(|feed| feed.state != "current") => {
                 (WARNING, "it runs only with signed values: see `feed` above")
+            }
+            Some(attempt) if attempt.has_broken_condition => {
+                (WARNING, "it does not run while its condition has no value")
             }
             Some(attempt) if !attempt.works => (WARNING, "if it were due now, it would fail as shown above"),
             Some(_) => (GOOD, "nothing prevents it from running"),

@@ -16,6 +16,8 @@ pub struct Chain {
     /// The first blocks in which the account has its session, and a deposit.
     pub session_from: u64,
     pub deposit_from: u64,
+    /// The second at which the session opens.
+    pub paused_until: u64,
     pub oracle_calls: u64,
     /// The gas without which a call of the oracle fails.
     pub oracle_gas: u64,
@@ -156,7 +158,7 @@ impl Chain {
         let data: Bytes = serde_json::from_value(call["data"].clone()).unwrap();
         if let Ok(asked) = DittoValidatorModule::sessionOfCall::abi_decode(&data) {
             let valid_until = u64::from(block < self.session_from);
-            return json!(Bytes::from((asked.sessionKey, 0_u64, valid_until, B256::ZERO).abi_encode()));
+            return json!(Bytes::from((asked.sessionKey, self.paused_until, valid_until, B256::ZERO).abi_encode()));
         }
         if balanceOfCall::abi_decode(&data).is_ok() {
             return json!(Bytes::from((u64::MAX * u64::from(block >= self.deposit_from)).abi_encode()));

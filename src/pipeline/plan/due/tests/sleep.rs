@@ -80,6 +80,19 @@ async fn no_condition_runs_without_a_session_and_funds() {
 }
 
 #[tokio::test]
+async fn a_paused_workflow_sleeps_until_its_pause_ends_or_it_is_resumed() {
+    for (until, resumed_in) in [(305, Slot::MAX), (1 << 40, 305)] {
+        let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![above(0)]))]);
+        bench.chain().oracle = vec![(0, 1)];
+        let operator = bench.operator_of(newest(), 1);
+        for slot in 300..=305 {
+            bench.chain().paused_until = if slot < resumed_in { GENESIS + until * SLOT_SECONDS } else { 0 };
+            assert_eq!(operator.awake(&workflows, &operator.context(slot)).await.is_empty(), slot < 305, "{slot}");
+        }
+    }
+}
+
+#[tokio::test]
 async fn a_reorganisation_wakes_only_the_sleepers_that_executed() {
     let bench = Bench::new();
     *bench.chain() = Chain { logs: vec![(300, 0)], executed: vec![(295, 591, true)], ..Chain::default() };
@@ -125,20 +138,28 @@ async fn an_event_trigger_with_overlap_sleeps_except_while_an_event_is_attempted
 }
 
 #[tokio::test]
-async fn a_failed_log_request_wakes_only_the_triggers_that_cannot_catch_up() {
-    for overlap in [false, true] {
+async fn no_event_is_lost_when_the_index_cannot_read_logs_or_blocks() {
+    let (logs, blocks) = (&["eth_getLogs"][..], &["eth_getBlockByNumber", "eth_getBlockByHash"][..]);
+    // Only a serial workflow can wait for the index to catch up.
+    for (fails, overlap, waits) in
+        [(logs, false, false), (logs, true, false), (blocks, false, true), (blocks, true, false)]
+    {
         let options = Ok(Options { overlap, ..Options::default() });
         let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { options, ..workflow(vec![event(Some(0))]) })]);
         bench.chain().logs.push((window(302)[0], 0));
         let operator = bench.operator_of(newest(), 1);
         assert!(operator.all_candidates(300, &workflows).await.is_empty());
         assert!(operator.awake(&workflows, &operator.context(301)).await.is_empty());
-        bench.chain().fails.push("eth_getLogs");
+        bench.chain().fails.extend(fails);
         let context = operator.context(302);
         let checks = operator.awake(&workflows, &context).await;
         bench.chain().fails.clear();
-        let due = [operator.evaluate(checks, &context).await, operator.all_candidates(303, &workflows).await];
-        assert_eq!(due.map(|due| due.iter().any(|due| due.evidence.is_ok())), [overlap, !overlap]);
+        let mut due = operator.evaluate(checks, &context).await;
+        assert_eq!(due.is_empty(), waits, "{fails:?}, {overlap}");
+        for slot in 303..315 {
+            due.extend(operator.all_candidates(slot, &workflows).await);
+        }
+        assert!(due[0].evidence.is_ok() && due[0].due_slot == 302, "{fails:?}, {overlap}");
     }
 }
 
