@@ -36,6 +36,8 @@ const POLICY = coder.encode(
 );
 
 export class Network {
+  #sending = Promise.resolve("");
+
   factory = "";
   salts = 0;
 
@@ -117,7 +119,9 @@ export class Network {
    */
   async send(to, data, value = 0n) {
     const transaction = { from: OWNER, to, data, value: toQuantity(value), gas: toQuantity(0.4 * BLOCK_GAS) };
-    const hash = await this.rpc("eth_sendTransaction", transaction);
+    // One at a time, because anvil can give concurrent requests the same nonce.
+    this.#sending = this.#sending.then(() => this.rpc("eth_sendTransaction", transaction));
+    const hash = await this.#sending;
     await this.devnet.until(60, async () => (await this.rpc("eth_getTransactionByHash", hash))?.blockNumber);
     const receipt = await this.rpc("eth_getTransactionReceipt", hash);
     if (receipt?.status !== "0x1") throw new Error(`the transaction to ${to} failed`);
