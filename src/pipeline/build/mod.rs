@@ -209,7 +209,7 @@ impl Build {
             return Ok(self.refuse(
                 due,
                 Reason::Session,
-                &"the session is not open for as long as the operation would be valid",
+                &"the session is not open for as long as the operation would be valid: it is paused, or ends too soon",
             ));
         }
         let policy = match self.policy(session.policyHash, context).await? {

@@ -33,7 +33,9 @@ pub(super) async fn in_words(
     if triggers.iter().any(Trigger::reads_a_chain) {
         lines.push("it sleeps until its triggers fire; operators record no runs meanwhile".to_owned());
     }
-    if report.outcome == Outcome::NothingToDo && !is_rare && !has_events {
+    if is_rare {
+        lines.push("it sleeps between its due times".to_owned());
+    } else if report.outcome == Outcome::NothingToDo && !has_events {
         lines.push(match why_awake(manifest, report, observed) {
             Some(why) => format!("its script runs at every due time, because it {why}"),
             None => SCRIPT_SLEEPS.to_owned(),

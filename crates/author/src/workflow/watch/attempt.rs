@@ -134,8 +134,9 @@ pub async fn attempt(
     for (trigger, held) in triggers.iter().zip(&report.triggers) {
         if trigger.reads_a_chain() && (held.holds.is_none() || held.is_broken()) {
             report.warnings.push(held.as_warning());
-        } else if matches!(trigger, Trigger::Condition(_)) && held.holds == Some(false) {
-            report.watching.push(format!("this does not hold: {} ({})", held.trigger, held.detail));
+        } else if let Trigger::Condition(condition) = trigger {
+            let verdict = if held.holds == Some(true) { "holds" } else { "does not hold" };
+            report.watching.push(format!("its condition on {} {verdict}: {}", condition.target, held.detail));
         }
     }
     // A curator's code never sleeps.
