@@ -64,29 +64,29 @@ impl Costs {
 
     /// Like [`Self::note`], and also for the account.
     pub fn charge(&self, account: Address, workflow: WorkflowId, took: Duration, to_its_end: bool) {
-        let is_known = || [Of::Account(account), Of::Workflow(workflow)].iter().any(|of| self.time(of).is_some());
-        if took > CHEAP_CPU_TIME || (to_its_end && is_known()) {
+        if took > CHEAP_CPU_TIME || (to_its_end && self.last_time(account, workflow).is_some()) {
             self.note(workflow, took, to_its_end);
             self.times.lock().insert(Of::Account(account), took);
         }
     }
 
-    fn time(&self, of: &Of) -> Option<Duration> {
-        self.times.lock().get(of).copied()
+    fn last_time(&self, account: Address, workflow: WorkflowId) -> Option<Duration> {
+        let times = self.times.lock();
+        times.get(&Of::Workflow(workflow)).or_else(|| times.get(&Of::Account(account))).copied()
     }
 
     /// The number of its payer's turns that a workflow takes in the slot's order. One that has not run yet counts like
     /// its account's last run, so publishing copies gains nothing.
     #[must_use]
     pub fn weight(&self, account: Address, workflow: WorkflowId) -> u64 {
-        let took = self.time(&Of::Workflow(workflow)).or_else(|| self.time(&Of::Account(account))).unwrap_or_default();
+        let took = self.last_time(account, workflow).unwrap_or_default();
         if took > CHEAP_CPU_TIME { took.div_duration_f64(WEIGHT_UNIT).powi(2) as u64 } else { 1 }
     }
 
     /// Whether a workflow's last run was expensive.
     #[must_use]
     pub fn are_high(&self, workflow: WorkflowId) -> bool {
-        self.time(&Of::Workflow(workflow)) >= Some(EXPENSIVE_CPU_TIME)
+        self.times.lock().get(&Of::Workflow(workflow)).is_some_and(|took| *took >= EXPENSIVE_CPU_TIME)
     }
 
     /// Waits until a workflow may run; only expensive ones wait. `None` when that is not before `until`.

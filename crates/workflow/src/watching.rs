@@ -1,5 +1,7 @@
-//! Limits on what operators watch for an idle workflow. The authors' tools report them too.
+//! What operators watch for an idle workflow. The authors' tools report it too.
 
+use alloy::primitives::{Address, Bytes};
+use ditto_chain::mirror::Query;
 use ditto_sandbox_api::{Read, ReadRequest};
 
 /// The gas with which a call runs first: enough for a lending pool's health factor. A call that needs more is heavy.
@@ -18,8 +20,21 @@ pub fn are_few(reads: &[(ReadRequest, [u8; 32])]) -> bool {
     reads.len() <= MAX_READS && reads.iter().all(|(read, _)| read.params.len() <= MAX_PARAMS)
 }
 
-/// Whether a read's answer counts as changing in every slot.
+/// A call with the default sender.
 #[must_use]
-pub fn always_changes(read: &Read) -> bool {
-    matches!(read, Read::Past { .. } | Read::BlockNumber | Read::Block { .. } | Read::Logs { .. })
+pub fn call(to: Address, data: Bytes) -> Query {
+    Query::Call { from: Address::ZERO, to, data }
+}
+
+/// `None` for reads of blocks, logs and past state, which count as changing in every slot.
+#[must_use]
+pub fn query_of(read: Read) -> Option<Query> {
+    Some(match read {
+        Read::Call { to, data } => call(to, data),
+        Read::CallFrom { from, to, data } => Query::Call { from, to, data },
+        Read::Balance { address } => Query::Balance(address),
+        Read::Code { address } => Query::Code(address),
+        Read::StorageAt { address, slot } => Query::Storage(address, slot),
+        Read::Past { .. } | Read::BlockNumber | Read::Block { .. } | Read::Logs { .. } => return None,
+    })
 }

@@ -6,7 +6,7 @@ use alloy::primitives::Address;
 use ditto_sandbox::{Observed, Outcome, Report};
 use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::slot::Chains;
-use ditto_workflow::watching::{LIGHT_GAS, MAX_READS, WATCH_SLOTS, always_changes, are_few};
+use ditto_workflow::watching::{LIGHT_GAS, MAX_READS, WATCH_SLOTS, are_few, query_of};
 
 use super::manifest::Manifest;
 use super::nodes::Block;
@@ -56,7 +56,7 @@ pub(super) async fn in_words(
 fn why_awake(manifest: &Manifest, report: &Report, observed: Observed) -> Option<String> {
     if manifest.overlap || !manifest.feeds.is_empty() || manifest.follow.is_some() {
         Some("has `overlap`, feeds or a curator".to_owned())
-    } else if report.reads.iter().any(|(request, _)| request.read().is_ok_and(|read| always_changes(&read))) {
+    } else if report.reads.iter().any(|(request, _)| request.read().is_ok_and(|read| query_of(read).is_none())) {
         Some("reads blocks, logs, fees or past state".to_owned())
     } else if observed == Observed::Slot {
         Some("uses the time, the slot, random numbers or the first SDK".to_owned())

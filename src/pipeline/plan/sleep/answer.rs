@@ -1,6 +1,6 @@
 //! The answers to watched reads, and their conversion from and to the reads of scripts.
 
-use alloy::primitives::{Address, Bytes, Keccak256, U256};
+use alloy::primitives::{Bytes, Keccak256, U256};
 use ditto_chain::mirror::Query;
 use ditto_sandbox::{Read, ReadAnswer};
 
@@ -61,23 +61,6 @@ impl Answer {
         }
         Some(hasher.finalize().0)
     }
-}
-
-/// A call with the default sender.
-pub(super) fn call(to: Address, data: Bytes) -> Query {
-    Query::Call { from: Address::ZERO, to, data }
-}
-
-/// `None` for reads of blocks, logs and past state, which count as changing in every slot.
-pub(super) fn query_of(read: Read) -> Option<Query> {
-    Some(match read {
-        Read::Call { to, data } => call(to, data),
-        Read::CallFrom { from, to, data } => Query::Call { from, to, data },
-        Read::Balance { address } => Query::Balance(address),
-        Read::Code { address } => Query::Code(address),
-        Read::StorageAt { address, slot } => Query::Storage(address, slot),
-        Read::Past { .. } | Read::BlockNumber | Read::Block { .. } | Read::Logs { .. } => return None,
-    })
 }
 
 pub(super) fn read_of(query: &Query) -> Read {

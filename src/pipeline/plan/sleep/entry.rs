@@ -16,8 +16,9 @@ use ditto_sandbox::ReadRequest;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::crossing::Crossing;
 use ditto_workflow::registry::triggers::Condition;
+use ditto_workflow::watching::{call, query_of};
 
-use super::answer::{Answer, call, query_of};
+use super::answer::Answer;
 use super::subscribers::Subscribers;
 use super::watched::Watched;
 use crate::pipeline::hints::Sleep;
