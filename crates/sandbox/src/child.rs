@@ -25,7 +25,6 @@ const UNSENT: usize = 16 << 10;
 
 /// Makes a run that compiles its code, unless the host sends the JavaScript from an earlier run.
 pub(crate) fn run(mut engine: Engine, socket: OwnedFd) -> ! {
-    engine.forked();
     let mut wire = Wire::new(socket);
     let mut frame = wire.receive();
     let cached =

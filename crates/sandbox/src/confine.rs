@@ -2,7 +2,7 @@
 //!
 //! System call filters are layered, because attaching one costs time in every process. The zygote attaches the long
 //! allow-list once, and its forks inherit it. A run adds a short one, so that only `CHILD` remains. A
-//! template adds a deny-list that also leaves `TEMPLATE`, and its runs add another that removes those calls. Every layer
+//! template adds a deny-list that also leaves `TEMPLATE`, and its runs add the short one too. Every layer
 //! kills the process on a violation. Memory can never become executable.
 
 use std::{
@@ -16,7 +16,7 @@ use seccompiler::{
 };
 use thiserror::Error;
 
-use crate::supervision;
+use crate::{run_filter, supervision};
 
 #[derive(Debug, Error)]
 pub(crate) enum ConfineError {
@@ -45,10 +45,8 @@ const CHILD: [libc::c_long; 12] = [
 ];
 
 /// Further system calls of the zygote: fork, confine, reap, and communicate with its worker.
-const ZYGOTE: [libc::c_long; 24] = [
+const ZYGOTE: [libc::c_long; 22] = [
     libc::SYS_clone,
-    libc::SYS_set_robust_list,
-    libc::SYS_rseq,
     libc::SYS_wait4,
     libc::SYS_pidfd_open,
     libc::SYS_recvmsg,
@@ -98,10 +96,6 @@ fn filter(calls: impl Iterator<Item = libc::c_long>) -> Result<BpfProgram, Confi
     // Debug builds check descriptors before closing them: allow that call of fcntl, and no other.
     let look = SeccompCondition::new(1, SeccompCmpArgLen::Dword, SeccompCmpOp::Eq, libc::F_GETFD as u64)?;
     rules.insert(libc::SYS_fcntl, vec![SeccompRule::new(vec![look])?]);
-    allow_only(rules)
-}
-
-fn allow_only(rules: BTreeMap<i64, Vec<SeccompRule>>) -> Result<BpfProgram, ConfineError> {
     let filter = SeccompFilter::new(rules, SeccompAction::KillProcess, SeccompAction::Allow, TargetArch::x86_64)?;
     Ok(filter.try_into()?)
 }
@@ -121,7 +115,6 @@ fn layer(rules: BTreeMap<i64, Vec<SeccompRule>>) -> Result<BpfProgram, ConfineEr
 pub(crate) struct Filters {
     child: BpfProgram,
     template: BpfProgram,
-    run_of_template: BpfProgram,
 }
 
 impl Filters {
@@ -131,11 +124,8 @@ impl Filters {
     pub(crate) fn new(heap_end: u64) -> Result<Filters, ConfineError> {
         let beyond = SeccompCondition::new(0, SeccompCmpArgLen::Qword, SeccompCmpOp::Gt, heap_end)?;
         let outgrows = vec![SeccompRule::new(vec![beyond])?];
-        // An allow-list, because it is shorter, and the kernel compiles it for every run. The zygote's filter checks the
-        // arguments of the last three.
-        let mut child = listed(CHILD.into_iter().chain([libc::SYS_mmap, libc::SYS_mprotect, libc::SYS_fcntl]));
-        let within = SeccompCondition::new(0, SeccompCmpArgLen::Qword, SeccompCmpOp::Le, heap_end)?;
-        child.insert(libc::SYS_brk, vec![SeccompRule::new(vec![within])?]);
+        // The zygote's filter checks the arguments of the last three.
+        let child: Vec<_> = CHILD.into_iter().chain([libc::SYS_mmap, libc::SYS_mprotect, libc::SYS_fcntl]).collect();
         let mut template = listed(ZYGOTE.into_iter().filter(|call| !TEMPLATE.contains(call)));
         template.insert(libc::SYS_brk, outgrows);
         // Only one kind of fork: no threads, no namespaces, and always with the zygote as the parent that reaps the
@@ -143,11 +133,7 @@ impl Filters {
         let flags = supervision::FORK_FLAGS as u64;
         let other = SeccompCondition::new(0, SeccompCmpArgLen::Qword, SeccompCmpOp::Ne, flags)?;
         template.insert(libc::SYS_clone, vec![SeccompRule::new(vec![other])?]);
-        Ok(Filters {
-            child: allow_only(child)?,
-            template: layer(template)?,
-            run_of_template: layer(listed(TEMPLATE.into_iter()))?,
-        })
+        Ok(Filters { child: run_filter::allow(&child, heap_end), template: layer(template)? })
     }
 }
 
@@ -249,7 +235,7 @@ pub(crate) fn confine_run(socket: i32, cpu_seconds: u64, filters: &Filters) -> R
     limit(libc::RLIMIT_NOFILE, 0)?;
     limit(libc::RLIMIT_NPROC, 0)?;
     limit(libc::RLIMIT_CPU, cpu_seconds)?;
-    seccompiler::apply_filter(&filters.run_of_template)?;
+    seccompiler::apply_filter(&filters.child)?;
     Ok(())
 }
 

@@ -44,6 +44,7 @@ mod message;
 mod observed;
 mod orders;
 mod protections;
+mod run_filter;
 mod sandbox;
 mod supervision;
 mod template;

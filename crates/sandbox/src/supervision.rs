@@ -37,11 +37,15 @@ pub(crate) fn supervise_forks() -> io::Result<OwnedFd> {
 
 /// Forks once the host allows it: returns the child's pid in the template, and 0 in the child.
 pub(crate) fn fork() -> io::Result<i32> {
-    // Not the C library's fork, which cannot set another parent. Its further actions (locks of other threads,
-    // handlers) are irrelevant in a process with one thread and without fork handlers.
+    fork_with(FORK_FLAGS)
+}
+
+/// Forks a process that has one thread. `flags` must not make the child share memory.
+pub(crate) fn fork_with(flags: libc::c_int) -> io::Result<i32> {
+    // The C library's fork cannot set another parent, and copies four pages to reset the locks of other threads.
     // SAFETY: without CLONE_VM the child has its own memory; no stack and no thread-local storage is passed, and
     // nothing is written.
-    let pid = unsafe { libc::syscall(libc::SYS_clone, FORK_FLAGS as libc::c_ulong, 0, 0, 0, 0) };
+    let pid = unsafe { libc::syscall(libc::SYS_clone, flags as libc::c_ulong, 0, 0, 0, 0) };
     if pid < 0 { Err(io::Error::last_os_error()) } else { Ok(pid as i32) }
 }
 

@@ -19,7 +19,7 @@ use crate::{
     engine::{Engine, EngineError},
     fd_passing,
     orders::{Notice, ORDER_BYTES, Order},
-    template,
+    supervision, template,
 };
 
 /// Both are required, so that no caller starts a zygote by accident. The variable contains the maximum heap size in
@@ -108,7 +108,7 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
     lower_priority();
     // Allocated before the engine's large pages, because a write after a fork would split one.
     let mut children: Vec<Child> = Vec::with_capacity(USUAL_CHILDREN);
-    let mut engine = Some(Engine::new(edition, memory_ceiling)?);
+    let engine = Engine::new(edition, memory_ceiling)?;
     // From here on a panic must neither unwind into the engine's frames nor print from a confined child.
     std::panic::set_hook(Box::new(|_| {
         // SAFETY: ends this process at once.
@@ -160,21 +160,18 @@ fn serve(edition: Edition, memory_ceiling: u64) -> Result<(), ZygoteError> {
             Order::Run(fork) => fork.token,
             Order::Template { token } => token,
         };
-        // SAFETY: the process has one thread, so the child's memory is consistent.
-        match unsafe { libc::fork() } {
-            -1 => {
-                let errno = std::io::Error::last_os_error().raw_os_error().unwrap_or(0) as u32;
+        match supervision::fork_with(libc::SIGCHLD) {
+            Err(error) => {
+                let errno = error.raw_os_error().unwrap_or(0) as u32;
                 fd_passing::send(control, &Notice::ForkFailed { token, errno }.to_bytes(), None)
                     .map_err(call("send"))?;
             }
-            0 => {
-                if let Some(engine) = engine.take() {
-                    become_child(engine, order, socket, own_pid, &filters, address_space, memory_ceiling);
-                }
+            Ok(0) => {
+                become_child(engine, order, socket, own_pid, &filters, address_space, memory_ceiling);
                 // SAFETY: an unconfined child must not continue; ends it immediately.
                 unsafe { libc::_exit(100) }
             }
-            pid => {
+            Ok(pid) => {
                 children.push(Child { pid, token });
                 // The child is only reaped in this loop, so the pid still identifies it.
                 let pidfd =

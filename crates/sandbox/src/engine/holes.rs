@@ -11,13 +11,6 @@
 
 use deno_core::v8;
 
-use super::stack::PAGE;
-
-/// The end of the zygote's heap has an open arena for each block size.
-const KEPT_ARENAS: usize = 6 * PAGE;
-/// The shortest run adds about this much to the heap.
-const LEAST_GROWTH: usize = 22 * PAGE;
-
 /// Bytes by which the heap is enlarged temporarily, so that the next collection happens only after a run has
 /// allocated more. Half of the smallest configurable heap.
 const BALLAST: usize = 8 << 20;
@@ -56,17 +49,9 @@ pub(super) fn fill(scope: &mut v8::PinScope<'_, '_>) {
 }
 
 /// The start of the unused end of the C library's heap.
-pub(super) fn top() -> usize {
+fn top() -> usize {
     // SAFETY: reads counters, and the end of the heap.
     unsafe { (libc::sbrk(0) as usize).saturating_sub(libc::mallinfo2().keepcost) }
-}
-
-/// Copies, in one system call, the pages around the zygote's [`top`], to which every run writes. If the kernel refuses,
-/// each is copied at its first write.
-pub(super) fn copy_pages_around(top: usize) {
-    let start = top / PAGE * PAGE - KEPT_ARENAS;
-    // SAFETY: makes pages writable without changing them.
-    unsafe { libc::madvise(start as *mut libc::c_void, KEPT_ARENAS + LEAST_GROWTH, libc::MADV_POPULATE_WRITE) };
 }
 
 /// Fills every free chunk below the top of the C library's heap.

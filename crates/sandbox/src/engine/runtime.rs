@@ -63,8 +63,6 @@ pub(crate) struct Engine {
     drive: v8::Global<v8::Function>,
     answer: v8::Global<v8::Function>,
     stack: Watermark,
-    /// The end of the used heap, once the SDK is loaded.
-    heap_top: usize,
 }
 
 /// A source with its compiled module; or how every run of it ends.
@@ -143,16 +141,15 @@ impl Engine {
         let isolate = runtime.v8_isolate();
         isolate.set_prepare_stack_trace_callback(lines::prepare_stack_trace);
         isolate.set_promise_reject_callback(ops::note_rejection);
-        let mut engine = Engine { edition, runtime, prepare, drive, answer, stack, heap_top: 0 };
+        let mut engine = Engine { edition, runtime, prepare, drive, answer, stack };
         {
             deno_core::scope!(scope, engine.runtime);
             holes::postpone_collection(scope);
             holes::make_immortal(scope);
         }
-        engine.about_to_fork();
-        engine.heap_top = holes::top();
-        large_pages.collapse();
         program_text::share();
+        engine.about_to_fork();
+        large_pages.collapse();
         Ok(engine)
     }
 
@@ -160,11 +157,6 @@ impl Engine {
     pub(crate) fn about_to_fork(&mut self) {
         deno_core::scope!(scope, self.runtime);
         holes::fill(scope);
-    }
-
-    /// Saves a new fork of the zygote a third of its page faults.
-    pub(crate) fn forked(&self) {
-        holes::copy_pages_around(self.heap_top);
     }
 
     /// Compiles and links a module for a template, without evaluating it. So a run cannot tell whether this happened

@@ -12,7 +12,7 @@ use super::runtime::{Answer, Port};
 use crate::{message::JobHead, outcome::Outcome};
 
 /// x86_64 has one page size.
-pub(super) const PAGE: usize = 4096;
+const PAGE: usize = 4096;
 /// Size of the checked range: the engine needs some 10 KiB beyond its limit to create the exception, and frame
 /// sizes may differ by as much between builds, summed over the deepest stack.
 const WINDOW: usize = 12 * PAGE;
