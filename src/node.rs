@@ -1,6 +1,9 @@
 //! A whole operator: keys, chains, sandbox, network, pipeline and telemetry, created in the order of their
 //! dependencies.
 
+mod stores;
+mod waiting;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,9 +18,7 @@ use ditto_p2p::admission::{AcceptedSets, ConsensusIdentity, SetAdmission};
 use ditto_p2p::{self as p2p, Event, Keypair, Network, Topic, Transport};
 use ditto_protocol::clock::{Clock, SlotClock};
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::operators::OperatorSet;
 use ditto_runtime::stage::Pipeline;
-use ditto_runtime::store::StoreError;
 use ditto_sandbox::Sandbox;
 use ditto_settlement::evidence::Store;
 use ditto_settlement::tx::Account;
@@ -48,16 +49,15 @@ use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::plan::Checks;
 use crate::pipeline::values::Deliveries;
 use crate::pipeline::{self, Deps};
-use crate::slashing_protection::{Journal, rollback_guard};
+use crate::slashing_protection::rollback_guard;
 use crate::workers::Fleet;
 use ditto_author::author_api::page::Pages;
 use ditto_author::author_api::server::{self, Shown};
 use ditto_workflow::slot::Chains;
+use waiting::{PAUSE, first_head, first_set};
 
 /// Most events from the network that wait to be read.
 const EVENTS: usize = 4_096;
-/// Pause between two checks for something that does not exist yet.
-const PAUSE: Duration = Duration::from_millis(500);
 
 /// The pipeline's connection to the network.
 pub struct Ends {
@@ -187,7 +187,7 @@ impl Node {
         let in_force = config.network.edition(clock.current().unwrap_or_default());
         let sandbox = Sandbox::start_with(ditto_workflow::slot::sdk(in_force), config.sandbox_with_room())?;
         let workers = Fleet::start(&config, || readiness.check("workers"), stop.clone())?;
-        let journal = journal(&config, &keys, &clock)?;
+        let journal = stores::journal(&config, &keys, &clock)?;
         let journal_failed = journal.failed();
         let neighbour = neighbour::watch(&keys.consensus, stop.clone()).await;
         if let Neighbour::Process(process) = *neighbour.borrow() {
@@ -197,7 +197,7 @@ impl Node {
             );
             journal.pause(clock.current().unwrap_or_default());
         }
-        let in_flight = Arc::new(in_flight(&config, &keys));
+        let in_flight = Arc::new(stores::in_flight(&config, &keys));
         // All checks that need the owner have passed; the remaining steps only wait.
         supervisor::up(readiness.clone(), stop.clone());
 
@@ -546,65 +546,4 @@ fn certify(
         }
     };
     Ok(stake::Deps { config, l1, clock, account, report: stake::Report::new(), verdicts })
-}
-
-fn journal(config: &OperatorConfig, keys: &NodeKeys, clock: &SlotClock) -> anyhow::Result<Journal> {
-    let identity = Journal::identity(&config.network.name, config.network.target_chain, &keys.consensus.public());
-    // Nothing can have been signed before slot 0.
-    Ok(Journal::open(&config.state_dir, &identity, &config.journal, clock.current().unwrap_or_default())?)
-}
-
-/// Opens the record of failed attempts. Without it, an operator follows the majority, so neither a damaged file nor a
-/// full disk stops it.
-fn in_flight(config: &OperatorConfig, keys: &NodeKeys) -> InFlight {
-    let network = format!("{}/eip155:{}", config.network.name, config.network.target_chain);
-    let key = alloy::hex::encode(keys.consensus.public().to_bytes());
-    match InFlight::open(&config.state_dir, &network, &key) {
-        Ok(in_flight) => in_flight,
-        Err(error @ StoreError::Damaged { .. }) => {
-            tracing::warn!(%error, "the record of failed attempts starts again: this operator follows the majority for \
-                some time");
-            InFlight::recreate(&config.state_dir, &network, &key).unwrap_or_default()
-        }
-        Err(error) => {
-            tracing::error!(%error, "cannot open the record of failed attempts; they are not persisted");
-            InFlight::default()
-        }
-    }
-}
-
-/// Waits for the target chain's head.
-async fn first_head(heads: &Heads, checks: &Checks, clock: &SlotClock) -> Head {
-    loop {
-        if let Some(head) = heads.latest() {
-            checks.chain.ready();
-            return head;
-        }
-        checks.chain.not_ready(heads.lacking(clock.now_ms()));
-        tokio::time::sleep(PAUSE).await;
-    }
-}
-
-/// Waits for the current operator set.
-async fn first_set(sets: &SetReader, heads: &Heads, checks: &Checks, clock: &SlotClock) -> Arc<OperatorSet> {
-    let mut last_logged = String::new();
-    loop {
-        let head = first_head(heads, checks, clock).await;
-        match sets.current(&head).await {
-            Ok(set) => {
-                checks.set.ready();
-                return set;
-            }
-            Err(error) => {
-                let now = error.to_string();
-                // A reorganisation between the head and the read resolves itself. Other problems are logged once.
-                if now != last_logged {
-                    tracing::warn!(%error, "no operator set yet; trying again");
-                    checks.set.not_ready(now.clone());
-                    last_logged = now;
-                }
-                tokio::time::sleep(PAUSE).await;
-            }
-        }
-    }
 }

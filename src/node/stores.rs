@@ -1,0 +1,34 @@
+//! Opens an operator's stores in its `state_dir`.
+
+use ditto_protocol::clock::SlotClock;
+use ditto_runtime::store::StoreError;
+
+use crate::config::OperatorConfig;
+use crate::keyring::NodeKeys;
+use crate::pipeline::in_flight::InFlight;
+use crate::slashing_protection::Journal;
+
+pub(super) fn journal(config: &OperatorConfig, keys: &NodeKeys, clock: &SlotClock) -> anyhow::Result<Journal> {
+    let identity = Journal::identity(&config.network.name, config.network.target_chain, &keys.consensus.public());
+    // Nothing can have been signed before slot 0.
+    Ok(Journal::open(&config.state_dir, &identity, &config.journal, clock.current().unwrap_or_default())?)
+}
+
+/// Opens the record of failed attempts. Without it, an operator follows the majority, so neither a damaged file nor a
+/// full disk stops it.
+pub(super) fn in_flight(config: &OperatorConfig, keys: &NodeKeys) -> InFlight {
+    let network = format!("{}/eip155:{}", config.network.name, config.network.target_chain);
+    let key = alloy::hex::encode(keys.consensus.public().to_bytes());
+    match InFlight::open(&config.state_dir, &network, &key) {
+        Ok(in_flight) => in_flight,
+        Err(error @ StoreError::Damaged { .. }) => {
+            tracing::warn!(%error, "the record of failed attempts starts again: this operator follows the majority for \
+                some time");
+            InFlight::recreate(&config.state_dir, &network, &key).unwrap_or_default()
+        }
+        Err(error) => {
+            tracing::error!(%error, "cannot open the record of failed attempts; they are not persisted");
+            InFlight::default()
+        }
+    }
+}
