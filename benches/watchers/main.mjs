@@ -27,7 +27,8 @@ const LOADS = {
   "unmetered-conditions": { count: 10_000, kinds: ["unmetered"], hostile: true, touched: 0 },
   "heavy-at-node": { count: 10_000, kinds: ["heavy"], hostile: true, atNode: true, touched: 0 },
   "heavy-scripts": { count: 10_000, kinds: ["script"], hostile: true, touched: 0 },
-  burst: { count: 10_000, kinds: ["condition"], burst: true, touched: 0 },
+  // They watch one slot, so the default configuration uses no traces.
+  burst: { count: 10_000, kinds: ["condition"], burst: true, reloads: true, touched: 0 },
 };
 const PEER_COUNT = 1000;
 

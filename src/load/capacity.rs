@@ -97,7 +97,8 @@ impl Meter {
         // With time to spare, an operator waits less for its node, and its work does not compete with its votes. So at its limit it
         // may be slower than it seems: the capacity lies between two bounds, which are equal when it was busy all the time.
         let most = (done as f64 + AVERAGE_PROGRESS * more_in_progress).max(0.0) / busy / cold;
-        let least = most * used.sqrt().max(BUSY);
+        // A quota that defers work and leaves much time is far too low, as after a stalled endpoint, and has to rise quickly.
+        let least = if period.is_overloaded && used < BUSY { most } else { most * used.sqrt().max(BUSY) };
         let weight = WEIGHT * busy.min(2.0);
         self.capacity = Some(match self.capacity {
             Some(known) if was_guess => known.max(least).min(most),
@@ -162,6 +163,12 @@ mod tests {
         assert!((79.0..=80.0).contains(&after(40.0, 30, 64, 0.64)), "at that speed it would do 100");
         assert!((90.0..91.0).contains(&after(90.0, 30, 64, 0.64)), "nothing contradicts a capacity between the two");
         assert!((100.0..=101.0).contains(&after(200.0, 30, 64, 0.64)));
+    }
+
+    #[test]
+    fn a_quota_that_leaves_half_of_each_slot_idle_recovers_within_seven_slots() {
+        let recovered = (0..7).fold(32.0, |capacity, _| after(capacity, 1, capacity as usize, 0.5));
+        assert!(recovered > 1_500.0, "{recovered}");
     }
 
     #[test]
