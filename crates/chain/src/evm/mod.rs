@@ -109,6 +109,8 @@ pub(super) struct Evm {
     checks: Checks,
     /// The next pin with a proof.
     proof_at: AtomicU64,
+    /// How often a proof has contradicted an endpoint's state.
+    disproved: AtomicU64,
     /// The node answers all calls until the next start.
     off: AtomicBool,
     answered: Counter,
@@ -189,6 +191,7 @@ impl Evm {
             fork: ForkGuard::new(chain),
             checks: Checks::new(chain, config.compare),
             proof_at: AtomicU64::new(0),
+            disproved: AtomicU64::new(0),
             off: AtomicBool::new(config.calls == CallsAt::Node),
             answered: counter(metrics::counter!("ditto_evm_calls_total", "chain" => label.clone())),
             repeated: counter(metrics::counter!("ditto_evm_repeated_total", "chain" => label.clone())),
@@ -497,6 +500,7 @@ impl Evm {
         }
         self.pins.forget();
         self.heads.forget();
+        self.disproved.fetch_add(1, Ordering::Relaxed);
     }
 }
 

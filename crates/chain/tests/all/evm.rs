@@ -290,6 +290,11 @@ async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
     let caught = || measured("ditto_evm_false_state_total", &[("chain", "1")]);
     assert!(caught() < 0.5);
 
+    let mut mirror = rpc.mirror(0);
+    mirror.advance((2, second).into()).await.unwrap();
+    mirror.run(vec![crate::mirror::call(1, 0, 1)], ditto_runtime::stage::Deadline::NONE).await;
+    assert!(mirror.entries() > 0);
+
     // Of slot 1.
     const LIE: &str = "0x0000000000000000000000000000000000000000000000000000000000000002";
     proxy.be(Mischief::Instead("eth_call", READS_SLOTS, LIE));
@@ -299,6 +304,8 @@ async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
     proxy.be(Mischief::None);
     mined(50).await;
     let (fourth, before) = (pin(&heads, NOW + 45).await, here());
+    mirror.advance((4, fourth).into()).await;
+    assert_eq!(mirror.entries(), 0, "the mirror keeps nothing from that endpoint");
     assert_eq!(word(&rpc.ask(read(1, fourth)).await), 1);
     assert!((here() - before).abs() < 0.5, "the node runs the calls itself");
     assert!(measured("ditto_evm_node_calls_total", &[("chain", "1"), ("reason", "state")]) > 0.5);

@@ -7,8 +7,8 @@ use alloy::eips::eip7928::{AccountChanges, SlotChanges, compute_block_access_lis
 use alloy::primitives::{Address, B256, U256};
 use alloy::rpc::types::Header;
 use alloy::transports::http::reqwest;
-use ditto_chain::mirror::{Job, Mirror, Query, Ran};
-use ditto_chain::{CallsAt, Request, Rpc};
+use ditto_chain::mirror::{ChangeSource, Job, Mirror, Query, Ran};
+use ditto_chain::{Anchor, CallsAt, Request, Rpc};
 use ditto_runtime::stage::Deadline;
 use serde_json::{Value, json};
 
@@ -149,6 +149,8 @@ async fn only_the_readers_of_changed_state_become_stale() {
         assert_eq!(chain.step().await, (vec![701], false));
         assert!(chain.mirror.entries() < 10);
         assert_eq!(chain.proxy.asked("debug_traceBlockByHash"), if trace_from == 0 { 3 } else { 0 });
+        let source = if trace_from == 0 { ChangeSource::Traces } else { ChangeSource::Reloading };
+        assert_eq!(chain.mirror.change_source(), source);
     }
 }
 
@@ -179,6 +181,7 @@ async fn an_access_list_replaces_the_trace_if_the_header_has_its_hash() {
         chain.listed.set(Listed { at_anvil, header, list: served }).unwrap();
         assert_eq!(chain.follow(head).await, (vec![1], false));
         assert_eq!(chain.proxy.asked("debug_traceBlockByHash"), traces);
+        assert_eq!(chain.mirror.change_source() == ChangeSource::AccessLists, traces == 0);
     }
 }
 
@@ -222,5 +225,22 @@ async fn an_answer_that_depends_on_gas_or_on_the_block_is_not_kept() {
         let is_right =
             if number < 3 { ran == Ran::NeedsGas } else { matches!(ran, Ran::Answered { is_volatile: true, .. }) };
         assert!(is_right, "{number}: {ran:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_call_at_the_pin_does_not_load_a_changed_slot_again() {
+    let mut chain = Followed::start(&[STORE], 0).await;
+    chain.run(call(1, 0, 1)).await;
+    chain.send(0, 1, 7).await;
+    let pin = chain.anvil.mine(100).await;
+    chain.follow(pin).await;
+    // Anvil applies this to the pin's state, so a second load would show.
+    for slot in [1, 2] {
+        chain.anvil.ask("anvil_setStorageAt", json!([contract(0), word(slot), word(8)])).await;
+    }
+    for (slot, value) in [(1, 7), (2, 8)] {
+        let read = Request::new("eth_getStorageAt", &json!([contract(0), word(slot), { "blockHash": pin.hash }]));
+        assert_eq!(chain.rpc.ask_for::<B256>(read.anchored(Anchor::Hash(pin.hash))).await.unwrap(), word(value));
     }
 }

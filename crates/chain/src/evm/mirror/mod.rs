@@ -12,6 +12,7 @@ mod read_sets;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use alloy::eips::BlockNumHash;
@@ -64,6 +65,15 @@ pub struct Step {
     pub missed_a_change: bool,
 }
 
+/// How a mirror learns which slots have changed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ChangeSource {
+    AccessLists,
+    Traces,
+    #[default]
+    Reloading,
+}
+
 /// Returns the present endpoints, which a reload of the configuration may replace.
 type Endpoints = Box<dyn Fn() -> Arc<[Endpoint]> + Send + Sync>;
 
@@ -99,22 +109,44 @@ pub struct Mirror {
     trace_from: usize,
     lists: Pause,
     traces: Pause,
+    changes: ChangeSource,
     /// The position of the next spot check among the slots.
     checked: usize,
     /// The steps that have begun since the last one that finished.
     unfinished: u32,
+    /// The failed proofs that are known. After another one, any of the state may be false.
+    disproved: u64,
 }
 
 impl Mirror {
     pub(crate) fn new(evm: Option<Arc<Evm>>, endpoints: Endpoints, trace_from: usize) -> Self {
-        let (state, read_sets, lists, traces) = Default::default();
-        Self { evm, endpoints, at: None, state, read_sets, trace_from, lists, traces, checked: 0, unfinished: 0 }
+        let (state, read_sets, lists, traces, changes) = Default::default();
+        Self {
+            evm,
+            endpoints,
+            at: None,
+            state,
+            read_sets,
+            trace_from,
+            lists,
+            traces,
+            changes,
+            checked: 0,
+            unfinished: 0,
+            disproved: 0,
+        }
     }
 
     /// The number of mirrored accounts, codes and storage slots.
     #[must_use]
     pub fn entries(&self) -> usize {
         self.state.read().len()
+    }
+
+    /// How the last step learned the changes.
+    #[must_use]
+    pub fn change_source(&self) -> ChangeSource {
+        self.changes
     }
 
     /// Stops following a query's inputs.
@@ -130,6 +162,10 @@ impl Mirror {
     /// Moves to a pin, on any fork. `None` if queries cannot run locally there.
     pub async fn advance(&mut self, pin: BlockNumHash) -> Option<Step> {
         let (evm, source) = self.evm()?;
+        let disproved = evm.disproved.load(Ordering::Relaxed);
+        if std::mem::replace(&mut self.disproved, disproved) != disproved {
+            self.unfinished = UNFINISHED_STEPS;
+        }
         if self.unfinished == 0 && self.at.is_some_and(|(at, _)| at == pin) {
             return Some(Step::default());
         }
@@ -146,7 +182,9 @@ impl Mirror {
         evm.base(&source, &pinned).await.ok()?;
         let (base, (layer, missed_a_change)) = (*pinned.base.get()?.as_ref().ok()?, reloaded?);
         self.unfinished = 0;
-        let mut stale = self.apply(layer);
+        let (mut stale, changed) = self.apply(layer);
+        // The workflows that wake will read these slots at this pin.
+        pinned.add(changed);
         if self.at.replace((pin, base)).is_some_and(|(_, before)| before.rules != base.rules) || starts_again {
             stale.extend(self.read_sets.queries());
         }
@@ -222,6 +260,7 @@ impl Mirror {
             );
             self.distrust_traces();
         }
+        self.changes = ChangeSource::Reloading;
         let all = {
             let state = self.state.read();
             keys(&state, state.slots.keys())
@@ -239,14 +278,16 @@ impl Mirror {
         if let Some(hashes) = hashes
             && let Some(written) = self.lists.attempt(pin.number, diffs::listed(source, &blocks, &hashes)).await
         {
+            self.changes = ChangeSource::AccessLists;
             return Some(written);
         }
+        self.changes = ChangeSource::Traces;
         self.traces.attempt(pin.number, diffs::traced(source, &blocks)).await
     }
 
-    /// Stores loaded entries, and returns the readers of those that changed.
-    fn apply(&mut self, layer: Layer) -> Vec<QueryId> {
-        let (mut state, mut changed) = (self.state.write(), Vec::new());
+    /// Stores loaded entries, and returns the readers of those that changed, with the changed slots.
+    fn apply(&mut self, layer: Layer) -> (Vec<QueryId>, Layer) {
+        let (mut state, mut changed, mut written) = (self.state.write(), Vec::new(), Layer::default());
         for (address, account) in layer.accounts {
             let Some(old) = state.accounts.insert(address, account) else { continue };
             changed.extend((old.balance != account.balance).then_some(Input::Balance(address)));
@@ -257,10 +298,11 @@ impl Mirror {
         for ((address, slot), value) in layer.slots {
             if state.slots.insert((address, slot), value).is_some_and(|old| old != value) {
                 changed.push(Input::Slot(address, slot));
+                written.slots.insert((address, slot), value);
             }
         }
         state.codes.extend(layer.codes);
-        changed.into_iter().flat_map(|input| self.read_sets.readers(input)).collect()
+        (changed.into_iter().flat_map(|input| self.read_sets.readers(input)).collect(), written)
     }
 
     /// Drops the entries without readers, once there are enough of them to pay for a pass over all.
