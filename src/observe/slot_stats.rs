@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use ditto_core::telemetry::status::Done;
+use ditto_core::telemetry::status::WorkflowsStatus;
 use ditto_core::telemetry::{Check, Readiness};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::proposal::BatchId;
@@ -115,6 +116,8 @@ pub struct SlotStats {
     pub performances: Arc<Performances>,
     /// The work that keeps failing.
     pub failures: Arc<Failures>,
+    /// The workflows in its last plan.
+    pub(crate) workflows: Mutex<Option<WorkflowsStatus>>,
 }
 
 impl SlotStats {

@@ -195,6 +195,7 @@ impl StatusSource {
         let more = [
             ("consensus_key", json!(alloy::hex::encode_prefixed(self.0.key.to_bytes()))),
             ("signer", json!(self.0.signer)),
+            ("workflows", json!(*self.0.stats.workflows.lock())),
             ("peer_id", json!(self.0.network.get().map(|network| network.local_peer_id().to_string()))),
         ];
         Status {

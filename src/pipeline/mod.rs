@@ -277,7 +277,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             contracts,
             target: target.clone(),
             registry: Mutex::new(registry),
-            scheduler: Scheduler::new(config.watchers, &network, contracts, &chains, stats.failures.clone()),
+            scheduler: Scheduler::new(config.watchers, &network, contracts, &chains, stats.clone()),
             occurrences: Occurrences::with_index(
                 network.clone(),
                 configs.clone(),

@@ -89,6 +89,18 @@ pub struct Status {
     pub more: Map<String, Value>,
 }
 
+/// The workflows in an operator's last plan: `workflows` in [`Status::more`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct WorkflowsStatus {
+    pub awake: usize,
+    pub asleep: usize,
+    /// Those that wait for their turn to be checked.
+    pub queued: usize,
+    /// How each chain with watched reads was followed: `access_lists`, `traces`, `reloading` or `polling`.
+    pub changes: BTreeMap<u64, String>,
+}
+
 /// An operator's role in a slot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use anstyle::{AnsiColor, Style};
+use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use crate::telemetry::status::{
-    ChainStatus, CheckStatus, Done, ExecutorStatus, IncomeStatus, StageStatus, StakeStatus, Status,
+    ChainStatus, CheckStatus, Done, ExecutorStatus, IncomeStatus, StageStatus, StakeStatus, Status, WorkflowsStatus,
 };
 
 /// Width of a frame when the output is not a terminal.
@@ -158,10 +159,21 @@ fn node_state(status: &Status) -> Vec<String> {
             span(balance.age_seconds)
         ));
     }
+    lines.extend(status.more.get("workflows").and_then(workflows));
     lines.extend(status.stake.as_ref().map(stake));
     lines.extend(status.income.as_ref().map(income));
     lines.extend(status.executor.as_ref().map(executor));
     lines
+}
+
+/// The sleeping workflows, and how the operator learns of the changes that wake them.
+fn workflows(status: &Value) -> Option<String> {
+    let WorkflowsStatus { awake, asleep, queued, changes } = WorkflowsStatus::deserialize(status).ok()?;
+    let mut line = format!("workflows: {awake} awake, {asleep} asleep, {queued} queued");
+    for (chain, source) in changes {
+        line += &format!("   chain {chain}: changes from {}", safe(&source).replace('_', " "));
+    }
+    Some(line)
 }
 
 /// The operator's earnings.

@@ -22,6 +22,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::config::WatchersConfig;
+use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::plan::Scheduler;
 use ditto_workflow::reads::{ReadsConfig, SlotReads};
 use ditto_workflow::registry::triggers::{
@@ -110,15 +111,19 @@ impl Bench {
         let configs = Arc::new(BTreeMap::from([(CHAIN, config)]));
         let (node, in_flight) = (self.batcher.clone(), Arc::default());
         let config = WatchersConfig { recheck: self.recheck, ..WatchersConfig::default() };
-        let scheduler = Scheduler::new(config, &network, contracts, reads.chains(), index.failures.clone());
+        let mut stats = SlotStats::default();
+        stats.failures = index.failures.clone();
+        let stats = Arc::new(stats);
+        let scheduler = Scheduler::new(config, &network, contracts, reads.chains(), stats.clone());
         let occurrences =
             Occurrences::with_index(Arc::new(network), configs, reads.clone(), node, contracts, in_flight, index);
-        Operator { scheduler, occurrences, reads, chain: self.chain.clone(), lag }
+        Operator { scheduler, stats, occurrences, reads, chain: self.chain.clone(), lag }
     }
 }
 
 struct Operator {
     scheduler: Scheduler,
+    stats: Arc<SlotStats>,
     occurrences: Occurrences,
     reads: Arc<ReadCache>,
     chain: Arc<Mutex<Chain>>,

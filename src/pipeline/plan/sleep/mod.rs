@@ -28,6 +28,7 @@ use std::time::Duration;
 use alloy::eips::BlockNumHash;
 use ditto_chain::mirror::Mirror;
 use ditto_chain::{ContractsConfig, Rpc};
+use ditto_core::telemetry::status::WorkflowsStatus;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
@@ -40,7 +41,8 @@ use tokio::sync::mpsc;
 
 use super::due::{Occurrences, SETTLED_SECONDS, TriggerCheck};
 use crate::config::WatchersConfig;
-use crate::observe::failures::{Failures, Work};
+use crate::observe::failures::Work;
+use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::hints::{Hint, Hints, Sleep};
 use crate::pipeline::messages::SlotContext;
 use agenda::{Agenda, Now, Visited};
@@ -56,7 +58,7 @@ pub struct Scheduler {
     slot: Duration,
     chains: Chains,
     target: Arc<Rpc>,
-    failures: Arc<Failures>,
+    stats: Arc<SlotStats>,
     agenda: Mutex<Agenda>,
     /// Locked during a plan.
     followed: tokio::sync::Mutex<Followed>,
@@ -101,7 +103,7 @@ impl Scheduler {
         network: &NetworkConfig,
         contracts: ContractsConfig,
         chains: &Chains,
-        failures: Arc<Failures>,
+        stats: Arc<SlotStats>,
     ) -> Self {
         for kind in ["trigger", "script", "traces"] {
             metrics::counter!("ditto_operator_sleep_differences_total", "kind" => kind).increment(0);
@@ -112,7 +114,7 @@ impl Scheduler {
             slot: Duration::from_secs(network.slot_seconds),
             chains: chains.clone(),
             target: chains[&network.target_chain].rpc().clone(),
-            failures,
+            stats,
             agenda: Mutex::new(Agenda::new((network.target_chain, contracts))),
             followed: tokio::sync::Mutex::new(Followed { mirrors, plans: VecDeque::new() }),
         }
@@ -183,7 +185,7 @@ impl Reserved<'_> {
             let sleepers = pass.agenda().recheck(scheduler.config.recheck, now);
             pass.send(sleepers).await;
         }
-        pass.report();
+        pass.report(chains.iter().filter_map(Refresh::change_source).collect());
     }
 
     /// Applies the hints of the last plans, and wakes the workflows whose reasons to sleep no longer apply.
@@ -279,16 +281,17 @@ impl Pass<'_> {
         is_read
     }
 
-    fn report(&self) {
+    fn report(&self, changes: BTreeMap<u64, String>) {
         let agenda = self.agenda();
         let queued = agenda.backlog.len() + agenda.rotation.len();
         let [current, stale, unknown] = agenda.reads.watched.counts();
         let (awake, unanswered) = (self.awake.load(Ordering::Relaxed), self.unanswered.load(Ordering::Relaxed));
         let (succeeded, failed) = ((current + stale).saturating_sub(unanswered), unknown + unanswered);
-        self.scheduler.failures.count(Work::Conditions, self.now.context.slot, succeeded as u64, failed as u64);
+        self.scheduler.stats.failures.count(Work::Conditions, self.now.context.slot, succeeded as u64, failed as u64);
+        let asleep = agenda.len().saturating_sub(awake + queued);
+        *self.scheduler.stats.workflows.lock() = Some(WorkflowsStatus { awake, asleep, queued, changes });
         metrics::gauge!("ditto_operator_workflows", "state" => "awake").set(awake as f64);
-        metrics::gauge!("ditto_operator_workflows", "state" => "asleep")
-            .set(agenda.len().saturating_sub(awake + queued) as f64);
+        metrics::gauge!("ditto_operator_workflows", "state" => "asleep").set(asleep as f64);
         metrics::gauge!("ditto_operator_workflows", "state" => "queued").set(queued as f64);
         metrics::gauge!("ditto_operator_watched_reads", "state" => "current").set(current as f64);
         metrics::gauge!("ditto_operator_watched_reads", "state" => "stale").set((stale + unknown) as f64);

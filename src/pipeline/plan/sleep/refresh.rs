@@ -1,7 +1,7 @@
 //! Brings one chain's watched reads up to a slot's pin: locally where the mirror can, and otherwise at the node.
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::mirror::{FULL_GAS, Job, Mirror, Ran};
+use ditto_chain::mirror::{ChangeSource, FULL_GAS, Job, Mirror, Ran};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::watching::LIGHT_GAS;
@@ -22,11 +22,17 @@ pub(super) struct Refresh<'a> {
     local_until: Option<Deadline>,
     /// Set when the first heavy read goes to the node.
     heavy_until: Option<Deadline>,
+    changes: Option<&'static str>,
 }
 
 impl<'a> Refresh<'a> {
     pub(super) fn new(pin: Pin, mirror: &'a mut Mirror) -> Self {
-        Self { pin, mirror, local_until: None, heavy_until: None }
+        Self { pin, mirror, local_until: None, heavy_until: None, changes: None }
+    }
+
+    /// The chain, and how its changes were learned, if it has watched reads.
+    pub(super) fn change_source(&self) -> Option<(u64, String)> {
+        Some((self.pin.chain_id, self.changes?.to_owned()))
     }
 
     pub(super) fn has_work(&self, pass: &Pass<'_>) -> bool {
@@ -58,6 +64,12 @@ impl<'a> Refresh<'a> {
         if step.as_ref().is_some_and(|step| step.missed_a_change) {
             count_difference("traces");
         }
+        self.changes = Some(match self.mirror.change_source() {
+            _ if step.is_none() => "polling",
+            ChangeSource::AccessLists => "access_lists",
+            ChangeSource::Traces => "traces",
+            ChangeSource::Reloading => "reloading",
+        });
         self.local_until = step.is_some().then(|| Deadline::after(pass.scheduler.slot * LOCAL_PERCENT / 100));
         pass.agenda().advanced(self.pin.chain_id, step.map(|step| step.stale));
         pass.visit().await;

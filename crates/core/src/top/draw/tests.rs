@@ -35,6 +35,7 @@ fn status(handled: u64) -> Status {
         ],
         "slots": [{ "slot": 75, "rank": null, "due": 4, "approved": 4 }, { "slot": 76, "rank": 0, "due": 5, "approved": 3 }],
         "signer": "0x03",
+        "workflows": { "awake": 2, "asleep": 900, "changes": { "1": "access_lists" } },
     }))
     .unwrap()
 }
@@ -52,6 +53,7 @@ fn a_frame_shows_the_state_of_an_operator() {
         "operator set 3: 4 members, power 400, of which ours 100 (25.0 %)",
         "last vote: slot 76, direct, 2 s ago",
         "chain 31337: block 5000, 1 s old   chain 1: no node answers   peers: 2 (the aggregator, too)",
+        "workflows: 2 awake, 900 asleep, 0 queued   chain 1: changes from access lists",
         "balance: 1.500000 ether at 0x03",
         "stake: gives power 250 in the next operator set   powers are L1's of 90 s ago   convicted   no quorum in 2 rounds   \
          abstains: L1: no answer",

@@ -1,13 +1,13 @@
 //! Compares the scheduler's selection with full evaluation.
 
 use ditto_core::telemetry::measured;
-use ditto_sandbox::ReadRequest;
+use ditto_sandbox::{Outcome, ReadRequest, Report};
 use ditto_workflow::registry::options::Options;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
 use super::*;
-use crate::pipeline::hints::{Hint, Sleep};
+use crate::pipeline::hints::Hint;
 
 fn random_workflow(id: u64, random: &mut StdRng) -> Arc<Workflow> {
     let schedules = [every(1), every(4), every(7), every(23), (KIND_CRON, b"*/2 * * * *".to_vec())];
@@ -212,11 +212,13 @@ async fn a_sleeper_that_a_recheck_contradicts_is_counted_and_stays_awake() {
         let context = operator.context(slot);
         let checks = operator.awake(&workflows, &context).await;
         checks.iter().for_each(|check| context.hints.add(&check.workflow, idle_at(0)));
-        context.hints.found_work(&workflows[1], Sleep::Script);
+        context.hints.ran(&workflows[1], &Report::without_run(Outcome::Calls(Vec::new())), true);
         awake.push(checks.iter().map(|check| check.workflow.id - ID).collect::<Vec<_>>());
     }
     assert_eq!(awake, [vec![0, 1, 2, 3], vec![1], vec![1, 2], vec![1, 3]]);
     assert!((differences() - 1.0).abs() < 0.5);
+    let shown = operator.stats.workflows.lock().clone().unwrap();
+    assert_eq!((shown.awake, shown.asleep, shown.changes[&CHAIN].as_str()), (1, 3, "polling"));
 }
 
 #[tokio::test]
