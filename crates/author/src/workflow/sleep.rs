@@ -13,7 +13,7 @@ use super::nodes::Block;
 use super::units::grouped;
 use super::{due, publication};
 
-pub(super) const SCRIPT_SLEEPS: &str =
+const SCRIPT_SLEEPS: &str =
     "its script may sleep until a value that it reads changes; operators record few runs meanwhile";
 
 /// What applies to a workflow's triggers, and to its script after this run.

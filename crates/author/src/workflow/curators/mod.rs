@@ -26,7 +26,7 @@ async fn versions(
 }
 
 /// A name as text. It is untrusted, so control characters are sanitized.
-fn text(name: B256) -> String {
+pub(super) fn text(name: B256) -> String {
     let end = name.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
     String::from_utf8_lossy(&name[..end]).chars().filter(|c| !c.is_control()).collect()
 }

@@ -22,7 +22,7 @@ use crate::workflow::decoder::Decoder;
 use crate::workflow::feeds::FeedFlags;
 use crate::workflow::holding::Holding;
 use crate::workflow::limits::onchain;
-use crate::workflow::manifest::{AllowTable, Manifest, PolicyTable, TriggerTable};
+use crate::workflow::manifest::{AllowTable, FollowTable, Manifest, PolicyTable, TriggerTable};
 use crate::workflow::nodes::{self, RpcFlag};
 use crate::workflow::notes::Notes;
 use crate::workflow::project::{Declared, Project};
@@ -30,7 +30,7 @@ use crate::workflow::report::RunReport;
 use crate::workflow::run::{self, RunOptions};
 use crate::workflow::show;
 use crate::workflow::units::counted;
-use crate::workflow::{cost, sdk, sleep};
+use crate::workflow::{cost, curators, sdk};
 use ditto_workflow::curated::Follow;
 use ditto_workflow::policy::Policy;
 use ditto_workflow::registry::declared_calls;
@@ -114,6 +114,9 @@ pub async fn attempt(
     slot: Option<Slot>,
 ) -> anyhow::Result<Attempt> {
     let mut project = project(network, found, code)?;
+    if keccak256(code) != found.workflow.codeHash {
+        project.manifest.follow = follow(network, found).await?;
+    }
     nodes::apply(&mut project.manifest, nodes)?;
     let all = project.manifest.chains.len();
     project.manifest.chains.retain(|_, chain| !chain.rpc.is_empty());
@@ -139,8 +142,6 @@ pub async fn attempt(
             report.watching.push(format!("its condition on {} {verdict}: {}", condition.target, held.detail));
         }
     }
-    // A curator's code never sleeps.
-    report.watching.retain(|line| line != sleep::SCRIPT_SLEEPS || keccak256(code) == found.workflow.codeHash);
     let refused = of_session(network, found, &project.code, &report).await;
     let mut attempt = summarize(report, conclusive, network.rpc.chain());
     // The current value may be handled already.
@@ -148,6 +149,18 @@ pub async fn attempt(
     attempt.works &= refused.is_none();
     attempt.problems.extend(refused);
     Ok(attempt)
+}
+
+/// The published terms of a workflow that follows a curator, as a manifest's table.
+async fn follow(network: &Network, found: &Found) -> anyhow::Result<Option<FollowTable>> {
+    let Network { rpc, contracts, block, .. } = network;
+    let published = following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
+    Ok(Follow::read(&published).map(|Follow { curator, name, notice, .. }| FollowTable {
+        curator,
+        name: curators::text(name),
+        notice,
+        version: None,
+    }))
 }
 
 /// Checks the calls against the session's limits. The module of the first deployment has none.
