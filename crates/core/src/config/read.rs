@@ -195,6 +195,9 @@ fn explain(
     // serde quotes the value. Under `keys`, that may be a private key.
     let is_secret = key.split('.').next() == Some("keys") || key == "workers.token";
     let mut cause = if is_secret { unquoted(&text) } else { redacted(&text) };
+    for name in ["u8", "u16", "u32", "u64", "usize"] {
+        cause = cause.replace(&format!("expected {name}"), &format!("expected a whole number from 0 ({name})"));
+    }
     if let Some(remedy) = written.and_then(|value| remedy::of_value(&key, value, &text)) {
         cause = format!("{cause}; {remedy}");
     }

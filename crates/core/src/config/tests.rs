@@ -129,7 +129,7 @@ fn an_unknown_key_is_named_with_its_source_and_the_nearest_known_one() {
 fn a_wrong_value_is_named_with_its_key_source_and_what_is_expected() {
     refused("slot_seconds = 'soon'", &[], &[], &["`slot_seconds`", "operator.toml", "soon", "u64"]);
     refused("slot_seconds = '2 min'", &[], &[], &["`slot_seconds`", "write seconds: 120"]);
-    refused("slot_seconds = -1", &[], &[], &["`slot_seconds`", "-1", "u64"]);
+    refused("slot_seconds = -1", &[], &[], &["`slot_seconds`", "-1", "a whole number from 0 (u64)"]);
     refused("", &[("DITTO_SLOT_SECONDS", "soon")], &[], &["`slot_seconds`", "DITTO_SLOT_SECONDS", "u64"]);
     refused("", &[("DITTO_SLOT_SECONDS", "-3")], &[], &["`slot_seconds`", "integer `-3`"]);
     refused("", &[], &[("listen", "nowhere")], &["`listen`", "flag", "socket address"]);
