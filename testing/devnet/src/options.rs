@@ -46,8 +46,8 @@ pub struct Options {
     /// Otherwise overloaded operators slow the chain down. Other programs on this machine come first, too.
     #[arg(long)]
     pub chain_first: bool,
-    /// Number of further workflows that watch a token and never act. Default: none, or one for each account with
-    /// --age-days.
+    /// Number of further workflows that watch a token and never act. Except on a full chain, 1% of them see a change in
+    /// each slot. Default: none, or an untouched one for each account with --age-days.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(..=100_000))]
     pub watchers: Option<u64>,
     /// Number of vaults, whose workflows the operators run at a DittoEntryPoint.

@@ -210,7 +210,11 @@ async fn drive(
             .await?
             .map(Some)
     };
-    let (submissions, ()) = tokio::try_join!(building, async { watch.run(children).await.map(|()| stop.cancel()) })?;
+    // A full chain has no room for these transactions.
+    let touched = options.watchers.filter(|_| network.pool.is_none()).unwrap_or(0);
+    let touching = async { stop.run_until_cancelled(setup::watchers::touch(&network, touched)).await.transpose() };
+    let (submissions, ..) =
+        tokio::try_join!(building, touching, async { watch.run(children).await.map(|()| stop.cancel()) })?;
     if let Some(steps) = watch.steps() {
         return Ok(Outcome::Grown(steps));
     }

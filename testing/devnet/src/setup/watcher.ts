@@ -9,6 +9,6 @@ export default defineWorkflow<{ chainId: number; token: Address; holder: Address
     const { chainId, token, holder } = ctx.args;
     const chain = ctx.chain(chainId);
     const balance = await chain.readContract({ address: token, abi, functionName: "balanceOf", args: [holder] });
-    return balance === 0n ? [] : [{ to: holder, value: 1n }];
+    return balance < 2n ** 64n ? [] : [{ to: holder, value: 1n }];
   },
 });

@@ -1,9 +1,13 @@
 //! Publishes workflows that watch a token and never act: conditions, event triggers and scripts, in turn.
 
+use std::time::Duration;
+
 use alloy::primitives::{Address, B256, Bytes, U256, Uint, keccak256};
+use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::bindings::registry::WorkflowRegistry::{self, ConditionTrigger, EventTrigger, Trigger};
 use ditto_workflow::registry::triggers::{KIND_CONDITION, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT};
+use tokio::time::MissedTickBehavior;
 
 use super::{Account, Network};
 use crate::anvil::CHAIN_ID;
@@ -13,6 +17,9 @@ use crate::transactions::{LARGEST_GAS, Sender, TxGroup};
 
 const CODE: &str = include_str!("watcher.ts");
 const PUBLISH_GAS: u64 = 500_000;
+const MINT_GAS: u64 = 80_000;
+/// One in this many watchers sees a change in each slot, as in the benchmark.
+const TOUCHED: u64 = 100;
 /// The registry's number of the comparison "greater than".
 const GREATER: u8 = 1;
 
@@ -23,6 +30,28 @@ const GREATER: u8 = 1;
 pub async fn publish(network: &mut Network, count: u64) -> anyhow::Result<()> {
     let token = network.demo.token;
     publish_each(network, CODE, count, |number, account| watcher(number, account, token)).await
+}
+
+/// Changes the balances that 1% of the watchers watch, in every slot, until it is dropped.
+pub(crate) async fn touch(network: &Network, count: u64) -> anyhow::Result<()> {
+    if count < TOUCHED {
+        return Ok(());
+    }
+    let mut minter = Sender::funded(&network.chain, PrivateKeySigner::random()).await?;
+    let (mut numbers, mut slots) =
+        ((0..count).cycle(), tokio::time::interval(Duration::from_secs(network.config.slot_seconds)));
+    slots.set_missed_tick_behavior(MissedTickBehavior::Skip);
+    loop {
+        slots.tick().await;
+        let mut group = TxGroup::new(&network.chain);
+        for number in numbers.by_ref().take((count / TOUCHED) as usize) {
+            let data = DemoToken::mintCall { to: holder(number), amount: U256::ONE }.abi_encode();
+            group
+                .add(minter.call("change a watched balance", network.demo.token, U256::ZERO, data, MINT_GAS).await?)
+                .await?;
+        }
+        group.finish().await?;
+    }
 }
 
 /// Publishes a script, and `count` numbered workflows.
@@ -58,12 +87,18 @@ pub(crate) async fn publish_each(
     group.finish().await.map(drop)
 }
 
+fn holder(number: u64) -> Address {
+    Address::from_word(keccak256(format!("holder {number}")))
+}
+
 fn watcher(number: u64, account: &Account, token: Address) -> WorkflowRegistry::Workflow {
-    let holder = Address::from_word(keccak256(format!("holder {number}")));
+    let holder = holder(number);
     let (kind, data) = match number % 3 {
         0 => {
-            let (data, operands) =
-                (DemoToken::balanceOfCall::new((holder,)).abi_encode().into(), vec![B256::ZERO.into()]);
+            let (data, operands) = (
+                DemoToken::balanceOfCall::new((holder,)).abi_encode().into(),
+                vec![B256::from(U256::from(u64::MAX)).into()],
+            );
             let condition = ConditionTrigger {
                 chainId: CHAIN_ID,
                 target: token,

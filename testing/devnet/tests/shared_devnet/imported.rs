@@ -116,7 +116,7 @@ fn is_explained(shared: &SharedDevnet, payment: &str) {
     let url = format!("{}/status", devnet.nodes.operators[0].http);
     shared.eventually("a certificate in /status", || {
         let status: Value = serde_json::from_str(&shared.done("", &format!("curl -sf {url}"))).unwrap();
-        status["last_certificate"]["slot"].as_u64()
+        status["last_certificate"]["slot"].as_u64().and(status["workflows"]["asleep"].as_u64())
     });
     let log = |name: &str| std::fs::read_to_string(devnet.dir.join(format!("{name}.log"))).unwrap();
     assert_lines_belong_together(&log(name), &log(nodes::AGGREGATOR));

@@ -1,6 +1,7 @@
 //! An author's local run of a workflow that has no policy yet.
 
 use alloy::primitives::Address;
+use alloy::providers::Provider;
 use ditto_devnet::anvil;
 use serde_json::json;
 
@@ -100,5 +101,19 @@ pub fn a_run_says_how_an_idle_workflow_is_watched(shared: &SharedDevnet) {
         std::fs::write(file("workflow.ts"), code).unwrap();
         let report = printed(&shared.sh("", &format!("ditto-operator workflow run idle --rpc {rpc} --json")));
         assert!(report["watching"].to_string().contains(expected), "{report:#}");
+    }
+
+    // It returns the word at the offset in its argument, and pays for the memory up to there.
+    let (devnet, target) = (&shared.devnet, Address::repeat_byte(0x4e));
+    let () = devnet.wait(devnet.provider().raw_request("anvil_setCode".into(), (target, "0x6020600435f3"))).unwrap();
+    let manifest = std::fs::read_to_string(file("workflow.toml")).unwrap();
+    for (offset, is_heavy) in [(0, false), (600_000, true)] {
+        let condition = format!(
+            "onchain = {{ chainId = {chain}, target = '{target}', abi = 'at(uint256) returns (uint256)', \
+             args = ['{offset}'], onchainCondition = {{ condition = 'GREATER_THAN', value = '0' }} }}"
+        );
+        std::fs::write(file("workflow.toml"), manifest.replace("every = 1", &condition)).unwrap();
+        let report = printed(&shared.sh("", &format!("ditto-operator workflow run idle --rpc {rpc} --json")));
+        assert_eq!(report["watching"].to_string().contains("operators check it last"), is_heavy, "{report:#}");
     }
 }
