@@ -26,8 +26,8 @@ import { BOUND, HEAVY_SCRIPT, script, word } from "./workflows.mjs";
 
 const PAYERS = 1000;
 const SLOTS = 21;
-/** The attempts of the devnet's own workflow, which count as awake. */
-const DEVNET_CHECKS = 3;
+/** Workflows that may be awake once the operator has settled. */
+const STILL_AWAKE = 3;
 /** Slots with changes before the measured ones. */
 const WARM_SLOTS = 5;
 /** Changes per slot that no workflow watches. */
@@ -136,7 +136,7 @@ export async function measure(network, binaries, load) {
   const isSettled = async () => {
     const sum = await scrape(network);
     return (
-      sum('ditto_operator_workflows{state="asleep"') >= watchers.length - DEVNET_CHECKS &&
+      sum('ditto_operator_workflows{state="asleep"') >= watchers.length - STILL_AWAKE &&
       sum('ditto_operator_watched_reads{state="stale"') === 0
     );
   };

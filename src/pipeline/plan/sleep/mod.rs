@@ -255,7 +255,8 @@ impl Pass<'_> {
 
     async fn visit(&self) {
         let visited = self.agenda().visit(self.now);
-        self.awake.fetch_add(visited.checks.len(), Ordering::Relaxed);
+        let workflows = visited.checks.chunk_by(|one, next| one.workflow.id == next.workflow.id);
+        self.awake.fetch_add(workflows.count(), Ordering::Relaxed);
         self.send(visited).await;
     }
 
