@@ -228,9 +228,9 @@ pub(super) fn reverted(error: &ErrorPayload) -> Option<Bytes> {
     halted.then(Bytes::new)
 }
 
-/// Whether an error's text says "out of gas", as geth and Besu do, or "OutOfGas", as anvil does.
+/// Whether an error's text says "out of gas", as geth and Besu do, or "OutOfGas" or "MemoryOOG", as anvil does.
 pub(super) fn is_out_of_gas(error: &str) -> bool {
-    error.to_lowercase().replace(' ', "").contains("outofgas")
+    error.to_lowercase().replace(' ', "").contains("outofgas") || error.contains("OOG")
 }
 
 /// Whether the error says that the endpoint does not have a block.
