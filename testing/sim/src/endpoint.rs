@@ -54,6 +54,9 @@ impl World {
             let view = world.nodes[from].view;
             let Some(asked) = world.chain_of(chain) else { return };
             let response = asked.answer(view, &body);
+            for (sender, pins) in std::mem::take(&mut asked.received) {
+                world.checker.sent(sender, pins, &world.chain);
+            }
             world.checker.answered(from, &body, &response);
             let back = MS * world.random.within(1, 4);
             world.after(back, move |world| {

@@ -18,9 +18,10 @@ use serde_json::json;
 use tokio::runtime::Runtime;
 use tokio::sync::{mpsc, watch};
 
-use crate::age::Age;
+use crate::age::{self, Age};
 use crate::aggregator::{self, Aggregator};
-use crate::chain::{AdminAction, Chain, Member, SOURCE, State, TARGET, Terms, View};
+use crate::authors::Authors;
+use crate::chain::{AdminAction, Chain, Member, REGISTRY, SOURCE, State, TARGET, Terms, View};
 use crate::invariants::InvariantChecker;
 use crate::liar::Liar;
 use crate::machine::Machine;
@@ -28,6 +29,7 @@ use crate::operator::{self, Operator};
 use crate::os::{self, BEGINNING, Disk, NEVER};
 use crate::plan::{DEEPEST, Scenario, Setting};
 use crate::random::Random;
+use crate::story::Act;
 use crate::workflows::{self, FRUGAL_SESSION, SESSION, Triggers};
 use crate::world::{Node, Order, World, with};
 
@@ -122,7 +124,7 @@ impl Fixture {
             obls: contract(0x0b),
             hook: contract(0x40),
             validator_module: contract(0xda),
-            registry: contract(0x4e),
+            registry: REGISTRY,
             entry_point: contract(0xe9),
         };
         let key = |at: usize| -> anyhow::Result<_> {
@@ -199,8 +201,8 @@ impl Fixture {
         Ok(config)
     }
 
-    /// Creates a chain with some blocks.
-    fn chain(&self, id: u64, seats: u16, actions: Vec<AdminAction>) -> Chain {
+    /// Creates a chain with one block.
+    fn chain(&self, id: u64, seats: u16) -> Chain {
         let contents = [workflows::code(), workflows::policy(SESSION), workflows::policy(FRUGAL_SESSION)]
             .map(|content| (keccak256(&content), content))
             .into();
@@ -214,15 +216,34 @@ impl Fixture {
         let deadline = slot.saturating_add(slot.div_ceil(2));
         let terms = Terms { network, contracts, domain, deadline, grace: 600, contents, policy, seats, pin_lag };
         let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
-        chain.actions = actions;
-        self.age.mine(&mut chain);
+        chain.market.block_gas = self.full_chain.map_or(chain.market.block_gas, Scenario::block_gas);
+        chain
+    }
+
+    /// Mines the blocks before the run, with the steps that the story has there.
+    fn mine_past(
+        &self,
+        setting: &Setting,
+        authors: &mut Authors,
+        (chain, source): (&mut Chain, &mut Option<Chain>),
+    ) -> Result<(), String> {
+        let time_of = |second| BEGINNING.saturating_add_signed(second);
+        let mut steps = setting.story.iter().filter(|step| step.second < 0).peekable();
+        let mut times: BTreeMap<u64, bool> = steps.clone().map(|step| (time_of(step.second), false)).collect();
+        times.extend(self.age.blocks(chain.latest().time));
         // Nodes estimate the chain's room from these blocks.
         let step = self.full_chain.map_or(EARLY_BLOCK_SECONDS, |_| self.network.slot_seconds as usize);
-        chain.market.block_gas = self.full_chain.map_or(chain.market.block_gas, Scenario::block_gas);
-        for second in (0..=INITIAL_AGE_SECONDS).step_by(step).skip(1) {
-            chain.mine(BEGINNING - INITIAL_AGE_SECONDS + second);
+        times.extend((BEGINNING - INITIAL_AGE_SECONDS..=BEGINNING).step_by(step).skip(1).map(|time| (time, false)));
+        for (time, executes) in times {
+            while let Some(step) = steps.next_if(|step| time_of(step.second) <= time) {
+                authors.act(&step.act, chain, source.as_mut())?;
+            }
+            if executes {
+                age::execute(chain, setting.workflows, time);
+            }
+            source.iter_mut().chain([&mut *chain]).for_each(|chain| chain.mine(time));
         }
-        chain
+        Ok(())
     }
 
     /// Creates the chains, with an operator set and workflows, and nodes that do not run yet.
@@ -230,22 +251,23 @@ impl Fixture {
     /// # Errors
     /// When the simulation itself has an error.
     pub fn world(&self, setting: &Setting, verbose: bool) -> anyhow::Result<World> {
-        let mut actions = vec![AdminAction::Commit((1..=setting.members).map(|at| self.member(at)).collect())];
+        let (mut chain, mut authors) = (self.chain(TARGET, setting.seats), Authors::new(self.keys[0].1.clone()));
+        let mut source = self.triggers.source.then(|| self.chain(SOURCE, 0));
+        chain.actions.push(AdminAction::Commit((1..=setting.members).map(|at| self.member(at)).collect()));
         for id in 1..=setting.workflows {
-            let mut workflow = self.triggers.workflow(id).map_err(anyhow::Error::msg)?;
+            let mut spec = self.triggers.spec(id);
             if let Some(scenario) = setting.full_chain {
-                scenario.adapt(id, &mut workflow);
+                scenario.adapt(id, &mut spec);
             }
-            actions.push(AdminAction::Publish(id, Box::new(workflow)));
+            authors.act(&Act::Publish(id, spec.into()), &mut chain, None).map_err(anyhow::Error::msg)?;
         }
-        let chain = self.chain(TARGET, setting.seats, actions);
-        let source = self.triggers.source.then(|| self.chain(SOURCE, 0, Vec::new()));
+        self.mine_past(setting, &mut authors, (&mut chain, &mut source)).map_err(anyhow::Error::msg)?;
         let mut peers = Random::new(setting.seed, 2);
         let nodes = (0..=setting.operators).map(|at| self.node(at, setting, &mut peers));
         let nodes = nodes.collect::<anyhow::Result<Vec<_>>>()?;
         let operators = nodes.iter().zip(&self.keys).map(|(node, (_, signer))| (signer.address(), node.liar.is_none()));
-        let checker = InvariantChecker::new(self.domain, operators.collect(), self.triggers, verbose);
-        Ok(World::new((chain, source), self.triggers, nodes, Random::new(setting.seed, 1), checker))
+        let checker = InvariantChecker::new(self.domain, operators.collect(), verbose);
+        Ok(World::new((chain, source), authors, nodes, Random::new(setting.seed, 1), checker))
     }
 
     fn node(&self, at: usize, setting: &Setting, random: &mut Random) -> anyhow::Result<Node> {
@@ -266,6 +288,7 @@ impl Fixture {
             up: false,
             next: NEVER,
             events: None,
+            deliveries: Arc::default(),
             handle: None,
             peers: watch::channel(Arc::from([])).0,
             known: 0,
@@ -290,10 +313,12 @@ impl Fixture {
     pub fn start(&self, at: usize) -> anyhow::Result<Process> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let (to_events, events) = mpsc::channel(EVENTS);
+        let deliveries = Arc::default();
         let (peer, peers) = with(|world| {
             let node = &mut world.nodes[at];
             (node.up, node.life, node.next) = (true, node.life + 1, os::now());
             (node.events, node.handle) = (Some(to_events), Some(runtime.handle().clone()));
+            node.deliveries = Arc::clone(&deliveries);
             node.seen.clear();
             node.known = 0;
             (node.peer, node.peers.subscribe())
@@ -322,7 +347,7 @@ impl Fixture {
             if !directory.exists() {
                 operator::prepare(&directory, &config, &consensus, self.first_slot - 3)?;
             }
-            let begins = operator::StartArgs { node: at, config, consensus, signer, events, peer, peers };
+            let begins = operator::StartArgs { node: at, config, consensus, signer, events, deliveries, peer, peers };
             let starting = async { Ok(Program::Operator(Box::new(operator::start(begins).await?))) };
             runtime.spawn(begin(at, shared_program, starting));
         }

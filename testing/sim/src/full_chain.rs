@@ -6,16 +6,15 @@ use std::collections::BTreeMap;
 use std::process::{Command, ExitCode};
 
 use alloy::primitives::Address;
-use alloy::sol_types::SolValue;
 use clap::ValueEnum;
-use ditto_chain::bindings::registry::WorkflowRegistry::Workflow;
+use ditto_model::Schedule;
 use rayon::prelude::*;
 
 use crate::chain::{Chain, Demand};
 use crate::fixture::FIRST_SLOT;
 use crate::os::SECOND;
 use crate::plan::{Scenario, Setting};
-use crate::workflows::FRUGAL_SESSION;
+use crate::workflows::{FRUGAL_SESSION, Spec};
 use crate::world::World;
 
 /// Small blocks, one in a slot, keep the runs short.
@@ -71,12 +70,12 @@ impl Scenario {
     }
 
     /// Adapts a workflow.
-    pub fn adapt(self, id: u64, workflow: &mut Workflow) {
+    pub fn adapt(self, id: u64, workflow: &mut Spec) {
         if self == Self::FeeSpike && is_frugal(id) {
-            workflow.sessionKey = FRUGAL_SESSION;
+            workflow.session = FRUGAL_SESSION;
         }
         if let Some(due) = self.only_due_slot(id).filter(|_| id != STEADY) {
-            workflow.triggers[0].data = (10 * FIRST_SLOT, FIRST_SLOT + due).abi_encode().into();
+            workflow.version.schedule = Some(Schedule::Every { slots: 10 * FIRST_SLOT, phase: FIRST_SLOT + due });
             if self == Self::Burst && !has_own_payer(id) {
                 workflow.account = Address::repeat_byte(0xb1);
             }
@@ -132,7 +131,7 @@ impl Scenario {
 
         let mut successes: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
         for executed in executed.iter().filter(|executed| executed.success) {
-            successes.entry((executed.occurrence >> 64usize).to()).or_default().push(executed.slot - FIRST_SLOT);
+            successes.entry(executed.workflow()).or_default().push(executed.slot - FIRST_SLOT);
         }
         let slots = |id: u64| successes.get(&id).map_or(&[][..], Vec::as_slice);
         // The other scripts sometimes throw, or have nothing to do.

@@ -3,28 +3,32 @@
 //! 1. An honest operator never contradicts itself on an occurrence in a slot, and never proposes twice for one.
 //! 2. Nothing executes without the approval of more than two thirds, or without an honest run that produced it.
 //! 3. Every task that the aggregator accepted ends once, with its reason, even after crashes, and as the chain
-//!    shows. Each time that a workflow is due, it succeeds at most once on the chain, and so it answers each event.
+//!    shows. No submitter sends a batch whose pin has been replaced.
 //!
 //! The run checks a fourth one at its end, by the stages' own metrics: every item of every stage is counted.
 //! [`crate::suspensions`] checks a fifth: a performer that proposes only wrong operations is suspended, and an honest
-//! operator with a correct RPC node never is.
+//! operator with a correct RPC node never is. [`crate::verdict`] checks what executes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::hash::{DefaultHasher, Hash};
 
-use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::primitives::{Address, B256, keccak256};
 use ditto_p2p::Topic;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Verdict;
 use ditto_protocol::wire::{Vote, decode_batch};
+use ditto_sandbox::Outcome;
 use ditto_settlement::ledger::{TaskRecord, TaskState};
 
-use crate::chain::{Block, Executed};
-use crate::os;
-use crate::workflows::{self, Triggers};
+use crate::chain::{Block, Chain, Executed};
+use crate::os::{self, MS};
+use crate::verdict::Ran;
+
+/// The time from a submitter's last look at a pin until its transaction arrives.
+const SENDING: u64 = 100 * MS;
 
 /// An operator's verdict on an occurrence in a slot.
 #[derive(Debug, Default)]
@@ -52,16 +56,15 @@ pub struct InvariantChecker {
     said: BTreeMap<(usize, u64, Occurrence), RecordedVerdict>,
     proposed: BTreeMap<(usize, u64), B256>,
     approvals: BTreeMap<(BatchId, u16), BTreeSet<usize>>,
-    /// The calls that honest runs produced, with the numbers of the events that they answer.
-    came_to: BTreeMap<B256, Vec<U256>>,
-    triggers: Triggers,
+    /// The different runs of honest operators, by workflow and slot.
+    pub runs: BTreeMap<(u64, u64), Vec<Ran>>,
     ends: BTreeMap<(BatchId, u16), TaskState>,
 }
 
 impl InvariantChecker {
     /// Creates a checker without events.
     #[must_use]
-    pub fn new(domain: SigningDomain, operators: Vec<(Address, bool)>, triggers: Triggers, verbose: bool) -> Self {
+    pub fn new(domain: SigningDomain, operators: Vec<(Address, bool)>, verbose: bool) -> Self {
         Self {
             verbose,
             digest: DefaultHasher::new(),
@@ -73,8 +76,7 @@ impl InvariantChecker {
             said: BTreeMap::new(),
             proposed: BTreeMap::new(),
             approvals: BTreeMap::new(),
-            came_to: BTreeMap::new(),
-            triggers,
+            runs: BTreeMap::new(),
             ends: BTreeMap::new(),
         }
     }
@@ -104,10 +106,32 @@ impl InvariantChecker {
         (os::now(), to, sums).hash(&mut self.digest);
     }
 
-    /// Records the account's call that a run produced from true answers, and the events' numbers.
-    pub fn ran(&mut self, node: usize, call_data: &Bytes, events: Vec<U256>) {
+    /// Records a run on true answers.
+    pub fn ran(&mut self, node: usize, workflow_and_slot: (u64, u64), ran: Ran) {
         if self.is_honest(node) {
-            self.came_to.insert(keccak256(call_data), events);
+            let runs = self.runs.entry(workflow_and_slot).or_default();
+            runs.extend((!runs.contains(&ran)).then_some(ran));
+        }
+    }
+
+    /// The honest run that produced an operation's calls.
+    #[must_use]
+    pub fn run_of(&self, executed: &Executed) -> Option<&Ran> {
+        self.runs.get(&(executed.workflow(), executed.slot))?.iter().rfind(|ran| match &ran.outcome {
+            Outcome::Calls(calls) => **calls == *executed.calls,
+            outcome => *outcome == Outcome::NothingToDo && executed.calls.is_empty(),
+        })
+    }
+
+    /// Checks that an endpoint was sent a batch with these pins while they were part of the chain.
+    pub fn sent(&mut self, sender: Address, pins: B256, chain: &Chain) {
+        let mut replaced = chain.replaced.iter().filter(|(at, _)| at + SENDING < os::now()).map(|(_, block)| block);
+        let rests_on = |block: &Block| {
+            let mut batches = self.batches.values().filter(|batch| batch.proposal.pins == pins);
+            batches.any(|batch| batch.pins.iter().any(|pin| pin.hash == block.hash))
+        };
+        if let Some(block) = replaced.find(|block| rests_on(block)) {
+            self.violation(format!("ReplacedPin: {sender} sent a batch that rests on the old block {}", block.number));
         }
     }
 
@@ -186,11 +210,11 @@ impl InvariantChecker {
             block.base_fee
         ));
         for executed in block.state.executed.iter().skip(before) {
-            self.executed(block, executed);
+            self.executed(executed);
         }
     }
 
-    fn executed(&mut self, block: &Block, executed: &Executed) {
+    fn executed(&mut self, executed: &Executed) {
         let (id, workflow) = (executed.batch, executed.occurrence >> 64usize);
         let id = BatchId { proposal: id.0, index: id.1 };
         self.note(format_args!("executed: workflow {workflow}, slot {}, success {}", executed.slot, executed.success));
@@ -208,43 +232,9 @@ impl InvariantChecker {
                 "(2) an operation of workflow {workflow} executed, and {weight} of {whole} approved it"
             ));
         }
-        if !self.came_to.contains_key(&keccak256(&executed.call_data)) {
+        // No script runs to re-arm a crossing.
+        if self.run_of(executed).is_none() && !executed.calls.is_empty() {
             self.violation(format!("(2) an operation of workflow {workflow} executed that no honest run produced"));
-        }
-        // The chain itself ensures that an occurrence executes once. Here, each due time and each event must have one
-        // success.
-        let workflow: u64 = workflow.to();
-        let successes = || {
-            let all = block.state.executed.iter().filter(|executed| executed.success);
-            all.filter(move |executed| (executed.occurrence >> 64usize).to::<u64>() == workflow)
-        };
-        if self.triggers.wants_events(workflow) {
-            let answered =
-                successes().filter_map(|executed| self.came_to.get(&keccak256(&executed.call_data))).flatten();
-            let mut once = BTreeSet::new();
-            let twice = answered.copied().find(|event| !once.insert(*event));
-            if let Some(event) = twice {
-                self.violation(format!("(3) workflow {workflow} succeeded twice for event {event}"));
-            }
-            return;
-        }
-        let due_slot = |executed: &Executed| workflows::due_slot(workflow, executed.occurrence.as_limbs()[0]);
-        if successes().filter(|other| due_slot(other) == due_slot(executed)).count() > 1 {
-            self.violation(format!("(3) workflow {workflow} succeeded twice for slot {}", due_slot(executed)));
-        }
-    }
-
-    /// Checks that each workflow answered the events from the first one on. Their numbers are the multiples of `step`.
-    pub fn no_event_is_skipped(&mut self, executed: &[Executed], step: u64) {
-        let mut answered = BTreeMap::<U256, Vec<U256>>::new();
-        for executed in executed.iter().filter(|executed| executed.success) {
-            let events = self.came_to.get(&keccak256(&executed.call_data)).into_iter().flatten();
-            answered.entry(executed.occurrence >> 64usize).or_default().extend(events);
-        }
-        for (workflow, events) in answered {
-            if events.iter().zip(1..).any(|(event, count)| *event != U256::from(count * step)) {
-                self.violation(format!("(3) workflow {workflow} skipped an event: it answered {events:?}"));
-            }
         }
     }
 

@@ -39,7 +39,7 @@ impl Throughput {
         let counted = first + FIRST..first + slots;
         let well = || executed.iter().filter(|executed| executed.success && counted.contains(&executed.slot));
         let in_slot = |slot| well().filter(|executed| executed.slot == slot).count();
-        let served: BTreeSet<u64> = well().map(|executed| (executed.occurrence >> 64usize).to()).collect();
+        let served: BTreeSet<u64> = well().map(Executed::workflow).collect();
         Self { slots: counted.clone().map(in_slot).collect(), served: served.len() }
     }
 

@@ -2,17 +2,20 @@
 //!
 //! Operators and aggregator run the product's own pipelines and stores. Everything around them is simulated: the
 //! network ([`net`]), the chains ([`chain`]), the sandbox ([`scripts`]) and the operating system ([`os`]).
-//! The seed determines all faults ([`plan`]) and everything else, so equal seeds give equal runs. [`invariants`]
-//! checks the invariants.
+//! The seed determines all faults ([`plan`]), the authors' actions ([`story`]) and everything else, so equal seeds give
+//! equal runs. [`invariants`] checks the protocol, and [`verdict`] compares the executions with the reference model.
 //!
 //! ```text
 //! ditto-sim --seeds 200            runs the seeds 1 to 200, each in its own process
 //! ditto-sim --seed 17 --log        replays one seed and prints its events; RUST_LOG adds the nodes' logs
+//! ditto-sim --seed 17 --shrink     prints the shortest story in which that seed still fails
 //! ```
 
 mod age;
 mod aggregator;
+mod authors;
 mod chain;
+mod courier;
 mod endpoint;
 mod fixture;
 mod full_chain;
@@ -28,7 +31,10 @@ mod plan;
 mod random;
 mod run;
 mod scripts;
+mod shrink;
+mod story;
 mod suspensions;
+mod verdict;
 mod workflows;
 mod world;
 
@@ -83,6 +89,12 @@ struct Options {
     /// Print the events of the seed.
     #[arg(long, requires = "seed")]
     log: bool,
+    /// Leave out as many of the seed's faults and steps as possible while it still fails, and print the rest.
+    #[arg(long, requires = "seed", conflicts_with_all = ["log", "omit", "workflows", "scenario"])]
+    shrink: bool,
+    /// Leave out the seed's faults and steps with these numbers, as `--shrink` prints them.
+    #[arg(long, requires = "seed", value_delimiter = ',')]
+    omit: Vec<usize>,
 }
 
 /// Writes the simulated time and the node before each line of a node's log.
@@ -105,6 +117,11 @@ fn main() -> anyhow::Result<ExitCode> {
     let Some(seed) = options.seed else {
         return many::run(options.from..options.from + options.seeds, options.jobs, options.twice);
     };
+    if options.shrink {
+        let story = shrink::shrink(&plan::Setting::of(seed), &[])?;
+        println!("{story}");
+        return Ok(ExitCode::from(u8::from(shrink::kind_of(&story).is_some())));
+    }
     os::seed(seed);
     ditto_runtime::threads::do_without();
     // Hash tables are ordered by random numbers that each thread draws at its start, so the whole simulation runs
@@ -123,7 +140,9 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
             pin_lag: options.pin_lag,
             ..load::setting(seed, workflows, options.slower)
         },
-        None => options.scenario.map_or_else(|| plan::Setting::of(seed), |scenario| scenario.setting(seed)),
+        None => options
+            .scenario
+            .map_or_else(|| plan::Setting::of(seed).without(&options.omit), |scenario| scenario.setting(seed)),
     };
     if log {
         tracing_subscriber::fmt()
@@ -139,10 +158,18 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     std::fs::remove_dir_all(&directory).ok();
     let report = report?;
     if !report.broken.is_empty() {
-        println!("{setting:?}");
+        println!("{}", setting.tell());
+    }
+    for ditto_model::Execution { id, slot, time, effect, events, .. } in &report.executions {
+        let range = events.first().zip(events.last()).map(|(first, last)| format!(" with events {first} to {last}"));
+        println!(
+            "{:>7}   s  {effect:?} by publication {id} for slot {slot}{}",
+            time - os::BEGINNING,
+            range.unwrap_or_default()
+        );
     }
     for what in &report.broken {
-        println!("  {what}");
+        println!("  BROKEN: {what}");
     }
     if workflows.is_some() {
         println!("carried {:.1} {} {:?}", report.throughput.rate(), report.throughput.served, report.throughput.slots);

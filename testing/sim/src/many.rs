@@ -71,6 +71,9 @@ pub fn run(seeds: Range<u64>, jobs: usize, twice: u64) -> anyhow::Result<ExitCod
             }
         }
     }
+    if let Some(first) = failed.iter().min() {
+        println!("seed {first}, shrunk:\n{}", crate::shrink::shrink(&crate::plan::Setting::of(*first), &[])?);
+    }
     let seconds = began.elapsed().as_secs_f64();
     println!(
         "{} seeds in {seconds:.0} s: {executed} operations executed, {} seeds compared with a second run, {} failed",

@@ -16,6 +16,7 @@ use ditto_operator::observe::performances::Performances;
 use ditto_operator::observe::slot_stats::SlotStats;
 use ditto_operator::pipeline::in_flight::InFlight;
 use ditto_operator::pipeline::plan::Checks;
+use ditto_operator::pipeline::values::Deliveries;
 use ditto_operator::pipeline::{self, Deps};
 use ditto_operator::slashing_protection::{Journal, rollback_guard};
 use ditto_p2p::admission::AcceptedSets;
@@ -46,6 +47,8 @@ pub struct StartArgs {
     pub signer: PrivateKeySigner,
     /// Its network events.
     pub events: mpsc::Receiver<Event>,
+    /// Its route for signed values.
+    pub deliveries: Arc<Deliveries>,
     /// Its p2p id.
     pub peer: PeerId,
     /// Its peers.
@@ -92,7 +95,7 @@ pub fn prepare(directory: &Path, config: &OperatorConfig, key: &SecretKey, slot:
 /// # Errors
 /// As the product reports them.
 pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
-    let StartArgs { node, config, consensus, signer, events, peer, peers } = args;
+    let StartArgs { node, config, consensus, signer, events, deliveries, peer, peers } = args;
     let config = Arc::new(config);
     let contracts = config.contracts().ok_or_else(|| anyhow::anyhow!("the target chain names no contracts"))?;
     let target = config.network.target_chain;
@@ -179,7 +182,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
         turns,
         transport: line,
         events,
-        deliveries: Arc::default(),
+        deliveries,
         attention: Arc::default(),
         stats,
         evidence: None,

@@ -1,11 +1,13 @@
 //! Derives a run from a seed: the size of the network, the quality of its connections, and the faults with their
 //! times.
 
-use crate::age::Age;
+use crate::age::{Age, NEVER};
 use crate::chain::{LogFaults, View};
+use crate::fixture::FIRST_SLOT;
 use crate::liar::Lie;
 use crate::os::Disk;
 use crate::random::Random;
+use crate::story::{self, Stage, Step};
 use crate::workflows::Triggers;
 use crate::world::LinkQuality;
 
@@ -44,6 +46,22 @@ pub enum FaultEvent {
     SourceReorganised(usize),
     /// Stops the second chain for this many seconds.
     SourceHalts(u64),
+}
+
+impl FaultEvent {
+    /// Whether it restores the normal state.
+    #[must_use]
+    pub fn is_end(self) -> bool {
+        match self {
+            Self::Start(_) | Self::Parts(0) | Self::Disk(_, Disk::Works) | Self::Clock(_, 0) | Self::Jail(_, false) => {
+                true
+            }
+            Self::Sees(_, view) => view == View::default(),
+            Self::Logs(logs) => logs == LogFaults::default(),
+            Self::Fee(fee) => fee == USUAL_FEE,
+            _ => false,
+        }
+    }
 }
 
 /// What happens on a [full chain](crate::full_chain). Unless stated otherwise, four times as much is due as it includes.
@@ -88,7 +106,7 @@ pub struct Setting {
     pub mute: bool,
     /// The seats of a slot's committee; 0 if all members vote.
     pub seats: u16,
-    /// The number of workflows.
+    /// The number of steady workflows, which no author touches.
     pub workflows: u64,
     /// The triggers of some workflows, besides intervals.
     pub triggers: Triggers,
@@ -112,8 +130,12 @@ pub struct Setting {
     pub link_quality: LinkQuality,
     /// The faults, with their times in milliseconds.
     pub happenings: Vec<(u64, FaultEvent)>,
+    /// What authors do, in order.
+    pub story: Vec<Step>,
 }
 
+/// The base fee without a fault, in wei per gas.
+const USUAL_FEE: u128 = 1_000_000_000;
 /// The most blocks that a reorganisation replaces. The aggregator waits for as many confirmations.
 pub const DEEPEST: u64 = 2;
 /// A pin lag in seconds with which pins are only known at a slot's start. With a longer one, operators work ahead.
@@ -157,7 +179,13 @@ impl Setting {
                 silence: random.within(0, 20),
             },
             happenings: Vec::new(),
+            story: Vec::new(),
         };
+        let mut teller = Random::new(seed, 23);
+        let has_story = setting.age.fourth_edition_after != Some(NEVER) && teller.happens(800);
+        if has_story {
+            (setting.slots, setting.workflows) = (slots + teller.within(4, 6), setting.workflows.min(4));
+        }
         // At most a third of the power may lie.
         let most = (members as u64 - 1) / 3;
         let liars = random.within(0, most);
@@ -173,7 +201,7 @@ impl Setting {
             // Each operation has a quorum, and most batches have none as a whole, so they are decided in parts.
             setting.liars = vec![(1, Lie::Dissenting(0)), (2, Lie::Dissenting(1))];
         }
-        let end = slots * slot_seconds * 1_000;
+        let end = setting.slots * slot_seconds * 1_000;
         for _ in 0..random.within(0, 6) {
             let begins = random.within(1_000, end - 1_000);
             let ends = begins + random.within(200, 8_000).min(end - begins);
@@ -183,7 +211,11 @@ impl Setting {
         setting.add_aggregator_kills(&mut rare, end);
         setting.add_common_faults(&mut Random::new(seed, 21), end);
         setting.add_gauge_forks(&mut Random::new(seed, 22), end);
+        if has_story {
+            setting.add_story(&mut teller, end);
+        }
         setting.performs_badly(&mut Random::new(seed, 5));
+        setting.returns_late(&mut Random::new(seed, 24));
         setting.mute = setting.standby && Random::new(seed, 6).happens(400);
         setting.happenings.sort_by_key(|(time, _)| *time);
         setting
@@ -212,6 +244,34 @@ impl Setting {
             full_chain: None,
             link_quality: LinkQuality { loss: 0, delay_ms: 20, silence: 0 },
             happenings: Vec::new(),
+            story: Vec::new(),
+        }
+    }
+
+    /// Whether more is due than its machines or its chain can take.
+    #[must_use]
+    pub fn is_under_load(&self) -> bool {
+        self.full_chain.is_some() || !self.slower.is_empty()
+    }
+
+    fn add_story(&mut self, random: &mut Random, end: u64) {
+        let begins = self.age.fourth_edition_after.map_or(-1, |after| (after * self.slot_seconds).cast_signed());
+        let (is_old, has_source) = (self.age.seconds > 0, self.triggers.source);
+        self.story = story::draw(random, Stage { begins, ends: end.cast_signed() / 1_000, is_old, has_source });
+        // Just after a slot's start, a reorganisation can replace its pin.
+        for _ in 0..random.within(0, 2) {
+            let at = random.within(1, self.slots - 1) * self.slot_seconds * 1_000 + random.within(0, 900);
+            self.happenings.push((at, FaultEvent::Reorganised(DEEPEST as usize, random.happens(300))));
+        }
+    }
+
+    /// In a few quiet networks, an operator misses a due time at which the others find nothing to do.
+    fn returns_late(&mut self, random: &mut Random) {
+        if self.liars.is_empty() && self.age == Age::default() && self.slot_seconds < 12 && random.happens(150) {
+            let (at, due) = (self.any(random), 2 * self.slot_seconds);
+            (self.slots, self.workflows) = (DETECTION_SLOTS, 0);
+            self.story = story::idle_at(FIRST_SLOT + 2, due.cast_signed());
+            self.happenings = vec![(1_000, FaultEvent::Kill(at)), (2_000 * due, FaultEvent::Start(at))];
         }
     }
 
@@ -279,10 +339,9 @@ impl Setting {
         }
     }
 
-    /// Adds reorganisations where workflows have conditions, because few of the others replace a pin. Networks with
-    /// events get none: skipped events are only detected without reorganisations.
+    /// Adds reorganisations where workflows have conditions, because few of the others replace a pin.
     fn add_gauge_forks(&mut self, random: &mut Random, end: u64) {
-        if !self.triggers.conditions || self.triggers.events {
+        if !self.triggers.conditions {
             return;
         }
         for _ in 0..random.within(1, 4) {
@@ -326,10 +385,7 @@ impl Setting {
                 let depth = usize::try_from(random.within(1, DEEPEST)).unwrap_or(1);
                 (FaultEvent::Reorganised(depth, random.happens(300)), None)
             }
-            9 => (
-                FaultEvent::Fee(u128::from(random.within(2, 400)) * 1_000_000_000),
-                Some(FaultEvent::Fee(1_000_000_000)),
-            ),
+            9 => (FaultEvent::Fee(u128::from(random.within(2, 400)) * 1_000_000_000), Some(FaultEvent::Fee(USUAL_FEE))),
             10 => (FaultEvent::Power(at * usize::from(random.happens(700)), random.within(1, 60)), None),
             11 => (FaultEvent::Halts(random.within(1, 6)), None),
             _ => {
@@ -354,7 +410,11 @@ impl Setting {
 
 #[cfg(test)]
 mod tests {
+    use ditto_model::Schedule;
+
     use super::*;
+    use crate::story::Act;
+    use crate::workflows::Spec;
 
     #[test]
     fn the_seeds_of_a_test_have_each_of_the_choices() {
@@ -371,9 +431,35 @@ mod tests {
             let faults = all.iter().flat_map(|setting| &setting.happenings);
             faults.filter(|(_, what)| matches!(what, FaultEvent::Logs(logs) if has(logs))).count()
         };
+        let in_story =
+            |has: &dyn Fn(&Act) -> bool| all.iter().filter(|of| of.story.iter().any(|step| has(&step.act))).count();
+        let acts = |has: fn(&Act) -> bool| in_story(&has);
+        let publishes = |has: fn(&Spec) -> bool| in_story(&|act| matches!(act, Act::Publish(_, spec) if has(spec)));
         for (what, count) in [
             ("old workflows", some(|setting| setting.age.seconds > 0)),
             ("the second edition", some(|setting| setting.age.third_edition_after.is_some())),
+            (
+                "a change to the fourth",
+                some(|setting| {
+                    setting.age.fourth_edition_after < Some(NEVER) && setting.age.fourth_edition_after.is_some()
+                }),
+            ),
+            ("cancellations", acts(|act| matches!(act, Act::Cancel(_)))),
+            ("pauses", acts(|act| matches!(act, Act::Pause(..)))),
+            ("empty deposits", acts(|act| matches!(act, Act::Drain(..)))),
+            ("backlogs", acts(|act| matches!(act, Act::Emit(_, _, 500..)))),
+            ("signed values", acts(|act| matches!(act, Act::Sign(..)))),
+            ("paymasters", publishes(|spec| spec.paymaster.is_some())),
+            ("counts", publishes(|spec| spec.version.count > 0)),
+            ("intervals", publishes(|spec| spec.version.interval > 0)),
+            ("no late runs", publishes(|spec| spec.version.late_hours == 0)),
+            ("a later start", publishes(|spec| spec.version.valid_after > 0)),
+            ("crossings", publishes(|spec| spec.version.condition.is_some_and(|of| of.once_per_crossing))),
+            ("state", publishes(|spec| spec.version.keeps_state)),
+            (
+                "time zones",
+                publishes(|spec| matches!(spec.version.schedule, Some(Schedule::Daily { offset: 1.., .. }))),
+            ),
             ("late logs", logs(|logs| logs.late > 0)),
             ("pruned logs", logs(|logs| logs.pruned > 0)),
             ("committees", some(|setting| setting.seats > 0)),

@@ -31,6 +31,11 @@ impl Random {
         least + self.draw() % (most - least + 1)
     }
 
+    /// One of these values.
+    pub fn pick<T: Clone>(&mut self, values: &[T]) -> T {
+        values[self.within(0, values.len() as u64 - 1) as usize].clone()
+    }
+
     /// True in this many of a thousand cases.
     pub fn happens(&mut self, permille: u64) -> bool {
         self.draw() % 1_000 < permille

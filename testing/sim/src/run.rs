@@ -8,13 +8,15 @@ use alloy::primitives::Address;
 use ditto_core::telemetry::Metrics;
 use ditto_settlement::ledger::TaskRecord;
 
-use crate::chain::AdminAction;
+use crate::chain::{AdminAction, SOURCE, TARGET};
 use crate::fixture::{Fixture, Process, Program};
 use crate::liar::Lie;
 use crate::load::Throughput;
 use crate::os::{self, BEGINNING, Disk, MS, NEVER, SECOND};
 use crate::plan::{FaultEvent, Setting};
+use crate::story::{Act, TOPICS};
 use crate::suspensions::Opinion;
+use crate::verdict::PATIENCE_SLOTS;
 use crate::world::{self, Order, World, with};
 
 /// Seconds in which the aggregator learns how the last tasks ended, after no operation can execute any more.
@@ -44,6 +46,8 @@ pub struct Report {
     pub throughput: Throughput,
     /// The broken invariants.
     pub broken: Vec<String>,
+    /// The executions of the first workflow that differs from the model.
+    pub executions: Vec<ditto_model::Execution>,
 }
 
 /// Runs a network.
@@ -147,17 +151,15 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
             world.checker.violation(what);
         }
     }
+    let executions = world.compare_with_model();
     let executed = &world.chain.latest().state.executed;
-    // A reorganisation can move an event into a block that a run has already handled.
-    if world.chain.fork == 0 && world.source.as_ref().is_none_or(|source| source.fork == 0) {
-        world.checker.no_event_is_skipped(executed, RINGS);
-    }
     let throughput = Throughput::of(executed, fixture.first_slot, setting.slots);
     Ok(Report {
         digest: world.checker.digest.finish(),
         executed: executed.len(),
         throughput,
         broken: world.checker.broken,
+        executions,
     })
 }
 
@@ -213,12 +215,11 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
             source.mine(BEGINNING + os::now() / SECOND);
         }
     });
-    if setting.triggers.events {
+    if setting.triggers.events || !setting.story.is_empty() {
         world.every(RINGS * SECOND, |world| {
-            let ring = AdminAction::Ring(os::now() / SECOND);
-            world.chain.actions.push(ring.clone());
-            if let Some(source) = &mut world.source {
-                source.actions.push(ring);
+            for chain in [TARGET, SOURCE].into_iter().filter(|_| !world.chain.is_steady).collect::<Vec<_>>() {
+                let topic = world.random.within(0, TOPICS - 1);
+                world.act(&Act::Emit(chain, topic, 1));
             }
         });
     }
@@ -228,40 +229,64 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
         world.after(at * MS, move |world| world.happens(happening));
     }
     let wrong = setting.liars.iter().find(|(_, lie)| *lie == Lie::Wrong).map(|(at, _)| *at);
-    world.end_faults(trouble, wrong, setting.workflows);
+    for step in setting.story.iter().filter(|step| step.second >= 0).cloned() {
+        // After the second's block.
+        world.after(step.second.cast_unsigned() * SECOND + MS, move |world| world.act(&step.act));
+    }
+    let goal =
+        Goal { operations: if setting.workflows > 0 { ENOUGH } else { 0 }, pays_debts: !setting.is_under_load() };
+    world.end_faults(trouble, wrong, goal);
+}
+
+/// What a network must do after the last fault.
+#[derive(Clone, Copy)]
+struct Goal {
+    /// Execute this many operations.
+    operations: usize,
+    /// Execute what the model says is owed.
+    pays_debts: bool,
 }
 
 impl World {
     /// Ends the faults at this time, or some slots after the always-wrong performer was suspended.
-    fn end_faults(&mut self, end: u64, wrong: Option<usize>, workflows: u64) {
+    fn end_faults(&mut self, end: u64, wrong: Option<usize>, goal: Goal) {
         let (now, slot) = (os::now(), self.chain.terms.network.slot_seconds * SECOND);
         let is_suspended = wrong.is_some_and(|wrong| self.nodes[wrong].was_suspended);
         let (end, wrong) = if is_suspended { (end.min(now + AFTER_SUSPENSION * slot), None) } else { (end, wrong) };
         if now < end {
             let pause = if wrong.is_some() { slot.min(end - now) } else { end - now };
-            self.after(pause, move |world| world.end_faults(end, wrong, workflows));
+            self.after(pause, move |world| world.end_faults(end, wrong, goal));
             return;
         }
         self.checker.note(format_args!("all is well from now on"));
         self.link_quality = Default::default();
-        let now = self.chain.terms.network.schedule().slot_at_ms((BEGINNING * SECOND + now) / MS);
-        self.await_recovery(now.unwrap_or_default(), workflows, RECOVERY_SLOTS);
+        self.source.iter_mut().chain([&mut self.chain]).for_each(|chain| chain.is_steady = goal.pays_debts);
+        self.await_recovery(self.slot(), goal);
     }
 
-    /// Waits until operations that were decided after a slot execute. Then cancels the workflows, and waits until
-    /// operations in flight end.
-    fn await_recovery(&mut self, since: u64, workflows: u64, left: u64) {
-        let (slot, lag) = (self.chain.terms.network.slot_seconds, self.chain.terms.pin_lag);
+    fn slot(&self) -> u64 {
+        self.chain.terms.network.schedule().slot_at_ms((BEGINNING * SECOND + os::now()) / MS).unwrap_or_default()
+    }
+
+    /// Waits until the network has reached its goal with operations that were decided after a slot. Then cancels the
+    /// workflows, and waits until operations in flight end.
+    fn await_recovery(&mut self, since: u64, goal: Goal) {
+        let (slot, lag, now) = (self.chain.terms.network.slot_seconds, self.chain.terms.pin_lag, self.slot());
         let executed = &self.chain.latest().state.executed;
-        let well = executed.iter().filter(|executed| executed.slot > since).count() >= ENOUGH;
-        if !well && left > 0 {
-            self.after(slot * SECOND, move |world| world.await_recovery(since, workflows, left - 1));
+        let well = executed.iter().filter(|executed| executed.slot > since).count() >= goal.operations;
+        // Until then, a pin may not show the story's last step.
+        let shown = since + 2 + lag.div_ceil(slot);
+        let owes =
+            || goal.pays_debts && now <= shown + PATIENCE_SLOTS + 1 && (now < shown || self.has_debts(since, now));
+        if if well { owes() } else { now < since + RECOVERY_SLOTS } {
+            self.after(slot * SECOND, move |world| world.await_recovery(since, goal));
             return;
         }
         if !well {
             self.checker.violation("(3) nothing executes any more, although all is well".to_owned());
         }
-        self.chain.actions.extend((1..=workflows).map(AdminAction::Cancel));
+        self.healthy = if goal.pays_debts { since + 1..now } else { 0..0 };
+        self.authors.cancel_all(&mut self.chain);
         // The pin of the slot after the next one contains the cancellation, or a later one if pins lag by slots.
         // Until a slot later, results may come and be proposed.
         self.decided = os::now() + (3 + 2 * (lag / slot)) * slot * SECOND;

@@ -3,15 +3,20 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{B256, U256, keccak256};
+use alloy::primitives::{B256, Bytes, U256, keccak256};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::registry::WorkflowRegistry::stateOfCall;
 use ditto_operator::pipeline::simulate::{Done, Runs};
-use ditto_sandbox::{Busy, Job, Limits, Observed, Outcome, Read, ReadAnswer, ReadReply, ReadRequest, Reads, Report};
-use ditto_workflow::policy::account::execute;
+use ditto_sandbox::{
+    Busy, Input, Job, Limits, Observed, Outcome, Read, ReadAnswer, ReadReply, ReadRequest, Reads, Report,
+};
+use ditto_workflow::state::Store;
 use tokio::sync::oneshot;
 
-use crate::chain::{Chain, GAUGE};
+use crate::chain::{Chain, GAUGE, REGISTRY, TARGET};
 use crate::os;
-use crate::workflows::{PAYEE, holds, outcome_of};
+use crate::verdict::Ran;
+use crate::workflows::{LEAST, PAYEE, Script, Spec, outcome_of};
 use crate::world::with;
 
 /// Runs a node's scripts.
@@ -31,71 +36,84 @@ impl Runs for Scripts {
     }
 
     fn submit_observed(&self, job: Job, reads: Arc<dyn Reads>, done: Done) -> Result<(), Busy> {
-        let node = self.node;
+        let (node, id) = (self.node, job.input.workflow.parse().unwrap_or_default());
+        let (_, spec) = with(|world| world.authors.get(id).cloned()).ok_or(Busy)?;
         let takes = with(|world| match &mut world.nodes[node].machine {
             Some(machine) => Duration::from_nanos(machine.run(os::now()) - os::now()),
             None => Duration::from_millis(world.random.within(1, 40)),
         });
         tokio::spawn(async move {
             tokio::time::sleep(takes).await;
-            let input = &job.input;
-            let (workflow, occurrence) = (input.workflow.parse().unwrap_or_default(), input.occurrence.parse());
-            let events: Vec<U256> = input.events.iter().map(|event| U256::from_be_slice(&event.data)).collect();
-            let chain_id = with(|world| world.triggers.chain(workflow));
-            let report = |outcome, read: (ReadRequest, B256)| Report {
+            let mut run = Run { node, id, spec, input: job.input, reads, answers: Vec::new() };
+            let (outcome, observed) = run.outcome().await.unwrap_or((Outcome::ReadFailed, Observed::Slot));
+            let report = Report {
                 outcome,
-                reads: vec![(read.0, read.1.0)],
+                reads: run.answers,
                 logs: Vec::new(),
                 wall: takes,
                 // An ordinary script: the rest of the time is waiting.
                 cpu: takes.min(Duration::from_millis(2)),
                 peak_memory_bytes: 1 << 20,
             };
-            if with(|world| world.triggers.reads_gauge(workflow)) {
-                match read(&*reads, chain_id, Read::Call { to: GAUGE, data: [0; 4].into() }).await {
-                    (request, None) => return done(report(Outcome::ReadFailed, (request, B256::ZERO)), Observed::Slot),
-                    (request, Some(value))
-                        if serde_json::from_str(&value).is_ok_and(|value: U256| !holds(value.to())) =>
-                    {
-                        return done(
-                            report(Outcome::NothingToDo, (request, keccak256(format!("\0{value}")))),
-                            Observed::ReadsOnly,
-                        );
-                    }
-                    _ => {}
-                }
-            }
-            let (request, balance) = read(&*reads, chain_id, Read::Balance { address: PAYEE }).await;
-            let (outcome, hash) = match balance {
-                Some(balance) => {
-                    let occurrence = occurrence.unwrap_or_default();
-                    let outcome = outcome_of(workflow, occurrence, input.timestamp_ms, &balance, &events);
-                    if let Outcome::Calls(calls) = &outcome
-                        && Chain::is_true_balance(&balance)
-                    {
-                        with(|world| {
-                            if !world.may_run(workflow, input.slot, serde_json::from_str(&balance).unwrap_or_default())
-                            {
-                                let what = format!("(2) {node} ran workflow {workflow}, whose condition does not hold");
-                                world.checker.violation(what);
-                            }
-                            world.checker.ran(node, &execute(calls), events);
-                        });
-                    }
-                    (outcome, keccak256(balance))
-                }
-                _ => (Outcome::ReadFailed, B256::ZERO),
-            };
-            done(report(outcome, (request, hash)), Observed::Slot);
+            done(report, observed);
         });
         Ok(())
     }
 }
 
-/// A read's request, and its result as JSON.
-async fn read(reads: &dyn Reads, chain_id: u64, read: Read) -> (ReadRequest, Option<String>) {
-    let request = ReadRequest { chain_id, method: read.method().to_owned(), params: read.params() };
-    let (answer, answered) = oneshot::channel();
-    reads.read(request.clone(), ReadReply::new(move |response| drop(answer.send(response))));
-    (request, if let Ok(ReadAnswer::Ok(json)) = answered.await { Some(json) } else { None })
+struct Run {
+    node: usize,
+    id: u64,
+    spec: Spec,
+    input: Input,
+    reads: Arc<dyn Reads>,
+    answers: Vec<(ReadRequest, [u8; 32])>,
+}
+
+impl Run {
+    /// `None` if a read fails.
+    async fn outcome(&mut self) -> Option<(Outcome, Observed)> {
+        let (node, id, slot, chain) = (self.node, self.id, self.input.slot, self.spec.chain);
+        if self.spec.script == Script::ReadsGauge {
+            let gauge = self.read(chain, Read::Call { to: GAUGE, data: [0; 4].into() }).await?;
+            if serde_json::from_str::<U256>(&gauge).ok()? < U256::from(LEAST) {
+                let ran = Ran { outcome: Outcome::NothingToDo, events: Vec::new(), state: None };
+                with(|world| world.checker.ran(node, (id, slot), ran));
+                return Some((Outcome::NothingToDo, Observed::ReadsOnly));
+            }
+        }
+        let balance = self.read(chain, Read::Balance { address: PAYEE }).await?;
+        let events: Vec<u64> = self.input.events.iter().map(|event| U256::from_be_slice(&event.data).to()).collect();
+        let occurrence = self.input.occurrence.parse().unwrap_or_default();
+        let mut outcome = outcome_of((id, self.spec.script), occurrence, self.input.timestamp_ms, &balance, &events);
+        let mut state = None;
+        if let (Outcome::Calls(calls), true) = (&mut outcome, self.spec.version.keeps_state) {
+            let saves = *state.insert(self.state().await?);
+            let store = Store { registry: REGISTRY, session_key: self.spec.session };
+            calls.push(store.save((saves + 1).to_be_bytes().into()));
+        }
+        if Chain::is_true_balance(&balance) {
+            let balance = serde_json::from_str(&balance).unwrap_or_default();
+            with(|world| world.ran(node, (id, slot), balance, Ran { outcome: outcome.clone(), events, state }));
+        }
+        Some((outcome, Observed::Slot))
+    }
+
+    /// The number of saves so far.
+    async fn state(&mut self) -> Option<u64> {
+        let call = stateOfCall { account: self.spec.account, sessionKey: self.spec.session };
+        let answer = self.read(TARGET, Read::Call { to: REGISTRY, data: call.abi_encode().into() }).await?;
+        let state = stateOfCall::abi_decode_returns(&serde_json::from_str::<Bytes>(&answer).ok()?).ok()?;
+        Some(U256::from_be_slice(&state).to())
+    }
+
+    /// A read's result as JSON.
+    async fn read(&mut self, chain_id: u64, read: Read) -> Option<String> {
+        let request = ReadRequest { chain_id, method: read.method().to_owned(), params: read.params() };
+        let (answer, answered) = oneshot::channel();
+        self.reads.read(request.clone(), ReadReply::new(move |response| drop(answer.send(response))));
+        let json = if let Ok(ReadAnswer::Ok(json)) = answered.await { Some(json) } else { None };
+        self.answers.push((request, json.as_ref().map_or(B256::ZERO, |json| keccak256(format!("\0{json}"))).0));
+        json
+    }
 }

@@ -1,19 +1,25 @@
-//! The published workflows: when they are due, and the outcomes of their scripts.
+//! The published workflows, and the outcomes of their scripts.
 //!
 //! Every script reads one balance, which differs in every block, and calls one target with it. So an operator that
 //! reads at another block, or gets a false balance, computes another operation. Some scripts have nothing to do,
 //! some throw, and some calls revert when they execute.
 
-use alloy::primitives::{Address, Bytes, FixedBytes, U256, keccak256};
-use alloy::sol_types::SolValue;
-use ditto_chain::bindings::registry::WorkflowRegistry::{Trigger, Workflow};
+use alloy::primitives::aliases::U48;
+use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, keccak256};
+use alloy::sol_types::{SolCall, SolValue};
+use ditto_chain::bindings::registry::WorkflowRegistry::{Trigger, Workflow, saveStateCall};
+use ditto_model::{Filter, Schedule, Version};
+use ditto_protocol::paymaster::{Paymaster, validatePaymasterUserOpCall};
 use ditto_sandbox::{Call, Outcome};
+use ditto_workflow::feeds::Source;
 use ditto_workflow::policy::{Policy, Rule};
+use ditto_workflow::registry::crossing::CrossingOption;
+use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{
-    Comparison, Condition, EventFilter, KIND_CONDITION, KIND_EVENT, KIND_INTERVAL, Reading,
+    Comparison, Condition, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading,
 };
 
-use crate::chain::{BELL, GAUGE, REVERTS, SOURCE, TARGET, rings};
+use crate::chain::{BELL, GAUGE, REGISTRY, REVERTS, SOURCE, SPONSORS, TARGET, rings};
 use crate::random::mix;
 
 /// The contract that all workflows call.
@@ -23,9 +29,11 @@ pub const SESSION: Address = Address::repeat_byte(0x5e);
 pub const FRUGAL_SESSION: Address = Address::repeat_byte(0x5f);
 const SELECTOR: [u8; 4] = [1, 2, 3, 4];
 /// The gauge's least value at which a condition holds: it does half of the time.
-const LEAST: u64 = 2;
+pub const LEAST: u64 = 2;
+/// Time zones without seasonal changes, with their minutes ahead of UTC.
+pub const ZONES: [(&str, u64); 3] = [("UTC", 0), ("Asia/Kolkata", 330), ("Asia/Kathmandu", 345)];
 
-/// The triggers of some workflows in a network, besides intervals.
+/// The triggers of some of a network's steady workflows, besides intervals. No author touches these workflows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Triggers {
     /// Some wait for events.
@@ -36,86 +44,151 @@ pub struct Triggers {
     pub source: bool,
 }
 
+/// One version of a workflow.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Spec {
+    /// Its triggers and options, as the model knows them.
+    pub version: Version,
+    pub account: Address,
+    pub session: Address,
+    /// One of [`SPONSORS`]. The account has no funds then.
+    pub paymaster: Option<Address>,
+    pub script: Script,
+    /// The chain that its script reads.
+    pub chain: u64,
+}
+
+/// What a script does besides [`outcome_of`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Script {
+    Usual,
+    /// Always returns calls that succeed.
+    Pays,
+    /// Has nothing to do unless the gauge is at [`LEAST`] or above.
+    ReadsGauge,
+    /// Discards its events in some slots.
+    Discards,
+    /// Has nothing to do before this Unix second, and then pays.
+    IdleUntil(u64),
+}
+
 impl Triggers {
-    /// Whether a workflow runs for events. It has no schedule then.
+    /// The steady workflow with this id.
     #[must_use]
-    pub fn wants_events(&self, id: u64) -> bool {
-        self.events && id % 4 == 2
+    pub fn spec(&self, id: u64) -> Spec {
+        let chain = if self.source && id % 3 != 1 { SOURCE } else { TARGET };
+        let mut spec = Spec { chain, ..Spec::new(id) };
+        if self.events && id % 4 == 2 {
+            spec.version.filters.push(Filter { chain, topics: Vec::new() });
+        } else {
+            spec.version.schedule = Some(Schedule::Every { slots: every(id), phase: id % every(id) });
+        }
+        if self.conditions && id % 4 == 3 {
+            spec.version.condition = Some(ditto_model::Condition { chain, at_least: LEAST, once_per_crossing: false });
+        }
+        if self.conditions && id.is_multiple_of(4) {
+            spec.script = Script::ReadsGauge;
+        }
+        spec
+    }
+}
+
+impl Spec {
+    /// A workflow without triggers, on an account of its own.
+    #[must_use]
+    pub fn new(name: u64) -> Self {
+        let version = Version { late_hours: Options::default().late_hours, ..Version::default() };
+        Self {
+            version,
+            account: account(name),
+            session: SESSION,
+            paymaster: None,
+            script: Script::Usual,
+            chain: TARGET,
+        }
     }
 
-    /// Whether a workflow has a condition.
-    #[must_use]
-    pub fn has_condition(&self, id: u64) -> bool {
-        self.conditions && id % 4 == 3
-    }
-
-    /// Whether a workflow's script checks that condition itself, and otherwise returns nothing.
-    #[must_use]
-    pub fn reads_gauge(&self, id: u64) -> bool {
-        self.conditions && id.is_multiple_of(4)
-    }
-
-    /// The chain that a workflow reads.
-    #[must_use]
-    pub fn chain(&self, id: u64) -> u64 {
-        if self.source && id % 3 != 1 { SOURCE } else { TARGET }
-    }
-
-    /// A workflow.
+    /// The publication, with the options that refer to earlier versions.
     ///
     /// # Errors
     /// When the product refuses its triggers.
-    pub fn workflow(&self, id: u64) -> Result<Workflow, String> {
-        let chain_id = self.chain(id);
+    pub fn workflow(&self, inherited: Options, feed: (String, Source)) -> Result<Workflow, String> {
+        let version = &self.version;
+        let triggers = self.triggers()?;
+        let condition = (0..).zip(&triggers).find(|(_, trigger)| trigger.kind == KIND_CONDITION);
+        let crossing = condition.filter(|_| version.condition.is_some_and(|of| of.once_per_crossing));
+        let paymaster = |address| Paymaster { address, verification_gas: 60_000, post_op_gas: 0, data: Bytes::new() };
+        let options = Options {
+            any_event: version.any_event,
+            late_hours: version.late_hours,
+            state: version.keeps_state,
+            paymaster: self.paymaster.map(paymaster),
+            crossing: crossing.map(|(trigger, _)| Box::new(CrossingOption { trigger, rearm_at: None })),
+            feed_triggers: version.follows_feed.then(|| feed.0.clone()).into_iter().collect(),
+            feeds: version.follows_feed.then_some(feed).into_iter().collect(),
+            ..inherited
+        };
+        Ok(Workflow {
+            account: self.account,
+            codeHash: keccak256(code()),
+            sessionKey: self.session,
+            triggers,
+            args: options.write("{}").ok_or("the options cannot be written")?.into_bytes().into(),
+            validAfter: U48::from(version.valid_after),
+            validUntil: U48::from(version.valid_until),
+        })
+    }
+
+    fn triggers(&self) -> Result<Vec<Trigger>, String> {
+        let version = &self.version;
         let mut triggers = Vec::new();
-        if self.wants_events(id) {
-            let filter = EventFilter { chain_id, emitter: BELL, signature: rings(), topics: Vec::new() };
-            triggers.push(Trigger { kind: KIND_EVENT, data: filter.published()?.into() });
-        } else {
-            triggers.push(Trigger { kind: KIND_INTERVAL, data: rhythm(id).abi_encode().into() });
+        match version.schedule {
+            Some(Schedule::Every { slots, phase }) => triggers.push((KIND_INTERVAL, (slots, phase).abi_encode())),
+            Some(Schedule::Daily { minute, offset }) => {
+                let (zone, _) = ZONES.iter().find(|(_, of)| *of == offset).ok_or("no zone has this offset")?;
+                triggers.push((KIND_CRON, format!("{} {} * * *@{zone}", minute % 60, minute / 60).into_bytes()));
+            }
+            None => {}
         }
-        if self.has_condition(id) {
+        for Filter { chain, topics } in &version.filters {
+            let values: Vec<B256> = topics.iter().map(|topic| U256::from(*topic).into()).collect();
+            let topics = if values.is_empty() { Vec::new() } else { vec![values] };
+            let filter = EventFilter { chain_id: *chain, emitter: BELL, signature: rings(), topics };
+            triggers.push((KIND_EVENT, filter.published()?));
+        }
+        if let Some(ditto_model::Condition { chain, at_least, .. }) = version.condition {
             let condition = Condition {
-                chain_id,
+                chain_id: chain,
                 target: GAUGE,
                 data: Bytes::from_static(&SELECTOR),
                 position: 0,
                 reading: Reading::Unsigned,
                 comparison: Comparison::GreaterThanOrEqual,
-                operands: vec![U256::from(LEAST).to_be_bytes::<32>().into()],
+                operands: vec![U256::from(at_least).to_be_bytes::<32>().into()],
             };
-            triggers.push(Trigger { kind: KIND_CONDITION, data: condition.published()?.into() });
+            triggers.push((KIND_CONDITION, condition.published()?));
         }
-        Ok(Workflow {
-            account: account(id),
-            codeHash: keccak256(code()),
-            sessionKey: SESSION,
-            triggers,
-            args: Bytes::from_static(b"{}"),
-            validAfter: Default::default(),
-            validUntil: Default::default(),
-        })
+        if (version.count, version.interval) != (0, 0) {
+            triggers.push((KIND_LIMIT, (version.count, version.interval).abi_encode()));
+        }
+        Ok(triggers.into_iter().map(|(kind, data)| Trigger { kind, data: data.into() }).collect())
     }
 }
 
-/// A workflow's account.
+/// The account of a workflow's name.
 #[must_use]
-pub fn account(id: u64) -> Address {
-    Address::from_word(keccak256(id.to_be_bytes()))
-}
-
-/// Whether a condition holds for this value of the gauge.
-#[must_use]
-pub fn holds(gauge: u64) -> bool {
-    gauge >= LEAST
+pub fn account(name: u64) -> Address {
+    Address::from_word(keccak256(name.to_be_bytes()))
 }
 
 /// The policy of a session. Other tests cover its rules.
 #[must_use]
 pub fn policy(session: Address) -> Bytes {
     let max_fee = if session == FRUGAL_SESSION { 5_000_000_000 } else { 1_000_000_000_000 };
-    let rule = Rule { target: PAYEE, selector: FixedBytes(SELECTOR), maxValue: U256::ZERO };
-    Policy { rules: vec![rule], maxValuePerOp: U256::ZERO, maxCallGas: 1_000_000, maxFeePerGas: max_fee }
+    let sponsors = SPONSORS.map(|sponsor| (sponsor, validatePaymasterUserOpCall::SELECTOR));
+    let rules = [(PAYEE, SELECTOR), (REGISTRY, saveStateCall::SELECTOR)].into_iter().chain(sponsors);
+    let rules = rules.map(|(target, selector)| Rule { target, selector: FixedBytes(selector), maxValue: U256::ZERO });
+    Policy { rules: rules.collect(), maxValuePerOp: U256::ZERO, maxCallGas: 1_000_000, maxFeePerGas: max_fee }
         .abi_encode()
         .into()
 }
@@ -126,40 +199,28 @@ pub fn code() -> Bytes {
     Bytes::from_static(b"export default () => [];")
 }
 
-/// The interval in slots at which a workflow is due, and its phase.
-fn rhythm(id: u64) -> (u64, u64) {
-    let every = 1 + id % 3;
-    (every, id % every)
-}
-
-/// The interval in slots at which a workflow is due.
+/// The interval in slots at which a steady workflow is due.
 #[must_use]
 pub fn every(id: u64) -> u64 {
-    rhythm(id).0
+    1 + id % 3
 }
 
-/// The last slot up to `slot` in which a workflow was due.
+/// The outcome of a workflow's script at a time in milliseconds, given the balance and the events' numbers.
 #[must_use]
-pub fn due_slot(id: u64, slot: u64) -> u64 {
-    let (every, phase) = rhythm(id);
-    slot - (slot + every - phase) % every
-}
-
-/// The outcome of a workflow's script in a slot, given the balance and the events' numbers.
-#[must_use]
-pub fn outcome_of(workflow: u64, occurrence: U256, slot: u64, balance: &str, events: &[U256]) -> Outcome {
-    let chance = mix(mix(workflow) ^ slot) % 16;
-    let reverts = match (workflow % 5, chance) {
-        (3, 0..4) => return Outcome::NothingToDo,
-        (4, 0..2) => return Outcome::Threw { message: "on purpose".to_owned(), line: Some(1) },
-        (4, 2..4) => true,
+pub fn outcome_of((id, script): (u64, Script), occurrence: U256, time: u64, balance: &str, events: &[u64]) -> Outcome {
+    let reverts = match (script, id % 5, mix(mix(id) ^ time) % 16) {
+        (Script::IdleUntil(second), ..) if time < second * 1_000 => return Outcome::NothingToDo,
+        (Script::Discards, _, 0..6) => return Outcome::Calls(Vec::new()),
+        (Script::Pays | Script::Discards | Script::IdleUntil(_), ..) => false,
+        (_, 3, 0..4) => return Outcome::NothingToDo,
+        (_, 4, 0..2) => return Outcome::Threw { message: "on purpose".to_owned(), line: Some(1) },
+        (_, 4, 2..4) => true,
         _ => false,
     };
     let mut data = SELECTOR.to_vec();
     data.extend_from_slice(&occurrence.to_be_bytes::<32>());
-    // 44 bytes, so that the last byte is also the last one of the account's call.
     let mut read = balance.as_bytes().to_vec();
-    events.iter().for_each(|event| read.extend_from_slice(&event.to_be_bytes::<32>()));
+    events.iter().for_each(|event| read.extend_from_slice(&event.to_be_bytes()));
     data.extend_from_slice(&keccak256(read)[..7]);
     data.push(if reverts { REVERTS } else { 0 });
     Outcome::Calls(vec![Call { to: PAYEE.into_array(), value: [0; 32], data }])

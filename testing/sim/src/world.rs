@@ -6,20 +6,23 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 
-use alloy::primitives::{B256, U256};
+use alloy::primitives::B256;
+use ditto_operator::pipeline::values::Deliveries;
 use ditto_p2p::{Event, PeerId, PeerInfo, Role};
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
+use crate::authors::Authors;
 use crate::chain::{Chain, SOURCE, TARGET, View};
 use crate::invariants::InvariantChecker;
 use crate::liar::Liar;
 use crate::machine::Machine;
-use crate::os::{self, Disk, MS, NEVER};
+use crate::os::{self, Disk, MS, NEVER, SECOND};
 use crate::random::Random;
-use crate::workflows::{self, PAYEE, Triggers};
+use crate::story::Act;
 
 /// An event on the agenda.
 pub type Action = Box<dyn FnOnce(&mut World)>;
@@ -64,6 +67,8 @@ pub struct Node {
     pub next: u64,
     /// The queue for its network events.
     pub events: Option<mpsc::Sender<Event>>,
+    /// Its route for signed values.
+    pub deliveries: Arc<Deliveries>,
     /// Its runtime.
     pub handle: Option<Handle>,
     /// The peers that it sees.
@@ -100,8 +105,12 @@ pub struct World {
     pub chain: Chain,
     /// The second chain, if there is one.
     pub source: Option<Chain>,
-    /// The workflows' triggers.
-    pub triggers: Triggers,
+    /// The workflows' authors.
+    pub authors: Authors,
+    /// The runs of workflows for which nobody pays: by node, the number of its starts, and workflow.
+    pub free_runs: BTreeMap<(usize, u32, u64), usize>,
+    /// The slots after the last fault.
+    pub healthy: Range<u64>,
     /// The nodes: the aggregator first, then the operators.
     pub nodes: Vec<Node>,
     /// The quality of the connections.
@@ -153,7 +162,7 @@ impl World {
     #[must_use]
     pub fn new(
         (chain, source): (Chain, Option<Chain>),
-        triggers: Triggers,
+        authors: Authors,
         nodes: Vec<Node>,
         random: Random,
         checker: InvariantChecker,
@@ -162,7 +171,9 @@ impl World {
         Self {
             chain,
             source,
-            triggers,
+            authors,
+            free_runs: BTreeMap::new(),
+            healthy: 0..0,
             nodes,
             link_quality,
             one_node: false,
@@ -186,16 +197,19 @@ impl World {
         }
     }
 
-    /// Whether a workflow may run in a slot: if it has a condition, this must hold at the slot's block. The balance
-    /// that the run has read identifies the fork.
-    pub fn may_run(&mut self, workflow: u64, slot: u64, balance: U256) -> bool {
-        if !self.triggers.has_condition(workflow) && !self.triggers.reads_gauge(workflow) {
-            return true;
+    /// Carries out an author's step.
+    pub fn act(&mut self, act: &Act) {
+        self.checker.note(format_args!("{act}"));
+        if let Err(error) = self.authors.act(act, &mut self.chain, self.source.as_mut()) {
+            self.checker.violation(error);
         }
-        let watched = self.triggers.chain(workflow);
-        self.chain_of(watched).is_none_or(|chain| {
-            chain.pins(slot).any(|pin| Chain::balance(pin, PAYEE) == balance && workflows::holds(pin.state.gauge))
-        })
+        // Operators keep the values only of workflows that can run.
+        if let Act::Sign(name, ..) | Act::Publish(name, _) | Act::Drain(name, false) | Act::Pause(name, false) = act {
+            let (name, wait) = (*name, 2 * self.chain.terms.network.slot_seconds + self.chain.terms.pin_lag);
+            self.after(if matches!(act, Act::Sign(..)) { 0 } else { wait * SECOND }, move |world| {
+                world.deliver_values(name)
+            });
+        }
     }
 
     /// Adds an event that happens after this many nanoseconds.

@@ -13,7 +13,7 @@ use ditto_chain::bindings::rests::PerformerRests::{Resting, restingCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule as Module;
 use ditto_settlement::submit::call::intrinsic_gas;
 
-use super::submit::{failed_op, refused};
+use super::submit::{NO_CODE, failed_op, refused};
 use super::{Block, Chain, GAUGE, State, market};
 
 #[allow(missing_docs, clippy::pub_underscore_fields)]
@@ -33,6 +33,11 @@ fn selector(data: &[u8]) -> [u8; 4] {
 
 fn decoded<C: SolCall>(data: &[u8]) -> Result<C, Bytes> {
     C::abi_decode(data).map_err(|_| Bytes::new())
+}
+
+/// The EntryPoint has no error of its own for a paymaster without code.
+fn dry_run_reason(reason: &str) -> Bytes {
+    if reason == NO_CODE { Bytes::new() } else { failed_op(reason) }
 }
 
 impl Chain {
@@ -103,13 +108,13 @@ impl Chain {
             }
             DryRun::fundsCall::SELECTOR if overridden => {
                 let call = decoded::<DryRun::fundsCall>(data)?;
-                let held = |_| DryRun::Funds { deposit: U256::from(10).pow(U256::from(20)), balance: U256::ZERO };
+                let held = |of: &Address| DryRun::Funds { deposit: state.deposit(*of), balance: U256::ZERO };
                 DryRun::fundsCall::abi_encode_returns(&call.accounts.iter().map(held).collect())
             }
-            balanceOfCall::SELECTOR => U256::from(10).pow(U256::from(20)).abi_encode(),
+            balanceOfCall::SELECTOR => state.deposit(decoded::<balanceOfCall>(data)?.account).abi_encode(),
             Module::sessionOfCall::SELECTOR => {
-                let key = decoded::<Module::sessionOfCall>(data)?.sessionKey;
-                (key, 0_u64, 0_u64, (self.terms.policy)(key)).abi_encode()
+                let Module::sessionOfCall { account, sessionKey: key } = decoded(data)?;
+                (key, state.opens(account), 0_u64, (self.terms.policy)(key)).abi_encode()
             }
             DryRun::standingCall::SELECTOR if overridden => {
                 let call = decoded::<DryRun::standingCall>(data)?;
@@ -118,7 +123,7 @@ impl Chain {
                     let next = state.lanes.get(&(question.account, key)).copied().unwrap_or_default();
                     let session = DryRun::Session {
                         sessionKey: question.sessionKey,
-                        validAfter: U48::ZERO,
+                        validAfter: U48::from(state.opens(question.account)),
                         validUntil: U48::ZERO,
                         policyHash: (self.terms.policy)(question.sessionKey),
                     };
@@ -140,7 +145,7 @@ impl Chain {
                         paymasterAndData: certified.op.paymasterAndData.clone(),
                         signature: certified.op.signature.clone(),
                     };
-                    let reason = refused(state, &op, block.time).map(failed_op);
+                    let reason = refused(state, &op, block.time).map(dry_run_reason);
                     DryRun::Tried {
                         ok: reason.is_none(),
                         gasUsed: U256::from(market::OPERATION_GAS),
@@ -163,6 +168,10 @@ impl Chain {
                 )?;
                 let content = self.terms.contents.get(&call.codeHash).ok_or_else(Bytes::new)?;
                 WorkflowRegistry::codeOfCall::abi_encode_returns(content)
+            }
+            WorkflowRegistry::stateOfCall::SELECTOR => {
+                let saved = state.saved.get(&decoded::<WorkflowRegistry::stateOfCall>(data)?.account);
+                WorkflowRegistry::stateOfCall::abi_encode_returns(&saved.cloned().unwrap_or_default())
             }
             WorkflowRegistry::countCall::SELECTOR if to == contracts.registry => {
                 WorkflowRegistry::countCall::abi_encode_returns(&state.published)

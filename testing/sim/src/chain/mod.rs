@@ -8,6 +8,7 @@ mod calls;
 mod electorate;
 mod market;
 mod node;
+mod operation;
 mod state;
 mod submit;
 mod watched;
@@ -27,12 +28,14 @@ pub use market::{Demand, Market};
 pub use node::{LogFaults, View};
 pub use state::{Executed, State};
 pub use submit::{Certificate, REVERTS};
-pub use watched::{BELL, GAUGE, rings};
+pub use watched::{BELL, GAUGE, SPONSOR, SPONSORS, rings};
 
 /// The chain on which workflows execute.
 pub const TARGET: u64 = 31_337;
 /// Another chain, which workflows can only read.
 pub const SOURCE: u64 = 31_338;
+/// The address of the workflows' registry.
+pub const REGISTRY: Address = Address::repeat_byte(0x4e);
 /// The least balance of an account, in wei.
 const HELD: U256 = U256::from_limbs([0, 100, 0, 0]);
 /// The amount that lying nodes add to a balance: more than any real balance.
@@ -86,8 +89,14 @@ pub enum AdminAction {
     Jail(Address, bool),
     /// Suspends the performer with this controller until a Unix second.
     Suspend(Address, u64),
-    /// Emits the bell's event with this number.
-    Ring(u64),
+    /// Emits the bell's event with this topic and number.
+    Ring(u64, u64),
+    /// Closes an account's session, or opens it.
+    Pause(Address, bool),
+    /// Empties an account's deposit, or refills it.
+    Drain(Address, bool),
+    /// Changes nothing: tells the model what the author of a name means by the actions beside it.
+    Record(u64, ditto_model::Action),
     /// Executes an account's workflow for a slot before the run.
     PastOperation(Address, u64, u64),
     /// Ends the batch of those operations.
@@ -178,8 +187,12 @@ pub struct Chain {
     pub terms: Terms,
     /// The canonical blocks, by number.
     pub blocks: Vec<Block>,
-    /// The blocks that reorganisations have replaced.
-    replaced: Vec<Block>,
+    /// The blocks that reorganisations have replaced, each with the simulation's time of that.
+    pub replaced: Vec<(u64, Block)>,
+    /// The senders and the hashes of the pins of the batches that endpoints were sent since this was last taken.
+    pub received: Vec<(Address, B256)>,
+    /// Whether the gauge stays at its highest value.
+    pub is_steady: bool,
     /// The transactions that wait for a block.
     pub pool: Vec<Transaction>,
     /// The actions of the next block.
@@ -227,6 +240,8 @@ impl Chain {
             terms,
             blocks,
             replaced: Vec::new(),
+            received: Vec::new(),
+            is_steady: false,
             pool,
             actions,
             base_fee: 1_000_000_000,
@@ -255,7 +270,18 @@ impl Chain {
     /// A slot's pin on every fork so far. Blocks with the same number have the same time.
     pub fn pins(&self, slot: u64) -> impl Iterator<Item = &Block> {
         let pin = self.pin(slot);
-        self.replaced.iter().filter(|block| block.number == pin.number).chain([pin])
+        self.replaced.iter().map(|(_, block)| block).filter(|block| block.number == pin.number).chain([pin])
+    }
+
+    /// A mined publication, with the time of its block.
+    #[must_use]
+    pub fn publication(&self, id: u64) -> Option<(u64, &Workflow)> {
+        self.blocks.iter().find_map(|block| {
+            block.actions.iter().find_map(|action| match action {
+                AdminAction::Publish(published, workflow) if *published == id => Some((block.time, &**workflow)),
+                _ => None,
+            })
+        })
     }
 
     /// Mines a block of the waiting transactions, in the order of their nonces. Of two with the same nonce, the one
@@ -267,7 +293,7 @@ impl Chain {
             [parent.as_slice(), &number.to_be_bytes(), &time.to_be_bytes(), &self.fork.to_be_bytes()].concat(),
         );
         let (mut logs, mut receipts, mut demand) = (Vec::new(), Vec::new(), Vec::new());
-        state.gauge = watched::gauge(time, self.fork);
+        state.gauge = if self.is_steady { u64::from(u8::MAX) } else { watched::gauge(time, self.fork) };
         let actions = std::mem::take(&mut self.actions);
         for action in &actions {
             logs.extend(state.carry_out(&self.terms, action, number, time, randomness));
@@ -318,34 +344,33 @@ impl Chain {
         self.blocks.push(node::sealed(block, randomness));
     }
 
-    /// Replaces the last blocks by as many new ones with the same times. The transactions return to the pool,
-    /// unless they are `lost`.
+    /// Replaces the last blocks by as many new ones with the same times. Their transactions return to the pool and their
+    /// events move to another block, unless both are `lost`.
     pub fn reorganise(&mut self, depth: usize, lost: bool) {
         self.fork += 1;
         let keep = self.blocks.len().saturating_sub(depth).max(1);
         let gone = self.blocks.split_off(keep);
-        self.replaced.extend_from_slice(&gone);
-        let times: Vec<u64> = gone.iter().map(|block| block.time).collect();
-        let mut actions = Vec::new();
-        for block in gone {
-            actions.extend(block.actions);
-            if !lost {
-                self.pool.extend(block.receipts.into_iter().map(|receipt| receipt.transaction));
-            }
+        self.replaced.extend(gone.iter().map(|block| (crate::os::now(), block.clone())));
+        let (mut waiting, mut next) = (std::mem::take(&mut self.pool), std::mem::take(&mut self.actions));
+        let (mut blocks, mut rings) = (Vec::new(), Vec::new());
+        for mut block in gone {
+            rings.extend(
+                block.actions.extract_if(.., |action| matches!(action, AdminAction::Ring(..))).filter(|_| !lost),
+            );
+            waiting.extend(block.receipts.into_iter().map(|receipt| receipt.transaction).filter(|_| !lost));
+            blocks.push((block.time, block.actions));
         }
-        actions.append(&mut self.actions);
-        self.actions = actions;
-        // The first new block is empty, so that the transactions move to other blocks.
-        let waiting = std::mem::take(&mut self.pool);
-        for (index, time) in times.into_iter().enumerate() {
-            if index == 1 {
-                self.pool.extend(waiting.iter().cloned());
-            }
+        match blocks.first_mut().filter(|_| self.fork % 2 == 1) {
+            Some((_, first)) => first.extend(rings),
+            None => drop(next.splice(..0, rings)),
+        }
+        for (time, actions) in blocks {
+            self.actions = actions;
             self.mine(time);
+            // The first new block has no transactions, so that they move to other blocks.
+            self.pool.append(&mut waiting);
         }
-        if self.blocks.len() <= keep + 1 {
-            self.pool.extend(waiting);
-        }
+        self.actions = next;
     }
 
     /// An account's balance at a block, as scripts read it. It differs in every block.

@@ -5,6 +5,8 @@ use std::rc::Rc;
 use alloy::consensus::{Header, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::attestation_center::AttestationCenter::submitCall;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
@@ -136,8 +138,9 @@ impl Chain {
             }
             "eth_getBalance" => {
                 let (account, block) = (read(&params[0])?, self.block(view, &params[1]).ok_or_else(missing)?);
-                let balance = Self::balance(block, account);
-                json!(if view.lies { balance + super::LIE } else { balance })
+                let balance =
+                    if block.state.drained.contains(&account) { U256::ZERO } else { Self::balance(block, account) };
+                json!(if view.lies && !balance.is_zero() { balance + super::LIE } else { balance })
             }
             "eth_getTransactionCount" => {
                 let block = self.block(view, &params[1]).ok_or_else(missing)?;
@@ -187,6 +190,9 @@ impl Chain {
             priority_fee: inner.max_priority_fee_per_gas,
             gas: inner.gas_limit,
         };
+        if let Ok(call) = submitCall::abi_decode(&transaction.data) {
+            self.received.push((from, call.proposal.pins));
+        }
         if self.pool.iter().any(|known| known.hash == transaction.hash) {
             return Err(refused("already known"));
         }

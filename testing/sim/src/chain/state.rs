@@ -1,18 +1,20 @@
 //! The state of the contracts, the EntryPoint and the accounts.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
-use alloy::primitives::{Address, B256, LogData, U256};
+use alloy::primitives::{Address, B256, Bytes, LogData, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::userop::lane_key;
+use ditto_sandbox::Call;
 
 use super::electorate::Quorum;
 use super::watched::{BELL, ring};
-use super::{AdminAction, Log, Member, Terms};
+use super::{AdminAction, Log, Member, REGISTRY, Terms};
 
 /// An operator set.
 #[derive(Clone, Debug)]
@@ -36,8 +38,10 @@ pub struct Executed {
     pub sender: Address,
     /// Its hash.
     pub hash: B256,
-    /// Its call data.
-    pub call_data: alloy::primitives::Bytes,
+    /// Its calls.
+    pub calls: Rc<[Call]>,
+    /// The time of its block.
+    pub time: u64,
     /// Whether its calls succeeded.
     pub success: bool,
     /// The batch that contained it.
@@ -46,6 +50,20 @@ pub struct Executed {
     pub slot: u64,
     /// The signers of its certificate.
     pub quorum: Quorum,
+}
+
+impl Executed {
+    /// The id of its workflow.
+    #[must_use]
+    pub fn workflow(&self) -> u64 {
+        (self.occurrence >> 64usize).to()
+    }
+
+    /// Whether it succeeded, and did more than save a state.
+    #[must_use]
+    pub fn pays(&self) -> bool {
+        self.success && self.calls.first().is_some_and(|call| Address::from(call.to) != REGISTRY)
+    }
 }
 
 /// The chain's state.
@@ -69,6 +87,12 @@ pub struct State {
     pub jailed: BTreeSet<Address>,
     /// The controllers of suspended performers, with the Unix second at which the suspension ends.
     pub suspended: BTreeMap<Address, u64>,
+    /// The accounts whose session is closed.
+    pub paused: BTreeSet<Address>,
+    /// The accounts without a deposit.
+    pub drained: BTreeSet<Address>,
+    /// The states that accounts have saved.
+    pub saved: BTreeMap<Address, Bytes>,
     /// The gauge's value.
     pub gauge: u64,
     /// The executed operations, in order.
@@ -95,6 +119,16 @@ impl State {
             && usize::try_from(id).is_ok_and(|id| id + 1 >= self.sets.len())
     }
 
+    /// An address's deposit in the EntryPoint, in wei.
+    pub(super) fn deposit(&self, of: Address) -> U256 {
+        if self.drained.contains(&of) { U256::ZERO } else { U256::from(10).pow(U256::from(20)) }
+    }
+
+    /// The first second of an account's session.
+    pub(super) fn opens(&self, account: Address) -> u64 {
+        if self.paused.contains(&account) { u64::from(u32::MAX) } else { 0 }
+    }
+
     pub(super) fn carry_out(
         &mut self,
         terms: &Terms,
@@ -115,7 +149,10 @@ impl State {
                 self.cancelled.insert(*id);
                 (terms.contracts.registry, WorkflowRegistry::WorkflowCancelled { id: *id }.encode_log_data())
             }
-            AdminAction::Ring(number) => (BELL, ring(*number)),
+            AdminAction::Ring(topic, number) => (BELL, ring(*topic, *number)),
+            AdminAction::Record(..) => return None,
+            AdminAction::Pause(account, pauses) => return set(&mut self.paused, *account, *pauses),
+            AdminAction::Drain(account, drains) => return set(&mut self.drained, *account, *drains),
             &AdminAction::PastOperation(sender, workflow, slot) => {
                 let occurrence = Occurrence { workflow, slot };
                 let key = lane_key(terms.contracts.validator_module, occurrence.workflow_lane());
@@ -138,14 +175,7 @@ impl State {
                 let event = BatchCertified { proposal, index: 0, slot, setId: 1, signers, handedOver: handed_over };
                 (terms.contracts.attestation_center, event.encode_log_data())
             }
-            AdminAction::Jail(controller, jailed) => {
-                if *jailed {
-                    self.jailed.insert(*controller);
-                } else {
-                    self.jailed.remove(controller);
-                }
-                return None;
-            }
+            AdminAction::Jail(controller, jailed) => return set(&mut self.jailed, *controller, *jailed),
             AdminAction::Suspend(controller, until) => {
                 self.suspended.insert(*controller, *until);
                 return None;
@@ -161,4 +191,10 @@ impl State {
         };
         Some(Log { address, data, transaction: B256::with_last_byte(1) })
     }
+}
+
+/// Adds or removes an address, which leaves no log.
+fn set(addresses: &mut BTreeSet<Address>, address: Address, is_member: bool) -> Option<Log> {
+    let _changed = if is_member { addresses.insert(address) } else { addresses.remove(&address) };
+    None
 }

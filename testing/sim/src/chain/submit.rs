@@ -6,15 +6,19 @@ use ditto_chain::bindings::EntryPoint;
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
 use ditto_protocol::bls::{KeySum, Purpose, Signature, SignatureSum};
 use ditto_protocol::consent::{Proposal, UserOpConsent, UserOpRejection, VerdictBatch};
 use ditto_protocol::proposal::{hash_batches, recover};
 
 use super::state::Executed;
-use super::{Chain, State, market};
+use super::watched::{REFUSER, SPONSOR};
+use super::{Chain, State, market, operation};
 
 /// Calls with this last byte revert.
 pub const REVERTS: u8 = 0xbd;
+/// Why an operation fails whose paymaster is no contract.
+pub(super) const NO_CODE: &str = "the paymaster has no code";
 
 /// A valid certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,11 +60,16 @@ pub(super) fn refused(state: &State, op: &Center::PackedUserOperation, time: u64
     let Some((_, occurrence, after, until)) = terms(&op.signature) else { return Some("AA23 reverted") };
     let sequence: u64 = (op.nonce & U256::from(u64::MAX)).to();
     let next = state.lanes.get(&(op.sender, op.nonce >> 64)).copied().unwrap_or_default();
-    if sequence != next {
+    let paymaster = op.paymasterAndData.get(..20).map(Address::from_slice);
+    if paymaster.is_none() && state.deposit(op.sender).is_zero() {
+        Some("AA21 didn't pay prefund")
+    } else if sequence != next {
         Some("AA25 invalid account nonce")
     } else if state.spent.contains(&(op.sender, occurrence)) {
         Some("AA23 reverted")
-    } else if time < after || time > until {
+    } else if paymaster.is_some_and(|paymaster| paymaster != SPONSOR) {
+        Some(if paymaster == Some(REFUSER) { "AA33 reverted" } else { NO_CODE })
+    } else if time < after.max(state.opens(op.sender)) || time > until {
         Some("AA22 expired or not due")
     } else {
         None
@@ -200,14 +209,18 @@ impl Chain {
         let (mut written, mut failed, mut went) = (Vec::new(), None, false);
         for (position, op, hash, consent, occurrence) in &operations {
             let Some(reason) = refused(state, op, time) else {
-                let success = op.callData.last() != Some(&REVERTS);
+                let (calls, _) = operation::read(&op.callData);
+                let saved = calls.last().and_then(|call| saveStateCall::abi_decode(&call.data).ok());
+                let success = calls.first().is_none_or(|call| call.data.last() != Some(&REVERTS));
+                state.saved.extend(saved.filter(|_| success).map(|call| (op.sender, call.state)));
                 *state.lanes.entry((op.sender, op.nonce >> 64)).or_default() += 1;
                 state.spent.insert((op.sender, *occurrence));
                 state.executed.push(Executed {
                     occurrence: *occurrence,
                     sender: op.sender,
                     hash: *hash,
-                    call_data: op.callData.clone(),
+                    calls: calls.into(),
+                    time,
                     success,
                     batch: name,
                     slot: header.slot,

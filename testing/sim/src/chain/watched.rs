@@ -1,4 +1,4 @@
-//! Third-party contracts that workflows watch: a bell that emits events, and a gauge for conditions.
+//! Third-party contracts that workflows watch: a bell that emits events, a gauge for conditions, and paymasters.
 
 use alloy::primitives::{Address, B256, LogData, U256};
 use alloy::sol_types::SolEvent;
@@ -6,7 +6,7 @@ use alloy::sol_types::SolEvent;
 #[allow(missing_docs)]
 mod bell {
     alloy::sol! {
-        event Rang(uint256 number);
+        event Rang(uint256 indexed topic, uint256 number);
     }
 }
 
@@ -14,6 +14,12 @@ mod bell {
 pub const BELL: Address = Address::repeat_byte(0xbe);
 /// The gauge's address on every chain.
 pub const GAUGE: Address = Address::repeat_byte(0x6a);
+/// A paymaster that pays for every operation.
+pub const SPONSOR: Address = Address::repeat_byte(0x91);
+/// A paymaster that pays only for its own users.
+pub(super) const REFUSER: Address = Address::repeat_byte(0x92);
+/// Addresses with a deposit that workflows name as paymaster. The last has no code.
+pub const SPONSORS: [Address; 3] = [SPONSOR, REFUSER, Address::repeat_byte(0x93)];
 /// Seconds between two changes of the gauge.
 const STEADY: u64 = 5;
 
@@ -24,8 +30,8 @@ pub fn rings() -> B256 {
 }
 
 /// The bell's event. Its number is new each time.
-pub(super) fn ring(number: u64) -> LogData {
-    bell::Rang { number: U256::from(number) }.encode_log_data()
+pub(super) fn ring(topic: u64, number: u64) -> LogData {
+    bell::Rang { topic: U256::from(topic), number: U256::from(number) }.encode_log_data()
 }
 
 /// The value that a new block stores in the gauge: 0 to 3. Each fork is half a cycle ahead of the last, so a condition

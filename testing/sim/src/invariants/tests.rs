@@ -1,19 +1,16 @@
 //! Checks that the checker detects each broken invariant.
 #![allow(clippy::unwrap_used)]
 
-use std::sync::Arc;
-
 use ditto_protocol::verdict::{Reason, VerdictVector};
 use ditto_protocol::wire::encode_batch;
 use ditto_testing::{SLOT, domain, propose, signer, signer_key, task};
 
 use super::*;
-use crate::chain::State;
 
 /// A checker for an aggregator, an honest operator and a liar.
 fn checker() -> InvariantChecker {
     let honest = |honest| (signer(0), honest);
-    InvariantChecker::new(domain(), vec![honest(true), honest(true), honest(false)], Triggers::default(), false)
+    InvariantChecker::new(domain(), vec![honest(true), honest(true), honest(false)], false)
 }
 
 /// A proposal of one operation.
@@ -85,46 +82,4 @@ fn a_task_ends_once_and_stays_in_the_ledger() {
     assert_eq!(looks(&[Some(TaskState::Proposed), expired(), expired()]), 0);
     assert_eq!(looks(&[expired(), Some(TaskState::Executed { tx: B256::ZERO })]), 1);
     assert_eq!(looks(&[expired(), None]), 1);
-}
-
-#[test]
-fn an_event_is_answered_once() {
-    // Workflow 2 waits for events. Each of its runs succeeds.
-    let is_broken = |runs: &[&[u64]]| {
-        let mut checker = checker();
-        checker.triggers.events = true;
-        let mut state = State::default();
-        for (slot, events) in (0u8..).zip(runs) {
-            let call_data = Bytes::from(vec![slot]);
-            checker.ran(1, &call_data, events.iter().copied().map(U256::from).collect());
-            state.executed.push(Executed {
-                occurrence: (U256::from(2) << 64usize) | U256::from(slot),
-                sender: Address::ZERO,
-                hash: B256::ZERO,
-                call_data,
-                success: true,
-                batch: (B256::ZERO, 0),
-                slot: slot.into(),
-                quorum: Default::default(),
-            });
-        }
-        let block = Block {
-            number: 1,
-            hash: B256::ZERO,
-            parent: B256::ZERO,
-            time: 0,
-            base_fee: 0,
-            gas_limit: 0,
-            demand: Vec::new(),
-            actions: Vec::new(),
-            receipts: Vec::new(),
-            logs: Vec::new(),
-            state: Arc::new(state),
-            header: Default::default(),
-        };
-        checker.mined(&block, runs.len() - 1);
-        checker.broken.iter().any(|what| what.starts_with("(3)"))
-    };
-    assert!(!is_broken(&[&[1, 2], &[3]]));
-    assert!(is_broken(&[&[1, 2], &[2, 3]]));
 }

@@ -1,0 +1,185 @@
+//! The model's input. Times are Unix seconds.
+
+use std::collections::BTreeMap;
+
+/// The canonical chains of a network, and its workflows.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    pub genesis: u64,
+    pub slot_seconds: u64,
+    pub pin_lag: u64,
+    pub chains: BTreeMap<u64, Chain>,
+    pub workflows: Vec<Workflow>,
+}
+
+/// A chain's blocks, in order.
+pub type Chain = Vec<Block>;
+
+#[derive(Clone, Debug, Default)]
+pub struct Block {
+    pub time: u64,
+    pub events: Vec<Event>,
+    /// The value that conditions read after this block.
+    pub value: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Event {
+    /// Unique among all chains.
+    pub id: u64,
+    pub topic: u64,
+}
+
+/// All versions that an account has published under one name.
+#[derive(Clone, Debug, Default)]
+pub struct Workflow {
+    pub name: String,
+    /// In order, each with the time of its block.
+    pub actions: Vec<(u64, Action)>,
+    /// In the chain's order.
+    pub executions: Vec<Execution>,
+    /// The slots in which its script had nothing to do.
+    pub empty_runs: Vec<u64>,
+    /// The slots in which its script threw.
+    pub failed_runs: Vec<u64>,
+}
+
+#[derive(Clone, Debug)]
+pub enum Action {
+    /// Publishes a version in place of the running one, if any. The author's tool saw the chain at `prepared`.
+    Publish {
+        id: u64,
+        version: Version,
+        prepared: u64,
+    },
+    Cancel,
+    /// Closes or opens the session.
+    Paused(bool),
+    /// Whether its payer can and will pay from now on.
+    Funded(bool),
+    /// An operator has accepted its feed's value for this period.
+    Value {
+        from: u64,
+        until: u64,
+    },
+}
+
+/// A version's triggers and options.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Version {
+    pub schedule: Option<Schedule>,
+    pub filters: Vec<Filter>,
+    pub any_event: bool,
+    pub condition: Option<Condition>,
+    /// Whether it runs once for each value of a feed.
+    pub follows_feed: bool,
+    /// Whether its script counts its saves in the workflow's state.
+    pub keeps_state: bool,
+    /// 0: no limit. The same holds for `interval` and `valid_until`.
+    pub count: u64,
+    pub interval: u64,
+    pub late_hours: u64,
+    pub valid_after: u64,
+    pub valid_until: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Schedule {
+    Every {
+        slots: u64,
+        phase: u64,
+    },
+    /// At this minute of each local day, in a zone that is `offset` minutes ahead of UTC.
+    Daily {
+        minute: u64,
+        offset: u64,
+    },
+}
+
+/// Matches a chain's events with one of these topics; without topics, all.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Filter {
+    pub chain: u64,
+    pub topics: Vec<u64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Condition {
+    pub chain: u64,
+    pub at_least: u64,
+    pub once_per_crossing: bool,
+}
+
+/// An operation on the chain.
+#[derive(Clone, Debug)]
+pub struct Execution {
+    /// The id of its version.
+    pub id: u64,
+    pub slot: u64,
+    /// The time of its block.
+    pub time: u64,
+    /// Whether the blocks on which it was computed are still the slot's pins.
+    pub is_canonical: bool,
+    pub effect: Effect,
+    /// The events that its script received.
+    pub events: Vec<u64>,
+    /// The state that its script read, if it then saved the next number.
+    pub state: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Effect {
+    /// The script's calls succeeded.
+    Paid,
+    /// They reverted.
+    Reverted,
+    /// The script discarded its events, or only saved its state.
+    Discarded,
+    /// The script had nothing to do. Only a backlog needs an operation then.
+    Idle,
+    /// No script ran.
+    Rearmed,
+}
+
+impl History {
+    pub(crate) fn start(&self, slot: u64) -> u64 {
+        self.genesis + slot * self.slot_seconds
+    }
+
+    pub(crate) fn slot_at(&self, time: u64) -> u64 {
+        time.saturating_sub(self.genesis) / self.slot_seconds
+    }
+
+    /// A slot sees the blocks up to this time.
+    pub(crate) fn pin_time(&self, slot: u64) -> u64 {
+        self.start(slot) - self.pin_lag
+    }
+
+    /// The first slot that begins at or after a time.
+    pub(crate) fn slot_from(&self, time: u64) -> u64 {
+        time.saturating_sub(self.genesis).div_ceil(self.slot_seconds)
+    }
+
+    /// The first slot that sees a block with this time.
+    pub(crate) fn first_showing(&self, time: u64) -> u64 {
+        self.slot_from(time + self.pin_lag)
+    }
+
+    /// The blocks of a chain that a slot sees.
+    pub(crate) fn blocks(&self, chain: u64, slot: u64) -> impl Iterator<Item = &Block> {
+        self.chains.get(&chain).into_iter().flatten().take_while(move |block| block.time <= self.pin_time(slot))
+    }
+
+    /// A schedule's last due time up to a slot.
+    pub(crate) fn last_due(&self, schedule: Schedule, slot: u64) -> Option<u64> {
+        const DAY: u64 = 86_400;
+        match schedule {
+            Schedule::Every { slots, phase } => slot.checked_sub((slot + slots - phase) % slots),
+            Schedule::Daily { minute, offset } => {
+                let end = self.start(slot + 1) - 1;
+                let time = end - (end + 60 * offset - 60 * minute) % DAY;
+                (time >= self.genesis).then(|| self.slot_at(time))
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+//! Each violation is found in a small history, and its corrected form passes.
+
+use crate::*;
+
+/// Slot `n` begins at `GENESIS + n`, and sees the block with that time.
+const GENESIS: u64 = 1_000_000_020;
+
+fn on(topics: &[u64]) -> Version {
+    Version { filters: vec![Filter { chain: 1, topics: topics.to_vec() }], late_hours: 24, ..Version::default() }
+}
+
+fn publish(slot: u64, id: u64, version: Version) -> (u64, Action) {
+    (GENESIS + slot, Action::Publish { id, version, prepared: GENESIS + slot })
+}
+
+fn paid(id: u64, slot: u64, events: &[u64]) -> Execution {
+    let (time, events) = (GENESIS + slot, events.to_vec());
+    Execution { id, slot, time, is_canonical: true, effect: Effect::Paid, events, state: None }
+}
+
+/// Event `n` is in slot `n`, and has the topic `n % 2`. The value is 1 from slot 20 to 29.
+fn judge(events: &[u64], actions: &[(u64, Action)], executions: &[Execution]) -> Result<(), Violation> {
+    let block = |slot| Block {
+        time: GENESIS + slot,
+        events: events.contains(&slot).then_some(Event { id: slot, topic: slot % 2 }).into_iter().collect(),
+        value: u64::from((20..30).contains(&slot)),
+    };
+    let chains = [(1, (0..60).map(block).collect())].into();
+    let workflow = Workflow { actions: actions.to_vec(), executions: executions.to_vec(), ..Workflow::default() };
+    let history = History { genesis: GENESIS, slot_seconds: 1, chains, ..History::default() };
+    history.judge(&workflow, &Patience { healthy: 0..60, slots: 8, max_age: 100 })
+}
+
+#[test]
+fn an_edit_continues_at_the_cursor() {
+    let (events, widened) = ([2, 3, 5, 7], [publish(1, 1, on(&[1])), publish(9, 2, on(&[]))]);
+    let then = |second: &[u64]| judge(&events, &widened, &[paid(1, 8, &[3, 5]), paid(2, 10, second)]);
+    assert_eq!(then(&[7]), Ok(()));
+    assert_eq!(then(&[5, 7]), Err(Violation::EventTwice { slot: 10, event: 5 }));
+    assert_eq!(then(&[2, 7]), Err(Violation::EventNotOwed { slot: 10, event: 2 }));
+    assert_eq!(judge(&events, &widened, &[paid(1, 8, &[3, 5])]), Err(Violation::Lost { slot: 17, due: 17, events: 1 }));
+    assert_eq!(judge(&events, &widened, &[paid(1, 8, &[5])]), Err(Violation::EventSkipped { slot: 8, event: 3 }));
+    assert_eq!(judge(&events, &widened, &[paid(1, 9, &[3])]), Err(Violation::OtherVersion { slot: 9 }));
+}
+
+#[test]
+fn events_before_the_start_are_not_owed() {
+    let again = [publish(1, 1, on(&[])), (GENESIS + 2, Action::Cancel), publish(4, 2, on(&[]))];
+    let later = [publish(1, 2, Version { valid_after: GENESIS + 5, ..on(&[]) })];
+    for actions in [&again[..], &later] {
+        assert_eq!(judge(&[3, 5], actions, &[paid(2, 6, &[5])]), Ok(()));
+        assert_eq!(judge(&[3, 5], actions, &[paid(2, 6, &[3, 5])]), Err(Violation::EventNotOwed { slot: 6, event: 3 }));
+    }
+    let cancelled = Violation::NotOwed { slot: 3, reason: Reason::Cancelled };
+    assert_eq!(judge(&[3], &again, &[paid(1, 3, &[3])]), Err(cancelled));
+}
+
+#[test]
+fn a_due_time_is_served_once_and_within_the_limits() {
+    let every =
+        Version { schedule: Some(Schedule::Every { slots: 20, phase: 5 }), late_hours: 1, ..Version::default() };
+    let with = |version: &Version, slots: &[u64]| {
+        let executions: Vec<_> = slots.iter().map(|slot| paid(1, *slot, &[])).collect();
+        judge(&[], &[publish(1, 1, version.clone())], &executions)
+    };
+    let refused = |slot, reason| Err(Violation::NotOwed { slot, reason });
+    assert_eq!(with(&every, &[5, 30, 45]), Ok(()));
+    assert_eq!(with(&every, &[5, 6]), refused(6, Reason::Served));
+    assert_eq!(with(&every, &[5, 45]), Err(Violation::Lost { slot: 33, due: 25, events: 0 }));
+    assert_eq!(with(&Version { count: 1, ..every.clone() }, &[5, 25]), refused(25, Reason::CountUsed));
+    assert_eq!(with(&Version { interval: 21, ..every.clone() }, &[5, 25]), refused(25, Reason::Interval));
+    assert_eq!(with(&Version { late_hours: 0, ..every }, &[6]), refused(6, Reason::NoDueTime));
+}
+
+#[test]
+fn a_crossing_fires_once_and_is_rearmed() {
+    let condition = Some(Condition { chain: 1, at_least: 1, once_per_crossing: true });
+    let actions = [publish(1, 1, Version { condition, ..Version::default() })];
+    let then = |second| judge(&[], &actions, &[paid(1, 20, &[]), second]);
+    assert_eq!(then(Execution { effect: Effect::Rearmed, ..paid(1, 30, &[]) }), Ok(()));
+    assert_eq!(then(paid(1, 25, &[])), Err(Violation::NotOwed { slot: 25, reason: Reason::Disarmed }));
+    assert_eq!(then(paid(1, 30, &[])), Err(Violation::WrongEffect { slot: 30, effect: Effect::Paid }));
+}
+
+#[test]
+fn a_run_needs_its_pin_and_the_last_state() {
+    let only = |execution| judge(&[2], &[publish(1, 1, on(&[]))], &[execution]);
+    assert_eq!(only(Execution { is_canonical: false, ..paid(1, 2, &[2]) }), Err(Violation::ReplacedPin { slot: 2 }));
+    let stale = Violation::StaleState { slot: 2, read: 1, saved: 0 };
+    assert_eq!(only(Execution { state: Some(1), ..paid(1, 2, &[2]) }), Err(stale));
+}

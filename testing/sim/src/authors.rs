@@ -1,0 +1,132 @@
+//! Carries out a story's steps on the chains, as the authors' tools do.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use alloy::primitives::{B256, Bytes};
+use alloy::signers::SignerSync;
+use alloy::signers::local::PrivateKeySigner;
+use ditto_model::Action;
+use ditto_workflow::feeds::signed::FeedValue;
+use ditto_workflow::feeds::{Feed, Source};
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::due_slots::Pace;
+use ditto_workflow::registry::options::Options;
+
+use crate::chain::{AdminAction, Chain, SPONSOR, TARGET};
+use crate::story::Act;
+use crate::workflows::{self, Spec};
+
+/// The authors of all workflows.
+pub struct Authors {
+    /// The name and content of each publication. The first has id 1.
+    pub published: Vec<(u64, Spec)>,
+    /// The periods of the signed values, by name.
+    pub values: BTreeMap<u64, Vec<(u64, u64)>>,
+    /// The ids of each name's versions, the newest first.
+    versions: BTreeMap<u64, Vec<u64>>,
+    /// The names with a version that is not cancelled.
+    running: BTreeSet<u64>,
+    /// The number of emitted events.
+    events: u64,
+    signer: PrivateKeySigner,
+}
+
+impl Authors {
+    /// Authors whose feeds have this signer.
+    #[must_use]
+    pub fn new(signer: PrivateKeySigner) -> Self {
+        let (published, values, versions, running) = Default::default();
+        Self { published, values, versions, running, events: 0, signer }
+    }
+
+    /// The publication with this id.
+    #[must_use]
+    pub fn get(&self, id: u64) -> Option<&(u64, Spec)> {
+        self.published.get(usize::try_from(id).ok()?.checked_sub(1)?)
+    }
+
+    /// Adds a step to the next block.
+    ///
+    /// # Errors
+    /// When the product refuses a workflow's triggers.
+    pub fn act(&mut self, act: &Act, target: &mut Chain, source: Option<&mut Chain>) -> Result<(), String> {
+        match *act {
+            Act::Publish(name, ref spec) => return self.publish(name, spec, target),
+            Act::Cancel(name) => self.cancel(name, target),
+            Act::Pause(name, pauses) => {
+                let record = AdminAction::Record(name, Action::Paused(pauses));
+                target.actions.extend([AdminAction::Pause(workflows::account(name), pauses), record]);
+            }
+            Act::Drain(name, drains) => {
+                let record = AdminAction::Record(name, Action::Funded(!drains));
+                target.actions.extend([AdminAction::Drain(workflows::account(name), drains), record]);
+            }
+            Act::Sign(name, from, until) => self.values.entry(name).or_default().push((from, until)),
+            Act::Emit(chain, topic, count) => {
+                let Some(chain) = (if chain == TARGET { Some(target) } else { source }) else { return Ok(()) };
+                let numbers = self.events + 1..=self.events + count;
+                chain.actions.extend(numbers.map(|number| AdminAction::Ring(topic, number)));
+                self.events += count;
+            }
+        }
+        Ok(())
+    }
+
+    /// Cancels all workflows.
+    pub fn cancel_all(&mut self, target: &mut Chain) {
+        self.running.clone().into_iter().for_each(|name| self.cancel(name, target));
+    }
+
+    fn cancel(&mut self, name: u64, target: &mut Chain) {
+        if self.running.remove(&name) {
+            let id = self.versions[&name][0];
+            target.actions.extend([AdminAction::Cancel(id), AdminAction::Record(name, Action::Cancel)]);
+        }
+    }
+
+    fn publish(&mut self, name: u64, spec: &Spec, target: &mut Chain) -> Result<(), String> {
+        let (id, now) = (self.published.len() as u64 + 1, target.latest().time);
+        let mut options =
+            Options { replaces: self.versions.get(&name).cloned().unwrap_or_default(), ..Options::default() };
+        if let Some(&old) = options.replaces.first().filter(|_| self.running.contains(&name)) {
+            // The tool waits for the receipt of its last publication.
+            let Some((published_at, workflow)) = target.publication(old) else { return Ok(()) };
+            let network = &target.terms.network;
+            let attempt_every = network.attempt_every_in(0);
+            let pace = Pace { schedule: network.schedule(), attempt_every, pin_lag: target.terms.pin_lag };
+            let old = Workflow::new(old, workflow.clone(), published_at);
+            let new = Workflow::new(id, spec.workflow(Options::default(), self.feed(name))?, now);
+            let payments = target.latest().state.executed.iter().filter(|one| one.sender == spec.account && one.pays());
+            let is_done = old.limit().is_some_and(|limit| (1..=payments.count() as u64).contains(&limit.count));
+            let takeover = new.takeover_from(&old, &pace, now).filter(|_| !is_done && old.valid_after <= now);
+            options.takes_over = takeover.map(Box::new);
+            target.actions.push(AdminAction::Cancel(old.id));
+        }
+        if let Some(paymaster) = spec.paymaster {
+            let record = AdminAction::Record(name, Action::Funded(paymaster == SPONSOR));
+            target.actions.extend([AdminAction::Drain(spec.account, true), record]);
+        }
+        let record = AdminAction::Record(name, Action::Publish { id, version: spec.version.clone(), prepared: now });
+        target.actions.extend([AdminAction::Publish(id, spec.workflow(options, self.feed(name))?.into()), record]);
+        self.published.push((name, spec.clone()));
+        self.versions.entry(name).or_default().insert(0, id);
+        self.running.insert(name);
+        Ok(())
+    }
+
+    fn feed(&self, name: u64) -> (String, Source) {
+        (format!("feed{name}"), Source::Signer(self.signer.address()))
+    }
+
+    /// The id of a name's feed, and its signed values.
+    #[must_use]
+    pub fn signed(&self, name: u64) -> (B256, Vec<Bytes>) {
+        let (feed, source) = self.feed(name);
+        let sign = |&(from, until): &(u64, u64)| {
+            let value = FeedValue { feed: feed.clone(), validFrom: from, validUntil: until, value: from.to_string() };
+            Some(value.with_signature(&self.signer.sign_hash_sync(&value.digest(TARGET)).ok()?.as_bytes()))
+        };
+        let values = self.values.get(&name).into_iter().flatten().filter_map(sign).collect();
+        (Feed { name: &feed, source: &source }.id(), values)
+    }
+}

@@ -1,0 +1,160 @@
+//! Compares a run with the [reference model](ditto_model): nothing twice, nothing lost, nothing that was not owed.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::U256;
+use ditto_model::{Action, Block, Effect, Event, Execution, History, Patience, Violation, Workflow};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::proposal::BatchId;
+use ditto_sandbox::Outcome;
+
+use crate::chain::{AdminAction, Chain, Executed, SOURCE, SPONSOR, TARGET};
+use crate::workflows::{LEAST, PAYEE, Script};
+use crate::world::World;
+
+/// The slots for which a run may stay owed on a healthy network: operators may wait two periods for operations that they
+/// approved, an edit waits for one, and a retry comes once in each.
+pub const PATIENCE_SLOTS: u64 = 24;
+/// The age in slots up to which a run is retried in every period.
+const RETRIED_SLOTS: u64 = 300;
+/// The runs that an operator may spend on a workflow for which nobody pays, to learn whether its paymaster does.
+const FREE_RUNS: usize = 2;
+
+/// A script's run on true answers.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Ran {
+    pub outcome: Outcome,
+    /// The numbers of its events.
+    pub events: Vec<u64>,
+    /// The state that it read, if it saves one.
+    pub state: Option<u64>,
+}
+
+impl World {
+    /// Records a run of a workflow in a slot. The balance that it has read identifies the fork.
+    pub fn ran(&mut self, node: usize, (id, slot): (u64, Slot), balance: U256, ran: Ran) {
+        let Some((_, spec)) = self.authors.get(id).cloned() else { return };
+        let is_conditional = spec.version.condition.is_some_and(|of| of.chain == spec.chain);
+        let holds = |chain: &mut Chain| {
+            chain.pins(slot).any(|pin| Chain::balance(pin, PAYEE) == balance && pin.state.gauge >= LEAST)
+        };
+        if (is_conditional || spec.script == Script::ReadsGauge) && !self.chain_of(spec.chain).is_none_or(holds) {
+            self.checker.violation(format!("(2) {node} ran workflow {id}, whose condition does not hold"));
+        }
+        if spec.paymaster.is_some_and(|paymaster| paymaster != SPONSOR) {
+            let runs = self.free_runs.entry((node, self.nodes[node].life, id)).or_default();
+            *runs += 1;
+            if *runs == FREE_RUNS + 1 {
+                self.checker.violation(format!("FreeRuns: {node} keeps running workflow {id}, for which nobody pays"));
+            }
+        }
+        self.checker.ran(node, (id, slot), ran);
+    }
+
+    /// Whether a workflow still waits for a run: for events, or for its first one after a slot.
+    #[must_use]
+    pub fn has_debts(&self, since: Slot, now: Slot) -> bool {
+        let history = self.history();
+        let patience = Patience { healthy: now..now + 1, slots: 0, max_age: RETRIED_SLOTS };
+        history.workflows.iter().any(|workflow| match history.judge(workflow, &patience) {
+            Err(Violation::Lost { events, .. }) => {
+                events > 0 || workflow.executions.iter().all(|one| one.slot <= since)
+            }
+            _ => false,
+        })
+    }
+
+    /// Records the model's violations, and returns the executions of the first workflow that has one.
+    pub fn compare_with_model(&mut self) -> Vec<Execution> {
+        let history = self.history();
+        let patience = Patience { healthy: self.healthy.clone(), slots: PATIENCE_SLOTS, max_age: RETRIED_SLOTS };
+        let mut first = None;
+        for workflow in &history.workflows {
+            match history.judge(workflow, &patience) {
+                Ok(()) => {}
+                // No contract can stop a transaction that was sent before the reorganisation.
+                Err(Violation::ReplacedPin { slot }) => {
+                    self.checker.note(format_args!("workflow {} is judged up to slot {slot}", workflow.name));
+                }
+                Err(violation) => {
+                    self.checker.violation(format!("{violation:?} in workflow {}", workflow.name));
+                    first.get_or_insert_with(|| workflow.executions.clone());
+                }
+            }
+        }
+        first.unwrap_or_default()
+    }
+
+    fn chains(&self) -> impl Iterator<Item = (u64, &Chain)> {
+        [(TARGET, &self.chain)].into_iter().chain(self.source.iter().map(|source| (SOURCE, source)))
+    }
+
+    fn history(&self) -> History {
+        let mut workflows: BTreeMap<u64, Workflow> = BTreeMap::new();
+        for block in &self.chain.blocks {
+            for action in &block.actions {
+                if let AdminAction::Record(name, action) = action {
+                    workflows.entry(*name).or_default().actions.push((block.time, action.clone()));
+                }
+            }
+        }
+        for (name, periods) in &self.authors.values {
+            let values = periods.iter().map(|&(from, until)| (from, Action::Value { from, until }));
+            workflows.entry(*name).or_default().actions.extend(values);
+        }
+        let name_of = |id| self.authors.get(id).map_or(0, |(name, _)| *name);
+        for executed in &self.chain.latest().state.executed {
+            workflows.entry(name_of(executed.workflow())).or_default().executions.push(self.execution(executed));
+        }
+        for (&(id, slot), runs) in &self.checker.runs {
+            let workflow = workflows.entry(name_of(id)).or_default();
+            for Ran { outcome, events, .. } in runs {
+                match outcome {
+                    Outcome::Calls(calls) if calls.is_empty() && events.is_empty() => workflow.empty_runs.push(slot),
+                    Outcome::Calls(_) => {}
+                    Outcome::NothingToDo => workflow.empty_runs.push(slot),
+                    _ => workflow.failed_runs.push(slot),
+                }
+            }
+        }
+        let network = &self.chain.terms.network;
+        History {
+            genesis: network.genesis_seconds,
+            slot_seconds: network.slot_seconds,
+            pin_lag: self.chain.terms.pin_lag,
+            chains: self.chains().map(|(id, chain)| (id, chain.blocks.iter().map(block).collect())).collect(),
+            workflows: workflows.into_iter().map(|(name, of)| Workflow { name: name.to_string(), ..of }).collect(),
+        }
+    }
+
+    fn execution(&self, executed: &Executed) -> Execution {
+        let ran = self.checker.run_of(executed);
+        let batch = self.checker.batches.get(&BatchId { proposal: executed.batch.0, index: executed.batch.1 });
+        let is_pinned = |(_, chain): (u64, &Chain)| {
+            batch.is_none_or(|batch| batch.pins.iter().any(|pin| pin.hash == chain.pin(executed.slot).hash))
+        };
+        Execution {
+            id: executed.workflow(),
+            slot: executed.slot,
+            time: executed.time,
+            is_canonical: self.chains().all(is_pinned),
+            effect: match ran.map(|ran| &ran.outcome) {
+                _ if !executed.success => Effect::Reverted,
+                _ if executed.pays() => Effect::Paid,
+                Some(Outcome::NothingToDo) => Effect::Idle,
+                Some(_) => Effect::Discarded,
+                None => Effect::Rearmed,
+            },
+            events: ran.map(|ran| ran.events.clone()).unwrap_or_default(),
+            state: ran.and_then(|ran| ran.state),
+        }
+    }
+}
+
+fn block(block: &crate::chain::Block) -> Block {
+    let event = |action: &AdminAction| match *action {
+        AdminAction::Ring(topic, id) => Some(Event { id, topic }),
+        _ => None,
+    };
+    Block { time: block.time, events: block.actions.iter().filter_map(event).collect(), value: block.state.gauge }
+}
