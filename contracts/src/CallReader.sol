@@ -81,6 +81,15 @@ library CallReader {
         require(wrong == 0 && mode == BATCH, IDittoValidatorModule.CallsMalformed());
     }
 
+    /// @notice The bytes after the arguments of `execute`, which accounts ignore. Call it only for readable callData.
+    function trailer(bytes calldata callData) internal pure returns (bytes calldata rest) {
+        assembly ("memory-safe") {
+            let end := add(0x64, and(add(calldataload(add(callData.offset, 0x44)), 0x1f), not(0x1f)))
+            rest.offset := add(callData.offset, end)
+            rest.length := mul(and(gt(callData.length, 0x64), gt(callData.length, end)), sub(callData.length, end))
+        }
+    }
+
     /// @notice The target of a batch's call.
     function targetAt(uint256 place) internal pure returns (address target) {
         assembly ("memory-safe") {

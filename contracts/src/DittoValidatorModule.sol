@@ -136,6 +136,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         if (packed >> 104 & 0xff != 0) validUntil = _spend(sessionKey, userOp, validAfter, validUntil);
 
         require(_spent.add(msg.sender, sessionNonce), OccurrenceAlreadySpent(msg.sender, sessionNonce));
+        _recordCursor(userOp.callData, sessionNonce);
 
         if (uint96(packed) != 0) {
             (uint256 grantAfter, uint256 grantUntil) = (uint48(packed), uint48(packed >> 48));
@@ -144,6 +145,17 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
             if (grantAfter > validAfter) validAfter = grantAfter;
         }
         return (validAfter << 208) | (validUntil << 160);
+    }
+
+    /// A log costs half as much as storage, and a cursor matters for no longer than the logs that it points to.
+    function _recordCursor(bytes calldata callData, uint256 sessionNonce) private {
+        bytes calldata cursor = CallReader.trailer(callData);
+        if (cursor.length != 0) emit CursorRecorded(msg.sender, sessionNonce, cursor);
+    }
+
+    /// @inheritdoc IDittoValidatorModule
+    function recordsCursors() external pure returns (bool) {
+        return true;
     }
 
     /// The hook's approval of the caller's operation; 0 when there is none. Approvals are stored under

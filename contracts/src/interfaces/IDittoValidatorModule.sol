@@ -61,6 +61,10 @@ interface IDittoValidatorModule {
     ///         their sessions before.
     event HookProposed(address indexed hook, uint256 from);
     event HookChanged(address indexed hook);
+    /// @notice The first events that an operation leaves to its workflow's next run. It counts only if the operation
+    ///         succeeds.
+    /// @param cursor the bytes that follow the arguments of `execute` in the operation's callData
+    event CursorRecorded(address indexed account, uint256 indexed sessionNonce, bytes cursor);
 
     error OnlyHook(address caller);
     error OnlySender(address caller, address sender);
@@ -126,6 +130,9 @@ interface IDittoValidatorModule {
     function spentWords(address account, uint256 first, uint256 count) external view returns (uint256[] memory words);
 
     function isSpent(address account, uint256 sessionNonce) external view returns (bool);
+
+    /// @notice Whether the module emits CursorRecorded. Those of earlier releases lack this function.
+    function recordsCursors() external pure returns (bool);
     function spent(address[] calldata accounts, uint256[] calldata sessionNonces) external view returns (bool[] memory);
     function hook() external view returns (address);
 
