@@ -36,6 +36,7 @@ use crate::config::SubmissionConfig;
 use crate::governance::Governance;
 use crate::ledger::{Ledger, LedgerError};
 use crate::report::Report;
+use crate::submit::pin::may_resend;
 use crate::submit::{self, InFlight, Order, Watch};
 use crate::tx::Costs;
 use crate::verify::SharedVotePool;
@@ -372,7 +373,10 @@ impl Confirm {
     /// otherwise delay the others and the rest of this stage.
     async fn send_again(&mut self) {
         let now = Instant::now();
-        let due = self.watched.due_again(Duration::from_millis(self.config.rebroadcast_ms), now);
+        let mut due = self.watched.due_again(Duration::from_millis(self.config.rebroadcast_ms), now);
+        // One whose pin was replaced gets stuck, and is then cancelled.
+        let mut allowed = join_all(due.iter().map(|due| may_resend(&self.rpc, &due.flight))).await.into_iter();
+        due.retain(|_| allowed.next() == Some(true));
         if due.is_empty() {
             return;
         }

@@ -1,7 +1,7 @@
 //! The fourth stage: submits each certificate in one transaction.
 //!
 //! It first dry-runs the submission at the latest block ([`trial`]). One that would revert or settle nothing is not
-//! sent, and the reason is recorded. Submissions follow the state machine of [`ditto_tx::Stage`], which
+//! sent, nor is one whose [`pin`] was replaced, and the reason is recorded. Submissions follow the state machine of [`ditto_tx::Stage`], which
 //! `docs/submission.md` describes, and each is on disk before it is sent. Several are prepared at once, while nonces
 //! are assigned one at a time ([`Account`]), and only while the chain has room ([`Backlog`]).
 //! An order is tried once and never waits for an endpoint: a [`SubmitError`]
@@ -15,6 +15,7 @@ mod error;
 #[doc(hidden)]
 pub mod gas;
 mod order;
+pub(crate) mod pin;
 mod pricing;
 mod replace;
 mod right_of_way;
@@ -167,6 +168,7 @@ impl Submit {
             self.covers_base_fee(certified, &trial)?;
             self.is_worth_it(certified, &trial, fees)?;
             self.can_pay(gas, fees).await?;
+            pin::ensure_canonical(&self.rpc, certified).await?;
             let guard = self.account.turn(&self.rpc).await?;
             let outbid = |(nonce, last)| Some((nonce, self.fee_rule().replacement(fees, &last, gas)?));
             let (nonce, fees) = self.backlog.unmined.stranded().and_then(outbid).unwrap_or((guard.nonce(), fees));

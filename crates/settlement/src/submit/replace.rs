@@ -2,9 +2,10 @@
 
 use ditto_runtime::stage::Outcome;
 use ditto_tx::{Call, NodeReply, Submission};
+use futures::TryFutureExt;
 
 use super::backlog::Bid;
-use super::{InFlight, Submit, Watch, call, count};
+use super::{InFlight, Submit, Watch, call, count, pin};
 use crate::batch::Certified;
 
 impl Submit {
@@ -53,6 +54,9 @@ impl Submit {
             tracing::debug!(nonce, "a higher tip would exceed what the operations pay");
             return "not_replaced";
         }
+        if !call.cancels && !pin::may_resend(&self.rpc, flight).await {
+            return "not_replaced";
+        }
         if let Err(error) = self.push(batch, None, &mut flight.submission, &call, fees).await {
             tracing::error!(nonce, %error, "cannot send a replacement");
             return "not_replaced";
@@ -75,7 +79,7 @@ impl Submit {
             return None;
         }
         let data = call::submit(certified);
-        match self.attempt(certified, &data).await {
+        match pin::ensure_canonical(&self.rpc, certified).and_then(|()| self.attempt(certified, &data)).await {
             Err(cause) if cause.is_of_the_chain() => {
                 tracing::info!(%cause, "a stuck submission is not needed any more");
                 None
