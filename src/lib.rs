@@ -13,6 +13,7 @@
 //! - [`node`], [`config`], [`keyring`]: start-up;
 //! - [`commands`], [`transactions`]: the command line, and its calls to contracts.
 
+mod cache_file;
 pub mod commands;
 pub mod config;
 pub mod duties;
@@ -30,3 +31,10 @@ pub mod workers;
 
 #[doc(hidden)]
 pub use released::*;
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::load::sponsors::Sponsors;
+    pub use crate::pipeline::ending::Finish;
+}

@@ -117,8 +117,8 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         "announcement",
         format!("network {:?} in slot {slot}, with the aggregator {aggregator}", network.name),
     );
-    if network.later().edition_3_from.is_none() {
-        findings.warn(SECTION, "edition", "`network.edition_3_from` is not announced", FIX);
+    if network.later().edition_4_from.is_none() {
+        findings.warn(SECTION, "edition", "`network.edition_4_from` is not announced", FIX);
     }
     let rule = planner.read(center, AttestationCenter::taskDefinitionCall { id: network.task_definition })?;
     if rule.active {

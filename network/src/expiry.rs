@@ -25,7 +25,11 @@ pub fn first_difference(old: &Announced, new: &Announced) -> Option<Slot> {
     let slots = old.changes.keys().chain(new.changes.keys()).copied();
     let changed = slots.filter(|slot| old.changes.get(slot) != new.changes.get(slot));
     let (before, after) = (old.network.later(), new.network.later());
-    let editions = [[before.edition_2_from, after.edition_2_from], [before.edition_3_from, after.edition_3_from]];
+    let editions = [
+        [before.edition_2_from, after.edition_2_from],
+        [before.edition_3_from, after.edition_3_from],
+        [before.edition_4_from, after.edition_4_from],
+    ];
     changed.chain(editions.into_iter().filter(|[before, after]| before != after).flatten().flatten()).min()
 }
 

@@ -257,7 +257,7 @@ mod tests {
     fn every_preset_announces_the_newest_edition() {
         for preset in PRESETS {
             let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
-            assert_eq!((announced.network.later().edition_3_from, announced.first_block), (Some(0), Some(7)));
+            assert_eq!((announced.network.later().edition_4_from, announced.first_block), (Some(0), Some(7)));
             assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());
         }
     }

@@ -106,6 +106,7 @@ class Soak:
             node.stop(signal.SIGTERM)
             node.binaries = self.options.new
             node.settings["network.edition_3_from"] = end
+            node.settings["network.edition_4_from"] = end
             node.start()
         return faults.Round(self.due.start, end, [faults.Fault("upgrade", order)])
 

@@ -2,6 +2,8 @@
 //!
 //! Values arrive over HTTP, by gossip and in proposals. The operator never fetches one.
 
+mod file;
+mod shares;
 mod store;
 
 use std::num::NonZeroU32;
@@ -12,9 +14,10 @@ use ditto_workflow::feeds::Value;
 use ditto_workflow::registry::Workflow;
 use serde::{Deserialize, Serialize};
 
+pub(crate) use file::FeedsFile;
 pub use store::{Added, Feeds, Refusal};
 
-/// The table `[feeds]`. The feeds that have values share both limits equally.
+/// The table `[feeds]`. The payers whose feeds have values share both limits equally.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct FeedsConfig {

@@ -1,6 +1,7 @@
 use std::time::{Duration, Instant};
 
 use alloy::primitives::B256;
+use ditto_protocol::paymaster::Payer;
 use ditto_testing::{sign, signer, signer_key};
 use ditto_workflow::feeds::Source;
 use ditto_workflow::feeds::signed::FeedValue;
@@ -73,4 +74,47 @@ fn a_full_feed_prefers_earlier_values_and_gossip_is_limited() {
     assert_eq!([201, 202, 203, 204, 205].map(add), [Some(true), Some(true), Some(false), Some(false), None]);
     assert!(add(100).is_some());
     assert_eq!([100, 203, 204].map(|time| feeds.inputs(&workflow(1), time).values.len()), [1, 1, 0]);
+}
+
+#[test]
+fn unfunded_feeds_do_not_crowd_out_a_funded_one() {
+    let feeds = Feeds::new(1, FeedsConfig { max_values: 8, values_per_second: NonZeroU32::new(10).unwrap() });
+    let (workflows, now) = ((1..=40).map(workflow).collect::<Vec<_>>(), Instant::now());
+    let payer = |id: u64| Payer::Account(signer(id as usize));
+    let declare = || feeds.declare_for(workflows.iter().map(|workflow| (&**workflow, payer(workflow.id))));
+    declare();
+    feeds.set_funded(feeds.next_payers(40).into_iter().map(|of| (of, of == payer(1))));
+    declare();
+    let add = |id, from| feeds.add(feed(id), &signed(id, from, from + 1, "a"), now).is_ok();
+    (2..=40).for_each(|id| _ = add(id, 100));
+    assert_eq!([100, 101, 102, 103].map(|from| add(1, from)), [true; 4]);
+    let held = |id| (100..104).filter(|time| feeds.inputs(&workflow(id), *time).missing.is_none()).count();
+    assert_eq!((held(1), (2..=40).map(held).sum::<usize>()), (4, 4));
+}
+
+#[tokio::test]
+async fn values_survive_a_restart_and_are_gossiped_to_returning_peers() {
+    let state = tempfile::tempdir().unwrap();
+    let network = serde_json::json!({
+        "name": "n", "target_chain": 1, "genesis_seconds": 0, "slot_seconds": 2, "aggregator": signer(0),
+    });
+    let network = serde_json::from_value(network).unwrap();
+    let start = |time| {
+        let feeds = Arc::new(Feeds::new(1, FeedsConfig::default()));
+        let file = FeedsFile::open(feeds.clone(), state.path(), &network);
+        feeds.advance(time, time);
+        feeds.declare([workflow(1)].iter());
+        (feeds, file)
+    };
+    let ((feeds, file), value, now) = (start(100), signed(1, 100, 900, "a"), Instant::now());
+    feeds.add(feed(1), &value, now).unwrap();
+    file.save().await;
+    let repeated = |seconds| feeds.repeat(now + Duration::from_secs(seconds)).len();
+    assert_eq!(repeated(40), 0);
+    feeds.peer_connected(now + Duration::from_secs(40));
+    assert_eq!([41, 42, 200, 300].map(repeated), [1, 0, 1, 0]);
+    drop(file);
+    assert_eq!(start(500).0.inputs(&workflow(1), 500).bytes(), [value]);
+    start(900).1.save().await;
+    assert!(start(500).0.inputs(&workflow(1), 500).missing.is_some(), "an expired value leaves the file");
 }

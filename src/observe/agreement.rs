@@ -116,7 +116,7 @@ fn to_compare(reason: &str) -> &'static str {
         "wrong_pin" => {
             "the list of `chains`, which must be the same everywhere, and `pin_lag_seconds` of each; then the endpoints"
         }
-        "other_engine" => "the release, `sandbox.limits`, `network.edition_2_from` and `network.edition_3_from`",
+        "other_engine" => "the release, `sandbox.limits` and each `network.edition_N_from`",
         "not_elected" => {
             "`network.ranks`, `network.task_definition` and `network.aggregator`; then the target chain's endpoint"
         }

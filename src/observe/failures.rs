@@ -70,7 +70,8 @@ pub struct Failures(Mutex<State>);
 
 #[derive(Default)]
 struct State {
-    tallies: BTreeMap<Work, Tally>,
+    /// By the kind of work, and whether it only watches.
+    tallies: BTreeMap<(Work, bool), Tally>,
     trigger_cause: Option<(Instant, String)>,
     trial_cause: String,
     index_delay: Option<String>,
@@ -79,6 +80,15 @@ struct State {
 impl Failures {
     /// Counts finished work of a slot.
     pub fn count(&self, work: Work, slot: Slot, succeeded: u64, failed: u64) {
+        self.tally((work, false), slot, succeeded, failed);
+    }
+
+    /// Counts work that only watches. It is counted apart, or sleeping workflows would hide the failures of due ones.
+    pub(crate) fn count_watched(&self, work: Work, slot: Slot, succeeded: u64, failed: u64) {
+        self.tally((work, true), slot, succeeded, failed);
+    }
+
+    fn tally(&self, work: (Work, bool), slot: Slot, succeeded: u64, failed: u64) {
         if succeeded + failed == 0 {
             return;
         }
@@ -115,7 +125,8 @@ impl Failures {
     fn report(&self, now: Slot, triggers: &Check, trials: &Check) {
         let state = self.0.lock();
         let problem = |work: Work, cause: &str| {
-            let slots = state.tallies.get(&work)?.failed_slots(now);
+            let slots =
+                state.tallies.range((work, false)..=(work, true)).map(|(_, tally)| tally.failed_slots(now)).max()?;
             (slots >= STREAK)
                 .then(|| format!("{}, so this operator abstained in {slots} slots: {cause}", work.symptom()))
         };
@@ -166,6 +177,16 @@ mod tests {
         assert_eq!(failures.line(21 + QUIET_SLOTS), "ready");
         failures.count(Work::Trials, 30, 1, 0);
         assert_eq!(failures.line(30), "ready");
+    }
+
+    #[test]
+    fn sleeping_workflows_do_not_hide_the_failures_of_due_ones() {
+        let failures = Failures::default();
+        for slot in 10..13 {
+            failures.count_watched(Work::Events, slot, 1_000, 0);
+            failures.count(Work::Events, slot, 0, 1);
+        }
+        assert!(failures.line(13).contains("event triggers are unknown"));
     }
 
     #[test]

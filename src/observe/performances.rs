@@ -6,13 +6,16 @@
 //!
 //! Only rank 0 proposes a whole slot, so only its turns count. Later ranks propose only missing or differing
 //! operations, and would be judged by a single wrong one.
+//!
+//! A task that is not due does not count. It delays no other, and an operator that missed a due time with nothing to do
+//! has to propose its retry.
 
 use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::operators::OperatorSet;
-use ditto_protocol::verdict::{Verdict, VerdictVector};
+use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
 use parking_lot::Mutex;
 
 /// Number of a performer's last turns that count.
@@ -36,7 +39,7 @@ impl Performances {
     pub fn judged(&self, performer: Address, slot: Slot, verdicts: &VerdictVector) {
         let count = |wanted: fn(&Verdict) -> bool| verdicts.0.iter().filter(|verdict| wanted(verdict)).count();
         let approved = count(|verdict| *verdict == Verdict::Approve);
-        let rejected = count(|verdict| matches!(verdict, Verdict::Reject(_)));
+        let rejected = count(|verdict| matches!(verdict, Verdict::Reject(reason) if *reason != Reason::NotDue));
         if approved + rejected == 0 {
             return;
         }
@@ -71,7 +74,6 @@ impl Performances {
 
 #[cfg(test)]
 mod tests {
-    use ditto_protocol::verdict::Reason;
     use ditto_testing::{controller, operator_set};
 
     use super::*;
@@ -94,6 +96,15 @@ mod tests {
         assert!(judge(&[NO, Verdict::Abstain]));
         assert!(judge(&[YES]) && !judge(&[YES]), "only the last turns count");
         assert_eq!(performances.0.lock()[&one].len(), LAST);
+    }
+
+    #[test]
+    fn retries_of_a_closed_due_time_are_no_fault() {
+        let performances = Performances::default();
+        (0..9).for_each(|slot| {
+            performances.judged(controller(0), slot, &VerdictVector(vec![Verdict::Reject(Reason::NotDue)]))
+        });
+        assert!(performances.bad().is_empty());
     }
 
     /// A slot may have several batches.

@@ -36,6 +36,8 @@ impl Engines {
                     LazyLock::new(|| ditto_sandbox::engine_id_of(ditto_sandbox::Edition::Three, &Limits::default()));
                 keccak256([self.two.as_slice(), SDK.as_slice(), TIME_ZONE_DATA.as_bytes()].concat())
             }
+            // The same engine. Another id tells operators that disagree about the edition why they do.
+            Edition::Four => keccak256(self.of(Edition::Three)),
         }
     }
 }

@@ -11,6 +11,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::duties::stake;
 use crate::duties::standby::Feed;
+use crate::feeds::Feeds;
 use crate::load::offers::Offers;
 use crate::pipeline::messages::{JudgeInput, ValueInput};
 
@@ -26,7 +27,7 @@ pub(crate) async fn forward(
     standby: Feed,
     internal: stake::Feed,
     offers: Arc<Offers>,
-    values: Option<Outbox<ValueInput>>,
+    values: Option<(Outbox<ValueInput>, Arc<Feeds>)>,
     stopping: CancellationToken,
 ) {
     loop {
@@ -83,13 +84,14 @@ pub(crate) async fn forward(
                 transport.report(token, offers.hear(&bytes, role));
             }
             Some(Event::Gossip { topic: Topic::Feeds, bytes, token, .. }) => {
-                if let Some(values) = &values {
+                if let Some((values, _)) = &values {
                     values.offer_now(ValueInput::Gossiped { bytes, token }, Deadline::none());
                 }
             }
             Some(Event::Vote { bytes, from, role, reply }) => standby.direct(bytes, from, role, reply),
             // The network logs both events itself.
             Some(Event::PeerAdmitted { peer, role }) => {
+                values.iter().for_each(|(_, feeds)| feeds.peer_connected(std::time::Instant::now()));
                 // If the queue is full, this collector gets the votes at its next connection.
                 if role.collects() && collectors.try_send(role.address()).is_err() {
                     tracing::debug!(%peer, "too many collectors connected at once");

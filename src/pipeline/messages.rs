@@ -26,6 +26,7 @@ use tokio_util::sync::CancellationToken;
 use crate::feeds::{Added, Inputs, Refusal};
 use crate::load::control::{DEFERRED, Permit};
 use crate::load::room::Room;
+use crate::load::sponsors::Sponsors;
 use crate::observe::history::Event;
 use crate::pipeline::gate::Gate;
 use crate::pipeline::hints::Hints;
@@ -83,6 +84,8 @@ pub struct SlotContext {
     pub gate: Arc<Gate>,
     /// Findings for the scheduler.
     pub hints: Arc<Hints>,
+    /// The paymasters' consent, as far as this operator knows it.
+    pub sponsors: Arc<Sponsors>,
     /// Evaluates proposed occurrences that are not in the plan. `None` if this operator has no part in the slot.
     pub unplanned: Option<mpsc::Sender<Unplanned>>,
     /// Set when this operator has a result for every due occurrence, and has approved each of its operations. Then the next
@@ -95,6 +98,14 @@ impl SlotContext {
     #[must_use]
     pub fn seed(&self, workflow: WorkflowId) -> B256 {
         seed(self.slot, workflow, self.pins_hash)
+    }
+
+    /// Whose turns and allowances a workflow uses: its account's, until its paymaster has consented.
+    pub(crate) fn payer(&self, workflow: &Workflow) -> Payer {
+        match workflow.payer(self.edition) {
+            Payer::Paymaster(_) if !self.sponsors.consents(workflow.id) => Payer::Account(workflow.account),
+            payer => payer,
+        }
     }
 
     /// Whether work on the slot is ahead of time.
@@ -129,6 +140,7 @@ impl SlotContext {
             early_until: None,
             gate: Arc::default(),
             hints: Arc::default(),
+            sponsors: Arc::default(),
             unplanned: None,
             finished: CancellationToken::new(),
         }
@@ -177,6 +189,8 @@ pub struct Events {
     pub rearms: bool,
     /// Whether the last run left events. Then the workflow is due in every slot until a run succeeds.
     pub follows_backlog: bool,
+    /// The encoded cursor after these logs. Empty if operations record none.
+    pub cursor: Bytes,
 }
 
 /// A finished run.

@@ -4,11 +4,11 @@
 //!       slot starts                                                        gossiped proposals
 //!            │                                                                     │
 //!   ┌────────▼─── plan ───────┐                       ┌─► propose ── own proposal ─┤
-//!   │ open ─► find ─► admit ──┼─► simulate ─► build ──┤      ▲ tasks proposed      ▼
+//!   │ open ─► wake ─► queue ──┼─► simulate ─► build ──┤      ▲ tasks proposed      ▼
 //!   └──────────▲───────▲──────┘       ▲        ┆ ┆    │      ╰┄┄ by others ┄┄┄┄┄ judge ─► sign ─► cast ─► aggregator
 //!              ┆       ┆              ┆        ┆ ┆    └── results ───────────────► ┆ ┆
 //!              ┆       ┆ quota        ┆ permits┆ ┆                                 ┆ ┆
-//!              ┆       ╰┄┄┄┄┄┄┄┄ LoadControl ◄┄╯ ┆ empty runs                      ┆ ┆
+//!              ┆       ╰┄┄┄┄┄┄┄┄┄┄┄┄┄ Budget ◄┄╯ ┆ empty runs                      ┆ ┆
 //!              ┆                      ▲ timings  ▼                                 ┆ ┆
 //!              ╰┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┆┄┄┄┄┄ InFlight ◄┄┄┄┄ approvals ┄┄┄┄┄┄┄┄┄┄┄┄┄╯ ┆
 //!                                     ╰┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄ proposed occurrences ┄┄┄┄╯
@@ -29,11 +29,11 @@
 //! others, the judge sends the occurrence through feeds to simulate again.
 //!
 //! Feedback goes through shared state. [`InFlight`](in_flight::InFlight) keeps plan from repeating a workflow whose operation
-//! the judge has approved, or whose run returned nothing. [`LoadControl`] sets the quota and the number of permits from the
+//! the judge has approved, or whose run returned nothing. The [budget](crate::load) sets the quota and the number of permits from the
 //! time that occurrences take, and keeps a proposed occurrence from being deferred. The judge also records each performer's
 //! rejected tasks in [`SlotStats`], from which the stages below certify a suspension.
 //!
-//! Plan leaves out sleeping workflows. It learns which ones may sleep from the [`hints`] of simulate and build, and the judge
+//! Plan leaves out sleeping workflows. It learns which ones may sleep from the [`hints`] that each run's `ending` leaves, and the judge
 //! sends it every proposed occurrence that it left out.
 //!
 //! The first three stages begin with the next slot as soon as this one is finished and the next pins are known. Their results wait
@@ -57,6 +57,8 @@
 
 pub mod attest;
 pub mod build;
+mod cursor;
+pub(crate) mod ending;
 pub mod engines;
 pub mod gate;
 pub mod gossip;
@@ -90,20 +92,23 @@ use self::attest::late_gossip::{self, Reveal};
 use self::attest::resend::{self, Sent};
 use self::attest::{Cast, Judge, Sign};
 use self::build::Build;
+use self::ending::Finish;
 use self::engines::Engines;
 use self::in_flight::InFlight;
 use self::plan::due::{IndexOptions, Occurrences, open_index};
-use self::plan::{Admission, Ahead, Checks, Delegation, Finder, Opener, Plan, Scheduler};
+use self::plan::{Ahead, Checks, Delegation, Opener, Plan, Scheduler};
 use self::propose::Propose;
 use self::simulate::{Runs, Simulate};
 use self::values::{Deliveries, Verify};
 use crate::config::OperatorConfig;
 use crate::duties::attention::Attention;
 use crate::duties::{stake, standby};
-use crate::feeds::Feeds;
+use crate::feeds::{Feeds, FeedsFile};
+use crate::load::budget::Budget;
 use crate::load::control::LoadControl;
 use crate::load::costs::Costs;
 use crate::load::offers::Offers;
+use crate::load::visits::Visits;
 use crate::observe::slot_stats::{self, SlotStats};
 use crate::slashing_protection::Journal;
 use crate::workers::Fleet;
@@ -213,10 +218,13 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
 
     let feeds = Arc::new(Feeds::new(network.target_chain, config.feeds));
     deps.deliveries.connect(feeds.clone(), &values);
+    let file = Arc::new(FeedsFile::open(feeds.clone(), &config.state_dir, &network));
+    pipeline.source("keep_feeds", |stopping| values::keep((feeds.clone(), file.clone()), transport.clone(), stopping));
     pipeline.io(
         to_verify,
         Verify {
             feeds: feeds.clone(),
+            file,
             transport: transport.clone(),
             simulate: simulate.feedback(),
             judge: judge.feedback(),
@@ -260,36 +268,45 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     }
 
     let configs = Arc::new(config.chains.clone());
-    let costs = Arc::new(Costs::new(config.sandbox.workers));
     let offers = Offers::new(transport.clone(), admitted.clone(), clock.clone());
     let (store, first_block) = (open_index(&config.state_dir, &network, contracts), config.registry_first_block);
     let registry = match store.clone() {
         Some(store) => Registry::stored(contracts.registry, first_block, store),
         None => Registry::new(contracts.registry, first_block),
     };
+    let budget = Arc::new(Budget {
+        network: network.clone(),
+        clock: clock.clone(),
+        chain: (target.clone(), contracts.attestation_center),
+        control: load.clone(),
+        offers: offers.clone(),
+        costs: Costs::new(config.sandbox.workers),
+        sponsors: Arc::default(),
+        visits: Visits::new(config.watchers.awake_per_second.get().saturating_mul(network.slot_seconds as usize)),
+    });
+    let finish =
+        Finish { in_flight: in_flight.clone(), stats: stats.clone(), propose: propose.clone(), judge: judge.clone() };
     let (unplanned, proposed) = mpsc::channel(plan::PROPOSED_QUEUE);
     let planning = Arc::new(Plan {
         unplanned,
         workers: deps.workers.map(|fleet| Delegation { fleet, in_flight: in_flight.clone() }),
-        finder: Finder {
-            costs: costs.clone(),
-            network: network.clone(),
+        contracts,
+        domain,
+        target: target.clone(),
+        registry: Mutex::new(registry),
+        feeds: feeds.clone(),
+        scheduler: Scheduler::new(config.watchers, &network, contracts, &chains, stats.clone()),
+        occurrences: Occurrences::with_index(
+            network.clone(),
+            configs.clone(),
+            reads.clone(),
+            target.clone(),
             contracts,
-            target: target.clone(),
-            registry: Mutex::new(registry),
-            scheduler: Scheduler::new(config.watchers, &network, contracts, &chains, stats.clone()),
-            occurrences: Occurrences::with_index(
-                network.clone(),
-                configs.clone(),
-                reads.clone(),
-                target.clone(),
-                contracts,
-                in_flight.clone(),
-                IndexOptions { first_block, store, failures: stats.failures.clone() },
-            )
-            .with_feeds(feeds),
-            stats: stats.clone(),
-        },
+            in_flight.clone(),
+            IndexOptions { first_block, store, failures: stats.failures.clone() },
+        )
+        .with_feeds(feeds.clone()),
+        dry_runs: DryRuns::start(&target, contracts, dry_run::BENEFICIARY),
         opener: Opener {
             network: network.clone(),
             configs,
@@ -305,23 +322,12 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             journal: journal.clone(),
             stats: stats.clone(),
         },
-        admission: Admission {
-            network: network.clone(),
-            contracts,
-            clock: clock.clone(),
-            target: target.clone(),
-            load: load.clone(),
-            offers: offers.clone(),
-            costs: costs.clone(),
-            stats: stats.clone(),
-            simulate,
-            propose: propose.clone(),
-            judge: judge.clone(),
-        },
+        budget: budget.clone(),
+        simulate,
+        finish: finish.clone(),
         ahead: Ahead::default(),
         network: network.clone(),
         clock: clock.clone(),
-        load: load.clone(),
         checks,
         stats: stats.clone(),
     });
@@ -334,8 +340,8 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             network: network.clone(),
             registry: contracts.registry,
             sandbox,
-            costs,
-            load: load.clone(),
+            budget,
+            finish: finish.clone(),
             stats: stats.clone(),
             build,
         },
@@ -350,11 +356,8 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             dry_runs: DryRuns::start(&target, contracts, dry_run::BENEFICIARY),
             node: target.clone(),
             policies: Default::default(),
-            in_flight: in_flight.clone(),
             attention: attention.clone(),
-            stats: stats.clone(),
-            propose: propose.clone(),
-            judge: judge.clone(),
+            finish,
         },
     );
     pipeline.actor(
@@ -406,7 +409,18 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         None => stake::Feed::none(),
     };
     pipeline.source("gossip", |stopping| {
-        gossip::forward(events, transport, admitted, judge, arrived, feed, internal, offers, Some(values), stopping)
+        gossip::forward(
+            events,
+            transport,
+            admitted,
+            judge,
+            arrived,
+            feed,
+            internal,
+            offers,
+            Some((values, feeds)),
+            stopping,
+        )
     });
     Ok(pipeline)
 }

@@ -13,10 +13,12 @@ use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral, LoadControl};
+use crate::load::budget::Budget;
+use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral};
 pub use crate::load::costs::Costs;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::ending::{Ending, Finish};
 use crate::pipeline::input::SlotInput;
 pub use crate::pipeline::messages::Simulated;
 use crate::pipeline::messages::{Due, Trouble};
@@ -68,10 +70,10 @@ pub struct Simulate {
     pub registry: Address,
     /// The sandbox.
     pub sandbox: Arc<dyn Runs>,
-    /// Workflows that used much processor time.
-    pub costs: Arc<Costs>,
     /// Limits the occurrences in progress.
-    pub load: Arc<LoadControl>,
+    pub(crate) budget: Arc<Budget>,
+    /// Ends the deferred ones.
+    pub(crate) finish: Finish,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
     /// Finished runs for the build stage.
@@ -103,10 +105,12 @@ impl Handler for Simulate {
 
     async fn handle(&self, due: Due, _deadline: Deadline) -> Outcome {
         let context = &due.context;
-        let name = (context.slot, due.occurrence);
-        let permit = match self.load.acquire(name, context.proposed_until, context.results_until).await {
-            Ok(permit) => Some(permit),
-            Err(deferral) => return self.defer(due, deferral).await,
+        let (permit, costly_permit) = match self.budget.take(&due).await {
+            Ok((permit, costly_permit)) => (Some(permit), costly_permit),
+            Err(deferral) => {
+                self.finish.run((&due).into(), Ending::Deferred(deferral), context).await;
+                return if deferral == Deferral::NoRoom { CHAIN_FULL } else { DEFERRED };
+            }
         };
         if context.gate.is_void() {
             return DEFERRED;
@@ -119,9 +123,6 @@ impl Handler for Simulate {
             self.pass_on(Simulated { due, outcome: Ok(outcome), reads: hash_reads(&[]), permit }).await;
             return kind;
         }
-        let Some(costly_permit) = self.costs.acquire(due.workflow.id, due.context.end).await else {
-            return self.defer(due, Deferral::NoTime).await;
-        };
         let time_factor = if due.context.own_rank == Some(0) { 1 } else { ATTESTER_TIME_FACTOR };
         let limits = self.sandbox.limits_of(&due.workflow.id.to_string()).times(time_factor);
         // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
@@ -147,7 +148,7 @@ impl Handler for Simulate {
                 return kind;
             }
         };
-        self.costs.charge(due.workflow.account, due.workflow.id, report.cpu, !report.outcome.trouble());
+        self.budget.costs.charge(due.workflow.account, due.workflow.id, report.cpu, !report.outcome.trouble());
         due.context.hints.ran(&due.workflow, &report, observed == Observed::ReadsOnly);
         let kind = report.outcome.kind();
         self.stats.record(due.occurrence, due.context.slot, || Event::Simulated {
@@ -175,16 +176,6 @@ impl Handler for Simulate {
 }
 
 impl Simulate {
-    /// Defers an occurrence to a later slot.
-    async fn defer(&self, due: Due, deferral: Deferral) -> Outcome {
-        match deferral {
-            Deferral::NoTime => self.stats.deferred(due.context.slot, [due.occurrence]),
-            Deferral::NoRoom => self.stats.no_room(due.context.slot, [due.occurrence]),
-        }
-        self.pass_on(Simulated { due, outcome: Err(Trouble::Deferred), reads: B256::ZERO, permit: None }).await;
-        if deferral == Deferral::NoRoom { CHAIN_FULL } else { DEFERRED }
-    }
-
     async fn pass_on(&self, simulated: Simulated) {
         let deadline = simulated.due.context.results_until;
         self.build.offer(simulated, deadline).await;

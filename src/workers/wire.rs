@@ -125,6 +125,7 @@ enum EditionDef {
     One,
     Two,
     Three,
+    Four,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -13,6 +13,8 @@ pub enum Edition {
     Two,
     /// An edit keeps the runs that are owed, and a script can discard events.
     Three,
+    /// Operations record a cursor in their workflow's events.
+    Four,
 }
 
 /// The rules that differ between editions.
@@ -59,13 +61,15 @@ pub struct Rules {
     pub fair_order: bool,
     /// A missed due time is retried in every period at first, in a slot that depends on its workflow.
     pub staggered_retries: bool,
+    /// A run gets the events after its version's start and after the cursor that the last success recorded.
+    pub cursors: bool,
 }
 
 impl Edition {
     /// The edition that new networks and tools without a network assume.
-    pub const NEWEST: Self = Self::Three;
+    pub const NEWEST: Self = Self::Four;
     /// All editions, in order.
-    pub const ALL: [Self; 3] = [Self::One, Self::Two, Self::Three];
+    pub const ALL: [Self; 4] = [Self::One, Self::Two, Self::Three, Self::Four];
 
     /// The rules of this edition.
     #[must_use]
@@ -92,6 +96,7 @@ impl Edition {
             feeds: third,
             fair_order: third,
             staggered_retries: third,
+            cursors: self >= Self::Four,
         }
     }
 }

@@ -82,6 +82,9 @@ pub struct NetworkConfig {
     /// The first slot under the third edition; unset: none. It never begins before the second.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_3_from: Option<Slot>,
+    /// The first slot under the fourth edition; unset: none. It never begins before the third.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edition_4_from: Option<Slot>,
     /// Seconds after which a new operator set takes over. They replace [`Self::set_settles_blocks`] for sets that are
     /// committed during the second edition, so that a chain with a new time between blocks changes nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -109,6 +112,8 @@ pub struct Later {
     pub edition_2_from: Option<Slot>,
     /// [`NetworkConfig::edition_3_from`].
     pub edition_3_from: Option<Slot>,
+    /// [`NetworkConfig::edition_4_from`].
+    pub edition_4_from: Option<Slot>,
     /// [`NetworkConfig::set_settles_seconds`].
     pub set_settles_seconds: Option<u64>,
     /// [`NetworkConfig::edition_2_verification_gas`].
@@ -123,10 +128,13 @@ impl Later {
     /// The edition of the protocol for a slot.
     #[must_use]
     pub fn edition(&self, slot: Slot) -> Edition {
-        match [self.edition_2_from, self.edition_3_from].map(|from| from.is_some_and(|from| slot >= from)) {
-            [false, _] => Edition::One,
-            [true, false] => Edition::Two,
-            [true, true] => Edition::Three,
+        match [self.edition_2_from, self.edition_3_from, self.edition_4_from]
+            .map(|from| from.is_some_and(|from| slot >= from))
+        {
+            [false, ..] => Edition::One,
+            [true, false, _] => Edition::Two,
+            [true, true, false] => Edition::Three,
+            [true, true, true] => Edition::Four,
         }
     }
 }
@@ -217,6 +225,7 @@ impl NetworkConfig {
         Later {
             edition_2_from: self.edition_2_from.or(adopted.edition_2_from),
             edition_3_from: self.edition_3_from.or(adopted.edition_3_from),
+            edition_4_from: self.edition_4_from.or(adopted.edition_4_from),
             set_settles_seconds: self.set_settles_seconds.or(adopted.set_settles_seconds),
             edition_2_verification_gas: self.edition_2_verification_gas.or(adopted.edition_2_verification_gas),
             edition_2_pre_verification_gas: self
@@ -238,7 +247,8 @@ impl NetworkConfig {
         let (announced, own) = (*self.adopted.0.read(), self.later());
         let edition_2_from = announced.edition_2_from.or(own.edition_2_from);
         let edition_3_from = announced.edition_3_from.or(own.edition_3_from);
-        Later { edition_2_from, edition_3_from, ..own }.edition(slot) != own.edition(slot)
+        let edition_4_from = announced.edition_4_from.or(own.edition_4_from);
+        Later { edition_2_from, edition_3_from, edition_4_from, ..own }.edition(slot) != own.edition(slot)
     }
 
     /// The time for which operator sets settle.
@@ -260,6 +270,7 @@ impl NetworkConfig {
         let first_release = Self {
             edition_2_from: None,
             edition_3_from: None,
+            edition_4_from: None,
             edition_2_verification_gas: None,
             edition_2_pre_verification_gas: None,
             edition_2_priority_fee_wei: None,
@@ -373,7 +384,9 @@ mod tests {
         assert_eq!([8, 9].map(|slot| announced.edition(slot)), [Edition::One, Edition::Two]);
         assert_eq!(network().edition(Slot::MAX), Edition::One);
         let third = |from| NetworkConfig { edition_3_from: Some(from), ..announced.clone() };
-        assert_eq!([8, 11, 12].map(|slot| third(12).edition(slot)), Edition::ALL);
+        let fourth = |from| NetworkConfig { edition_4_from: Some(from), ..third(12) };
+        assert_eq!([8, 11, 12, 14].map(|slot| fourth(14).edition(slot)), Edition::ALL);
+        assert_eq!([11, 12].map(|slot| fourth(0).edition(slot)), [Edition::Two, Edition::Four]);
         assert_eq!([8, 9].map(|slot| third(0).edition(slot)), [Edition::One, Edition::Three]);
         let target = TargetChain { contracts: None, pin_lag_seconds: 1 };
         assert_eq!(third(12).id(target), network().id(target));

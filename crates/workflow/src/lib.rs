@@ -23,3 +23,9 @@ pub mod registry;
 pub mod slot;
 pub mod state;
 pub mod watching;
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::registry::takeover::{events_start, takeover_of_events};
+}

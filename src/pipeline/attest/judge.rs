@@ -384,7 +384,7 @@ impl Judge {
         let other = batch.engine_id != ours;
         if other && Edition::ALL.iter().any(|edition| self.engines.of(*edition) == batch.engine_id) {
             tracing::warn!(
-                "a proposal by another edition of the protocol: `network.edition_2_from` or `edition_3_from` is not what the \
+                "a proposal by another edition of the protocol: `network.edition_2_from`, or that of a later edition, is not what the \
                  network announced, here or there. `ditto-operator doctor` compares"
             );
         } else if other {

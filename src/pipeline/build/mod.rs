@@ -17,7 +17,7 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_protocol::task::{ConsentTerms, ProofOfTask, Share, Task};
 use ditto_protocol::verdict::Reason;
-use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_runtime::stage::{Deadline, Handler, Outcome};
 use ditto_sandbox::Call;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
@@ -26,11 +26,10 @@ use parking_lot::Mutex;
 use crate::duties::attention::Attention;
 use crate::observe::failures::Work;
 use crate::observe::history::Event;
-use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::cursor::Cursor;
+use crate::pipeline::ending::{Ending, Finish};
 use crate::pipeline::engines::Engines;
-use crate::pipeline::hints::Hint;
-use crate::pipeline::in_flight::InFlight;
-use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, Simulated, SlotContext, Trouble};
+use crate::pipeline::messages::{Due, LocalResult, Simulated, SlotContext, Trouble};
 use ditto_runtime::eviction::keep_most;
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
@@ -80,16 +79,10 @@ pub struct Build {
     pub dry_runs: DryRuns,
     /// Policies by hash, read or being read.
     pub policies: Mutex<HashMap<B256, Reading>>,
-    /// Occurrences without an operation.
-    pub in_flight: Arc<InFlight>,
     /// Records the reads of the runs.
     pub attention: Arc<Attention>,
-    /// Statistics of recent slots.
-    pub stats: Arc<SlotStats>,
-    /// Results for the propose stage.
-    pub propose: Outbox<ProposeInput>,
-    /// Results for the judge stage.
-    pub judge: Outbox<JudgeInput>,
+    /// Ends the runs.
+    pub finish: Finish,
 }
 
 impl Handler for Build {
@@ -107,7 +100,7 @@ impl Handler for Build {
                     Some(Ok(result)) => result,
                     Some(Err(error)) => {
                         tracing::warn!(%error, "no operation: the endpoint failed");
-                        self.stats.failures.failed(Work::Trials, due.context.slot, &error);
+                        self.finish.stats.failures.failed(Work::Trials, due.context.slot, &error);
                         LocalResult::Trouble(Trouble::Rpc)
                     }
                     None => LocalResult::Trouble(Trouble::Late),
@@ -117,23 +110,9 @@ impl Handler for Build {
             Ok(outcome) if outcome.trouble() => LocalResult::Trouble(Trouble::Run(outcome.kind())),
             _ => LocalResult::Refused(Reason::Threw),
         };
-        if matches!(result, LocalResult::Nothing) {
-            self.settle(&due).await;
-        }
-        let is_late = matches!(result, LocalResult::Trouble(Trouble::Late));
-        let has_operation = matches!(result, LocalResult::Operation { .. });
-        if is_late {
-            self.stats.late(due.context.slot);
-        }
-        if has_operation {
-            self.stats.note(due.context.slot, |counts| counts.operations += 1);
-            self.stats.failures.count(Work::Trials, due.context.slot, 1, 0);
-        }
-        self.stats.record(due.occurrence, due.context.slot, || result.event());
         drop(permit);
         let label = result.label();
-        let note = Note::Found { slot: due.context.slot, occurrence: due.occurrence, result: Arc::new(result) };
-        note.send(&due.context, &self.judge, &self.propose).await;
+        self.finish.run((&due).into(), Ending::Result(result), &due.context).await;
         label
     }
 }
@@ -141,7 +120,7 @@ impl Handler for Build {
 impl Build {
     /// Counts a run for the readiness check.
     fn count_run(&self, outcome: &Result<ditto_sandbox::Outcome, Trouble>, due: &Due) {
-        let (failures, slot) = (&self.stats.failures, due.context.slot);
+        let (failures, slot) = (&self.finish.stats.failures, due.context.slot);
         match outcome {
             Ok(ditto_sandbox::Outcome::ReadFailed) => {
                 failures.failed(Work::Runs, slot, &"the endpoint fails their reads")
@@ -151,27 +130,6 @@ impl Build {
             }
             Ok(_) => failures.count(Work::Runs, slot, 1, 0),
             Err(_) => {}
-        }
-    }
-
-    /// "Nothing to do" ends the occurrence: a later attempt would use a state that the occurrence was not about.
-    async fn settle(&self, due: &Due) {
-        let Due { context, workflow, occurrence, due_slot, .. } = due;
-        let (in_flight, occurrence, due_slot) = (self.in_flight.clone(), *occurrence, *due_slot);
-        if !workflow.is_serial(context.edition) {
-            if context.edition.rules().empty_run_is_final {
-                context.gate.pass(async move { in_flight.record_empty_occurrence(occurrence) }).await;
-            }
-        } else if workflow.is_scheduled() || workflow.events().next().is_some() {
-            let (hints, workflow, follows_backlog) =
-                (context.hints.clone(), workflow.clone(), due.events.follows_backlog);
-            let record = async move {
-                in_flight.record_empty_run(workflow.id, due_slot);
-                if !workflow.is_scheduled() && !follows_backlog {
-                    hints.add(&workflow, Hint::NoEvents);
-                }
-            };
-            context.gate.pass(record).await;
         }
     }
 
@@ -228,7 +186,7 @@ impl Build {
         if policy.maxFeePerGas < context.terms.least_fee(context.head.base_fee) {
             return Ok(self.refuse(due, Reason::Policy, &"the policy's fee cap is below what the chain asks now"));
         }
-        let call_data = if is_kernel && calls.is_empty() { account::empty_batch() } else { account::execute(calls) };
+        let call_data = call_data(due, calls, is_kernel);
         if call_data.len() > MAX_CALL_DATA {
             return Ok(self.refuse(due, Reason::Policy, &"the calls are larger than an operation may be"));
         }
@@ -270,7 +228,7 @@ impl Build {
             if let Trial::Fails(data) = trial {
                 let cause = ditto_workflow::dry_run::decode_revert(&data);
                 if is_fault_of_bundle(&data) {
-                    self.stats.failures.failed(Work::Trials, context.slot, &cause);
+                    self.finish.stats.failures.failed(Work::Trials, context.slot, &cause);
                 }
                 return Ok(self.refuse(due, Reason::Reverts, &cause));
             }
@@ -289,8 +247,12 @@ impl Build {
         task.run = run.hash();
         context.room.add(due.occurrence, gas_used);
         if context.room.is_scarce() {
-            self.in_flight.attempts(context.slot, [workflow.id]);
+            self.finish.in_flight.attempts(context.slot, [workflow.id]);
         }
+        if paymaster.is_some() {
+            context.sponsors.accepted(workflow.id, true);
+        }
+        self.finish.stats.failures.count(Work::Trials, context.slot, 1, 0);
         self.attention.note(&task, &run);
         Ok(LocalResult::Operation { task: Box::new(task), hash })
     }
@@ -304,11 +266,8 @@ impl Build {
     }
 
     fn refuse(&self, due: &Due, reason: Reason, why: &dyn std::fmt::Display) -> LocalResult {
-        if reason == Reason::Session {
-            due.context.hints.add(&due.workflow, Hint::Doubtful);
-        }
         tracing::debug!(reason = reason.label(), %why, "not executable");
-        self.stats.record(due.occurrence, due.context.slot, || Event::Refused {
+        self.finish.stats.record(due.occurrence, due.context.slot, || Event::Refused {
             why: why.to_string().chars().take(WHY).collect(),
         });
         LocalResult::Refused(reason)
@@ -394,6 +353,17 @@ fn share(due: &Due, calls: &[Call]) -> Share {
         (_, true) => Share::Part,
         (_, false) => Share::Whole,
     }
+}
+
+/// The account's `execute` with these calls, followed by the cursor if operations record one.
+fn call_data(due: &Due, calls: &[Call], is_kernel: bool) -> Bytes {
+    let mut cursor = due.events.cursor.clone();
+    if !cursor.is_empty() && declared_calls(&due.code).is_some() {
+        cursor = Cursor::before([], &due.workflow, &due.context.pins).encode();
+    }
+    let needs_selector = is_kernel || !cursor.is_empty();
+    let execute = if calls.is_empty() && needs_selector { account::empty_batch() } else { account::execute(calls) };
+    if cursor.is_empty() { execute } else { [execute, cursor].concat().into() }
 }
 
 async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) -> Result<Signed, NoPolicy> {

@@ -62,11 +62,8 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
         dry_runs: DryRuns::start(&node, contracts, Address::ZERO),
         node,
         policies: Mutex::default(),
-        in_flight: Arc::default(),
         attention: Arc::default(),
-        stats: Arc::default(),
-        propose,
-        judge: judge.clone(),
+        finish: Finish { in_flight: Arc::default(), stats: Arc::default(), propose, judge: judge.clone() },
     };
     let patience = Duration::from_secs(60);
     let handled = tokio::time::timeout(patience, build.handle(simulated(), Deadline::none())).await;

@@ -139,7 +139,7 @@ pub async fn plan_ahead(plan: Arc<Plan>, stopping: CancellationToken) {
 impl Plan {
     /// The time until which a slot's work counts as early, if it is planned now.
     pub(super) fn early_until(&self, slot: Slot) -> Option<Instant> {
-        let permille = match self.load.quota.is_overloaded(slot.saturating_sub(1)) {
+        let permille = match self.budget.control.quota.is_overloaded(slot.saturating_sub(1)) {
             // Also when it is behind: that gets it ahead again.
             true if !self.ahead.time_ahead(slot).is_zero() => OVERLOADED_PERMILLE,
             false if !self.clock.until(slot, 0).is_zero() => EARLY_PERMILLE,
@@ -154,7 +154,7 @@ impl Plan {
         let ready = async {
             self.opener.pins(slot, end).await?;
             self.ahead.note_early_pins(slot, self.clock.until(slot, 0));
-            finished.run_until_cancelled(self.load.quota.used_up(last)).await;
+            finished.run_until_cancelled(self.budget.control.quota.used_up(last)).await;
             self.opener.pins(slot, end).await
         };
         let (head, pins) = tokio::select! {

@@ -15,6 +15,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
 use super::Plan;
 use super::due::TriggerCheck;
+use crate::pipeline::ending::close;
 use crate::pipeline::hints::Hint;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::input::SlotInput;
@@ -40,7 +41,7 @@ impl Plan {
         local: UnboundedSender<TriggerCheck>,
         context: &Arc<SlotContext>,
     ) {
-        let input = SlotInput::new(&self.network, self.finder.contracts.registry, context);
+        let input = SlotInput::new(&self.network, self.contracts.registry, context);
         let view = SlotView { edition: context.edition, head: context.head, pins: context.pins.clone(), input };
         // A plan that begins late still gives workers time, because they are faster than this machine alone.
         let left = self.clock.until(context.slot, u64::try_from(fleet.deadline.as_millis()).unwrap_or_default());
@@ -48,7 +49,7 @@ impl Plan {
         let empty_runs = Mutex::new(Vec::new());
         let done = |check: TriggerCheck, idle: Option<Idle>| {
             let Some(idle) = idle else { return drop(local.send(check)) };
-            if !self.finder.occurrences.is_continuous(&check.workflow, context.slot) {
+            if !self.occurrences.is_continuous(&check.workflow, context.slot) {
                 empty_runs.lock().push((check.occurrence, check.due_slot()));
             }
             self.note_idle(&check, idle, context);
@@ -77,7 +78,7 @@ impl Plan {
     /// ground for signing a rejection.
     pub(super) fn may_rest_on_worker(&self, occurrence: Occurrence, context: &SlotContext) -> bool {
         let Some(workers) = self.workers.as_ref().filter(|_| occurrence.slot == context.slot) else { return false };
-        let workflow = self.finder.scheduler.workflow(occurrence.workflow);
+        let workflow = self.scheduler.workflow(occurrence.workflow);
         workflow
             .is_some_and(|workflow| is_closed(&workflow, context.slot, &self.network.schedule(), &workers.in_flight))
     }
@@ -90,7 +91,7 @@ impl Plan {
     ) -> bool {
         // Its operation may be in flight, and it is likely to act again.
         let has_just_acted = |sent: Slot| context.slot <= self.network.next_attempt(sent);
-        super::sleep::depends_only_on_reads(workflow, context)
+        super::sleep::depends_only_on_reads(workflow, context.edition)
             && !workflow.has_crossing()
             && !mix(context.slot, workflow.id).is_multiple_of(LOCAL_ONE_IN)
             && !in_flight.last_approved(workflow.id, None).is_some_and(has_just_acted)
@@ -104,7 +105,7 @@ impl Plan {
         context: &SlotContext,
     ) {
         let took = Duration::from_millis(cpu_ms.unwrap_or_default().into());
-        self.finder.costs.charge(workflow.account, workflow.id, took, true);
+        self.budget.costs.charge(workflow.account, workflow.id, took, true);
         if cpu_ms.is_some() {
             context.hints.add(workflow, Hint::Doubtful);
         }
@@ -135,13 +136,9 @@ async fn close_due_times(runs: Vec<(Occurrence, Slot)>, in_flight: Arc<InFlight>
         return;
     }
     tokio::time::sleep(context.results_until.remaining().unwrap_or_default()).await;
-    let hints = context.hints.clone();
-    let record = async move {
-        for (occurrence, due_slot) in runs.into_iter().filter(|(occurrence, _)| hints.is_new(*occurrence)) {
-            in_flight.record_empty_run(occurrence.workflow, due_slot);
-        }
-    };
-    context.gate.pass(record).await;
+    let unproposed = runs.into_iter().filter(|(occurrence, _)| context.hints.is_new(*occurrence));
+    close(&in_flight, unproposed.map(|(occurrence, due_slot)| (occurrence.workflow, due_slot)).collect(), &context)
+        .await;
 }
 
 #[cfg(test)]

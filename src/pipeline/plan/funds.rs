@@ -1,4 +1,4 @@
-//! Removes occurrences whose payer has no funds.
+//! Finds the payers without funds. Otherwise anybody could let operators simulate workflows for free.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,28 +8,36 @@ use ditto_chain::{Batcher, ContractsConfig};
 use ditto_protocol::paymaster::Payer;
 
 use super::due::Candidate;
-use crate::pipeline::hints::Hint;
 use crate::pipeline::messages::SlotContext;
 
 /// Payers whose funds are read in one call: a tenth of the number that its gas allows.
-const PAYERS_PER_CALL: usize = 512;
+pub(super) const PAYERS_PER_CALL: usize = 512;
 
-/// Keeps only occurrences whose accounts or paymasters can pay for an operation. Otherwise
-/// anybody could publish workflows and let operators simulate them for free.
-pub(super) async fn affordable(
+/// Removes and returns the runs whose accounts or paymasters cannot pay for an operation.
+pub(super) async fn unaffordable(
     node: &Batcher,
     contracts: ContractsConfig,
-    mut due: Vec<Candidate>,
+    due: &mut Vec<Candidate>,
     context: &SlotContext,
 ) -> Vec<Candidate> {
     let payer = |candidate: &Candidate| candidate.workflow.payer(context.edition);
-    let Some(funds) = read(node, contracts, due.iter().map(payer).collect(), context).await else { return due };
+    let Some(funds) = read(node, contracts, due.iter().map(payer).collect(), context).await else { return Vec::new() };
     let least = least_prefund(context);
-    let unfunded = due.extract_if(.., |candidate| funds.get(&payer(candidate)).is_some_and(|funds| *funds < least));
-    unfunded.for_each(|candidate| context.hints.add(&candidate.workflow, Hint::Doubtful));
+    let unfunded = due.extract_if(.., |due| funds.get(&payer(due)).is_some_and(|funds| *funds < least)).collect();
     // Only the slot's first results set it.
     drop(context.funds.set(funds));
-    due
+    unfunded
+}
+
+/// Those of these payers that are known to lack the funds for an operation.
+pub(super) async fn short(
+    node: &Batcher,
+    contracts: ContractsConfig,
+    payers: BTreeSet<Payer>,
+    context: &SlotContext,
+) -> BTreeSet<Payer> {
+    let funds = read(node, contracts, payers, context).await.unwrap_or_default();
+    funds.into_iter().filter(|(_, funds)| *funds < least_prefund(context)).map(|(payer, _)| payer).collect()
 }
 
 /// The payers' funds at the pin; `None` if they do not matter, or cannot be read.

@@ -1,24 +1,30 @@
 //! Plan: turns each slot into the occurrences to simulate.
 //!
-//! [`slots`] is the pipeline's source, and emits every slot at its start. [`Plan`] takes it through three steps:
+//! [`slots`] is the pipeline's source, and emits every slot at its start. [`Plan`] takes it through these steps:
+//!
+//! ```text
+//!   open ─► scheduler ─► queue of runs ─► check ─► simulate ─► build
+//!              ▲              ▲ budget      │          │          │
+//!              ╰── hints ── finish(run, ending) ◄──────┴──────────╯
+//! ```
 //!
 //! 1. [`Opener`] waits for the slot's pins, reads the operator set there, and elects the performers;
-//! 2. [`Finder`] updates the registry and evaluates the triggers of the workflows that the [`Scheduler`] wakes;
-//! 3. [`Admission`] passes the due occurrences to simulation, up to the operator's quota.
+//! 2. the [`Scheduler`] wakes the workflows for which something has changed;
+//! 3. `queue` checks them by the rules in [`due`], and passes the due ones to simulation as far as the budget allows.
 //!
-//! [`plan_ahead`] does the same before the slot begins, when there is time.
+//! Every run ends in `pipeline::ending`. [`plan_ahead`] does all this before the slot begins, when there is time.
 
-mod additions;
-mod admission;
 mod ahead;
 mod delegate;
+mod dispatch;
 pub mod due;
-mod find;
 mod funds;
 mod open;
 mod pins;
-mod prefetch;
+mod proposed;
+mod queue;
 mod sleep;
+mod sponsored;
 mod stage;
 
 use ditto_protocol::clock::{Slot, SlotClock};
@@ -27,14 +33,16 @@ use tokio_util::sync::CancellationToken;
 
 use ditto_workflow::slot::begins;
 
-pub use additions::{PROPOSED_QUEUE, evaluate_proposed};
-pub use admission::Admission;
 pub use ahead::{Ahead, plan_ahead};
 pub use delegate::Delegation;
-pub use find::Finder;
 pub use open::Opener;
+pub use proposed::{PROPOSED_QUEUE, evaluate_proposed};
 pub use sleep::Scheduler;
 pub use stage::{Checks, Plan, QueuedSlot};
+
+// Released names of two parts of the stage.
+#[doc(hidden)]
+pub use stage::{Plan as Admission, Plan as Finder};
 
 /// Emits every slot at its start, beginning with the next one. A slot that ends before there is room is
 /// missed. If a clock that was ahead is corrected, the slots follow it back.

@@ -209,6 +209,7 @@ impl Opener {
             early_until: None,
             gate: Arc::default(),
             hints: Arc::default(),
+            sponsors: Arc::default(),
             unplanned: None,
             finished: CancellationToken::new(),
         }

@@ -1,39 +1,39 @@
-//! The stage itself: runs the three steps for a slot, and reports a slot without a plan.
+//! The stage itself: runs the steps for a slot, and reports a slot without a plan.
 //!
 //! Which occurrences are due follows from the chain alone. A local problem, such as missing code, removes nothing
 //! from the plan. It becomes the occurrence's result, so the operator abstains.
 
 use std::sync::Arc;
 use std::task::Poll;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use ditto_chain::Head;
+use ditto_chain::{Batcher, ContractsConfig, Head, RpcError};
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::Eligibility;
+use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
-use ditto_protocol::quorum::TaskRule;
-use ditto_runtime::stage::{Deadline, Handler, Outcome};
-use ditto_workflow::registry::Workflow;
+use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_workflow::dry_run::DryRuns;
+use ditto_workflow::registry::{Registry, Workflow};
 use futures::future::OptionFuture;
-use futures::stream::{self, BoxStream, Fuse};
-use futures::{FutureExt, StreamExt};
-use tokio::sync::mpsc;
+use futures::{FutureExt, StreamExt, stream};
+use tokio::sync::{Mutex, mpsc};
 
-use super::due::{Candidate, TriggerCheck};
-use super::find::collect_until;
+use super::due::Occurrences;
 use super::open::{NoPlan, Opened};
-use super::{Admission, Ahead, Delegation, Finder, Opener};
-use crate::load::control::LoadControl;
+use super::sleep::Reserved;
+use super::{Ahead, Delegation, Opener, Scheduler, funds};
+use crate::feeds::Feeds;
+use crate::load::budget::Budget;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::ending::Finish;
 use crate::pipeline::gate::Gate;
-use crate::pipeline::messages::{SlotContext, Unplanned};
+use crate::pipeline::messages::{Due, SlotContext, Unplanned};
 
 /// Pause before a slot is planned again after an endpoint failed.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
-/// The plan waits for the scheduler during this part of a slot. Workflows that wake later are added to it.
-const SCHEDULER_PERCENT: u64 = 15;
 /// Slots between two searches for unused code, each of which visits all workflows.
 const CODE_SWEEP_SLOTS: Slot = 1_024;
 
@@ -47,28 +47,31 @@ pub struct Checks {
 
 /// The first stage: turns a slot into the occurrences to simulate.
 pub struct Plan {
-    /// Step 1: opens the slot.
-    pub opener: Opener,
-    /// Step 2: finds the due occurrences.
-    pub finder: Finder,
+    pub(crate) network: Arc<NetworkConfig>,
+    pub(crate) contracts: ContractsConfig,
+    pub(crate) domain: SigningDomain,
+    pub(crate) clock: SlotClock,
+    /// The target chain's endpoints.
+    pub(crate) target: Batcher,
+    pub(crate) opener: Opener,
+    pub(crate) registry: Mutex<Registry>,
+    pub(crate) feeds: Arc<Feeds>,
+    pub(crate) scheduler: Scheduler,
     /// Runs scripts on other machines first.
-    pub workers: Option<Delegation>,
-    /// Step 3: admits them to simulation.
-    pub admission: Admission,
+    pub(crate) workers: Option<Delegation>,
+    /// Evaluates triggers.
+    pub(crate) occurrences: Occurrences,
+    /// Asks paymasters for their consent.
+    pub(crate) dry_runs: DryRuns,
+    pub(crate) budget: Arc<Budget>,
+    pub(crate) simulate: Outbox<Due>,
+    pub(crate) finish: Finish,
     /// Receives proposed occurrences that are not in their slots' plans.
-    pub unplanned: mpsc::Sender<Unplanned>,
+    pub(crate) unplanned: mpsc::Sender<Unplanned>,
     /// The plan of the next slot, if it is made early.
-    pub ahead: Ahead,
-    /// The network's rules.
-    pub network: Arc<NetworkConfig>,
-    /// The slots' clock.
-    pub clock: SlotClock,
-    /// Limits the occurrences in progress.
-    pub load: Arc<LoadControl>,
-    /// Readiness checks for `/health/ready`.
-    pub checks: Checks,
-    /// Statistics of recent slots.
-    pub stats: Arc<SlotStats>,
+    pub(crate) ahead: Ahead,
+    pub(crate) checks: Checks,
+    pub(crate) stats: Arc<SlotStats>,
 }
 
 /// A slot that waits for the stage. It counts as missed if the queue drops it, because an earlier plan took too long.
@@ -111,7 +114,7 @@ impl Handler for Plan {
         match planned {
             Ok(context) => {
                 self.ahead.planned(&context);
-                self.finder.occurrences.save().await;
+                self.occurrences.save().await;
                 self.checks.chain.ready();
                 self.checks.set.ready();
                 "planned"
@@ -175,20 +178,13 @@ impl Plan {
         gate: Arc<Gate>,
         deadline: Deadline,
     ) -> Result<Arc<SlotContext>, NoPlan> {
-        let Self { opener, finder, .. } = self;
-        let Opened { context, rule } = opener.open(slot, pins, deadline).await?;
-        let unplanned = (!sits_out(&context)).then(|| self.unplanned.clone());
-        let context = Arc::new(SlotContext { early_until: self.early_until(slot), gate, unplanned, ..context });
-        let scheduler = finder.scheduler.reserve().await;
-        {
-            let mut registry = finder.registry_at(&context, &self.checks.chain).await?;
-            scheduler.follow(&mut registry);
-            finder.occurrences.follow_feeds(finder.scheduler.with_feeds().iter(), slot);
-            if slot.is_multiple_of(CODE_SWEEP_SLOTS) {
-                registry.forget_unused_code();
-            }
-        }
-        opener.record_role(&context);
+        let Opened { context, rule } = self.opener.open(slot, pins, deadline).await?;
+        let (unplanned, early_until) = ((!sits_out(&context)).then(|| self.unplanned.clone()), self.early_until(slot));
+        let sponsors = self.budget.sponsors.clone();
+        let context = Arc::new(SlotContext { early_until, gate, unplanned, sponsors, ..context });
+        let scheduler = self.scheduler.reserve().await;
+        self.follow_registry(&scheduler, &context).await?;
+        self.opener.record_role(&context);
         let (sender, mut woken) = mpsc::unbounded_channel();
         let delegating = self.workers.as_ref().filter(|_| context.unplanned.is_some()).map(|workers| {
             let (local, remaining) = mpsc::unbounded_channel();
@@ -198,64 +194,48 @@ impl Plan {
         let woken = stream::poll_fn(move |task| {
             woken.try_recv().map_or_else(|_| woken.poll_recv(task), |check| Poll::Ready(Some(check)))
         });
-        let woken = woken.boxed().fuse();
         tokio::join!(
-            scheduler.run(&finder.occurrences, &context, sender).boxed(),
+            scheduler.run(&self.occurrences, &self.budget.visits, &context, sender).boxed(),
             OptionFuture::from(delegating),
-            self.evaluate(woken, &context, &rule).boxed()
+            self.work(woken.boxed().fuse(), &context, &rule).boxed(),
+            self.read_funds_of_feeds(&context).boxed(),
         );
         Ok(context)
     }
 
-    /// Evaluates the slot's awake workflows, and admits the due ones.
-    async fn evaluate(
-        &self,
-        mut woken: Fuse<BoxStream<'static, TriggerCheck>>,
-        context: &Arc<SlotContext>,
-        rule: &TaskRule,
-    ) {
-        let (Self { finder, admission, .. }, slot) = (self, context.slot);
-        let planning = self.load.quota.planning();
-        let wait = Duration::from_millis(self.network.slot_seconds * 10 * SCHEDULER_PERCENT);
-        let mut checks = collect_until(Instant::now() + wait, &mut woken).await;
-        let (sits_out, ahead) = (context.unplanned.is_none(), self.ahead.time_ahead(slot));
-        if sits_out {
-            checks.extend(woken.by_ref().collect::<Vec<_>>().await);
+    /// Applies the publications and cancellations up to the slot's pin. A long synchronisation shows its progress.
+    async fn follow_registry(&self, scheduler: &Reserved<'_>, context: &SlotContext) -> Result<(), RpcError> {
+        let mut registry = self.registry.lock().await;
+        let pin = Pin { chain_id: self.network.target_chain, number: context.head.number, hash: context.head.hash };
+        let progress = |block: u64| {
+            self.checks.chain.not_ready(format!(
+                "nothing is voted on until the workflows are read: up to block {block} of {} so far",
+                pin.number
+            ));
+        };
+        registry.sync(&self.target, pin, progress).await?;
+        scheduler.follow(&mut registry);
+        self.occurrences.follow_feeds(self.scheduler.with_feeds().iter(), context);
+        if context.slot.is_multiple_of(CODE_SWEEP_SLOTS) {
+            registry.forget_unused_code();
         }
-        let is_listed = woken.is_done();
-        let deferred =
-            if sits_out { Arc::default() } else { admission.limit_checks(&mut checks, context, rule, ahead) };
-        let mut search = finder.search(checks, context);
-        let (due, pending) = search.first_results().await;
-        admission.announce_plan(context, &due, pending, deferred, is_listed).await;
-        self.load.begin(slot);
+        Ok(())
+    }
 
-        if sits_out {
-            // A later attempt has a new committee.
-            let is_unseated = context.own_eligibility == Eligibility::Unseated;
-            let is_needed = |due: &Candidate| must_be_known(&self.network, &due.workflow, due.due_slot, slot);
-            let due: Vec<_> = due.into_iter().filter(|due| is_unseated && is_needed(due)).collect();
-            if due.is_empty() {
-                context.finished.cancel();
-            } else {
-                admission.dispatch(&finder.registry, context, due).await;
-            }
-            return;
+    /// Tells the store of signed values which payers can pay, for the next few of them.
+    async fn read_funds_of_feeds(&self, context: &SlotContext) {
+        let payers = self.feeds.next_payers(funds::PAYERS_PER_CALL);
+        let reading = funds::short(&self.target, self.contracts, payers.clone(), context);
+        if let Some(short) = context.end.within(reading).await {
+            self.feeds.set_funded(payers.into_iter().map(|payer| (payer, !short.contains(&payer))));
         }
-        let due = admission.admit(&finder.occurrences, due, context).await;
-        admission.offer(context).await;
-        admission.prefetch(&due, context);
-        admission.dispatch(&finder.registry, context, due).await;
-        drop(planning);
-        let late = OptionFuture::from((!is_listed).then(|| self.add_woken(woken, context)));
-        tokio::join!(self.complete(search, context, true), late);
     }
 }
 
 /// Whether all operators must know the result of a due time in this slot. If its run produces nothing, only the
 /// operators that ran it know this, and the due time stays open for all. It need not be known if the next due time
 /// comes before the first later attempt.
-fn must_be_known(network: &NetworkConfig, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
+pub(super) fn must_be_known(network: &NetworkConfig, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
     let schedule = network.schedule();
     let mut before_that = slot + 1..=network.next_attempt(slot);
     due_slot == slot

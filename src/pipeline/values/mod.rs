@@ -5,18 +5,20 @@
 mod http;
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes};
 use ditto_p2p::{Acceptance, Topic, Transport};
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+use tokio_util::sync::CancellationToken;
 
-use crate::feeds::{Added, Feeds, Refusal};
+use crate::feeds::{Added, Feeds, FeedsFile, Refusal};
 use crate::pipeline::messages::{Due, JudgeInput, ValueInput};
 pub use http::Deliveries;
 
 pub struct Verify {
     pub feeds: Arc<Feeds>,
+    pub(crate) file: Arc<FeedsFile>,
     pub transport: Arc<dyn Transport>,
     /// Occurrences that run again.
     pub simulate: Outbox<Due>,
@@ -34,12 +36,11 @@ impl Handler for Verify {
         match item {
             ValueInput::Delivered { feed, bytes, reply } => {
                 let added = self.feeds.add(feed, &bytes, now);
-                if let Ok(Added { value, gossip: true, .. }) = &added
-                    && let Err(error) =
-                        self.transport.publish(Topic::Feeds, [feed.as_slice(), &value.bytes].concat()).await
-                {
-                    tracing::debug!(%feed, %error, "a signed value was not gossiped");
+                if let Ok(Added { value, gossip: true, .. }) = &added {
+                    publish(&*self.transport, feed, &value.bytes).await;
                 }
+                // The client delivers a value only until it is accepted.
+                self.file.save().await;
                 let outcome = outcome(&added);
                 // The client may have left.
                 drop(reply.send(added));
@@ -72,6 +73,27 @@ impl Verify {
         }
         self.judge.offer_now(JudgeInput::NoRerun { slot, occurrence }, until);
         "unusable"
+    }
+}
+
+async fn publish(transport: &dyn Transport, feed: B256, value: &[u8]) {
+    if let Err(error) = transport.publish(Topic::Feeds, [feed.as_slice(), value].concat()).await {
+        tracing::debug!(%feed, %error, "a signed value was not gossiped");
+    }
+}
+
+/// Each second, saves the values, and gossips those that a peer may have missed.
+pub(crate) async fn keep(
+    (feeds, file): (Arc<Feeds>, Arc<FeedsFile>),
+    transport: Arc<dyn Transport>,
+    stopping: CancellationToken,
+) {
+    while !stopping.is_cancelled() {
+        stopping.run_until_cancelled(tokio::time::sleep(Duration::from_secs(1))).await;
+        file.save().await;
+        for (feed, value) in feeds.repeat(Instant::now()) {
+            publish(&*transport, feed, &value).await;
+        }
     }
 }
 

@@ -269,7 +269,7 @@ impl Writer<'_> {
         let bootstrap = if p2p == meet { Vec::new() } else { vec![address(meet)?] };
         let mut network = self.network.config.clone();
         if release == Release::First {
-            (network.edition_2_from, network.edition_3_from) = (None, None);
+            (network.edition_2_from, network.edition_3_from, network.edition_4_from) = (None, None, None);
         }
         let mut chain = self.network.chain_config()?;
         if let Some(node) = self.network.wrong_node.as_ref().filter(|_| name == WITH_WRONG_NODE) {

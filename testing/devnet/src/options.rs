@@ -71,6 +71,9 @@ pub struct Options {
     /// The same for the third edition. Default: with the second one, or `never` with `--older`.
     #[arg(long, value_name = "SLOT")]
     pub edition_3_from: Option<Edition2From>,
+    /// The same for the fourth edition. Default: with the third one.
+    #[arg(long, value_name = "SLOT")]
+    pub edition_4_from: Option<Edition2From>,
     /// Start this many of the operators, the last honest ones, without the second edition in their configuration,
     /// like an earlier release.
     #[arg(long, default_value_t = 0, value_name = "N")]
@@ -211,6 +214,10 @@ impl Options {
 
     pub(crate) fn third_edition(&self) -> Option<Slot> {
         self.edition_3_from.map_or(self.edition_2_from.0.filter(|_| self.older == 0), |from| from.0)
+    }
+
+    pub(crate) fn fourth_edition(&self) -> Option<Slot> {
+        self.edition_4_from.map_or(self.third_edition(), |from| from.0)
     }
 }
 

@@ -9,6 +9,7 @@ use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, Uint, keccak256}
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig, Head, Rpc};
+use ditto_operator::internal::Finish;
 use ditto_operator::observe::history::History;
 use ditto_operator::observe::slot_stats::SlotStats;
 use ditto_operator::pipeline::build::Build;
@@ -111,6 +112,7 @@ impl Fixture {
             proposed_until: Deadline::none(),
             early_until: None,
             gate: Arc::default(),
+            sponsors: Arc::default(),
             hints: Arc::default(),
             unplanned: None,
             finished: Default::default(),
@@ -142,11 +144,13 @@ impl Fixture {
             dry_runs: DryRuns::start(&node, contracts, HOOK),
             node,
             policies: Default::default(),
-            in_flight: Arc::default(),
             attention: Arc::default(),
-            stats: Arc::new(SlotStats::new(History::default())),
-            propose,
-            judge,
+            finish: Finish {
+                in_flight: Arc::default(),
+                stats: Arc::new(SlotStats::new(History::default())),
+                propose,
+                judge,
+            },
         };
         Stage { build, _held: (proposed, judged) }
     }

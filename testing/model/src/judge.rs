@@ -100,11 +100,11 @@ impl History {
             let seen = self.blocks(chain, execution.slot).map(|block| block.events.len()).sum();
             ledger.cursor.insert(chain, left.iter().find(|event| event.chain == chain).map_or(seen, |it| it.position));
         }
-        ledger.has_backlog = !left.is_empty();
-        ledger.is_disarmed = execution.effect == Effect::Paid || (ledger.is_disarmed && ledger.has_backlog);
+        ledger.backlog = left.first().map(|_| self.pin_time(execution.slot));
+        ledger.is_disarmed = execution.effect == Effect::Paid || (ledger.is_disarmed && !left.is_empty());
         ledger.saves += u64::from(execution.state.is_some());
         ledger.reverts.clear();
-        if !ledger.has_backlog {
+        if left.is_empty() {
             ledger.served = Some(execution.slot);
         }
         if execution.effect == Effect::Paid {

@@ -40,8 +40,8 @@ pub(crate) struct Ledger {
     pub cursor: BTreeMap<u64, usize>,
     /// The slot of the last success that left no events.
     pub served: Option<u64>,
-    /// Whether the last success left events.
-    pub has_backlog: bool,
+    /// The pin time of the last success, if it left events.
+    pub backlog: Option<u64>,
     pub payments: u64,
     /// The time for which the last payment was due.
     pub paid_for: Option<u64>,
@@ -134,16 +134,17 @@ impl History {
         let holds = condition.is_none_or(|condition| value_of(condition.chain) >= condition.at_least);
         let rearms = ledger.is_disarmed && condition.is_some_and(|condition| condition.once_per_crossing);
         let events = self.waiting(version, events_since, ledger, slot);
+        let has_backlog = ledger.backlog > Some(events_since);
         if rearms {
             require(!holds, Reason::Disarmed)?;
         } else {
             require(holds, Reason::ConditionFalse)?;
             require(ledger.paid_for.is_none_or(|last| time >= last + version.interval), Reason::Interval)?;
-            require(version.events_fire(&events, ledger), Reason::NoEvents)?;
+            require(version.events_fire(&events, has_backlog), Reason::NoEvents)?;
         }
         require(!is_paused, Reason::Paused)?;
         require(is_funded, Reason::Unfunded)?;
-        if version.schedule.is_none() && !ledger.has_backlog {
+        if version.schedule.is_none() && !has_backlog {
             due = events.iter().map(|event| self.first_showing(event.time)).max().unwrap_or(due);
         }
         Ok(Run { id, due, time, is_scheduled: version.schedule.is_some(), events, rearms })
@@ -195,9 +196,9 @@ impl History {
 
 impl Version {
     /// Each event trigger needs a waiting event. With `any_event` and in a backlog, one suffices.
-    fn events_fire(&self, waiting: &[Waiting], ledger: &Ledger) -> bool {
+    fn events_fire(&self, waiting: &[Waiting], has_backlog: bool) -> bool {
         let fires = |filter: &Filter| waiting.iter().any(|event| filter.matches(event.chain, event.topic));
-        self.filters.iter().all(fires) || ((self.any_event || ledger.has_backlog) && !waiting.is_empty())
+        self.filters.iter().all(fires) || ((self.any_event || has_backlog) && !waiting.is_empty())
     }
 
     fn is_valid_at(&self, time: u64) -> bool {

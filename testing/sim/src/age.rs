@@ -21,6 +21,8 @@ pub struct Age {
     pub third_edition_after: Option<u64>,
     /// The same for the fourth.
     pub fourth_edition_after: Option<u64>,
+    /// Whether the module is from a release without cursors.
+    pub has_old_module: bool,
 }
 
 impl Age {
@@ -35,7 +37,7 @@ impl Age {
             3..7 => (None, soon),
             _ => (None, None),
         };
-        Self { seconds, third_edition_after, fourth_edition_after }
+        Self { seconds, third_edition_after, fourth_edition_after, has_old_module: random.happens(120) }
     }
 
     /// The times of the blocks of this past after `first`, each with whether the steady workflows execute in it.

@@ -8,6 +8,7 @@ use alloy::signers::local::PrivateKeySigner;
 use ditto_model::Action;
 use ditto_workflow::feeds::signed::FeedValue;
 use ditto_workflow::feeds::{Feed, Source};
+use ditto_workflow::internal::takeover_of_events;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::options::Options;
@@ -98,7 +99,8 @@ impl Authors {
             let new = Workflow::new(id, spec.workflow(Options::default(), self.feed(name))?, now);
             let payments = target.latest().state.executed.iter().filter(|one| one.sender == spec.account && one.pays());
             let is_done = old.limit().is_some_and(|limit| (1..=payments.count() as u64).contains(&limit.count));
-            let takeover = new.takeover_from(&old, &pace, now).filter(|_| !is_done && old.valid_after <= now);
+            let takeover = new.takeover_from(&old, &pace, now);
+            let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
             options.takes_over = takeover.map(Box::new);
             target.actions.push(AdminAction::Cancel(old.id));
         }

@@ -139,6 +139,7 @@ impl Fixture {
             "name": "simulated", "target_chain": TARGET, "genesis_seconds": genesis, "slot_seconds": setting.slot_seconds,
             "aggregator": keys[0].1.address(), "set_settles_blocks": 4, "edition_2_from": 0,
             "edition_3_from": age.third_edition_after.map_or(0, |after| first_slot + after),
+            "edition_4_from": age.fourth_edition_after.map_or(0, |after| first_slot + after),
         }))?;
         // As in the preset for Ethereum. All others have a block each second or two.
         let poll_ms = if setting.block_seconds > 2 { 1_000 } else { 500 };
@@ -214,7 +215,18 @@ impl Fixture {
         // As the devnet deploys it: half a slot after the slot.
         let slot = u32::try_from(network.slot_seconds).unwrap_or(u32::MAX);
         let deadline = slot.saturating_add(slot.div_ceil(2));
-        let terms = Terms { network, contracts, domain, deadline, grace: 600, contents, policy, seats, pin_lag };
+        let terms = Terms {
+            network,
+            contracts,
+            domain,
+            deadline,
+            grace: 600,
+            contents,
+            policy,
+            seats,
+            pin_lag,
+            logs_cursors: !self.age.has_old_module,
+        };
         let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
         chain.market.block_gas = self.full_chain.map_or(chain.market.block_gas, Scenario::block_gas);
         chain

@@ -95,6 +95,9 @@ struct Options {
     /// Leave out the seed's faults and steps with these numbers, as `--shrink` prints them.
     #[arg(long, requires = "seed", value_delimiter = ',')]
     omit: Vec<usize>,
+    /// Never begin the fourth edition. The model then finds the faults of the third.
+    #[arg(long)]
+    third_edition: bool,
 }
 
 /// Writes the simulated time and the node before each line of a node's log.
@@ -108,6 +111,7 @@ impl FormatTime for SimTimer {
 
 fn main() -> anyhow::Result<ExitCode> {
     let options = Options::parse();
+    let arguments = Vec::from_iter(options.third_edition.then(|| "--third-edition".to_owned()));
     if options.overload {
         return load::compare(options.from);
     }
@@ -115,10 +119,10 @@ fn main() -> anyhow::Result<ExitCode> {
         return full_chain::compare(options.from);
     }
     let Some(seed) = options.seed else {
-        return many::run(options.from..options.from + options.seeds, options.jobs, options.twice);
+        return many::run(options.from..options.from + options.seeds, options.jobs, options.twice, &arguments);
     };
     if options.shrink {
-        let story = shrink::shrink(&plan::Setting::of(seed), &[])?;
+        let story = shrink::shrink(&plan::Setting::of(seed), &arguments)?;
         println!("{story}");
         return Ok(ExitCode::from(u8::from(shrink::kind_of(&story).is_some())));
     }
@@ -134,7 +138,7 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     // The product's parallel work also runs in this thread.
     rayon::ThreadPoolBuilder::new().num_threads(1).use_current_thread().build_global()?;
     let (workflows, log) = (options.workflows, options.log);
-    let setting = match workflows {
+    let mut setting = match workflows {
         Some(workflows) => plan::Setting {
             one_node: options.one_node,
             pin_lag: options.pin_lag,
@@ -144,6 +148,9 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
             .scenario
             .map_or_else(|| plan::Setting::of(seed).without(&options.omit), |scenario| scenario.setting(seed)),
     };
+    if options.third_edition {
+        setting.age.fourth_edition_after = Some(age::NEVER);
+    }
     if log {
         tracing_subscriber::fmt()
             .with_ansi(false)

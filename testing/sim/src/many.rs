@@ -17,11 +17,11 @@ struct Running {
     since: Instant,
 }
 
-/// Runs the seeds and prints the results.
+/// Runs the seeds with these further arguments, and prints the results.
 ///
 /// # Errors
 /// When a process cannot be started.
-pub fn run(seeds: Range<u64>, jobs: usize, twice: u64) -> anyhow::Result<ExitCode> {
+pub fn run(seeds: Range<u64>, jobs: usize, twice: u64, arguments: &[String]) -> anyhow::Result<ExitCode> {
     let (began, program) = (Instant::now(), std::env::current_exe()?);
     let again = seeds.start..seeds.start.saturating_add(twice).min(seeds.end);
     let mut waiting = seeds.clone().chain(again.clone());
@@ -35,6 +35,7 @@ pub fn run(seeds: Range<u64>, jobs: usize, twice: u64) -> anyhow::Result<ExitCod
             };
             let child = Command::new(&program)
                 .args(["--seed", &seed.to_string()])
+                .args(arguments)
                 .stdout(Stdio::piped())
                 .stderr(Stdio::inherit())
                 .spawn()?;
@@ -66,13 +67,18 @@ pub fn run(seeds: Range<u64>, jobs: usize, twice: u64) -> anyhow::Result<ExitCod
                 println!("seed {seed} gave two different runs");
             }
             if !well || differs {
-                println!("{}\n  replay it: {} --seed {seed} --log", text.trim_end(), program.display());
+                println!(
+                    "{}\n  replay it: {} --seed {seed} --log {}",
+                    text.trim_end(),
+                    program.display(),
+                    arguments.join(" ")
+                );
                 failed.push(seed);
             }
         }
     }
     if let Some(first) = failed.iter().min() {
-        println!("seed {first}, shrunk:\n{}", crate::shrink::shrink(&crate::plan::Setting::of(*first), &[])?);
+        println!("seed {first}, shrunk:\n{}", crate::shrink::shrink(&crate::plan::Setting::of(*first), arguments)?);
     }
     let seconds = began.elapsed().as_secs_f64();
     println!(

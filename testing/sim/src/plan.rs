@@ -257,7 +257,16 @@ impl Setting {
     fn add_story(&mut self, random: &mut Random, end: u64) {
         let begins = self.age.fourth_edition_after.map_or(-1, |after| (after * self.slot_seconds).cast_signed());
         let (is_old, has_source) = (self.age.seconds > 0, self.triggers.source);
-        self.story = story::draw(random, Stage { begins, ends: end.cast_signed() / 1_000, is_old, has_source });
+        self.story = story::draw(
+            random,
+            Stage {
+                begins,
+                ends: end.cast_signed() / 1_000,
+                is_old,
+                has_source,
+                has_cursors: !self.age.has_old_module,
+            },
+        );
         // Just after a slot's start, a reorganisation can replace its pin.
         for _ in 0..random.within(0, 2) {
             let at = random.within(1, self.slots - 1) * self.slot_seconds * 1_000 + random.within(0, 900);

@@ -1,5 +1,6 @@
 //! Shrinks a failing seed: leaves out faults and steps for as long as the same kind of violation remains.
 
+use std::mem::discriminant;
 use std::process::Command;
 
 use crate::plan::{FaultEvent, Setting};
@@ -36,9 +37,14 @@ impl Setting {
         let mut lines: Vec<(i64, String)> =
             self.story.iter().map(|step| (step.second * 1_000, step.act.to_string())).collect();
         // Without its fault, an end changes nothing.
-        let first_fault = self.happenings.iter().position(|(_, fault)| !fault.is_end()).unwrap_or(usize::MAX);
-        let line = |(ms, fault): &(u64, FaultEvent)| (ms.cast_signed(), format!("{fault:?}"));
-        lines.extend(self.happenings.iter().skip(first_fault).map(line));
+        let has_fault = |end: &FaultEvent| {
+            self.happenings.iter().any(|(_, fault)| match (*fault, *end) {
+                (FaultEvent::Kill(at) | FaultEvent::Stop(at), FaultEvent::Start(started)) => at == started,
+                _ => !fault.is_end() && discriminant(fault) == discriminant(end),
+            })
+        };
+        let faults = self.happenings.iter().filter(|(_, fault)| !fault.is_end() || has_fault(fault));
+        lines.extend(faults.map(|(ms, fault)| (ms.cast_signed(), format!("{fault:?}"))));
         lines.sort_by_key(|(ms, _)| *ms);
         let head = format!(
             "{members} operators, {workflows} steady workflows, slots of {slot_seconds} s, pin lag {pin_lag} s, liars {liars:?}, {age:?}"

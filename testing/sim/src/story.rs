@@ -47,6 +47,7 @@ pub struct Stage {
     pub ends: i64,
     pub is_old: bool,
     pub has_source: bool,
+    pub has_cursors: bool,
 }
 
 fn unix(second: i64) -> u64 {
@@ -146,7 +147,10 @@ impl Teller<'_> {
             let count = self.random.within(least, least + 20);
             self.at(second, Act::Emit(chain, topic, count));
         }
-        spec.version.filters[0].topics = self.topics();
+        // Parts without a cursor are counted with the present filters.
+        if self.stage.has_cursors && self.stage.begins < 0 {
+            spec.version.filters[0].topics = self.topics();
+        }
         (spec.version.count, spec.version.interval) = (0, 0);
         let edited = (second + self.seconds(6, 14)).max(self.stage.begins);
         self.at(edited, Act::Publish(name, spec.into()));

@@ -59,7 +59,7 @@ pub struct Rules {
     /// The gas of a new storage slot at the block.
     pub storage: StoragePrice,
     /// The announced editions, each with its start in Unix seconds: zero if that is unknown, or the first slot.
-    starts: [Option<(Edition, u64)>; 2],
+    starts: [Option<(Edition, u64)>; 3],
 }
 
 impl Default for Rules {
@@ -72,11 +72,14 @@ impl Rules {
     /// The rules for a chain whose network is not known: the newest edition's, whose operations cost more.
     #[must_use]
     pub fn usual(chain: u64) -> Self {
-        let network = config::rules(chain, "#: network.edition_2_from = 0\n#: network.edition_3_from = 0");
+        let network = config::rules(
+            chain,
+            "#: network.edition_2_from = 0\n#: network.edition_3_from = 0\n#: network.edition_4_from = 0",
+        );
         network.map_or(
             Self {
                 edition: Edition::NEWEST,
-                starts: [Some((Edition::NEWEST, 0)), None],
+                starts: [Some((Edition::NEWEST, 0)), None, None],
                 terms: Terms::default(),
                 attempt_every: 5,
                 pin_lag: 1,
@@ -91,7 +94,11 @@ impl Rules {
     pub fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
         let (edition, later) = (network.edition(slot.unwrap_or(Slot::MAX)), network.later());
         let start = |from| if slot.is_none() || from == 0 { 0 } else { network.schedule().start_seconds(from) };
-        let announced = [(Edition::Two, later.edition_2_from), (Edition::Three, later.edition_3_from)];
+        let announced = [
+            (Edition::Two, later.edition_2_from),
+            (Edition::Three, later.edition_3_from),
+            (Edition::Four, later.edition_4_from),
+        ];
         Self {
             edition,
             starts: announced.map(|(edition, from)| Some((edition, start(from?)))),

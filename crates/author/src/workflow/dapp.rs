@@ -15,7 +15,8 @@ pub(super) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
     let (contracts, rules) = (network.contracts, network.block.rules);
     let description = json!({
         "chainId": network.rpc.chain(),
-        "edition": rules.edition as u8 + 1,
+        // The fourth edition publishes like the third, and the released package refuses a higher number.
+        "edition": rules.edition.min(ditto_protocol::network::Edition::Three) as u8 + 1,
         "registry": contracts.registry,
         "validatorModule": contracts.validator_module,
         "entryPoint": contracts.entry_point,

@@ -485,7 +485,10 @@ mod tests {
     fn earlier_editions_refuse_state_crossings_and_calendars() {
         let crossing = format!("{BELOW}\nrearm_at = 1");
         for manifest in [with("state = true", "every = 1"), with("", &crossing), with("", "cron = \"0 9 L * *\"")] {
-            assert_eq!(Edition::ALL.map(|edition| check_edition(&manifest, edition).is_ok()), [false, false, true]);
+            assert_eq!(
+                Edition::ALL.map(|edition| check_edition(&manifest, edition).is_ok()),
+                [false, false, true, true]
+            );
         }
         assert_eq!(check_edition(&load(GOOD).unwrap(), Edition::One), Ok(()));
     }

@@ -67,9 +67,12 @@ pub fn validate(text: &str, chain: u64, schedule: SlotSchedule) -> Result<Announ
         return Err(error);
     }
     Extensions::lint(text)?;
-    let Later { edition_2_from, edition_3_from, .. } = announced.network.later();
-    if edition_3_from.is_some_and(|third| edition_2_from.is_none_or(|second| second > third)) {
-        return Err(refuse("network.edition_3_from".to_owned(), "it needs an `edition_2_from` at or before it"));
+    let Later { edition_2_from, edition_3_from, edition_4_from, .. } = announced.network.later();
+    for (number, before, from) in [(3, edition_2_from, edition_3_from), (4, edition_3_from, edition_4_from)] {
+        if from.is_some_and(|from| before.is_none_or(|before| before > from)) {
+            let cause = format!("it needs an `edition_{}_from` at or before it", number - 1);
+            return Err(refuse(format!("network.edition_{number}_from"), &cause));
+        }
     }
     for (table, slot) in tables(&announced.changes) {
         let rules = announced.network.at(slot);
@@ -286,6 +289,7 @@ mod tests {
             ("#: changes.9.chains.2.pin_lag_seconds = 2", "`changes.9.chains.2`"),
             ("#: changes.monday.ranks = 4", "`changes.monday`"),
             ("#: network.edition_3_from = 0", "needs an `edition_2_from`"),
+            ("#: network.edition_4_from = 0", "needs an `edition_3_from`"),
             ("#: not toml", "line 4"),
         ] {
             let error = with(line).unwrap_err().to_string();

@@ -16,7 +16,7 @@ mod published;
 mod running;
 mod store;
 mod sync;
-mod takeover;
+pub(crate) mod takeover;
 pub mod triggers;
 
 use std::collections::{HashMap, HashSet};

@@ -5,6 +5,20 @@ use super::due_slots::Pace;
 use super::options::Takeover;
 use super::triggers::Trigger;
 
+/// The Unix time after which a version's events count: its publication or the time that it took over, but not before
+/// its validity.
+#[must_use]
+pub fn events_start(workflow: &Workflow) -> u64 {
+    workflow.events_since().max(workflow.valid_after.saturating_sub(1))
+}
+
+/// As [`Workflow::takeover_from`], for a version that has used up its `count`. Its events wait for a higher one, but it
+/// has had no due times since.
+#[must_use]
+pub fn takeover_of_events(takeover: Takeover) -> Option<Takeover> {
+    takeover.events_since.is_some().then_some(Takeover { due_since: None, ..takeover })
+}
+
 impl Workflow {
     /// The option `takes_over` for this workflow, if it replaces a running one at Unix time `now`.
     ///
@@ -26,12 +40,12 @@ impl Workflow {
             let last = self.last_due_time(earliest, slot, schedule);
             last.filter(|last| old.last_due_time(earliest, slot, schedule) == Some(*last))
         };
-        // Nothing is owed for the time after a workflow's end.
-        let is_running = old.valid_until == 0 || now <= old.valid_until;
+        // Nothing is owed for the time outside a workflow's validity.
+        let is_running = old.valid_after <= now && (old.valid_until == 0 || now <= old.valid_until);
         let has_events = self.events().next().is_some() && old.events().next().is_some();
         let takeover = Takeover {
             due_since: due_since.map(|slot| schedule.start_seconds(slot)),
-            events_since: has_events.then(|| old.events_since()),
+            events_since: has_events.then(|| events_start(old)),
         };
         (is_running && takeover != Takeover::default()).then_some(takeover)
     }

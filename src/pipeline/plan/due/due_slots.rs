@@ -56,16 +56,7 @@ impl DueSlots {
     }
 }
 
-/// Whether a due time is attempted in a slot: first in its own slot, then after 1, 2, 4, … periods of `every` slots.
-/// All operators attempt it in the same slots, and hopeless attempts cost less and less.
-pub(super) fn is_attempt(due_slot: Slot, slot: Slot, every: u64) -> bool {
-    let Some(behind) = slot.checked_sub(due_slot) else { return false };
-    let periods = behind / every;
-    behind == 0
-        || (behind.is_multiple_of(every) && (periods.is_power_of_two() || periods.is_multiple_of(MAX_BACKOFF_PERIODS)))
-}
-
-/// As [`is_attempt`], in the third edition: once in each of the first 64 periods, then once in 64. The slot depends on the
+/// Whether a due time is attempted in a slot: in its own, then once in each of the first 64 periods, then once in 64. The slot depends on the
 /// workflow, so the retries of a burst use all slots.
 pub(super) fn is_staggered_attempt(workflow: WorkflowId, due_slot: Slot, slot: Slot, every: u64) -> bool {
     let Some(behind) = slot.checked_sub(due_slot) else { return false };
@@ -79,6 +70,7 @@ pub(super) fn is_staggered_attempt(workflow: WorkflowId, due_slot: Slot, slot: S
 mod tests {
     use proptest::prelude::*;
 
+    use super::super::earlier::is_attempt;
     use super::*;
     use ditto_workflow::registry::triggers::Trigger;
 

@@ -9,6 +9,7 @@ use ditto_workflow::registry::Workflow;
 
 use super::Occurrences;
 use crate::feeds::{Feeds, Inputs};
+use crate::pipeline::messages::SlotContext;
 
 /// A slot's proposals are judged until the middle of the next one, when the one after that may be planned already.
 const JUDGED_SLOTS: Slot = 2;
@@ -22,9 +23,10 @@ impl Occurrences {
     }
 
     /// Updates the store for a slot with these workflows.
-    pub(crate) fn follow_feeds<'a>(&self, workflows: impl Iterator<Item = &'a Arc<Workflow>>, slot: Slot) {
+    pub(crate) fn follow_feeds<'a>(&self, workflows: impl Iterator<Item = &'a Arc<Workflow>>, context: &SlotContext) {
+        let slot = context.slot;
         self.feeds.advance(self.feed_time(slot), self.feed_time(slot.saturating_sub(JUDGED_SLOTS)));
-        self.feeds.declare(workflows);
+        self.feeds.declare_for(workflows.map(|workflow| (&**workflow, context.payer(workflow))));
     }
 
     /// Stores the valid values of a proposed task, which may make its workflow due.

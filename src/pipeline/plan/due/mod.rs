@@ -5,18 +5,13 @@
 //! gets the same result, whenever it started and whatever it saw or missed. All remembered data could be read
 //! again.
 //!
-//! - Events count in the **window** of a slot: the blocks after the previous slot's pin, up to its own pin. When an occurrence is
-//!   carried over, its window is read again. Events that a reorganisation removed are then missing, and so is the occurrence.
-//! - A condition must hold at the pin of the occurrence's slot, and in a later attempt also at that attempt's pin.
-//! - A workflow with a limit may execute once in a **period** of as many slots as lie between two attempts. After that time none of
-//!   its operations can be in flight any more, so the module's spent occurrences are exactly the executed ones, and a limit is never
-//!   exceeded.
-//!
-//! If an endpoint does not answer, it is unknown whether an occurrence is due, and the operator abstains.
+//! `serial` has the usual rules, and `overlap` those for several operations in flight. `earlier` has the rules that
+//! later editions replaced. If an endpoint does not answer, it is unknown whether an occurrence is due, and the
+//! operator abstains.
 
 mod blocks;
-mod crossing;
 mod due_slots;
+mod earlier;
 mod events;
 mod executions;
 mod feeds;
@@ -29,21 +24,23 @@ mod timers;
 mod waiting;
 
 use std::collections::BTreeMap;
+use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
-use alloy::primitives::{Address, B256, Bytes, keccak256};
+use alloy::primitives::{Address, Bytes, keccak256};
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed};
 use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
-use ditto_protocol::task::{Occurrence, Region, WorkflowId};
-use ditto_runtime::stage::Deadline;
+use ditto_protocol::task::Occurrence;
 use ditto_sandbox::{Read, ReadAnswer};
 use tokio::sync::Semaphore;
 
 use crate::feeds::Feeds;
 use crate::observe::failures::{Failures, Work};
+use crate::pipeline::ending::{Ending, NotDue, Run, remember};
 pub use crate::pipeline::in_flight::InFlight;
 pub use crate::pipeline::messages::Events;
 use crate::pipeline::messages::SlotContext;
@@ -51,7 +48,7 @@ use blocks::Blocks;
 use ditto_workflow::reads::ReadCache;
 pub use ditto_workflow::registry::REVERTS;
 use ditto_workflow::registry::Workflow;
-use ditto_workflow::registry::triggers::{Condition, Limit, Span};
+use ditto_workflow::registry::triggers::{Condition, Span};
 use due_slots::DueSlots;
 use events::EventIndex;
 use executions::Executions;
@@ -66,6 +63,30 @@ use past::{Ended, Outcomes};
 #[error("a trigger could not be checked")]
 pub struct Unknown;
 
+/// Why a check ends without a due occurrence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stop {
+    NotDue(NotDue),
+    /// An earlier operation may still execute.
+    InFlight,
+    /// The endpoint does not answer a condition's call.
+    Condition,
+    /// It does not answer another read.
+    Unknown,
+}
+
+impl From<NotDue> for Stop {
+    fn from(why: NotDue) -> Self {
+        Self::NotDue(why)
+    }
+}
+
+impl From<Unknown> for Stop {
+    fn from(_: Unknown) -> Self {
+        Self::Unknown
+    }
+}
+
 /// An occurrence that is due, or may be.
 #[derive(Clone, Debug)]
 pub struct Candidate {
@@ -79,6 +100,13 @@ pub struct Candidate {
     pub events: Events,
     /// An earlier operation of its workflow may still execute, so this operator neither simulates nor rejects it.
     pub in_flight: bool,
+}
+
+impl Candidate {
+    pub(super) fn run(&self) -> Run {
+        let (workflow, follows_backlog) = (self.workflow.clone(), self.events.follows_backlog);
+        Run { workflow, occurrence: self.occurrence, due_slot: self.due_slot, follows_backlog, is_announced: false }
+    }
 }
 
 /// A checked occurrence; `None` when it is not due.
@@ -107,7 +135,9 @@ pub struct Occurrences {
     failures: Arc<Failures>,
     ended: Ended,
     feeds: Arc<Feeds>,
-    in_flight: Arc<InFlight>,
+    pub(super) in_flight: Arc<InFlight>,
+    /// Whether the module is known to log cursors.
+    logs_cursors: AtomicBool,
 }
 
 impl Occurrences {
@@ -152,6 +182,7 @@ impl Occurrences {
             ended: Ended::default(),
             feeds: Arc::default(),
             in_flight,
+            logs_cursors: AtomicBool::new(false),
         }
     }
 
@@ -186,48 +217,42 @@ impl Occurrences {
         }
     }
 
-    /// Records due times at which there was nothing to do, once the slot has begun.
-    pub(super) async fn record_empty_runs(&self, runs: Vec<(WorkflowId, Slot)>, context: &SlotContext) {
-        if !runs.is_empty() {
-            let in_flight = self.in_flight.clone();
-            let record =
-                async move { runs.into_iter().for_each(|(id, due_slot)| in_flight.record_empty_run(id, due_slot)) };
-            context.gate.pass(record).await;
-        }
-    }
-
-    /// Checks whether an occurrence is due. Without an answer by the slot's end, this is unknown.
+    /// Checks whether an occurrence is due, and records what later slots must know if it is not.
     pub async fn evaluate(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
-        if check.workflow.is_serial(context.edition) {
-            return self.evaluate_serial(check, context).await;
+        let decided = self.decide(&check, context).await;
+        if let Err(why) = decided {
+            remember(&self.in_flight, &check.run(), &Ending::NotDue(why), context).await;
         }
-        if context.edition.rules().suspends_after_reverts && self.is_suspended(&check.workflow, context).await {
-            return (check.occurrence, None);
-        }
-        let checked = context.end.within(self.check(&check, context)).await.unwrap_or(Err(Unknown));
-        self.count(&check, context.slot, checked.is_ok());
-        let TriggerCheck { occurrence, workflow, .. } = check;
-        if checked == Ok(None) && occurrence.slot == context.slot && workflow.events().next().is_some() {
-            self.sleep_without_events(&workflow, context).await;
-        }
-        let evidence = checked.transpose().map(|evidence| evidence.map(Arc::from));
-        let (due_slot, events, in_flight) = (occurrence.slot, Events::default(), false);
-        let candidate = |evidence| Candidate { occurrence, workflow, due_slot, evidence, events, in_flight };
-        (occurrence, evidence.map(candidate))
+        (check.occurrence, decided.ok())
     }
 
-    /// Counts a finished check.
-    fn count(&self, check: &TriggerCheck, slot: Slot, is_known: bool) {
-        self.failures.count(check.work(), slot, is_known.into(), (!is_known).into());
-        if !is_known {
-            metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
+    /// Checks whether an occurrence is due. Without an answer by the slot's end, its evidence is unknown.
+    pub(super) async fn decide(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, NotDue> {
+        let deciding = async {
+            match check.workflow.is_serial(context.edition) {
+                true => self.serial(check, context).await,
+                false => self.overlapping(check, context).await,
+            }
+        };
+        // Pinned, because each move of this future would add its size to the enclosing future.
+        let late = || if check.work() == Work::Conditions { Stop::Condition } else { Stop::Unknown };
+        let decided = context.end.within(pin!(deciding)).await.unwrap_or_else(|| Err(late()));
+        let is_known = !matches!(decided, Err(Stop::Unknown | Stop::Condition));
+        let (succeeded, failed) = (is_known.into(), (!is_known).into());
+        // An author can make a condition fail, and a sleeper's check needs few reads: neither shows whether due work can be done.
+        match matches!(decided, Err(Stop::Condition)) || context.hints.is_rechecked(check.workflow.id) {
+            true => self.failures.count_watched(check.work(), context.slot, succeeded, failed),
+            false => self.failures.count(check.work(), context.slot, succeeded, failed),
         }
-    }
-
-    /// Returns those carried-over occurrences that the target chain does not show as executed at this block.
-    /// Without an answer in time, this is unknown.
-    pub async fn unspent(&self, carried: Vec<Candidate>, block: B256, until: Deadline) -> Vec<Candidate> {
-        self.executions.bitmap.unspent(&carried, block, until).await
+        match decided {
+            Ok(due) => Ok(due),
+            Err(Stop::NotDue(why)) => Err(why),
+            Err(Stop::InFlight) => Ok(Candidate { in_flight: true, ..check.candidate(Err(Unknown)) }),
+            Err(Stop::Unknown | Stop::Condition) => {
+                metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
+                Ok(check.candidate(Err(Unknown)))
+            }
+        }
     }
 
     /// The occurrences to check for a workflow in a slot.
@@ -238,100 +263,7 @@ impl Occurrences {
         if workflow.is_serial(self.network.edition(slot)) {
             return self.serial_check(workflow, slot).into_iter().collect();
         }
-        let schedule = self.network.schedule();
-        let lag = self.pace(workflow).pin_lag;
-        let attempts = self.network.attempts_in(slot, workflow.events().next().is_some());
-        let check = |occurrence, spans: Vec<Span>| TriggerCheck {
-            occurrence,
-            workflow: workflow.clone(),
-            spans,
-            is_heavy: false,
-        };
-        let may = |span: &Span| workflow.may_be_due(*span, &schedule, lag);
-        if let Some(limit) = workflow.limit() {
-            // Most workflows with a count have used it up, and stay in the registry.
-            if !self.network.ends_period(workflow.id, slot) || self.executions.bitmap.are_used_up(workflow, limit) {
-                return Vec::new();
-            }
-            let periods = (0..attempts.max(1)).zip(self.network.periods(workflow.id, slot));
-            let spans = periods.map(|(_, period)| Span { first: *period.start(), last: *period.end() });
-            let spans: Vec<Span> = spans.filter(may).collect();
-            let due = !spans.is_empty() && workflow.is_open(slot, &schedule, lag);
-            let occurrence = Occurrence { workflow: workflow.id, slot };
-            return due.then(|| check(occurrence, spans)).into_iter().collect();
-        }
-        let one = |slot| (Occurrence { workflow: workflow.id, slot }, Span::of(slot));
-        let open = |occurrence| !self.in_flight.occurrence_is_over(occurrence);
-        let slots = std::iter::once(slot).chain(self.network.earlier_slots(slot, attempts));
-        let checks = slots.map(one).filter(|(occurrence, span)| may(span) && open(*occurrence));
-        checks.map(|(occurrence, span)| check(occurrence, vec![span])).collect()
-    }
-
-    async fn check(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Fired, Unknown> {
-        let Some(limit) = check.workflow.limit() else {
-            return match check.spans.as_slice() {
-                [span] => self.fired(&check.workflow, *span, context).await,
-                _ => Ok(None),
-            };
-        };
-        for span in &check.spans {
-            // The latest one decides: an execution that counts against an earlier one also counts against this one.
-            if let Some(evidence) = self.fired(&check.workflow, *span, context).await? {
-                let allowed = self.allowed(&check.workflow, limit, *span, context).await?;
-                return Ok(allowed.then_some(evidence));
-            }
-        }
-        Ok(None)
-    }
-
-    /// Whether a workflow's limit allows an execution for the triggers that fired in a span.
-    async fn allowed(
-        &self,
-        workflow: &Workflow,
-        limit: Limit,
-        span: Span,
-        context: &SlotContext,
-    ) -> Result<bool, Unknown> {
-        let schedule = self.network.schedule();
-        let (id, account, since) = (workflow.id, workflow.account, workflow.published_at);
-        let executed = self.executions.bitmap.of((id, Region::Whole), account, since, &schedule, context).await?;
-        let last = executed.recent.last().map(|execution| execution.slot);
-        let served = last.is_some_and(|last| last >= span.last);
-        let spent = limit.count != 0 && executed.count >= limit.count;
-        let after = |last| schedule.start_seconds(last).saturating_add(limit.interval_seconds);
-        let soon = last.is_some_and(|last| schedule.start_seconds(span.last) < after(last));
-        Ok(!served && !spent && !soon)
-    }
-
-    /// The result of the triggers that read a chain, for a span. Called after the others have fired. A trigger that
-    /// did not fire decides, even if others are unknown.
-    async fn fired(&self, workflow: &Workflow, span: Span, context: &SlotContext) -> Result<Fired, Unknown> {
-        let events = workflow.events().map(|(at, event)| async move {
-            let window = self.window(event.chain_id, span, context).await?;
-            let seen = logs::seen(&self.reads, event, at, window).await?;
-            Ok((!seen.is_empty()).then_some(seen))
-        });
-        let conditions = workflow
-            .conditions()
-            .map(|(at, condition)| async move { self.holds(condition, at, span.last, context).await });
-        let (events, conditions) =
-            tokio::join!(futures::future::join_all(events), futures::future::join_all(conditions));
-        all(events.into_iter().chain(conditions))
-    }
-
-    /// The blocks after the pin of the slot before a span, up to the pin of its last slot.
-    async fn window(&self, chain_id: u64, span: Span, context: &SlotContext) -> Result<logs::Window, Unknown> {
-        let Some(pin) = pin_of(context, chain_id) else { return Ok(logs::Window::default()) };
-        let (before, to) = tokio::try_join!(
-            async {
-                match span.first.checked_sub(1) {
-                    Some(slot) => self.blocks.at(pin, self.pin_times(chain_id).at(slot)).await,
-                    None => Ok(None),
-                }
-            },
-            self.blocks.at(pin, self.pin_times(chain_id).at(span.last)),
-        )?;
-        Ok(logs::Window { after: before.map(|block| block.number), to })
+        self.overlapping_checks(workflow, slot)
     }
 
     /// Whether a condition holds for an occurrence of a slot: at that slot's pin, and still at the present one's.
@@ -386,6 +318,23 @@ impl TriggerCheck {
     /// The due time that a serial workflow's check is about.
     pub(crate) fn due_slot(&self) -> Slot {
         self.spans.first().map_or(self.occurrence.slot, |span| span.last)
+    }
+
+    pub(super) fn run(&self) -> Run {
+        let (workflow, due_slot) = (self.workflow.clone(), self.due_slot());
+        Run { workflow, occurrence: self.occurrence, due_slot, follows_backlog: false, is_announced: false }
+    }
+
+    fn candidate(&self, evidence: Result<Vec<Observation>, Unknown>) -> Candidate {
+        let (workflow, due_slot, evidence) = (self.workflow.clone(), self.due_slot(), evidence.map(Arc::from));
+        Candidate {
+            occurrence: self.occurrence,
+            workflow,
+            due_slot,
+            evidence,
+            events: Events::default(),
+            in_flight: false,
+        }
     }
 
     /// The kind of reads that it depends on.

@@ -72,17 +72,17 @@ pub fn sort<T>(
     sorted.sort_unstable_by_key(|(_, key, _)| *key);
     if context.edition.rules().fair_order {
         // For each payer: its only workflow, unless it has several, and the turns that its cheap and its slow ones
-        // have used. Anybody may name a sponsor, so slow scripts must not delay its other workflows.
+        // have used. A sponsor's users may be strangers, so slow scripts must not delay the others.
         let mut payers: HashMap<Payer, (Option<u64>, [f64; 2])> = HashMap::new();
         for (workflow, ..) in sorted.iter().map(|(.., item)| describe(item)) {
-            let (only, _) = payers.entry(workflow.payer(context.edition)).or_insert((Some(workflow.id), [0.0; 2]));
+            let (only, _) = payers.entry(context.payer(workflow)).or_insert((Some(workflow.id), [0.0; 2]));
             *only = only.filter(|only| *only == workflow.id);
         }
         // On a full chain, processor time is not what payers compete for.
         let is_weighted = !context.room.is_scarce();
         for (turn, (position, _), item) in &mut sorted {
             let (workflow, _, takes_work) = describe(item);
-            let payer = workflow.payer(context.edition);
+            let payer = context.payer(workflow);
             let (only, used) = payers.entry(payer).or_default();
             // One draw for each payer: the best of many workflows' positions would always come first.
             let draw = if only.is_some() { position.fraction() } else { draw(payer, context) };

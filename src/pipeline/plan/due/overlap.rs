@@ -1,12 +1,24 @@
-//! Lets workflows with `overlap`, and those of the first edition, sleep while they have no events.
+//! The rules for workflows with `overlap`, and for all workflows in the first edition.
+//!
+//! - Events count in the **window** of a slot: the blocks after the previous slot's pin, up to its own pin. When an
+//!   occurrence is carried over, its window is read again. Events that a reorganisation removed are then missing.
+//! - A condition must hold at the pin of the occurrence's slot, and in a later attempt also at that attempt's pin.
+//! - A workflow with a limit may execute once in a **period** of as many slots as lie between two attempts. After that
+//!   none of its operations is in flight, so the module's spent occurrences are exactly the executed ones.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use alloy::primitives::B256;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, Region};
+use ditto_runtime::stage::Deadline;
 use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::{Limit, Span};
 
-use super::{Occurrences, Unknown, pin_of};
-use crate::pipeline::hints::Hint;
+use super::{Candidate, Fired, Occurrences, Stop, TriggerCheck, Unknown, all, logs, pin_of};
+use crate::observe::failures::Work;
+use crate::pipeline::ending::NotDue;
 use crate::pipeline::messages::SlotContext;
 
 /// Workflows that wait for the index at the same time: half of the checks in progress, so that due ones get through.
@@ -15,13 +27,134 @@ pub(super) const INDEXING: usize = 128;
 const WAIT_PERCENT: u64 = 20;
 
 impl Occurrences {
-    /// Tells the scheduler if a workflow can sleep until its next event.
-    pub(super) async fn sleep_without_events(&self, workflow: &Arc<Workflow>, context: &SlotContext) {
-        let Ok(_permit) = self.indexing.try_acquire() else { return };
-        let wait = Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT);
-        if tokio::time::timeout(wait, self.lacks_events(workflow, context)).await == Ok(Ok(true)) {
-            context.hints.add(workflow, Hint::NoEvents);
+    /// The occurrences to check in a slot: its own, and those that are carried over.
+    pub(super) fn overlapping_checks(&self, workflow: &Arc<Workflow>, slot: Slot) -> Vec<TriggerCheck> {
+        let schedule = self.network.schedule();
+        let lag = self.pace(workflow).pin_lag;
+        let attempts = self.network.attempts_in(slot, workflow.events().next().is_some());
+        let check = |occurrence, spans: Vec<Span>| TriggerCheck {
+            occurrence,
+            workflow: workflow.clone(),
+            spans,
+            is_heavy: false,
+        };
+        let may = |span: &Span| workflow.may_be_due(*span, &schedule, lag);
+        if let Some(limit) = workflow.limit() {
+            // Most workflows with a count have used it up, and stay in the registry.
+            if !self.network.ends_period(workflow.id, slot) || self.executions.bitmap.are_used_up(workflow, limit) {
+                return Vec::new();
+            }
+            let periods = (0..attempts.max(1)).zip(self.network.periods(workflow.id, slot));
+            let spans = periods.map(|(_, period)| Span { first: *period.start(), last: *period.end() });
+            let spans: Vec<Span> = spans.filter(may).collect();
+            let due = !spans.is_empty() && workflow.is_open(slot, &schedule, lag);
+            let occurrence = Occurrence { workflow: workflow.id, slot };
+            return due.then(|| check(occurrence, spans)).into_iter().collect();
         }
+        let one = |slot| (Occurrence { workflow: workflow.id, slot }, Span::of(slot));
+        let open = |occurrence| !self.in_flight.occurrence_is_over(occurrence);
+        let slots = std::iter::once(slot).chain(self.network.earlier_slots(slot, attempts));
+        let checks = slots.map(one).filter(|(occurrence, span)| may(span) && open(*occurrence));
+        checks.map(|(occurrence, span)| check(occurrence, vec![span])).collect()
+    }
+
+    async fn check(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Fired, Unknown> {
+        let Some(limit) = check.workflow.limit() else {
+            return match check.spans.as_slice() {
+                [span] => self.fired(&check.workflow, *span, context).await,
+                _ => Ok(None),
+            };
+        };
+        for span in &check.spans {
+            // The latest one decides: an execution that counts against an earlier one also counts against this one.
+            if let Some(evidence) = self.fired(&check.workflow, *span, context).await? {
+                let allowed = self.allowed(&check.workflow, limit, *span, context).await?;
+                return Ok(allowed.then_some(evidence));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether a workflow's limit allows an execution for the triggers that fired in a span.
+    async fn allowed(
+        &self,
+        workflow: &Workflow,
+        limit: Limit,
+        span: Span,
+        context: &SlotContext,
+    ) -> Result<bool, Unknown> {
+        let schedule = self.network.schedule();
+        let (id, account, since) = (workflow.id, workflow.account, workflow.published_at);
+        let executed = self.executions.bitmap.of((id, Region::Whole), account, since, &schedule, context).await?;
+        let last = executed.recent.last().map(|execution| execution.slot);
+        let served = last.is_some_and(|last| last >= span.last);
+        let spent = limit.count != 0 && executed.count >= limit.count;
+        let after = |last| schedule.start_seconds(last).saturating_add(limit.interval_seconds);
+        let soon = last.is_some_and(|last| schedule.start_seconds(span.last) < after(last));
+        Ok(!served && !spent && !soon)
+    }
+
+    /// The result of the triggers that read a chain, for a span. Called after the others have fired. A trigger that
+    /// did not fire decides, even if others are unknown.
+    async fn fired(&self, workflow: &Workflow, span: Span, context: &SlotContext) -> Result<Fired, Unknown> {
+        let events = workflow.events().map(|(at, event)| async move {
+            let window = self.window(event.chain_id, span, context).await?;
+            let seen = logs::seen(&self.reads, event, at, window).await?;
+            Ok((!seen.is_empty()).then_some(seen))
+        });
+        let conditions = workflow
+            .conditions()
+            .map(|(at, condition)| async move { self.holds(condition, at, span.last, context).await });
+        let (events, conditions) =
+            tokio::join!(futures::future::join_all(events), futures::future::join_all(conditions));
+        all(events.into_iter().chain(conditions))
+    }
+
+    /// The blocks after the pin of the slot before a span, up to the pin of its last slot.
+    async fn window(&self, chain_id: u64, span: Span, context: &SlotContext) -> Result<logs::Window, Unknown> {
+        let Some(pin) = pin_of(context, chain_id) else { return Ok(logs::Window::default()) };
+        let (before, to) = tokio::try_join!(
+            async {
+                match span.first.checked_sub(1) {
+                    Some(slot) => self.blocks.at(pin, self.pin_times(chain_id).at(slot)).await,
+                    None => Ok(None),
+                }
+            },
+            self.blocks.at(pin, self.pin_times(chain_id).at(span.last)),
+        )?;
+        Ok(logs::Window { after: before.map(|block| block.number), to })
+    }
+
+    /// Returns those carried-over occurrences that the target chain does not show as executed at this block.
+    /// Without an answer in time, this is unknown.
+    pub async fn unspent(&self, carried: Vec<Candidate>, block: B256, until: Deadline) -> Vec<Candidate> {
+        self.executions.bitmap.unspent(&carried, block, until).await
+    }
+
+    pub(super) async fn overlapping(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, Stop> {
+        let TriggerCheck { workflow, occurrence, .. } = check;
+        if context.edition.rules().suspends_after_reverts && self.is_suspended(workflow, context).await {
+            return Err(NotDue::Limited(None).into());
+        }
+        match self.check(check, context).await {
+            Ok(Some(evidence)) => Ok(Candidate { due_slot: occurrence.slot, ..check.candidate(Ok(evidence)) }),
+            Ok(None) if occurrence.slot == context.slot && self.may_sleep(workflow, context).await => {
+                Err(NotDue::NoEvents.into())
+            }
+            Ok(None) => Err(NotDue::Idle.into()),
+            Err(Unknown) => Err(if check.work() == Work::Conditions { Stop::Condition } else { Stop::Unknown }),
+        }
+    }
+
+    /// Whether a workflow can sleep until its next event.
+    async fn may_sleep(&self, workflow: &Arc<Workflow>, context: &SlotContext) -> bool {
+        let Some(_permit) = workflow.events().next().and_then(|_| self.indexing.try_acquire().ok()) else {
+            return false;
+        };
+        let wait = Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT);
+        // A timeout must not use up the rest of the slot, because the check's result would then be unknown.
+        let wait = context.end.remaining().map_or(wait, |left| wait.min(left / 2));
+        tokio::time::timeout(wait, self.lacks_events(workflow, context)).await == Ok(Ok(true))
     }
 
     /// Adds a workflow's triggers to the event index. Returns whether one of them has no event in any window that is still
@@ -36,9 +169,8 @@ impl Occurrences {
         }
         let triggers = workflow.events().map(|(at, event)| async move {
             let (pin, index) = pin_of(context, event.chain_id).zip(self.events.get(&event.chain_id)).ok_or(Unknown)?;
-            let before = self.blocks.at(pin, self.pin_times(pin.chain_id).at(oldest - 1)).await?;
-            let after = before.map_or(0, |block| block.number);
-            index.since(workflow, (at, event), (after, pin), 0).await.map_err(|_| Unknown)
+            let from = self.position_after(pin, self.pin_times(pin.chain_id).at(oldest - 1)).await?;
+            index.since(workflow, (at, event), (from, pin), 0).await.map_err(|_| Unknown)
         });
         Ok(futures::future::try_join_all(triggers).await?.iter().any(Vec::is_empty))
     }

@@ -7,18 +7,20 @@ use std::collections::{HashMap, HashSet};
 use std::pin::pin;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
 use ditto_chain::{LogEntry, LogFilter, OutcomeDecoder};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_protocol::userop::nonce_keys;
 use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 use parking_lot::Mutex;
 
 use super::executions::Execution;
 use super::{Occurrences, Unknown, pin_of};
+use crate::pipeline::cursor::Cursor;
 use crate::pipeline::messages::SlotContext;
 use ditto_runtime::eviction::keep_most;
 
@@ -36,7 +38,9 @@ pub(super) struct Past {
     pub(super) success: Option<Slot>,
     /// The slot of the last success that left no events to the next run.
     pub(super) whole: Option<Slot>,
-    /// The later successes that did leave events, in order.
+    /// The last success, which has the cursor.
+    pub(super) handled: Option<(Occurrence, Share)>,
+    /// The successes after [`Self::whole`], each of which left events, in order.
     pub(super) parts: Vec<Slot>,
     /// Number of later executions of this publication that reverted.
     pub(super) reverted: usize,
@@ -123,6 +127,7 @@ impl Occurrences {
                 None => self.succeeded(occurrence, workflow.account, context).await?,
             };
             if success {
+                past.handled = past.handled.or(Some((occurrence, share)));
                 if past.whole.is_none() {
                     match share.leaves_events() {
                         false => past.whole = Some(occurrence.slot),
@@ -174,34 +179,70 @@ impl Occurrences {
         if let Some(success) = self.outcomes.get(occurrence, context.slot) {
             return Ok(success);
         }
+        let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
+        let read = |log: &LogEntry| self.outcome_in(log, occurrence);
+        let success = self.find_log(occurrence, (self.entry_point, topics), read, context).await?;
+        self.outcomes.note(occurrence, success, context.slot);
+        Ok(success)
+    }
+
+    /// Whether an execution of a workflow or of its predecessors recorded a cursor, given a module that logs them.
+    pub(super) fn has_cursor(&self, workflow: &Workflow, execution: Occurrence) -> bool {
+        let mut versions = workflow.predecessors.iter().copied().chain([workflow.publication()]);
+        self.network.edition(execution.slot).rules().cursors
+            && versions.any(|version| version.id == execution.workflow && version.has_events && !version.overlap)
+    }
+
+    /// The cursor of such an execution.
+    pub(super) async fn cursor_of(
+        &self,
+        execution: Occurrence,
+        account: Address,
+        context: &SlotContext,
+    ) -> Result<Cursor, Unknown> {
+        if let Some(cursor) = self.executions.cursors.get(account, execution) {
+            return Ok(cursor);
+        }
+        let topics = vec![vec![CursorRecorded::SIGNATURE_HASH], vec![account.into_word()]];
+        let read = |log: &LogEntry| {
+            self.executions
+                .cursors
+                .note(&log.topics, &log.data)
+                .filter(|(of, _)| *of == execution)
+                .map(|(_, cursor)| cursor)
+        };
+        self.find_log(execution, (self.module, topics), read, context).await
+    }
+
+    /// Reads the first suitable log of a contract in the blocks in which an occurrence can have executed.
+    async fn find_log<T>(
+        &self,
+        occurrence: Occurrence,
+        (contract, topics): (Address, Vec<Vec<B256>>),
+        read: impl Fn(&LogEntry) -> Option<T>,
+        context: &SlotContext,
+    ) -> Result<T, Unknown> {
         let chain_id = self.network.target_chain;
         let pin = pin_of(context, chain_id).ok_or(Unknown)?;
         // An overlapping workflow's occurrence may have been carried over.
         let last_attempt = self.network.last_attempt(occurrence.slot);
         let (after, last) = tokio::try_join!(
-            self.blocks.at(pin, self.pin_times(chain_id).at(occurrence.slot)),
+            self.position_after(pin, self.pin_times(chain_id).at(occurrence.slot)),
             self.blocks.at(pin, self.network.valid_until(last_attempt)),
         )?;
-        let filter = LogFilter {
-            address: vec![self.entry_point],
-            topics: vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]],
-            from: after.map_or(0, |after| after.number.saturating_add(1)),
-            to: last.ok_or(Unknown)?.number,
-        };
+        let filter = LogFilter { address: vec![contract], topics, from: after.block, to: last.ok_or(Unknown)?.number };
         let anchor = BlockNumHash { number: pin.number, hash: pin.hash };
         let logs = self.node.logs(anchor, &filter).await.map_err(|error| {
             self.failures.explain("cannot read the result of an execution", &error);
             Unknown
         })?;
-        // The bit is set, so there was an event. Without one, the endpoint's answer is incomplete.
-        let success = logs.iter().find_map(|log| self.outcome_in(log, occurrence)).ok_or_else(|| {
+        // The module shows the execution, so there was a log. Without one, the endpoint's answer is incomplete.
+        logs.iter().find_map(read).ok_or_else(|| {
             let cause =
                 format!("the endpoint has no log for it in blocks {} to {}; is it pruned?", filter.from, filter.to);
             self.failures.explain("cannot read the result of an execution", &cause);
             Unknown
-        })?;
-        self.outcomes.note(occurrence, success, context.slot);
-        Ok(success)
+        })
     }
 
     /// The result in a log for an occurrence's operation. The first one in the workflow's lane belongs to it,

@@ -1,42 +1,29 @@
-//! Decides when a serial workflow (one operation in flight at a time) is due: the second edition's rule.
+//! Decides when a serial workflow (one operation in flight at a time) is due.
 //!
 //! A schedule defines *due times*; without one, every slot is a due time. At a due time the workflow acts if its
 //! events and conditions hold and its limit allows it. Missed due times are caught up on: the latest one stays open
 //! until the workflow succeeds or has nothing to do, or until it is too old. It is attempted in slots that all
-//! operators can compute ([`due_slots::is_attempt`]).
+//! operators can compute ([`due_slots::is_staggered_attempt`]).
 //!
 //! All operations of a workflow have an EntryPoint nonce that is read at the pin. So of the operations decided on
 //! the same state the chain accepts only one, whatever the operators remember: after a restart, with dishonest
 //! operators, and in a reorganisation.
 
-use std::pin::pin;
 use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
-use ditto_protocol::evidence::Observation;
 use ditto_protocol::task::Occurrence;
 
 use super::REVERTS;
-use super::crossing::Phase;
 use super::past::{EndReason, Past, SETTLED_SECONDS};
-use super::{Candidate, Checked, Fired, Occurrences, TriggerCheck, Unknown, all, due_slots, pin_of};
+use super::{Candidate, Fired, Occurrences, Stop, TriggerCheck, Unknown, all, due_slots, earlier, pin_of};
+use crate::pipeline::ending::NotDue;
 use crate::pipeline::hints::Hint;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Events, SlotContext};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::triggers::Span;
-
-/// Result of checking a due time.
-enum DueState {
-    /// The workflow is due, with this due time.
-    Due(Slot, Vec<Observation>, Events),
-    /// An earlier operation may still execute.
-    InFlight,
-    NotNow,
-    /// There is nothing to do for this due time, now or later.
-    Nothing,
-}
 
 impl Occurrences {
     /// The occurrence to check in a slot for a serial workflow: its last due time, if that is open and
@@ -72,7 +59,7 @@ impl Occurrences {
         let first = workflow.first_attempt(due_slot, &pace);
         let is_attempt = match self.network.edition(slot).rules().staggered_retries {
             true => due_slots::is_staggered_attempt(workflow.id, first, slot, every),
-            false => due_slots::is_attempt(first, slot, every),
+            false => earlier::is_attempt(first, slot, every),
         };
         // A record of this very slot may be the scheduler's, which full evaluation must be able to contradict.
         let recorded = due_slot + u64::from(due_slot == slot);
@@ -86,122 +73,97 @@ impl Occurrences {
         Pace { schedule: self.network.schedule(), attempt_every, pin_lag: pins.lag_of(workflow.published_at) }
     }
 
-    /// Checks whether a serial workflow is due. Without an answer by the slot's end, this is unknown.
-    pub(super) async fn evaluate_serial(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
-        let due_slot = check.due_slot();
-        // Pinned, because each move of this future would add its size to the enclosing future.
-        let state =
-            context.end.within(pin!(self.due_state(&check.workflow, due_slot, context))).await.unwrap_or(Err(Unknown));
-        self.count(&check, context.slot, state.is_ok());
-        let TriggerCheck { occurrence, workflow, .. } = check;
-        let (due_slot, evidence, events, in_flight) = match state {
-            Ok(DueState::Due(due_slot, evidence, events)) => {
-                let inputs = self.inputs(&workflow, context.slot);
-                (due_slot, Ok(evidence.into()), Events { inputs, ..events }, false)
+    /// Checks whether a serial workflow is due.
+    pub(super) async fn serial(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, Stop> {
+        let (workflow, due_slot) = (&check.workflow, check.due_slot());
+        let due = self.due(check, context).await.map_err(|stop| match stop {
+            Stop::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)
+                if self.follows_values(workflow, due_slot) =>
+            {
+                NotDue::ValuesWait.into()
             }
-            Ok(DueState::InFlight) => (due_slot, Err(Unknown), Events::default(), true),
-            Ok(DueState::NotNow) => return (occurrence, None),
-            Ok(DueState::Nothing) => {
-                // Without a schedule, the next slot is another due time.
-                if workflow.is_scheduled() && !self.follows_values(&workflow, due_slot) {
-                    self.record_empty_runs(vec![(workflow.id, due_slot)], context).await;
-                }
-                return (occurrence, None);
-            }
-            Err(Unknown) => (due_slot, Err(Unknown), Events::default(), false),
-        };
-        (occurrence, Some(Candidate { occurrence, workflow, due_slot, evidence, events, in_flight }))
+            stop => stop,
+        })?;
+        Ok(Candidate { events: Events { inputs: self.inputs(workflow, context.slot), ..due.events }, ..due })
     }
 
-    async fn due_state(
-        &self,
-        workflow: &Arc<Workflow>,
-        due_slot: Slot,
-        context: &SlotContext,
-    ) -> Result<DueState, Unknown> {
+    async fn due(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, Stop> {
+        let (workflow, due_slot, slot) = (&check.workflow, check.due_slot(), context.slot);
+        let require = |holds: bool, otherwise: NotDue| if holds { Ok(()) } else { Err(Stop::from(otherwise)) };
         // A chain that no operator reads never triggers anything, for all operators alike. A chain without new
         // blocks does not trigger anything yet.
-        if workflow.chains().any(|chain| !self.configs.contains_key(&chain)) {
-            return Ok(DueState::Nothing);
-        }
+        require(workflow.chains().all(|chain| self.configs.contains_key(&chain)), NotDue::Idle)?;
         if let Some(chain) = workflow.chains().find(|chain| pin_of(context, *chain).is_none()) {
             self.failures.explain("triggers wait for a chain", &format!("chain {chain} has no recent block"));
-            return Err(Unknown);
+            return Err(Stop::Condition);
         }
         // Most watchers are idle, and then their history does not matter.
-        let is_watcher = !workflow.is_scheduled() && workflow.events().next().is_none();
-        if is_watcher
-            && self.conditions(workflow, context).await == Ok(None)
-            && self.returned(workflow, context).await == Ok(None)
-        {
-            return Ok(DueState::Nothing);
+        if !workflow.is_scheduled() && workflow.events().next().is_none() {
+            let may_fire = self.conditions(workflow, context).await != Ok(None);
+            require(may_fire || self.returned(workflow, context).await != Ok(None), NotDue::Idle)?;
         }
-        let is_served = |slot| slot < context.slot && self.executions.served_in(workflow, slot, context).is_some();
-        if is_served(due_slot) || !self.has_new_values(workflow, context.slot, is_served) {
-            return Ok(DueState::NotNow);
-        }
+        let is_served = |since| since < slot && self.executions.served_in(workflow, since, context).is_some();
+        require(!is_served(due_slot) && self.has_new_values(workflow, slot, is_served), NotDue::Served)?;
         let past = self.past(workflow, context).await?;
-        if let Some(last) = past.last {
-            context.hints.add(workflow, Hint::Executed(last));
-        }
+        past.last.into_iter().for_each(|last| context.hints.add(workflow, Hint::Executed(last)));
         if let Some(why) = ended(workflow, &past) {
             let last = self.network.schedule().start_seconds(past.last.unwrap_or_default());
             self.ended.note(workflow.id, why, last, context.start_seconds);
-            context.hints.add(workflow, Hint::NotBefore(context.slot + SETTLED_SECONDS / self.network.slot_seconds));
-            return Ok(DueState::NotNow);
+            return Err(NotDue::Limited(Some(slot + SETTLED_SECONDS / self.network.slot_seconds)).into());
         }
-        if !self.has_new_values(workflow, context.slot, |first| past.whole >= Some(first)) {
-            return Ok(DueState::NotNow);
+        require(self.has_new_values(workflow, slot, |first| past.whole >= Some(first)), NotDue::Served)?;
+        let every = self.network.attempt_every_in(slot);
+        if is_in_flight(&self.in_flight, workflow.id, slot, past.last, every, context.room.is_scarce()) {
+            return Err(Stop::InFlight);
         }
-        let (every, is_scarce) = (self.network.attempt_every_in(context.slot), context.room.is_scarce());
-        if is_in_flight(&self.in_flight, workflow.id, context.slot, past.last, every, is_scarce) {
-            return Ok(DueState::InFlight);
-        }
+        // This closes nothing, because a reorganisation may reopen a served due time.
+        require(past.whole < Some(due_slot), NotDue::Served)?;
         // `interval` does not delay re-arming.
-        match self.phase(workflow, &past, context).await? {
-            Phase::Armed => {}
-            Phase::Returned(evidence) if past.whole < Some(due_slot) => {
-                return Ok(DueState::Due(due_slot, evidence, Events { rearms: true, ..Events::default() }));
+        if workflow.has_crossing() {
+            match (workflow.is_armed(past.success, past.whole), self.returned(workflow, context).await?) {
+                (true, None) => {}
+                (false, Some(evidence)) => {
+                    return Ok(Candidate {
+                        events: Events { rearms: true, ..Events::default() },
+                        ..check.candidate(Ok(evidence))
+                    });
+                }
+                (true, Some(_)) | (false, None) => return Err(NotDue::NoCrossing.into()),
             }
-            // A reorganisation may reopen a served due time.
-            _ if past.whole >= Some(due_slot) => return Ok(DueState::NotNow),
-            Phase::Idle | Phase::Returned(_) => return Ok(DueState::Nothing),
         }
         if !workflow.allows_in(context.edition, due_slot, past.whole, past.success, &self.pace(workflow)) {
-            if let Some((success, limit)) = past.success.zip(workflow.limit()) {
-                // The interval may count from a due time shortly before the success.
-                let slots = limit.interval_seconds / self.network.slot_seconds;
-                context.hints.add(workflow, Hint::NotBefore(success.saturating_add(slots).saturating_sub(every)));
-            }
-            return Ok(DueState::NotNow);
+            // The interval may count from a due time shortly before the success.
+            let slots = workflow.limit().unwrap_or_default().interval_seconds / self.network.slot_seconds;
+            let until = past.success.map(|success| success.saturating_add(slots).saturating_sub(every));
+            return Err(NotDue::Limited(until).into());
         }
-        let Some((seen, events)) = self.waiting(workflow, &past, context).await? else {
-            context.hints.add(workflow, Hint::NoEvents);
-            return Ok(DueState::Nothing);
-        };
-        let backlog = events.part || !past.parts.is_empty();
-        let due_slot = match workflow.is_scheduled() {
-            true => due_slot,
-            // Leftover events are old and need not wait.
-            false if backlog => context.slot,
-            false => self.emitted(&events, context).await?,
-        };
-        if !self.is_attempted(workflow, due_slot, context.slot) {
-            if !workflow.is_scheduled() && !backlog && self.in_flight.is_over(workflow.id, due_slot) {
-                context.hints.add(workflow, Hint::NoEvents);
-            }
-            return Ok(DueState::NotNow);
+        let (seen, events) = self.waiting(workflow, &past, context).await?.ok_or(NotDue::NoEvents)?;
+        // Leftover events are old and need not wait.
+        let is_of_events = !(workflow.is_scheduled() || events.part || events.follows_backlog);
+        let due_slot = if is_of_events { self.emitted(&events, context).await? } else { due_slot };
+        if !self.is_attempted(workflow, due_slot, slot) {
+            let is_over = is_of_events && self.in_flight.is_over(workflow.id, due_slot);
+            return Err(if is_over { NotDue::EventsIgnored } else { NotDue::BetweenAttempts }.into());
         }
-        let fired = all([Ok(Some(seen)), self.conditions(workflow, context).await].into_iter())?;
-        Ok(fired.map_or(DueState::Nothing, |evidence| DueState::Due(due_slot, evidence, events)))
+        let held = self.conditions(workflow, context).await?.ok_or(NotDue::Idle)?;
+        let evidence = all([Ok(Some(seen)), Ok(Some(held))].into_iter())?.unwrap_or_default();
+        Ok(Candidate { due_slot, events, ..check.candidate(Ok(evidence)) })
     }
 
     /// The result of a workflow's conditions at the slot's pins.
-    async fn conditions(&self, workflow: &Workflow, context: &SlotContext) -> Result<Fired, Unknown> {
+    async fn conditions(&self, workflow: &Workflow, context: &SlotContext) -> Result<Fired, Stop> {
         let conditions = workflow
             .conditions()
             .map(|(at, condition)| async move { self.holds(condition, at, context.slot, context).await });
-        all(futures::future::join_all(conditions).await.into_iter())
+        all(futures::future::join_all(conditions).await.into_iter()).map_err(|Unknown| Stop::Condition)
+    }
+
+    /// Evidence that the workflow has a crossing whose value is on the side that re-arms it.
+    async fn returned(&self, workflow: &Workflow, context: &SlotContext) -> Result<Fired, Stop> {
+        let Some(crossing) = workflow.crossing() else { return Ok(None) };
+        // Boxed, so that the checks of other workflows stay small.
+        let holds = Box::pin(self.holds(&crossing.rearm, crossing.trigger, context.slot, context));
+        holds.await.map_err(|Unknown| Stop::Condition)
     }
 
     /// The slot whose window contains the last of these events; without any, the present slot.

@@ -22,8 +22,10 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::config::WatchersConfig;
+use crate::load::visits::Visits;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::plan::Scheduler;
+use ditto_runtime::stage::Deadline;
 use ditto_workflow::reads::{ReadsConfig, SlotReads};
 use ditto_workflow::registry::triggers::{
     Comparison, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading, Trigger,
@@ -117,12 +119,21 @@ impl Bench {
         let scheduler = Scheduler::new(config, &network, contracts, reads.chains(), stats.clone());
         let occurrences =
             Occurrences::with_index(Arc::new(network), configs, reads.clone(), node, contracts, in_flight, index);
-        Operator { scheduler, stats, occurrences, reads, chain: self.chain.clone(), lag }
+        Operator {
+            scheduler,
+            visits: Visits::new(usize::MAX),
+            stats,
+            occurrences,
+            reads,
+            chain: self.chain.clone(),
+            lag,
+        }
     }
 }
 
 struct Operator {
     scheduler: Scheduler,
+    visits: Visits,
     stats: Arc<SlotStats>,
     occurrences: Occurrences,
     reads: Arc<ReadCache>,
@@ -157,7 +168,7 @@ impl Operator {
             scheduler.set(id, None);
         }
         workflows.iter().for_each(|workflow| scheduler.set(workflow.id, Some(workflow)));
-        scheduler.run(&self.occurrences, context, sender).await;
+        scheduler.run(&self.occurrences, &self.visits, context, sender).await;
         std::iter::from_fn(|| checks.try_recv().ok()).collect()
     }
 

@@ -14,38 +14,23 @@ use ditto_chain::bindings::EntryPoint::balanceOfCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::QueryId;
 use ditto_protocol::clock::Slot;
+use ditto_protocol::network::Edition;
+use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::watching::WATCH_SLOTS;
 
 use super::answer::Answer;
 use super::backlog::Backlog;
-use super::entry::{Entry, Reads, Skip};
+use super::entry::{Entry, Reads, Skip, State};
 use super::rotation::Rotation;
+use super::slot::{Now, Step};
 use crate::pipeline::hints::{Hint, Sleep};
-use crate::pipeline::messages::SlotContext;
-use crate::pipeline::plan::due::{Occurrences, TriggerCheck};
-use crate::pipeline::plan::funds::least_prefund;
 
 /// A recheck reads a sleeper's funds again after this many slots.
 const FUNDED_SLOTS: Slot = 1_800;
 /// A slot's proposals may be judged while this many later plans are made.
 const JUDGED_PLANS: u64 = 2;
-
-/// The slot that is being planned.
-#[derive(Clone, Copy)]
-pub(super) struct Now<'a> {
-    pub occurrences: &'a Occurrences,
-    pub context: &'a SlotContext,
-}
-
-/// The result of visits.
-#[derive(Default)]
-pub(super) struct Visited {
-    pub checks: Vec<TriggerCheck>,
-    /// The due times of sleepers, which must not be retried.
-    pub empty_runs: Vec<(WorkflowId, Slot)>,
-}
 
 pub(super) struct Agenda {
     /// The target chain, and Ditto's contracts there.
@@ -125,7 +110,7 @@ impl Agenda {
             return;
         }
         if let Some(mut old) = self.entries.remove(&id) {
-            self.unfunded.remove(&(old.funds, id));
+            self.unfunded.remove(&(old.funds(), id));
             self.with_feeds.remove(&id);
             self.rotation.count(old.workflow.account, -1);
             self.removed.insert((id, self.plan), old.workflow.clone());
@@ -144,15 +129,10 @@ impl Agenda {
         // A follower runs as a copy with its curator's code, which may change.
         let Some(entry) = self.entries.get_mut(&workflow.id) else { return };
         let is_own = Arc::ptr_eq(&entry.workflow, workflow);
-        let Now { occurrences, context } = now;
-        let may_sleep = is_of_last && is_own && occurrences.is_continuous(workflow, context.slot);
-        let is_soon = || {
-            occurrences
-                .next_check(workflow, context.slot, context)
-                .is_some_and(|next| next <= context.slot + WATCH_SLOTS)
-        };
+        let may_sleep = is_of_last && is_own && now.rules.is_continuous(workflow);
+        let is_soon = || now.rules.next_check(workflow, now.slot).is_some_and(|next| next <= now.slot + WATCH_SLOTS);
         match hint {
-            Hint::NoEvents if occurrences.follows_events(workflow) => {
+            Hint::NoEvents if now.rules.follows_events(workflow) => {
                 entry.quiet = may_sleep.then_some(NonZero::<Slot>::MAX)
             }
             Hint::NoCrossing if entry.watches_crossing(&self.reads) => {
@@ -160,8 +140,8 @@ impl Agenda {
             }
             Hint::NotBefore(until) => entry.quiet = NonZero::new(until).filter(|_| may_sleep),
             Hint::Executed(slot) => return entry.executed_in = entry.executed_in.max(slot),
-            Hint::IdleScript(reads) if is_own && depends_only_on_reads(workflow, context) && is_soon() => {
-                entry.watch_script(&mut self.reads, reads, workflow.payer(context.edition));
+            Hint::IdleScript(reads) if is_own && depends_only_on_reads(workflow, now.edition) && is_soon() => {
+                entry.watch_script(&mut self.reads, reads, now.rules.payer(workflow));
                 entry.is_doubtful |= entry.funded_in.is_none();
             }
             Hint::Doubtful => entry.is_doubtful = true,
@@ -173,46 +153,50 @@ impl Agenda {
     }
 
     /// Begins a plan: wakes the workflows whose time has come, and `most` of the rotation.
-    pub(super) fn begin(&mut self, Now { occurrences, context }: Now<'_>, is_repeated: bool, most: usize) {
+    pub(super) fn begin(&mut self, now: Now<'_>, is_repeated: bool, most: usize) -> Step {
         self.plan += 1;
+        let mut step = Step::default();
         for ((id, _), workflow) in self.removed.extract_if(.., |(_, plan), _| plan + JUDGED_PLANS < self.plan) {
             // A reorganisation may have undone its cancellation.
             if !self.entries.get(&id).is_some_and(|entry| Arc::ptr_eq(&entry.workflow, &workflow)) {
-                occurrences.forget_events(&workflow);
+                step.unsubscribe.push(workflow);
             }
         }
-        self.reads.watched.begin(context.slot);
+        self.reads.watched.begin(now.slot);
         self.woken.extend(std::mem::take(&mut self.visited).into_iter().filter(|_| is_repeated));
-        let later = self.timers.split_off(&(context.slot + 1));
+        let later = self.timers.split_off(&(now.slot + 1));
         for (slot, ids) in std::mem::replace(&mut self.timers, later) {
             for id in ids {
                 let Some(entry) = self.entries.get_mut(&id).filter(|entry| entry.timer == NonZero::new(slot)) else {
                     continue;
                 };
                 entry.timer = None;
-                if entry.was_awake { &mut self.added } else { &mut self.woken }.push(id);
+                if entry.state == State::Awake { &mut self.added } else { &mut self.woken }.push(id);
             }
         }
         for id in std::mem::take(&mut self.added) {
             let Some(Entry { workflow, evaluated_in, .. }) = self.entries.get(&id).map(Box::as_ref) else { continue };
-            if *evaluated_in == 0 && sleeps_on_events(workflow, context) {
+            if *evaluated_in == 0 && sleeps_on_events(workflow, now.edition, now.pins) {
                 self.backlog.push_new(id);
                 continue;
             }
             // Others would miss a due time or a retry.
-            let may_wait =
-                depends_only_on_reads(workflow, context) && occurrences.is_continuous(workflow, context.slot);
+            let may_wait = depends_only_on_reads(workflow, now.edition) && now.rules.is_continuous(workflow);
             if may_wait { self.rotation.push(workflow) } else { self.woken.push(id) }
         }
+        self.woken.extend(self.rotation.take(now.slot, most));
+        self.woken.extend(self.unfunded.split_off(&(now.prefund.saturating_to(), 0)).into_iter().map(|(_, id)| id));
+        step
+    }
+
+    /// Starts as many searches of the backlog as `allowed` returns for the numbers of started and unfinished ones.
+    pub(super) fn search(&mut self, now: Now<'_>, allowed: impl FnOnce(usize, usize) -> usize) {
         let is_unfinished = |entry: &Entry| {
-            let is_awake = entry.is_waiting || (entry.was_awake && entry.quiet.is_none());
-            is_awake && !occurrences.follows_events(&entry.workflow)
+            let is_awake = entry.state == State::Waiting || (entry.state == State::Awake && entry.quiet.is_none());
+            is_awake && !now.rules.follows_events(&entry.workflow)
         };
-        self.woken.extend(self.backlog.next_part(|id| self.entries.get(&id).is_some_and(|entry| is_unfinished(entry))));
-        self.woken.extend(self.rotation.take(context.slot, most));
-        self.woken.extend(
-            self.unfunded.split_off(&(least_prefund(context).saturating_to(), 0)).into_iter().map(|(_, id)| id),
-        );
+        let is_unfinished = |id| self.entries.get(&id).is_some_and(|entry| is_unfinished(entry));
+        self.woken.extend(self.backlog.next_part(is_unfinished, allowed));
     }
 
     /// Wakes workflows whose evaluation may now have another result.
@@ -279,18 +263,17 @@ impl Agenda {
     }
 
     /// Visits the woken workflows.
-    pub(super) fn visit(&mut self, now: Now<'_>) -> Visited {
-        let (mut woken, mut visited) = (std::mem::take(&mut self.woken), Visited::default());
+    pub(super) fn visit(&mut self, now: Now<'_>) -> Step {
+        let (mut woken, mut step) = (std::mem::take(&mut self.woken), Step::default());
         woken.sort_unstable();
         woken.dedup();
-        woken.iter().for_each(|id| _ = self.visit_one(*id, now, &mut visited));
-        visited
+        woken.iter().for_each(|id| _ = self.visit_one(*id, now, &mut step));
+        step
     }
 
     /// The checks of the next `count` workflows, as far as they sleep. Call it when all changes are known.
-    pub(super) fn recheck(&mut self, count: usize, now: Now<'_>) -> Visited {
-        let Now { occurrences, context } = now;
-        let mut visited = Visited::default();
+    pub(super) fn recheck(&mut self, count: usize, now: Now<'_>) -> Step {
+        let mut step = Step::default();
         let next = self.entries.range(self.rechecked.saturating_add(1)..).chain(self.entries.range(..=self.rechecked));
         let ids: Vec<WorkflowId> = next.take(count).map(|(id, _)| *id).collect();
         for id in ids {
@@ -298,81 +281,86 @@ impl Agenda {
             if self.rotation.contains(id) || self.backlog.contains(id) {
                 continue;
             }
-            let before = visited.checks.len();
-            let skip = self.visit_one(id, now, &mut visited);
+            let before = step.checks.len();
+            let skip = self.visit_one(id, now, &mut step);
             let Some(entry) = self.entries.get_mut(&id) else { continue };
             // A feed's value may have arrived since the last visit.
-            if visited.checks.len() > before && !entry.workflow.uses_feeds() {
+            if step.checks.len() > before && !entry.workflow.uses_feeds() {
                 // Nothing woke it, although it had no reason to sleep.
-                context.hints.expect(id, Sleep::Trigger);
+                step.sleepers.push((id, Sleep::Trigger));
             } else if let Some(Skip::Asleep(sleep)) = skip {
-                context.hints.expect(id, sleep);
+                step.sleepers.push((id, sleep));
                 let is_heavy = entry.has_heavy_condition(&self.reads);
-                let checks = occurrences.open_checks(&entry.workflow, context);
-                visited.checks.extend(checks.into_iter().map(|check| check.weighted(is_heavy)));
-                if entry.funded_in.is_some_and(|slot| slot.get() + FUNDED_SLOTS < context.slot) {
+                let checks = now.rules.checks(&entry.workflow);
+                step.checks.extend(checks.into_iter().map(|check| check.weighted(is_heavy)));
+                if entry.funded_in.is_some_and(|slot| slot.get() + FUNDED_SLOTS < now.slot) {
                     entry.is_doubtful = true;
                     self.woken.push(id);
                 }
             }
         }
-        visited
+        step
     }
 
     /// Visits a workflow, and returns why its checks were skipped.
-    fn visit_one(&mut self, id: WorkflowId, now: Now<'_>, visited: &mut Visited) -> Option<Skip> {
-        let Now { occurrences, context } = now;
+    fn visit_one(&mut self, id: WorkflowId, now: Now<'_>, step: &mut Step) -> Option<Skip> {
         let entry = self.entries.get_mut(&id).filter(|entry| entry.evaluated_in != self.plan)?;
         self.visited.push(id);
-        self.unfunded.remove(&(entry.funds, id));
-        let checks = occurrences.open_checks(&entry.workflow, context);
-        let mut timer = occurrences.next_check(&entry.workflow, context.slot + 1, context);
+        self.unfunded.remove(&(entry.funds(), id));
+        let checks = now.rules.checks(&entry.workflow);
+        let mut timer = now.rules.next_check(&entry.workflow, now.slot + 1);
         let mut skip = None;
         if !checks.is_empty() {
             skip = may_act(entry, &mut self.reads, self.target, now).err().or_else(|| {
-                let searches =
-                    sleeps_on_events(&entry.workflow, context) && !occurrences.follows_events(&entry.workflow);
+                let searches = sleeps_on_events(&entry.workflow, now.edition, now.pins)
+                    && !now.rules.follows_events(&entry.workflow);
                 (searches && !self.backlog.admits(id)).then_some(Skip::Queued)
             });
         }
-        entry.is_waiting = matches!(skip, Some(Skip::Waits(_)));
-        entry.was_awake = skip.is_none() && !checks.is_empty();
-        if matches!(skip, Some(Skip::NoSession | Skip::Paused(_) | Skip::Unfunded))
+        entry.state = match skip {
+            None if checks.is_empty() => State::Timer,
+            None => State::Awake,
+            Some(Skip::Waits(_)) => State::Waiting,
+            Some(Skip::Queued) => State::Queued,
+            Some(Skip::Unfunded(funds)) => State::Unfunded(funds),
+            Some(Skip::Asleep(_) | Skip::NoSession | Skip::Paused(_)) => State::Asleep,
+        };
+        if matches!(skip, Some(Skip::NoSession | Skip::Paused(_) | Skip::Unfunded(_)))
             || (checks.is_empty() && timer.is_none())
         {
-            occurrences.forget_events(&entry.workflow);
+            step.unsubscribe.push(entry.workflow.clone());
             entry.quiet = None;
         }
         match skip {
-            None if entry.was_awake => {
+            None if entry.state == State::Awake => {
                 entry.evaluated_in = self.plan;
                 let is_heavy = entry.has_heavy_condition(&self.reads);
-                visited.checks.extend(checks.into_iter().map(|check| check.weighted(is_heavy)));
+                step.checks.extend(checks.into_iter().map(|check| check.weighted(is_heavy)));
             }
-            None if timer.is_none_or(|next| next > context.slot + WATCH_SLOTS) => entry.release(&mut self.reads),
+            None if timer.is_none_or(|next| next > now.slot + WATCH_SLOTS) => entry.release(&mut self.reads),
             None => {}
             Some(Skip::Queued) => timer = None,
             Some(Skip::Waits(query)) => {
                 self.waiting.insert((query, id));
                 timer = None;
             }
-            Some(Skip::Asleep(_)) if occurrences.is_continuous(&entry.workflow, context.slot) => {
+            Some(Skip::Asleep(_)) if now.rules.is_continuous(&entry.workflow) => {
                 timer = entry.quiet.map(NonZero::get).filter(|until| *until != Slot::MAX);
             }
-            Some(Skip::Asleep(_)) => visited.empty_runs.extend(checks.iter().map(|check| (id, check.due_slot()))),
+            Some(Skip::Asleep(_)) => step.empty_runs.extend(checks.iter().map(|check| (id, check.due_slot()))),
             Some(Skip::Paused(until)) => {
                 entry.release_triggers(&mut self.reads);
-                timer = Some(occurrences.slot_from(&entry.workflow, until));
+                timer = Some(now.rules.slot_from(&entry.workflow, until));
             }
-            Some(Skip::NoSession | Skip::Unfunded) => {
-                self.unfunded.extend((skip == Some(Skip::Unfunded)).then_some((entry.funds, id)));
+            Some(Skip::NoSession | Skip::Unfunded(_)) => {
+                self.unfunded.extend((skip != Some(Skip::NoSession)).then_some((entry.funds(), id)));
                 entry.release_triggers(&mut self.reads);
                 timer = None;
             }
         }
         if skip.is_some() {
             // Its reads are released then.
-            timer = timer.into_iter().chain(occurrences.expiry(&entry.workflow, context)).min();
+            timer = timer.into_iter().chain(now.rules.expiry(&entry.workflow)).min();
         }
         set_timer(&mut self.timers, entry, timer);
         skip
@@ -394,39 +382,38 @@ fn set_timer(timers: &mut BTreeMap<Slot, BTreeSet<WorkflowId>>, entry: &mut Entr
 
 /// Looks for a reason not to evaluate a workflow, from the cheapest to the most expensive.
 fn may_act(entry: &mut Entry, reads: &mut Reads, target: (u64, ContractsConfig), now: Now<'_>) -> Result<(), Skip> {
-    let Now { occurrences, context } = now;
     let workflow = &entry.workflow;
-    let has_pins = has_pins(workflow, context);
+    let has_pins = has_pins(workflow, now.pins);
     // Other schedules must record their due times at which there was nothing to do, with or without funds.
-    let needs_funds = occurrences.is_continuous(workflow, context.slot);
-    if entry.is_doubtful && needs_funds && context.edition.rules().checks_funds {
-        entry.check_funding(reads, target, least_prefund(context), context)?;
+    let needs_funds = now.rules.is_continuous(workflow);
+    if entry.is_doubtful && needs_funds && now.edition.rules().checks_funds {
+        entry.check_funding(reads, target, now)?;
     }
     if entry.never_sleeps || !has_pins {
         return Ok(());
     }
-    entry.quiet = entry.quiet.filter(|until| context.slot < until.get());
+    entry.quiet = entry.quiet.filter(|until| now.slot < until.get());
     if entry.quiet.is_some() {
         return Err(Skip::Asleep(Sleep::Trigger));
     }
-    if entry.may_rearm(reads, target, context)? {
+    if entry.may_rearm(reads, target, now)? {
         return Ok(());
     }
-    entry.check_conditions(reads, context)?;
+    entry.check_conditions(reads, now)?;
     entry.check_script(reads)
 }
 
 /// Whether a run that returns nothing has no other input than its reads, and no effect.
-pub(crate) fn depends_only_on_reads(workflow: &Workflow, context: &SlotContext) -> bool {
-    workflow.is_serial(context.edition) && workflow.events().next().is_none() && !workflow.uses_feeds()
+pub(crate) fn depends_only_on_reads(workflow: &Workflow, edition: Edition) -> bool {
+    workflow.is_serial(edition) && workflow.events().next().is_none() && !workflow.uses_feeds()
 }
 
 /// Whether only events make a workflow due, and the event index can follow them.
-pub(crate) fn sleeps_on_events(workflow: &Workflow, context: &SlotContext) -> bool {
+pub(crate) fn sleeps_on_events(workflow: &Workflow, edition: Edition, pins: &[Pin]) -> bool {
     let has_only_events = workflow.events().next().is_some() && !workflow.is_scheduled();
-    has_only_events && workflow.is_serial(context.edition) && has_pins(workflow, context)
+    has_only_events && workflow.is_serial(edition) && has_pins(workflow, pins)
 }
 
-fn has_pins(workflow: &Workflow, context: &SlotContext) -> bool {
-    workflow.chains().all(|chain| context.pins.iter().any(|pin| pin.chain_id == chain))
+fn has_pins(workflow: &Workflow, pins: &[Pin]) -> bool {
+    workflow.chains().all(|chain| pins.iter().any(|pin| pin.chain_id == chain))
 }

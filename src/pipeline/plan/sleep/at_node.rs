@@ -51,7 +51,7 @@ async fn lacks_gas(pin: Pin, job: &Job, pass: &Pass<'_>) -> bool {
 }
 
 async fn read(pin: Pin, job: Job, pass: &Pass<'_>) -> (Job, Option<Answer>) {
-    let answer = Answer::remote(&job.query, pass.now.context.reads.read(pin.chain_id, read_of(&job.query)).await);
+    let answer = Answer::remote(&job.query, pass.slot.context.reads.read(pin.chain_id, read_of(&job.query)).await);
     (job, Some(answer))
 }
 
@@ -68,7 +68,7 @@ async fn poll<F: Future<Output = (Job, Option<Answer>)>>(
     let (optional, mut jobs) = (jobs.len().saturating_sub(concurrent), jobs.into_iter());
     let in_time = std::iter::from_fn(|| if until.expired() && jobs.len() <= optional { None } else { jobs.next() });
     let mut answers = futures::stream::iter(in_time).map(ask).buffer_unordered(concurrent).ready_chunks(concurrent);
-    while let Some(answers) = answers.next().await.filter(|_| !pass.now.context.gate.is_void()) {
+    while let Some(answers) = answers.next().await.filter(|_| !pass.slot.context.gate.is_void()) {
         for (job, answer) in answers {
             pass.unanswered.fetch_sub(usize::from(answer != Some(Answer::Unknown)), Ordering::Relaxed);
             match answer {

@@ -4,27 +4,19 @@ use std::collections::{HashMap, HashSet, VecDeque};
 
 use ditto_protocol::task::WorkflowId;
 
-/// The first part. Later ones grow by a quarter while they finish within a slot, and otherwise shrink by half.
-const FIRST_PART: usize = 256;
-/// This many start in every slot, even if earlier ones do not finish.
-const LEAST_PART: usize = 16;
+use crate::load::visits::FIRST_SEARCHES;
+
 /// Slots for which an unfinished search holds back others. Some never finish, for example with too many events.
 const COUNTED_SLOTS: u8 = 8;
 
+#[derive(Default)]
 pub(super) struct Backlog {
     queue: VecDeque<WorkflowId>,
     queued: HashSet<WorkflowId>,
     /// With the number of slots since their start.
     started: HashMap<WorkflowId, u8>,
-    part: usize,
     /// The searches of this slot that did not wait in the queue.
     unqueued: usize,
-}
-
-impl Default for Backlog {
-    fn default() -> Self {
-        Self { queue: VecDeque::new(), queued: HashSet::new(), started: HashMap::new(), part: FIRST_PART, unqueued: 0 }
-    }
 }
 
 impl Backlog {
@@ -50,26 +42,25 @@ impl Backlog {
             return true;
         }
         self.unqueued += 1;
-        if self.unqueued > FIRST_PART && self.queued.insert(id) {
+        if self.unqueued > FIRST_SEARCHES && self.queued.insert(id) {
             self.queue.push_back(id);
         }
-        self.unqueued <= FIRST_PART
+        self.unqueued <= FIRST_SEARCHES
     }
 
-    /// The workflows that start in this slot.
-    pub(super) fn next_part(&mut self, is_unfinished: impl Fn(WorkflowId) -> bool) -> Vec<WorkflowId> {
+    /// The workflows that start in this slot: as many as `allowed` returns for the started and the unfinished searches.
+    pub(super) fn next_part(
+        &mut self,
+        is_unfinished: impl Fn(WorkflowId) -> bool,
+        allowed: impl FnOnce(usize, usize) -> usize,
+    ) -> Vec<WorkflowId> {
         self.unqueued = 0;
-        let was_full = self.started.len() >= self.part;
+        let started = self.started.len();
         self.started.retain(|id, slots| {
             *slots += 1;
             *slots <= COUNTED_SLOTS && is_unfinished(*id)
         });
-        let unfinished = self.started.len();
-        if was_full {
-            self.part =
-                if unfinished > self.part / 8 { self.part / 2 } else { self.part + self.part / 4 }.max(LEAST_PART);
-        }
-        let count = self.part.saturating_sub(unfinished).max(LEAST_PART).min(self.queue.len());
+        let count = allowed(started, self.started.len()).min(self.queue.len());
         let part: Vec<_> = self.queue.drain(..count).filter(|id| self.queued.remove(id)).collect();
         self.started.extend(part.iter().map(|id| (*id, 0)));
         part
@@ -79,6 +70,15 @@ impl Backlog {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::load::visits::Visits;
+
+    fn next_part(
+        backlog: &mut Backlog,
+        visits: &Visits,
+        is_unfinished: impl Fn(WorkflowId) -> bool,
+    ) -> Vec<WorkflowId> {
+        backlog.next_part(is_unfinished, |started, unfinished| visits.searches(started, unfinished))
+    }
 
     fn backlog(count: WorkflowId) -> Backlog {
         let mut backlog = Backlog::default();
@@ -88,22 +88,23 @@ mod tests {
 
     #[test]
     fn parts_grow_while_they_finish_and_never_stop() {
-        let mut backlog = backlog(10_000);
-        let sizes = [false, false, false, true, true, false].map(|is_stuck| backlog.next_part(|_| is_stuck).len());
+        let (mut backlog, visits) = (backlog(10_000), Visits::new(1));
+        let sizes = [false, false, false, true, true, false]
+            .map(|is_stuck| next_part(&mut backlog, &visits, |_| is_stuck).len());
         assert_eq!(sizes, [256, 320, 400, 16, 16, 125]);
     }
 
     #[test]
     fn searches_that_never_finish_slow_the_others_only_for_a_while() {
-        let mut backlog = backlog(100_000);
-        assert_eq!((0..50).map(|_| backlog.next_part(|id| id >= 99_900).len()).sum::<usize>(), 100_000);
+        let (mut backlog, visits) = (backlog(100_000), Visits::new(1));
+        assert_eq!((0..50).map(|_| next_part(&mut backlog, &visits, |id| id >= 99_900).len()).sum::<usize>(), 100_000);
     }
 
     #[test]
     fn a_new_workflow_comes_first_and_a_repeated_search_last() {
         let mut backlog = backlog(2);
-        assert_eq!((100..358).chain([357]).filter(|id| backlog.admits(*id)).count(), FIRST_PART);
+        assert_eq!((100..358).chain([357]).filter(|id| backlog.admits(*id)).count(), FIRST_SEARCHES);
         backlog.push_new(2);
-        assert_eq!(backlog.next_part(|_| false), [2, 1, 0, 356, 357]);
+        assert_eq!(next_part(&mut backlog, &Visits::new(1), |_| false), [2, 1, 0, 356, 357]);
     }
 }

@@ -19,10 +19,10 @@ use ditto_workflow::registry::triggers::Condition;
 use ditto_workflow::watching::{call, query_of};
 
 use super::answer::Answer;
+use super::slot::Now;
 use super::subscribers::Subscribers;
 use super::watched::Watched;
 use crate::pipeline::hints::Sleep;
-use crate::pipeline::messages::SlotContext;
 
 /// The watched reads, and the workflows that depend on them.
 #[derive(Default)]
@@ -39,12 +39,29 @@ pub(super) enum Skip {
     NoSession,
     /// Its session opens at this second.
     Paused(u64),
-    /// Its payer cannot pay for an operation.
-    Unfunded,
+    /// Its payer has only this many wei, which do not cover an operation.
+    Unfunded(u64),
     /// This read has no current answer yet.
     Waits(QueryId),
     /// Its event triggers wait for their turn to search the past.
     Queued,
+}
+
+/// What the last visit made of a workflow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum State {
+    /// It has no check before its timer.
+    Timer,
+    /// It has no work until a read's answer changes, an event arrives or its timer expires.
+    Asleep,
+    /// The same, or until this many wei of its payer cover an operation.
+    Unfunded(u64),
+    /// It lacks a read's answer.
+    Waiting,
+    /// It is in the backlog of searches.
+    Queued,
+    /// It was evaluated.
+    Awake,
 }
 
 /// The reads that a workflow depends on.
@@ -75,8 +92,7 @@ pub(super) struct Entry {
     pub timer: Option<NonZero<Slot>>,
     /// The number of the last plan in which it was evaluated.
     pub evaluated_in: u64,
-    /// Whether its last visit led to an evaluation.
-    pub was_awake: bool,
+    pub state: State,
     /// Its last evaluation showed that it is not due before this slot, unless it is woken.
     pub quiet: Option<NonZero<Slot>>,
     /// The slot of the last execution that an evaluation has seen, or 0.
@@ -85,10 +101,6 @@ pub(super) struct Entry {
     pub is_doubtful: bool,
     /// The slot in which they last sufficed.
     pub funded_in: Option<NonZero<Slot>>,
-    /// Its payer's wei when they last did not suffice.
-    pub funds: u64,
-    /// Its last visit lacked a read's answer.
-    pub is_waiting: bool,
     /// It once slept wrongly.
     pub never_sleeps: bool,
     on: Dependencies,
@@ -103,27 +115,29 @@ impl Entry {
             workflow,
             timer: None,
             evaluated_in: 0,
-            was_awake: false,
+            state: State::Timer,
             quiet: None,
             executed_in: 0,
             is_doubtful,
             funded_in: None,
-            funds: 0,
-            is_waiting: false,
             never_sleeps: false,
             on,
         }
     }
 
-    /// Checks the session, and that the payer has `least` wei. A failed read does not count against the workflow.
+    /// Its payer's wei, if they do not suffice.
+    pub(super) fn funds(&self) -> u64 {
+        if let State::Unfunded(funds) = self.state { funds } else { 0 }
+    }
+
+    /// Checks the session, and that the payer can pay for an operation. A failed read does not count against the workflow.
     pub(super) fn check_funding(
         &mut self,
         reads: &mut Reads,
         (chain, contracts): (u64, ContractsConfig),
-        least: U256,
-        context: &SlotContext,
+        now: Now<'_>,
     ) -> Result<(), Skip> {
-        let payer = self.workflow.payer(context.edition);
+        let (payer, owner, least) = (self.workflow.payer(now.edition), now.rules.payer(&self.workflow), now.prefund);
         if self.on.funding.is_empty() {
             let (Payer::Account(account) | Payer::Paymaster(account)) = payer;
             let session = sessionOfCall { account: self.workflow.account, sessionKey: self.workflow.session_key };
@@ -132,7 +146,7 @@ impl Entry {
                 Some(call(contracts.entry_point, balanceOfCall { account }.abi_encode().into())),
                 matches!(payer, Payer::Account(_)).then_some(Query::Balance(account)),
             ];
-            let ids = queries.into_iter().flatten().map(|query| reads.watched.add(chain, query, payer)).collect();
+            let ids = queries.into_iter().flatten().map(|query| reads.watched.add(chain, query, owner)).collect();
             self.change(reads, |on| on.funding = ids);
         }
         let mut answers = self.on.funding.iter().map(|id| reads.watched.current(*id).ok_or(Skip::Waits(*id)));
@@ -140,8 +154,8 @@ impl Entry {
         let session = answer.and_then(Answer::returned).and_then(|data| sessionOfCall::abi_decode_returns(data).ok());
         match session.map(|session| (session.validAfter.to(), session.validUntil.to())) {
             _ if matches!(answer, Some(Answer::Reverted(_))) => return Err(Skip::NoSession),
-            Some((_, until)) if (1..context.start_seconds).contains(&until) => return Err(Skip::NoSession),
-            Some((from, _)) if from > context.start_seconds => return Err(Skip::Paused(from)),
+            Some((_, until)) if (1..now.start_seconds).contains(&until) => return Err(Skip::NoSession),
+            Some((from, _)) if from > now.start_seconds => return Err(Skip::Paused(from)),
             _ => {}
         }
         let mut funds = U256::ZERO;
@@ -150,18 +164,17 @@ impl Entry {
         }
         reads.watched.set_funds(payer, funds);
         if funds < least {
-            self.funds = funds.saturating_to();
-            return Err(Skip::Unfunded);
+            return Err(Skip::Unfunded(funds.saturating_to()));
         }
-        (self.is_doubtful, self.funded_in) = (false, NonZero::new(context.slot));
+        (self.is_doubtful, self.funded_in) = (false, NonZero::new(now.slot));
         self.change(reads, |on| on.funding = Box::default());
         Ok(())
     }
 
     /// Fails unless all conditions may hold.
-    pub(super) fn check_conditions(&mut self, reads: &mut Reads, context: &SlotContext) -> Result<(), Skip> {
+    pub(super) fn check_conditions(&mut self, reads: &mut Reads, now: Now<'_>) -> Result<(), Skip> {
         if self.on.conditions.is_empty() && self.workflow.conditions().next().is_some() {
-            let payer = self.workflow.payer(context.edition);
+            let payer = now.rules.payer(&self.workflow);
             let watch =
                 |(_, of): (u8, &Condition)| reads.watched.add(of.chain_id, call(of.target, of.data.clone()), payer);
             let ids = self.workflow.conditions().map(watch).collect();
@@ -183,12 +196,12 @@ impl Entry {
         &mut self,
         reads: &mut Reads,
         (chain, contracts): (u64, ContractsConfig),
-        context: &SlotContext,
+        now: Now<'_>,
     ) -> Result<bool, Skip> {
         if self.on.crossing.is_none()
             && let Some(Crossing { rearm, .. }) = self.workflow.crossing()
         {
-            let payer = self.workflow.payer(context.edition);
+            let payer = now.rules.payer(&self.workflow);
             let value = reads.watched.add(rearm.chain_id, call(rearm.target, rearm.data.clone()), payer);
             let nonces = nonce_keys(contracts.validator_module, self.workflow.id as u32).map(|key| {
                 let nonce = getNonceCall { sender: self.workflow.account, key: key.wrapping_to() };

@@ -7,6 +7,8 @@
 //!                                                            ╰┄┄┄┄┄┄┄┄ hints ┄┄┄┄┄┄┄┄┄╯
 //! ```
 //!
+//! `agenda` makes all decisions, without I/O. This module feeds it the chains' changes, and carries out its steps.
+//!
 //! The scheduler only selects work. Every operation comes from full evaluation ([`super::due`]), which also covers each
 //! proposed occurrence and a sample of the sleepers.
 
@@ -17,6 +19,7 @@ mod backlog;
 mod entry;
 mod refresh;
 mod rotation;
+mod slot;
 mod subscribers;
 mod watched;
 
@@ -31,6 +34,7 @@ use ditto_chain::{ContractsConfig, Rpc};
 use ditto_core::telemetry::status::WorkflowsStatus;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::paymaster::Payer;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::{Registry, Workflow};
@@ -40,14 +44,18 @@ use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 
 use super::due::{Occurrences, SETTLED_SECONDS, TriggerCheck};
+use super::funds::least_prefund;
 use crate::config::WatchersConfig;
+use crate::load::visits::Visits;
 use crate::observe::failures::Work;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::ending::close;
 use crate::pipeline::hints::{Hint, Hints, Sleep};
 use crate::pipeline::messages::SlotContext;
-use agenda::{Agenda, Now, Visited};
+use agenda::Agenda;
 pub(super) use agenda::{depends_only_on_reads, sleeps_on_events};
 use refresh::Refresh;
+use slot::{Now, Step, Timetable};
 
 /// Plans whose hints are still collected. A run may end in the slot after its own.
 const PLANS: usize = 3;
@@ -85,10 +93,54 @@ pub(super) struct Reserved<'a> {
     followed: tokio::sync::MutexGuard<'a, Followed>,
 }
 
+/// The rules in one slot.
+#[derive(Clone, Copy)]
+struct InSlot<'a> {
+    occurrences: &'a Occurrences,
+    context: &'a SlotContext,
+}
+
+impl Timetable for InSlot<'_> {
+    fn checks(&self, workflow: &Arc<Workflow>) -> Vec<TriggerCheck> {
+        self.occurrences.open_checks(workflow, self.context)
+    }
+
+    fn next_check(&self, workflow: &Workflow, from: Slot) -> Option<Slot> {
+        self.occurrences.next_check(workflow, from, self.context)
+    }
+
+    fn expiry(&self, workflow: &Workflow) -> Option<Slot> {
+        self.occurrences.expiry(workflow, self.context)
+    }
+
+    fn slot_from(&self, workflow: &Workflow, second: u64) -> Slot {
+        self.occurrences.slot_from(workflow, second)
+    }
+
+    fn is_continuous(&self, workflow: &Workflow) -> bool {
+        self.occurrences.is_continuous(workflow, self.context.slot)
+    }
+
+    fn follows_events(&self, workflow: &Arc<Workflow>) -> bool {
+        self.occurrences.follows_events(workflow)
+    }
+
+    fn payer(&self, workflow: &Workflow) -> Payer {
+        self.context.payer(workflow)
+    }
+}
+
+impl InSlot<'_> {
+    fn now(&self) -> Now<'_> {
+        let SlotContext { slot, start_seconds, edition, ref pins, .. } = *self.context;
+        Now { slot, start_seconds, edition, pins, prefund: least_prefund(self.context), rules: self }
+    }
+}
+
 /// One plan's work.
 struct Pass<'a> {
     scheduler: &'a Scheduler,
-    now: Now<'a>,
+    slot: InSlot<'a>,
     /// Holds each workflow's checks at most once.
     checks: mpsc::UnboundedSender<TriggerCheck>,
     awake: AtomicUsize,
@@ -159,13 +211,14 @@ impl Reserved<'_> {
     pub(super) async fn run(
         mut self,
         occurrences: &Occurrences,
+        visits: &Visits,
         context: &SlotContext,
         checks: mpsc::UnboundedSender<TriggerCheck>,
     ) {
-        let (scheduler, now) = (self.scheduler, Now { occurrences, context });
+        let (scheduler, slot) = (self.scheduler, InSlot { occurrences, context });
         occurrences.begin(context);
-        self.begin(now).await;
-        let pass = Pass { scheduler, now, checks, awake: AtomicUsize::new(0), unanswered: AtomicUsize::new(0) };
+        self.begin(slot, visits).await;
+        let pass = Pass { scheduler, slot, checks, awake: AtomicUsize::new(0), unanswered: AtomicUsize::new(0) };
         pass.visit().await;
         let pin = |chain: u64| context.pins.iter().find(|pin| pin.chain_id == chain).copied();
         let mut chains = Vec::new();
@@ -182,15 +235,15 @@ impl Reserved<'_> {
             !events.contains(&false)
         };
         if context.end.within(refresh).await == Some(true) && !context.gate.is_void() {
-            let sleepers = pass.agenda().recheck(scheduler.config.recheck, now);
+            let sleepers = pass.agenda().recheck(scheduler.config.recheck, slot.now());
             pass.send(sleepers).await;
         }
         pass.report(chains.iter().filter_map(Refresh::change_source).collect());
     }
 
     /// Applies the hints of the last plans, and wakes the workflows whose reasons to sleep no longer apply.
-    async fn begin(&mut self, now: Now<'_>) {
-        let (Self { scheduler, followed }, context) = (self, now.context);
+    async fn begin(&mut self, in_slot: InSlot<'_>, visits: &Visits) {
+        let (Self { scheduler, followed }, InSlot { occurrences, context }, now) = (self, in_slot, in_slot.now());
         let Followed { mirrors, plans } = &mut **followed;
         let (slot, head) = (context.slot, BlockNumHash::new(context.head.number, context.head.hash));
         let chains: Vec<u64> = context.pins.iter().map(|pin| pin.chain_id).collect();
@@ -222,11 +275,10 @@ impl Reserved<'_> {
         let last = plans.front();
         if last.is_some_and(|last| last.has_serial != has_serial) {
             // Serial workflows search a longer past, and have to take turns at that.
-            agenda.workflows().for_each(|workflow| now.occurrences.forget_events(workflow));
+            agenda.workflows().for_each(|workflow| occurrences.forget_events(workflow));
         }
         let is_repeated = last.is_some_and(|last| last.slot == slot);
-        let has_other_rules =
-            last.is_some_and(|last| last.slot > slot || !now.occurrences.has_same_rules(last.slot, slot));
+        let has_other_rules = last.is_some_and(|last| last.slot > slot || !occurrences.has_same_rules(last.slot, slot));
         if let Some(last) = last.filter(|last| has_other_rules || last.chains != chains) {
             let has_changed = |chain| last.chains.contains(&chain) != chains.contains(&chain);
             agenda.revisit(|workflow| has_other_rules || workflow.chains().any(has_changed));
@@ -241,8 +293,9 @@ impl Reserved<'_> {
             // An execution may have been undone.
             agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)).max(1));
         }
-        let most = scheduler.config.awake_per_second.get().saturating_mul(scheduler.slot.as_secs() as usize);
-        agenda.begin(now, is_repeated, most);
+        let step = agenda.begin(now, is_repeated, visits.awake);
+        step.unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
+        agenda.search(now, |started, unfinished| visits.searches(started, unfinished));
         plans.truncate(PLANS - 1);
         plans.push_front(Planned { slot, head, has_serial, chains, hints: context.hints.clone() });
     }
@@ -254,21 +307,24 @@ impl Pass<'_> {
     }
 
     async fn visit(&self) {
-        let visited = self.agenda().visit(self.now);
-        let workflows = visited.checks.chunk_by(|one, next| one.workflow.id == next.workflow.id);
+        let step = self.agenda().visit(self.slot.now());
+        let workflows = step.checks.chunk_by(|one, next| one.workflow.id == next.workflow.id);
         self.awake.fetch_add(workflows.count(), Ordering::Relaxed);
-        self.send(visited).await;
+        self.send(step).await;
     }
 
-    async fn send(&self, Visited { checks, empty_runs }: Visited) {
+    async fn send(&self, Step { checks, sleepers, empty_runs, unsubscribe }: Step) {
+        let InSlot { occurrences, context } = self.slot;
+        unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
+        sleepers.into_iter().for_each(|(id, sleep)| context.hints.expect(id, sleep));
         // An operator that has no part in the slot stops listening.
         checks.into_iter().for_each(|check| drop(self.checks.send(check)));
-        self.now.occurrences.record_empty_runs(empty_runs, self.now.context).await;
+        close(&occurrences.in_flight, empty_runs, context).await;
     }
 
     /// Wakes the workflows with new events on a chain. Returns whether its logs could be read.
     async fn follow_events(&self, pin: Pin) -> bool {
-        let Now { occurrences, context } = self.now;
+        let InSlot { occurrences, context } = self.slot;
         let woken = occurrences.new_events(pin, context).await;
         let is_read = woken.is_ok();
         // Only serial workflows catch up on old events. The others have to search with their own filters now.
@@ -288,7 +344,12 @@ impl Pass<'_> {
         let [current, stale, unknown] = agenda.reads.watched.counts();
         let (awake, unanswered) = (self.awake.load(Ordering::Relaxed), self.unanswered.load(Ordering::Relaxed));
         let (succeeded, failed) = ((current + stale).saturating_sub(unanswered), unknown + unanswered);
-        self.scheduler.stats.failures.count(Work::Conditions, self.now.context.slot, succeeded as u64, failed as u64);
+        self.scheduler.stats.failures.count_watched(
+            Work::Conditions,
+            self.slot.context.slot,
+            succeeded as u64,
+            failed as u64,
+        );
         let asleep = agenda.len().saturating_sub(awake + queued);
         *self.scheduler.stats.workflows.lock() = Some(WorkflowsStatus { awake, asleep, queued, changes });
         metrics::gauge!("ditto_operator_workflows", "state" => "awake").set(awake as f64);

@@ -36,7 +36,7 @@ impl<'a> Refresh<'a> {
     }
 
     pub(super) fn has_work(&self, pass: &Pass<'_>) -> bool {
-        pass.agenda().reads.watched.has_work(self.pin.chain_id) && !pass.now.context.gate.is_void()
+        pass.agenda().reads.watched.has_work(self.pin.chain_id) && !pass.slot.context.gate.is_void()
     }
 
     /// Gives each stale read one turn, including those that the woken workflows add.
@@ -78,7 +78,7 @@ impl<'a> Refresh<'a> {
     /// Returns the reads that the node has to answer.
     async fn run_locally(&mut self, queue: Vec<(Job, u64)>, until: Deadline, pass: &Pass<'_>) -> Vec<Job> {
         let (mut queue, mut remote) = (queue.into_iter().peekable(), Vec::new());
-        while queue.peek().is_some() && !until.expired() && !pass.now.context.gate.is_void() {
+        while queue.peek().is_some() && !until.expired() && !pass.slot.context.gate.is_void() {
             let (mut chunk, mut gas) = (Vec::new(), 0);
             while let Some((job, expected)) = queue.next_if(|(_, expected)| gas == 0 || gas + expected <= CHUNK_GAS) {
                 chunk.push(job);

@@ -186,6 +186,7 @@ impl Chain {
                 let next = state.lanes.get(&(call.sender, key)).copied().unwrap_or_default();
                 getNonceCall::abi_encode_returns(&((key << 64) | U256::from(next)))
             }
+            Module::recordsCursorsCall::SELECTOR if self.terms.logs_cursors => true.abi_encode(),
             Module::spentCall::SELECTOR => {
                 let call = decoded::<Module::spentCall>(data)?;
                 let asked = call.accounts.into_iter().zip(call.sessionNonces);

@@ -61,6 +61,8 @@ pub struct Terms {
     pub seats: u16,
     /// Seconds between a slot's start and the latest time of the block at which operators read the chain.
     pub pin_lag: u64,
+    /// Whether the module is new enough to log cursors.
+    pub logs_cursors: bool,
 }
 
 /// A member of an operator set.

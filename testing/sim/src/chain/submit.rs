@@ -7,6 +7,7 @@ use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
 use ditto_protocol::bls::{KeySum, Purpose, Signature, SignatureSum};
 use ditto_protocol::consent::{Proposal, UserOpConsent, UserOpRejection, VerdictBatch};
 use ditto_protocol::proposal::{hash_batches, recover};
@@ -209,7 +210,11 @@ impl Chain {
         let (mut written, mut failed, mut went) = (Vec::new(), None, false);
         for (position, op, hash, consent, occurrence) in &operations {
             let Some(reason) = refused(state, op, time) else {
-                let (calls, _) = operation::read(&op.callData);
+                let (calls, cursor) = operation::read(&op.callData);
+                if self.terms.logs_cursors && !cursor.is_empty() {
+                    let event = CursorRecorded { account: op.sender, sessionNonce: *occurrence, cursor };
+                    written.push((self.terms.contracts.validator_module, event.encode_log_data()));
+                }
                 let saved = calls.last().and_then(|call| saveStateCall::abi_decode(&call.data).ok());
                 let success = calls.first().is_none_or(|call| call.data.last() != Some(&REVERTS));
                 state.saved.extend(saved.filter(|_| success).map(|call| (op.sender, call.state)));

@@ -2,7 +2,9 @@
 
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::recordsCursorsCall;
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::internal::takeover_of_events;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::{Successes, Takeover};
 
@@ -29,28 +31,55 @@ pub(crate) async fn takeover(
     };
     let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;
     let status = inspect::at(network, found, 1, known).await?;
-    if status.state.is_over() || status.state == State::Waiting {
+    let is_done = status.state == State::Done;
+    if (status.state.is_over() && !is_done) || status.state == State::Waiting {
         return Ok((None, None));
     }
-    // Operators know the real time, and reach back no further.
-    let published_at = recent::published(network, &status.found).await.unwrap_or_default();
-    let (now, supported) = (network.block.timestamp, network.block.rules.edition.rules().takeovers);
-    let old = Workflow::new(id, old.workflow.clone(), published_at);
-    let takeover = Workflow::new(0, new.clone(), now).takeover_from(&old, &pace, now).filter(|_| supported);
-    let warning = overdue::open_run(network, &status, published_at).await.map(|due| {
-let owed = match old.events().next() {
-Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
-None => format!("the open run of workflow {id} (due at {})", date(due)),
-};
-let reason = if supported { "its triggers differ, or it has `overlap`" } else { "the network is not in its third edition" };
-match takeover {
-Some(_) => format!("the new version takes over {owed}, and acts within a few slots. To prevent that, `workflow cancel {id}` first"),
-None => format!(
+    let (now, rules) = (network.block.timestamp, network.block.rules.edition.rules());
+    let mut old = Workflow::new(id, old.workflow.clone(), 0);
+    // Operators reach back no further than the oldest version, which may have been cancelled.
+    let unknown = if old.replaces().is_empty() { 0 } else { now };
+    old.published_at = recent::published(network, &status.found).await.unwrap_or(unknown);
+    let new = Workflow::new(0, new.clone(), now);
+    let takeover = new.takeover_from(&old, &pace, now).filter(|_| rules.takeovers);
+    let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
+    let prevent = format!("To prevent that, `workflow cancel {id}` first");
+    let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
+    if takeover.is_some_and(|takeover| takeover.events_since.is_some()) && (is_done || has_other_events) {
+        let mut warning = format!(
+            "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
+             the last handled one, within `late_hours`. {prevent}"
+        );
+        if has_other_events && !(rules.cursors && logs_cursors(network).await) {
+            warning.push_str(
+                ". This network records no cursors, so during a backlog, other triggers repeat or skip events: wait until it has ended",
+            );
+        }
+        return Ok((takeover, Some(warning)));
+    }
+    let open = if is_done { None } else { overdue::open_run(network, &status, old.published_at).await };
+    let warning = open.map(|due| {
+        let owed = match old.events().next() {
+            Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
+            None => format!("the open run of workflow {id} (due at {})", date(due)),
+        };
+        let reason = match rules.takeovers {
+            true => "its triggers differ, or it has `overlap`",
+            false => "the network is not in its third edition",
+        };
+        match takeover {
+            Some(_) => format!("the new version takes over {owed}, and acts within a few slots. {prevent}"),
+            None => format!(
                 "this edit drops {owed}, because {reason}. Make up for it with `workflow account send`, or with a \
-                 workflow that has `count = 1`"),
-}
-});
+                 workflow that has `count = 1`"
+            ),
+        }
+    });
     Ok((takeover, warning))
+}
+
+async fn logs_cursors(network: &Network) -> bool {
+    network.rpc.call(network.contracts.validator_module, &recordsCursorsCall {}, network.block.hash).await.is_ok()
 }
 
 /// The successes of a version and of all before it. They are carried as a sum once the list of versions is full.

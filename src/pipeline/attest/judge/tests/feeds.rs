@@ -59,7 +59,16 @@ async fn judge(
     let (values, to_verify) = bench.pipeline.queue("feeds", &size);
     let (simulate, to_simulate) = bench.pipeline.queue("simulate", &size);
     let (judge, to_judge) = bench.pipeline.queue("judge", &size);
-    bench.pipeline.io(to_verify, Verify { feeds: feeds.clone(), transport: bench.transport.clone(), simulate, judge });
+    bench.pipeline.io(
+        to_verify,
+        Verify {
+            feeds: feeds.clone(),
+            file: Arc::new(crate::feeds::FeedsFile::none(feeds.clone())),
+            transport: bench.transport.clone(),
+            simulate,
+            judge,
+        },
+    );
     bench.pipeline.actor(to_simulate, Answer(answers.clone(), Box::new(run)));
     bench.pipeline.actor(to_judge, Answer(answers, Box::new(|item| item)));
     bench.judge.values = values;

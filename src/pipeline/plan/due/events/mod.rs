@@ -20,6 +20,7 @@ use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::{Mutex, MutexGuard};
 
 use super::blocks::REORG_DEPTH;
+use crate::pipeline::cursor::Position;
 use watches::{Known, Watches};
 
 /// Blocks between two rereads of all recent blocks. Groups that are too large for a filter are left out, because their
@@ -122,16 +123,17 @@ impl EventIndex {
         std::mem::take(&mut self.watches.lock().changed).into_iter().collect()
     }
 
-    /// A trigger's events after a block, up to the pin, by block and index: all of them, or more than this many runs can
+    /// A trigger's events from a position up to the pin, by block and index: all of them, or more than this many runs can
     /// get.
     pub(super) async fn since(
         &self,
         workflow: &Arc<Workflow>,
         (index, filter): (u8, &EventFilter),
-        (after, pin): (u64, Pin),
+        (from, pin): (Position, Pin),
         runs: usize,
     ) -> Result<Vec<Event>, RpcError> {
         self.advance(pin, false).await?;
+        let after = from.block.saturating_sub(1);
         let known = self.at(pin).map(|watches| watches.known(workflow, index, after));
         let mut known = known.unwrap_or(Known { after, to: after, logs: Vec::new() });
         loop {
@@ -141,8 +143,9 @@ impl EventIndex {
                 watches.keep(workflow, (index, filter), known.clone());
             }
             drop(advancing);
-            if known.to >= pin.number || are_enough(&known.logs, runs) {
-                return Ok(known.logs);
+            let handled = known.logs.partition_point(|log| Position::of(log) < from);
+            if known.to >= pin.number || are_enough(&known.logs[handled..], runs) {
+                return Ok(known.logs.split_off(handled));
             }
             let (from, to) = (known.to + 1, pin.number.min(known.to.saturating_add(LOG_RANGE_BLOCKS)));
             let search = LogFilter { address: vec![filter.emitter], topics: filter.log_topics(), from, to };

@@ -12,6 +12,7 @@ use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
 use ditto_chain::{Batcher, ContractsConfig, LogFilter, LogPager, OutcomeDecoder, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Share;
@@ -20,6 +21,7 @@ use futures::{StreamExt, TryStreamExt};
 use tokio::sync::watch;
 
 use super::bitmap::{SPENT, spent};
+use super::cursors::Cursors;
 use super::index::{Change, Index};
 use super::records::{Execution, Key, Records, Source};
 use crate::observe::failures::Failures;
@@ -44,6 +46,7 @@ pub(super) struct Follower {
     /// The block from which an empty index reads.
     pub first_block: u64,
     pub records: Arc<Records>,
+    pub cursors: Arc<Cursors>,
     pub index: watch::Sender<Index>,
     pub failures: Arc<Failures>,
 }
@@ -148,12 +151,16 @@ impl Follower {
         batches: &Batches,
         pin: BlockNumHash,
     ) -> Result<Vec<Operation>, RpcError> {
-        let (address, topics) = (vec![self.contracts.entry_point], vec![vec![UserOperationEvent::SIGNATURE_HASH]]);
+        let address = vec![self.contracts.entry_point, self.contracts.validator_module];
+        let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH, CursorRecorded::SIGNATURE_HASH]];
         let mut filter = LogFilter { address, topics, from: range.0, to: range.1 };
         let (mut pager, mut operations) = (LogPager::default(), Vec::new());
         while filter.from <= filter.to {
             let page = pager.page(self.node.rpc(), pin, &filter).await?;
-            operations.extend(page.logs.iter().filter_map(|log| self.operation(log, batches)));
+            let is_cursor = |log: &&Log| log.topic0() == Some(&CursorRecorded::SIGNATURE_HASH);
+            let (cursors, outcomes): (Vec<&Log>, Vec<&Log>) = page.logs.iter().partition(is_cursor);
+            cursors.into_iter().for_each(|log| drop(self.cursors.note(log.topics(), &log.data().data)));
+            operations.extend(outcomes.into_iter().filter_map(|log| self.operation(log, batches)));
             filter.from = page.last.number + 1;
         }
         Ok(operations)

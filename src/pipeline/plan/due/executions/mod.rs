@@ -5,6 +5,7 @@
 //! a workflow's lane, the module's [`Bitmap`] gives the same result, at a cost that grows with the workflow's age.
 
 mod bitmap;
+mod cursors;
 mod follower;
 mod index;
 mod records;
@@ -30,6 +31,7 @@ use super::Unknown;
 use crate::observe::failures::Failures;
 use crate::pipeline::messages::SlotContext;
 use bitmap::Bitmap;
+use cursors::Cursors;
 use follower::{Follower, LANES};
 use index::{Change, Index};
 pub(super) use records::{Executed, Execution};
@@ -50,6 +52,7 @@ pub(crate) struct IndexOptions {
 
 pub(super) struct Executions {
     pub bitmap: Bitmap,
+    pub cursors: Arc<Cursors>,
     network: Arc<NetworkConfig>,
     node: Batcher,
     contracts: ContractsConfig,
@@ -72,7 +75,9 @@ impl Executions {
         let index = watch::Sender::new(Index::new(records.clone(), settled));
         let (pins, followed) = watch::channel(BlockNumHash::default());
         let bitmap = Bitmap::new(node.clone(), contracts.validator_module, records.clone(), failures.clone());
+        let cursors = Arc::<Cursors>::default();
         let follower = Follower {
+            cursors: cursors.clone(),
             node: node.clone(),
             contracts,
             first_block,
@@ -81,7 +86,7 @@ impl Executions {
             failures: failures.clone(),
         };
         let _follower = AbortOnDropHandle::new(tokio::spawn(follower.run(followed)));
-        Self { bitmap, network, node, contracts, index, pins, failures, _follower }
+        Self { bitmap, cursors, network, node, contracts, index, pins, failures, _follower }
     }
 
     /// Lets the index continue up to a slot's pin.

@@ -1,0 +1,25 @@
+//! Opens the files in the state directory whose content an operator can get again.
+
+use std::path::Path;
+
+use ditto_runtime::store::{Store, StoreError, StoreIdentity, Writer, WriterConfig};
+
+/// Opens `NAME.redb`. An unusable file is replaced, and an operator works without one.
+pub(crate) fn open(name: &'static str, state_dir: &Path, identity: StoreIdentity) -> Option<Writer> {
+    let path = state_dir.join(format!("{name}.redb"));
+    let open = || {
+        let (path, identity) = (path.clone(), identity.clone());
+        Writer::reopening(name, &WriterConfig::default(), move || Store::open(&path, &identity))
+    };
+    let opened = open().or_else(|error| match error {
+        StoreError::Damaged { .. }
+        | StoreError::Foreign { .. }
+        | StoreError::NotOurs { .. }
+        | StoreError::Newer { .. } => {
+            tracing::warn!(%error, "rebuilding the {name}");
+            std::fs::remove_file(&path).map_err(|_| error).and_then(|()| open())
+        }
+        error => Err(error),
+    });
+    opened.inspect_err(|error| tracing::error!(%error, "cannot open {name}.redb; a restart loses its content")).ok()
+}

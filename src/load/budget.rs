@@ -1,0 +1,93 @@
+//! The budget: the only authority that defers a run. The other modules of [`crate::load`] are its parts.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use alloy::primitives::Address;
+use ditto_chain::Batcher;
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::quorum::TaskRule;
+use ditto_protocol::task::WorkflowId;
+
+use crate::load::control::{Deferral, LoadControl, Permit};
+use crate::load::costs::{CostPermit, Costs};
+use crate::load::offers::Offers;
+use crate::load::quota::Timing;
+use crate::load::sponsors::Sponsors;
+use crate::load::visits::Visits;
+use crate::pipeline::messages::{Due, SlotContext};
+
+pub(crate) struct Budget {
+    pub network: Arc<NetworkConfig>,
+    pub clock: SlotClock,
+    /// The target chain, and the contract whose transactions fill it.
+    pub chain: (Batcher, Address),
+    pub control: Arc<LoadControl>,
+    pub offers: Arc<Offers>,
+    pub costs: Costs,
+    pub sponsors: Arc<Sponsors>,
+    pub visits: Visits,
+}
+
+impl Budget {
+    /// Sets a slot's quota, and returns how many of its checks are worth evaluating. `ahead` is how long before their
+    /// starts slots can be planned.
+    pub(crate) fn open(&self, context: &SlotContext, rule: &TaskRule, checks: usize, ahead: Duration) -> usize {
+        if !context.edition.rules().quotas {
+            return checks;
+        }
+        self.measure_room(context);
+        let timing = Timing { now: Instant::now(), until_start: self.clock.until(context.slot, 0), ahead };
+        self.control.quota.open(context.slot, timing, checks, self.offers.agreed(context.slot, &context.set, rule))
+    }
+
+    /// Reads the chain's room in the background. The previous slot's counts until then.
+    fn measure_room(&self, context: &SlotContext) {
+        self.control.limit_to(context.slot, context.room.clone(), self.network.validity_in(context.slot));
+        let (room, (node, center)) = (context.room.clone(), self.chain.clone());
+        let (pin, tip, end) = (context.head, context.terms.priority_fee_wei, context.end);
+        let slot = Duration::from_secs(self.network.slot_seconds);
+        tokio::spawn(async move {
+            if let Some(Err(error)) = end.within(room.measure(&node, center, pin, tip, slot)).await {
+                tracing::debug!(%error, "cannot read the chain's room");
+            }
+        });
+    }
+
+    /// How many of these further due runs the quota admits.
+    pub(crate) fn admit(&self, context: &SlotContext, due: usize) -> usize {
+        self.control.quota.admit(context.slot, due)
+    }
+
+    /// Why runs are beyond the quota. If the quota fills the chain, a faster machine would not help them.
+    pub(crate) fn shortage(context: &SlotContext) -> Deferral {
+        if context.room.is_scarce() { Deferral::NoRoom } else { Deferral::NoTime }
+    }
+
+    /// Whether this machine is what limits a slot.
+    pub(crate) fn is_overloaded(&self, context: &SlotContext) -> bool {
+        self.control.quota.has_deferred(context.slot) && Self::shortage(context) == Deferral::NoTime
+    }
+
+    /// Whether an admitted run starts after the others. On a full chain, a slow one would never get room there.
+    pub(crate) fn goes_last(&self, workflow: WorkflowId, context: &SlotContext) -> bool {
+        Self::shortage(context) == Deferral::NoTime && self.costs.are_high(workflow)
+    }
+
+    /// Announces to the other operators how much this one can do in the next slot.
+    pub(crate) async fn offer(&self, context: &SlotContext) {
+        if let Some(own) = context.own_index {
+            self.offers.make(context.slot + 1, &context.set, own, self.control.quota.offer(context.slot)).await;
+        }
+    }
+
+    /// Waits until a run may begin. It keeps the first permit until its operation is built, and the second while its
+    /// script runs.
+    pub(crate) async fn take(&self, due: &Due) -> Result<(Permit, CostPermit<'_>), Deferral> {
+        let context = &due.context;
+        let name = (context.slot, due.occurrence);
+        let permit = self.control.acquire(name, context.proposed_until, context.results_until).await?;
+        Ok((permit, self.costs.acquire(due.workflow.id, context.end).await.ok_or(Deferral::NoTime)?))
+    }
+}

@@ -1,0 +1,84 @@
+//! The cursor: on each chain, the first event that a success leaves to the next run.
+//!
+//! It follows the arguments of `execute` in the operation's call data, where accounts ignore it and the module logs it. A
+//! position means the same under every filter, so it survives edits.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::Bytes;
+use ditto_protocol::proposal::Pin;
+use ditto_sandbox::Event;
+use ditto_workflow::registry::Workflow;
+
+/// The bytes for one chain: its id and the block in 64 bits each, and the log's index in 32.
+const ENTRY: usize = 20;
+
+/// A place among a chain's logs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Position {
+    pub block: u64,
+    pub index: u32,
+}
+
+impl Position {
+    pub(crate) fn of(log: &Event) -> Self {
+        Self { block: log.block_number, index: u32::try_from(log.log_index).unwrap_or(u32::MAX) }
+    }
+
+    /// The first one after a block.
+    pub(crate) fn after(block: u64) -> Self {
+        Self { block: block.saturating_add(1), index: 0 }
+    }
+}
+
+/// The positions by chain id.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Cursor(Box<[(u64, Position)]>);
+
+impl Cursor {
+    /// The cursor of a run that leaves these events, and handles all others up to the pins.
+    pub(crate) fn before<'a>(left: impl IntoIterator<Item = &'a Event>, workflow: &Workflow, pins: &[Pin]) -> Self {
+        let is_watched = |pin: &&Pin| workflow.events().any(|(_, event)| event.chain_id == pin.chain_id);
+        let mut positions: BTreeMap<_, _> =
+            pins.iter().filter(is_watched).map(|pin| (pin.chain_id, Position::after(pin.number))).collect();
+        for log in left {
+            positions.entry(log.chain_id).and_modify(|first| *first = Position::of(log).min(*first));
+        }
+        Self(positions.into_iter().collect())
+    }
+
+    pub(crate) fn on(&self, chain_id: u64) -> Option<Position> {
+        self.0.iter().find(|(chain, _)| *chain == chain_id).map(|(_, position)| *position)
+    }
+
+    pub(crate) fn encode(&self) -> Bytes {
+        let entry = |(chain, Position { block, index }): &(u64, Position)| {
+            [&chain.to_be_bytes()[..], &block.to_be_bytes(), &index.to_be_bytes()].concat()
+        };
+        self.0.iter().flat_map(entry).collect()
+    }
+
+    /// Ignores an incomplete entry, and those beyond the eight triggers that a workflow can have.
+    pub(crate) fn decode(bytes: &[u8]) -> Self {
+        let number = |bytes: &[u8]| bytes.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
+        let entry = |entry: &[u8]| {
+            (number(&entry[..8]), Position { block: number(&entry[8..16]), index: number(&entry[16..]) as u32 })
+        };
+        Self(bytes.chunks_exact(ENTRY).take(8).map(entry).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn a_cursor_survives_its_encoding(entries in prop::collection::vec(any::<(u64, u64, u32)>(), 0..=8), rest in 0..ENTRY) {
+            let cursor = Cursor(entries.into_iter().map(|(chain, block, index)| (chain, Position { block, index })).collect());
+            prop_assert_eq!(Cursor::decode(&[cursor.encode().to_vec(), vec![1; rest]].concat()), cursor);
+        }
+    }
+}

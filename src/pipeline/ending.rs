@@ -1,0 +1,196 @@
+//! The one place where a run ends, whichever stage ends it. [`Ending`] lists every reason why a workflow does not execute
+//! in a slot in which it was awake.
+
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::verdict::Reason;
+use ditto_runtime::stage::Outbox;
+use ditto_workflow::registry::Workflow;
+
+use crate::load::control::Deferral;
+use crate::observe::history::Event;
+use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::hints::Hint;
+use crate::pipeline::in_flight::InFlight;
+use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, SlotContext, Trouble};
+
+/// Why a check found no occurrence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum NotDue {
+    /// A trigger did not fire.
+    Idle,
+    /// No event waits, and only a new log can change that.
+    NoEvents,
+    /// Its crossing can neither fire nor be re-armed.
+    NoCrossing,
+    /// A success has served the due time, or the feeds' values.
+    Served,
+    /// Its other triggers did not fire, and its feeds' values stay new.
+    ValuesWait,
+    /// Its count, its interval or its reverts allow no run, at least before this slot.
+    Limited(Option<Slot>),
+    /// The due time is retried in other slots.
+    BetweenAttempts,
+    /// The script had nothing to do about the waiting events.
+    EventsIgnored,
+}
+
+/// How a run ends.
+#[derive(Debug)]
+pub(crate) enum Ending {
+    NotDue(NotDue),
+    /// Its payer cannot pay for an operation.
+    Unfunded,
+    /// Its paymaster refuses, and its account cannot pay.
+    Unsponsored,
+    /// The budget has no time or room to check its triggers.
+    Unchecked(Deferral),
+    /// It is due, and the budget has no time or room to run it.
+    Deferred(Deferral),
+    /// This operator has a result, or knows why it has none.
+    Result(LocalResult),
+}
+
+/// A workflow's occurrence in a slot, from its check to its end.
+#[derive(Clone, Debug)]
+pub(crate) struct Run {
+    pub workflow: Arc<Workflow>,
+    pub occurrence: Occurrence,
+    pub due_slot: Slot,
+    /// Whether the last success left events.
+    pub follows_backlog: bool,
+    /// Whether the judge and propose stages wait for its result.
+    pub is_announced: bool,
+}
+
+impl From<&Due> for Run {
+    fn from(due: &Due) -> Self {
+        let Due { workflow, occurrence, due_slot, events, .. } = due;
+        let (workflow, follows_backlog) = (workflow.clone(), events.follows_backlog);
+        Self { workflow, occurrence: *occurrence, due_slot: *due_slot, follows_backlog, is_announced: true }
+    }
+}
+
+/// Everything that learns of a run's end.
+#[derive(Clone)]
+pub struct Finish {
+    /// Records the due times that had nothing to do.
+    pub in_flight: Arc<InFlight>,
+    /// Statistics of recent slots, and the history.
+    pub stats: Arc<SlotStats>,
+    pub propose: Outbox<ProposeInput>,
+    pub judge: Outbox<JudgeInput>,
+}
+
+impl Finish {
+    /// Ends a run.
+    pub(crate) async fn run(&self, run: Run, ending: Ending, context: &SlotContext) {
+        remember(&self.in_flight, &run, &ending, context).await;
+        let (stats, slot, occurrence) = (&self.stats, context.slot, run.occurrence);
+        let refuse = |why: &str| stats.record(occurrence, slot, || Event::Refused { why: why.to_owned() });
+        let defer = |deferral| match deferral {
+            Deferral::NoTime => stats.deferred(slot, [occurrence]),
+            Deferral::NoRoom => stats.no_room(slot, [occurrence]),
+        };
+        if !matches!(ending, Ending::Result(_)) {
+            tracing::debug!(slot, %occurrence, ?ending, "not run");
+        }
+        let result = match ending {
+            Ending::NotDue(_) => LocalResult::Refused(Reason::NotDue),
+            Ending::Unfunded => {
+                refuse("its payer's funds do not cover one operation");
+                LocalResult::Refused(Reason::NotDue)
+            }
+            // The back-off is this operator's own, so it is no ground for a rejection.
+            Ending::Unsponsored => {
+                refuse("its paymaster refuses a trial operation, and its account has no funds");
+                LocalResult::Trouble(Trouble::Deferred)
+            }
+            Ending::Unchecked(deferral) => {
+                // Those of earlier slots have most likely executed.
+                if occurrence.slot == slot {
+                    stats.due(slot, 1);
+                    defer(deferral);
+                }
+                LocalResult::Trouble(Trouble::Deferred)
+            }
+            Ending::Deferred(deferral) => {
+                defer(deferral);
+                LocalResult::Trouble(Trouble::Deferred)
+            }
+            Ending::Result(result) => self.count(occurrence, slot, result),
+        };
+        if run.is_announced {
+            self.answer(occurrence, result, context).await;
+        }
+    }
+
+    fn count(&self, occurrence: Occurrence, slot: Slot, result: LocalResult) -> LocalResult {
+        match result {
+            // It would fill the history, and the earlier operation's entry says more.
+            LocalResult::Trouble(Trouble::InFlight) => return result,
+            LocalResult::Trouble(Trouble::Late) => self.stats.late(slot),
+            LocalResult::Operation { .. } => self.stats.note(slot, |counts| counts.operations += 1),
+            _ => {}
+        }
+        self.stats.record(occurrence, slot, || result.event());
+        result
+    }
+
+    /// Tells the judge and propose stages an occurrence's result.
+    pub(crate) async fn answer(&self, occurrence: Occurrence, result: LocalResult, context: &SlotContext) {
+        self.note(Note::Found { slot: context.slot, occurrence, result: Arc::new(result) }, context).await;
+    }
+
+    pub(crate) async fn note(&self, note: Note, context: &SlotContext) {
+        note.send(context, &self.judge, &self.propose).await;
+    }
+}
+
+/// Records what later slots must know of an ending: whether its due time is closed, and whether the workflow may sleep.
+pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Ending, context: &SlotContext) {
+    let Run { workflow, occurrence, due_slot, .. } = run;
+    let (is_serial, has_events) = (workflow.is_serial(context.edition), workflow.events().next().is_some());
+    let hint = match *ending {
+        Ending::NotDue(NotDue::NoEvents | NotDue::EventsIgnored) => Some(Hint::NoEvents),
+        Ending::NotDue(NotDue::NoCrossing) => Some(Hint::NoCrossing),
+        Ending::NotDue(NotDue::Limited(until)) => until.map(Hint::NotBefore),
+        Ending::Unfunded | Ending::Unsponsored | Ending::Result(LocalResult::Refused(Reason::Session)) => {
+            Some(Hint::Doubtful)
+        }
+        _ => None,
+    };
+    hint.into_iter().for_each(|hint| context.hints.add(workflow, hint));
+    match ending {
+        // Without a schedule, the next slot is another due time.
+        Ending::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)
+            if is_serial && workflow.is_scheduled() =>
+        {
+            close(in_flight, vec![(workflow.id, *due_slot)], context).await;
+        }
+        // A later attempt would use a state that the occurrence was not about.
+        Ending::Result(LocalResult::Nothing) if is_serial && (workflow.is_scheduled() || has_events) => {
+            close(in_flight, vec![(workflow.id, *due_slot)], context).await;
+            if !workflow.is_scheduled() && !run.follows_backlog {
+                let (hints, workflow) = (context.hints.clone(), workflow.clone());
+                context.gate.pass(async move { hints.add(&workflow, Hint::NoEvents) }).await;
+            }
+        }
+        Ending::Result(LocalResult::Nothing) if !is_serial && context.edition.rules().empty_run_is_final => {
+            let (in_flight, occurrence) = (in_flight.clone(), *occurrence);
+            context.gate.pass(async move { in_flight.record_empty_occurrence(occurrence) }).await;
+        }
+        _ => {}
+    }
+}
+
+/// Records due times at which there was nothing to do, once the slot has begun. They are not retried.
+pub(crate) async fn close(in_flight: &Arc<InFlight>, due_times: Vec<(WorkflowId, Slot)>, context: &SlotContext) {
+    if !due_times.is_empty() {
+        let in_flight = in_flight.clone();
+        let record = async move { due_times.into_iter().for_each(|(id, slot)| in_flight.record_empty_run(id, slot)) };
+        context.gate.pass(record).await;
+    }
+}

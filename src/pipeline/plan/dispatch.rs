@@ -1,0 +1,106 @@
+//! Passes admitted runs to the simulate stage, with their code. A local problem ends a run, and the operator abstains.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use ditto_chain::Sender;
+use ditto_core::telemetry::spans;
+use ditto_evm::StateKey;
+use ditto_protocol::userop::{nonce_keys, nonce_slot};
+use tracing::Instrument;
+
+use super::Plan;
+use super::due::Candidate;
+use crate::observe::history::Event;
+use crate::pipeline::ending::{Ending, Run};
+use crate::pipeline::messages::{Due, JudgeInput, LocalResult, SlotContext, Trouble};
+
+/// Occurrences whose code is fetched together, while the earlier ones run.
+const NEW_CODES: usize = 64;
+
+impl Plan {
+    /// Requests the state that these runs' operations will read: each its nonce, and much the same as its account's
+    /// last one. Without this, every few operations would cost a request.
+    pub(super) fn prefetch(&self, due: &[Candidate], context: &SlotContext) {
+        // Twice the room, because some are in flight or have nothing to do.
+        let most = if context.room.is_scarce() { context.room.operations_left().saturating_mul(2) } else { due.len() };
+        let (due, contracts) = (&due[..most.min(due.len())], self.contracts);
+        let entries = due.iter().flat_map(|Candidate { workflow, occurrence, .. }| {
+            let lane = workflow.lane(*occurrence, context.edition);
+            let nonce = |key| StateKey::Slot(contracts.entry_point, nonce_slot(workflow.account, key));
+            let nonces = nonce_keys(contracts.validator_module, lane).map(nonce);
+            nonces.into_iter().chain([StateKey::Account(workflow.account)])
+        });
+        let senders = due.iter().map(|due| Sender { account: due.workflow.account, key: due.workflow.session_key });
+        self.target.rpc().expect(context.head.hash, entries);
+        self.target.rpc().expect_senders(context.head.hash, senders);
+    }
+
+    /// Runs with known code do not wait for the others' code.
+    pub(super) async fn dispatch(&self, due: Vec<Candidate>, context: &Arc<SlotContext>) {
+        let (known, new): (Vec<_>, Vec<_>) = {
+            let registry = self.registry.lock().await;
+            due.into_iter().partition(|due| registry.has_code(due.workflow.code_hash))
+        };
+        self.dispatch_part(known, context).await;
+        let mut new = new.into_iter();
+        while new.len() > 0 {
+            // After the slot's end nothing is fetched, so one log line covers the rest.
+            let count = if context.end.expired() { new.len() } else { NEW_CODES };
+            self.dispatch_part(new.by_ref().take(count).collect(), context).await;
+        }
+    }
+
+    async fn dispatch_part(&self, mut due: Vec<Candidate>, context: &Arc<SlotContext>) {
+        let (slot, pin) = (context.slot, (&context.head, context.edition));
+        let hashes: HashSet<_> = due.iter().map(|candidate| candidate.workflow.code_hash).collect();
+        let codes = self.registry.lock().await.running(&self.target, hashes, pin, context.end).await;
+        let mut failed = codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?)));
+        if let Some((hash, error)) = failed.next() {
+            let others = failed.count();
+            tracing::error!(slot, code = %hash, others, %error, "cannot get the code; abstaining from its workflows");
+        }
+        due.sort_by_cached_key(|candidate| self.budget.goes_last(candidate.workflow.id, context));
+        for candidate in due {
+            let run = Run { is_announced: true, ..candidate.run() };
+            let Candidate { occurrence, workflow, due_slot, evidence, events, in_flight } = candidate;
+            let code = codes.get(&workflow.code_hash).and_then(|code| code.as_ref().ok());
+            let workflow = code.map_or_else(|| workflow.clone(), |code| workflow.running(code.hash));
+            if !in_flight {
+                self.stats
+                    .record(occurrence, slot, || Event::Due { pin: context.head.number, code: workflow.code_hash });
+            }
+            let trouble = match (evidence, code) {
+                // If a performer nevertheless proposes another operation, this operator abstains.
+                _ if in_flight => Trouble::InFlight,
+                (Ok(evidence), Some(code)) => {
+                    let (code, until) = (code.bytes.clone(), context.results_until);
+                    let due = Due { context: context.clone(), occurrence, due_slot, workflow, code, evidence, events };
+                    if self.has_values(&due).await {
+                        // From here on, log lines name the task.
+                        self.simulate.offer(due, until).instrument(spans::task(slot, occurrence)).await;
+                        continue;
+                    }
+                    Trouble::NoValue
+                }
+                (Err(_), _) => Trouble::Trigger,
+                (Ok(_), None) => Trouble::Code,
+            };
+            self.finish.run(run, Ending::Result(LocalResult::Trouble(trouble)), context).await;
+        }
+    }
+
+    /// Whether all feeds of an occurrence have a value. The judge gets the occurrence, because a proposal may carry others.
+    async fn has_values(&self, due: &Due) -> bool {
+        if due.workflow.uses_feeds() {
+            let (judge, until) = (self.finish.judge.clone(), due.context.votes_until);
+            let item = JudgeInput::UsesFeeds(Box::new(due.clone()));
+            due.context.gate.pass(async move { judge.offer(item, until).await }).await;
+        }
+        let Some(why) = &due.events.inputs.missing else { return true };
+        let (outcome, detail) = (Trouble::NoValue.label().to_owned(), why.clone());
+        let event = || Event::Simulated { outcome, detail, wall_ms: 0, reads: 0, memory_bytes: 0 };
+        self.stats.record(due.occurrence, due.context.slot, event);
+        false
+    }
+}

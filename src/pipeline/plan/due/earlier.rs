@@ -1,0 +1,142 @@
+//! The rules that the fourth edition or the third has replaced. Those of the first edition are the rules for
+//! [`super::overlap`].
+//!
+//! Without cursors, operators reconstruct a backlog's position by counting its parts with the present triggers:
+//!
+//! 1. The first run that cannot take all events since the last complete success fixes that range, up to its pin. Later
+//!    runs get the rest of the range, in the same order.
+//! 2. When it is used up, the next range begins where it ended.
+//! 3. A run that takes everything up to its own pin ends the backlog.
+//!
+//! This also applies in the fourth edition, if the network's module logs no cursors.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::proposal::Pin;
+use ditto_sandbox::{Event, next_run};
+use ditto_workflow::internal::events_start;
+use ditto_workflow::registry::Workflow;
+
+use super::due_slots::MAX_BACKOFF_PERIODS;
+use super::past::Past;
+use super::waiting::HOUR;
+use super::{Occurrences, Unknown};
+use crate::pipeline::cursor::Cursor;
+use crate::pipeline::messages::{Events, SlotContext};
+
+/// The most runs in a row that leave events to the next one: 32,000 events. This limits what operators read and store
+/// for a workflow. The run after them gets the events after the last pin, and ends the backlog.
+const PARTS: usize = 64;
+
+/// The events that no part has handled.
+struct Unhandled {
+    /// The rest of a range that a part has begun.
+    in_range: Vec<Event>,
+    later: Vec<Event>,
+    /// The backlog is too old or too long: the events after the next run are dropped.
+    gives_up: bool,
+}
+
+impl Occurrences {
+    /// The next run's events, without a cursor.
+    pub(super) async fn next_part(
+        &self,
+        workflow: &Arc<Workflow>,
+        past: &Past,
+        context: &SlotContext,
+    ) -> Result<Events, Unknown> {
+        let Unhandled { in_range, later, gives_up } = self.unhandled(workflow, past, context).await?;
+        let (run, _) = next_run(if in_range.is_empty() { &later } else { &in_range });
+        let more = run.len() < in_range.len() + later.len();
+        if more && gives_up {
+            tracing::warn!(
+                slot = context.slot,
+                "too many events wait for a workflow: the events after this run are dropped"
+            );
+        }
+        let (part, follows_backlog) = (!in_range.is_empty() || (more && !gives_up), !past.parts.is_empty());
+        Ok(Events { logs: run.into(), more, part, follows_backlog, ..Events::default() })
+    }
+
+    /// The cursor of a backlog whose last part recorded none.
+    pub(super) async fn cursor_after_parts(
+        &self,
+        workflow: &Arc<Workflow>,
+        past: &Past,
+        context: &SlotContext,
+    ) -> Result<Cursor, Unknown> {
+        let Unhandled { in_range, later, .. } = self.unhandled(workflow, past, context).await?;
+        Ok(Cursor::before(in_range.iter().chain(&later), workflow, &context.pins))
+    }
+
+    async fn unhandled(
+        &self,
+        workflow: &Arc<Workflow>,
+        past: &Past,
+        context: &SlotContext,
+    ) -> Result<Unhandled, Unknown> {
+        let is_too_old =
+            |last: &Slot| self.network.schedule().start_seconds(*last) < self.oldest(workflow, context.slot);
+        let given_up = past.parts.last().filter(|last| past.parts.len() >= PARTS || is_too_old(last));
+        let (served, parts) = given_up.map_or((past.whole, &past.parts[..]), |last| (Some(*last), &[]));
+        // Every part must count from the same event, so the first one's edition applies.
+        let first = parts.first().copied().unwrap_or(context.slot);
+        let from = |pin: Pin| {
+            let (pins, start) = (self.pin_times(pin.chain_id), events_start(workflow));
+            let is_new = |slot| self.network.edition(slot).rules().cursors;
+            let has_start = is_new(first) || (is_new(context.slot) && parts.iter().all(|part| pins.at(*part) <= start));
+            let seen = served.map_or(workflow.events_since(), |slot| pins.at(slot));
+            self.position_after(pin, self.oldest(workflow, first).max(seen).max(if has_start { start } else { 0 }))
+        };
+        let (mut later, mut part) = (self.logs(workflow, from, parts.len() + 1, false, context).await?, 0);
+        let mut in_range = Vec::new();
+        while let Some(opener) = parts.get(part).filter(|_| !later.is_empty()) {
+            (in_range, later) = self.up_to(later, *opener, context).await?;
+            // A reorganisation removed its events.
+            part += usize::from(in_range.is_empty());
+            while part < parts.len() && !in_range.is_empty() {
+                in_range.drain(..next_run(&in_range).0.len());
+                part += 1;
+            }
+        }
+        Ok(Unhandled { in_range, later, gives_up: given_up.is_some() })
+    }
+
+    /// The time up to which events are too old in a slot. Before the fourth edition, it is in whole hours.
+    fn oldest(&self, workflow: &Workflow, slot: Slot) -> u64 {
+        if self.network.edition(slot).rules().cursors {
+            return self.expired(workflow, slot);
+        }
+        let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
+        self.network.schedule().start_seconds(slot).saturating_sub(late) / HOUR * HOUR
+    }
+
+    /// Splits events at the pins of a slot.
+    async fn up_to(
+        &self,
+        logs: Vec<Event>,
+        slot: Slot,
+        context: &SlotContext,
+    ) -> Result<(Vec<Event>, Vec<Event>), Unknown> {
+        let mut ends = BTreeMap::new();
+        for pin in &context.pins {
+            if logs.iter().any(|log| log.chain_id == pin.chain_id) {
+                let end = self.blocks.at(*pin, self.pin_times(pin.chain_id).at(slot)).await?;
+                ends.insert(pin.chain_id, end.map(|end| end.number));
+            }
+        }
+        let end = |log: &Event| ends.get(&log.chain_id).copied().flatten();
+        Ok(logs.into_iter().partition(|log| end(log).is_some_and(|end| log.block_number <= end)))
+    }
+}
+
+/// Whether the second edition attempts a due time in a slot: first in its own slot, then after 1, 2, 4, … periods of `every` slots.
+/// All operators attempt it in the same slots, and hopeless attempts cost less and less.
+pub(super) fn is_attempt(due_slot: Slot, slot: Slot, every: u64) -> bool {
+    let Some(behind) = slot.checked_sub(due_slot) else { return false };
+    let periods = behind / every;
+    behind == 0
+        || (behind.is_multiple_of(every) && (periods.is_power_of_two() || periods.is_multiple_of(MAX_BACKOFF_PERIODS)))
+}

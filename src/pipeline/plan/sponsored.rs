@@ -1,0 +1,65 @@
+//! Asks a workflow's paymaster before its script runs. Otherwise an empty account could run scripts on any deposit.
+
+use alloy::primitives::B256;
+use ditto_chain::RpcError;
+use ditto_protocol::paymaster::{Payer, Paymaster};
+use ditto_protocol::task::{ConsentTerms, Share, Task};
+use ditto_workflow::dry_run::{Trial, with_margin};
+use ditto_workflow::operation::{Draft, Prices};
+use ditto_workflow::policy::account::empty_batch;
+
+use super::due::Candidate;
+use super::{Plan, funds};
+use crate::load::sponsors::Need;
+use crate::pipeline::messages::SlotContext;
+
+impl Plan {
+    /// Whether a due run has a payer that is worth running it for. An endpoint's failure does not count against it.
+    pub(super) async fn is_paid_for(&self, due: &Candidate, context: &SlotContext) -> bool {
+        let (workflow, runs) = (&due.workflow, due.evidence.is_ok() && !due.in_flight);
+        let Some(paymaster) = workflow.paymaster(context.edition).filter(|_| runs) else { return true };
+        // Boxed, so that the checks of other workflows stay small.
+        let asking = Box::pin(async {
+            let has_consent = match context.sponsors.begin(workflow.id, context.slot) {
+                Need::Nothing => true,
+                Need::Trial => self.ask(paymaster, due, context).await.unwrap_or(true),
+                Need::Funds => false,
+            };
+            let account = Payer::Account(workflow.account);
+            has_consent || funds::short(&self.target, self.contracts, [account].into(), context).await.is_empty()
+        });
+        context.end.within(asking).await.unwrap_or(true)
+    }
+
+    /// Tries an operation without calls, and returns whether the script should run.
+    async fn ask(&self, paymaster: &Paymaster, due: &Candidate, context: &SlotContext) -> Result<bool, RpcError> {
+        let (workflow, block, base_fee) = (&due.workflow, context.head.hash, context.head.base_fee);
+        let lane = workflow.lane(due.occurrence, context.edition);
+        let standing = self.dry_runs.standing(workflow.account, workflow.session_key, lane, block);
+        let (standing, storage) = tokio::try_join!(standing, self.dry_runs.storage_price(block))?;
+        let op = Prices { terms: context.terms, base_fee, storage }.operation(Draft {
+            sender: workflow.account,
+            nonce: standing.nonce,
+            call_data: empty_batch(),
+            call_gas: with_margin(0),
+            fee_cap: context.terms.least_fee(base_fee),
+            paymaster: Some(paymaster),
+        });
+        let (valid_after, valid_until) = (context.head.timestamp, self.network.valid_until(context.slot));
+        let terms = ConsentTerms { session_key: workflow.session_key, valid_after, valid_until, share: Share::Whole };
+        let task =
+            Task { occurrence: due.occurrence, op, terms, evidence: Vec::new(), inputs: Vec::new(), run: B256::ZERO };
+        let Trial::Fails(data) = self.dry_runs.dry_run(&self.domain, &task, block).await? else {
+            context.sponsors.accepted(workflow.id, false);
+            return Ok(true);
+        };
+        let code = data.windows(4).find(|code| code.starts_with(b"AA") && code[2..].iter().all(u8::is_ascii_digit));
+        // ERC-4337's codes AA2x blame the account, and AA31 an empty deposit. Both can end at any time.
+        if matches!(code, Some([.., b'2', _] | [.., b'3', b'1'])) {
+            return Ok(false);
+        }
+        context.sponsors.refused(workflow.id, context.slot);
+        // A paymaster may accept only certain calls, so one run shows it those. An address without code causes no error code.
+        Ok(code.is_some())
+    }
+}
