@@ -1,15 +1,15 @@
 # The operator in a container, for those who prefer one:
 #
-#   docker build -f packaging/Dockerfile -t dittonetwork/avs-operator .
-#   docker run --rm dittonetwork/avs-operator generate
+#   docker build -t localhost/ditto-operator -f packaging/Dockerfile .
+#   docker run --rm localhost/ditto-operator generate
 #   network="--node-url URL --contract-addr ATTESTATION_CENTER"
-#   docker run --rm --env OPERATOR_PRIVATE_KEY --env CONSENSUS_PRIVATE_KEY dittonetwork/avs-operator register $network
-#   docker run --rm --env OPERATOR_PRIVATE_KEY dittonetwork/avs-operator set-signer $network --address SIGNER
+#   docker run --rm --env OPERATOR_PRIVATE_KEY --env CONSENSUS_PRIVATE_KEY localhost/ditto-operator register $network
+#   docker run --rm --env OPERATOR_PRIVATE_KEY localhost/ditto-operator set-signer $network --address SIGNER
 #   docker run -d --name ditto-operator --restart unless-stopped --env EXECUTOR_PRIVATE_KEY --env CONSENSUS_PRIVATE_KEY \
 #     -v ditto-operator:/var/lib/ditto-operator --cap-drop ALL --security-opt no-new-privileges \
-#     dittonetwork/avs-operator run $network
-#   docker run --rm --env EXECUTOR_PRIVATE_KEY dittonetwork/avs-operator deactivate $network
-#   docker run --rm --env OPERATOR_PRIVATE_KEY dittonetwork/avs-operator deregister $network
+#     localhost/ditto-operator run $network
+#   docker run --rm --env EXECUTOR_PRIVATE_KEY localhost/ditto-operator deactivate $network
+#   docker run --rm --env OPERATOR_PRIVATE_KEY localhost/ditto-operator deregister $network
 #
 # Votes are signed with a key of their own, so `register` and `run` need CONSENSUS_PRIVATE_KEY besides what earlier documents
 # name; `generate` prints one. Instead of flags and variables /etc/ditto may be mounted, with operator.toml and keystores that

@@ -1,12 +1,12 @@
 #!/bin/sh
-# Adds the options that the documented `docker run --rm dittonetwork/avs-operator ...` commands need in a container.
+# Adds the options that the documented `docker run --rm localhost/ditto-operator ...` commands need in a container.
 # There is no terminal to ask questions on, and no file outlives the container without a volume.
 command=${1:-}
 [ $# = 0 ] || shift
 case $command in
 generate)
 	# Prints the keys. With a volume and a terminal, this writes keystores instead:
-	# `docker run --rm -it -v "$PWD/keys:/keys" --user "$(id -u)" dittonetwork/avs-operator generate --out /keys`
+	# `docker run --rm -it -v "$PWD/keys:/keys" --user "$(id -u)" localhost/ditto-operator generate --out /keys`
 	if [ $# = 0 ] && ! [ -t 0 ]; then set -- --show-private-keys; fi
 	;;
 register | set-signer | deregister | activate | deactivate | arrange)

@@ -34,9 +34,9 @@ mkdir -p "$work/build/source/target/release"
 cp "$bin/ditto-operator" "$work/build/source/target/release/"
 sed -n '/^FROM debian:bookworm-slim/,$p' packaging/Dockerfile >"$work/Dockerfile"
 quietly buildah build --pull-never --network host --ignorefile .dockerignore --build-context "build=$work/build" \
-  --file "$work/Dockerfile" --tag avs-operator . || fail "the image is not built"
+  --file "$work/Dockerfile" --tag localhost/ditto-operator . || fail "the image is not built"
 
-container=$(buildah from --pull-never localhost/avs-operator)
+container=$(buildah from --pull-never localhost/ditto-operator)
 entrypoint=$(buildah inspect --format '{{index .OCIv1.Config.Entrypoint 0}}' "$container")
 inside() { buildah run "$container" -- "$@"; }
 run() { inside "$entrypoint" "$@"; }
