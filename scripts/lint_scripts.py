@@ -17,6 +17,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 EXEMPT = Path("scripts/lint-exempt.txt")
+# What a release wrote stays as it is.
+STORED = re.compile(r"tests/released/[^/]+/state/")
 PYTHON = ("target/venv/bin/python", "-m")
 NPM_TOOLS = ROOT / "node_modules/.bin"
 CACHE = ROOT / "target/lint-scripts"
@@ -154,7 +156,7 @@ def main() -> None:
 
     files: dict[Language, list[Path]] = defaultdict(list)
     for file in repository_files():
-        if file not in exempt and (language := language_of(file)):
+        if file not in exempt and not STORED.match(file.as_posix()) and (language := language_of(file)):
             files[language].append(file)
     linters = {Language.PYTHON: lint_python, Language.SHELL: lint_shell, Language.JAVASCRIPT: lint_javascript}
     results = {str(EXEMPT): not missing}
