@@ -29,7 +29,8 @@ def walk(binary: str, name: str, path: tuple[str, ...] = ()) -> Iterator[str]:
 
 def main() -> int:
     bins = sys.argv[1]
-    now = [line for name in ("ditto-operator", "ditto-aggregator", "ditto-devnet") for line in walk(f"{bins}/{name}", name)]
+    names = ("ditto-operator", "ditto-aggregator", "ditto-devnet", "ditto-network", "ditto-othentic")
+    now = [line for name in names for line in walk(f"{bins}/{name}", name)]
     if len(sys.argv) < 3:
         print("\n".join(now))
         return 0
