@@ -1,5 +1,6 @@
 //! The public paths of each release (docs/promises.md). These files only have to compile.
 
+mod all_9e081520;
 mod all_eb6ccadc;
 mod core_7162939;
 mod operator_7162939;
