@@ -25,6 +25,7 @@ help:
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
 	@echo "make forks    the contracts and publishing, before and after Ethereum's next fork"
 	@echo "make released today's binaries on the contracts of release eb6ccadc"
+	@echo "make paths    that the libraries have no new public paths"
 	@echo "make coverage the lines of the contracts that their tests reach"
 	@echo "make slither  static analysis of the contracts (needs slither-analyzer from PyPI)"
 	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
@@ -47,7 +48,7 @@ test: setup
 	scripts/abi.sh --check
 	node_modules/.bin/tsc --project workflows
 	cargo $(TEST) --workspace
-	$(MAKE) --no-print-directory --jobs=2 sim guide released
+	$(MAKE) --no-print-directory --jobs=2 sim guide released paths
 	$(MAKE) --no-print-directory forks
 	$(MAKE) --no-print-directory e2e
 	$(MAKE) --no-print-directory npm
@@ -122,6 +123,11 @@ coverage: setup
 released: setup
 	cargo build --workspace --bins
 	tests/released/deployment.py target/debug
+
+# docs/promises.md. `make test` runs it beside `released`, which leaves the processor idle.
+.PHONY: paths
+paths: setup
+	nice scripts/public_paths.py --check
 
 .PHONY: slither
 slither: setup
