@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::path::Path;
-use std::process::Command;
 
 use anyhow::{Context, ensure};
 use serde::{Deserialize, Serialize};
@@ -69,7 +68,7 @@ fn executed(lines: &[Line]) -> HashMap<&str, Vec<&str>> {
 }
 
 fn ledger(program: &Path, config: &Path) -> anyhow::Result<Vec<Line>> {
-    let output = Command::new(program)
+    let output = crate::environment::command(program)
         .args(["ledger", "--json", "--config"])
         .arg(config)
         .output()

@@ -30,6 +30,7 @@ pub mod convictions;
 pub mod delegator;
 pub mod directory;
 pub mod endpoint;
+mod environment;
 pub mod faults;
 pub mod gas;
 pub mod governance;

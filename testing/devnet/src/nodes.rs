@@ -183,7 +183,7 @@ pub fn start(
             let table = toml::to_string(&BTreeMap::from([("workers", workers)]))?;
             std::fs::write(&config, std::fs::read_to_string(&config)? + &table)?;
         }
-        let made = std::process::Command::new(bin_dir.join("ditto-operator"))
+        let made = crate::environment::command(&bin_dir.join("ditto-operator"))
             .args(["journal", "--config"])
             .arg(&config)
             .arg("init")

@@ -6,7 +6,7 @@
 use std::fs::File;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, bail};
@@ -166,7 +166,7 @@ impl Children {
 
 fn spawn(name: &str, program: &Path, args: &[&str], output: File, is_low: bool) -> anyhow::Result<Child> {
     let errors = output.try_clone().context("cannot share a log file")?;
-    let mut command = Command::new(program);
+    let mut command = crate::environment::command(program);
     // A separate process group: Ctrl-C in the terminal reaches only the devnet, which then ends its children in
     // order.
     command.args(args).stdin(Stdio::null()).stdout(output).stderr(errors).process_group(0);
