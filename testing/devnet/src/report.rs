@@ -66,8 +66,12 @@ pub struct Report {
     pub executed: u64,
     /// Occurrences that executed more than once.
     pub executed_twice: u64,
-    /// Occurrences that neither executed nor are known to be rejected.
+    /// Occurrences that neither executed nor are known to be rejected, except those in the next two fields.
     pub lost: u64,
+    /// Occurrences that did not execute because the machine was too slow.
+    pub(crate) too_slow: u64,
+    /// Occurrences that did not execute because the chain had no room for them.
+    pub(crate) chain_full: u64,
     /// Operations that reached the chain and whose calls reverted.
     pub failed: u64,
     /// Operations of the accounts that belong to no due occurrence.
@@ -243,6 +247,8 @@ impl Report {
             executed,
             executed_twice,
             lost,
+            too_slow: 0,
+            chain_full: 0,
             failed: ledger.fates().map(|(_, fate)| fate.failed).sum(),
             unexpected: ledger.unexpected(),
             latency_ms: Latencies {

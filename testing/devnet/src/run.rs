@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use ditto_protocol::clock::{Slot, SlotClock, SystemClock};
+use ditto_protocol::clock::{Clock, Slot, SlotClock, SystemClock};
 use serde::Serialize;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
@@ -178,6 +178,7 @@ async fn drive(
         }
     };
     say.step(&format!("{} workflows published, in operations that the accounts' owners signed", published.len()));
+    let ready_at = SystemClock.now_ms() / 1_000;
 
     let watched = match &mut vaults {
         Some(vaults) => {
@@ -219,9 +220,10 @@ async fn drive(
         return Ok(Outcome::Grown(steps));
     }
     let mut report = watch.report().await?;
+    watch.explain(&mut report, dir, ready_at);
     if let Some(submissions) = submissions {
         say.line(&format!("\n{submissions}"));
-        report.ok = submissions.ok() && report.executed_twice == 0;
+        report.ok = submissions.ok() && report.executed_twice == 0 && report.lost == 0;
     }
     report.aggregator = watch.audit(children, &nodes::bin_dir(options)?, dir)?;
     report.ok &= report.aggregator.as_ref().is_none_or(|audit| audit.decided_twice == 0);

@@ -19,6 +19,16 @@ pub fn table(report: &Report) -> String {
     table.row("executed", report.executed, "seen in the EntryPoint's events and counted by the target contract");
     table.row("executed twice", report.executed_twice, "must be 0: an occurrence executes at most once, ever");
     table.row("lost", report.lost, "must be 0: neither executed nor known to be rejected");
+    if report.too_slow > 0 {
+        table.row(
+            "machine too slow",
+            report.too_slow,
+            "not executed: operators deferred them, were late or missed their slots",
+        );
+    }
+    if report.chain_full > 0 {
+        table.row("deferred by a full chain", report.chain_full, "not executed: its blocks had no room for them");
+    }
 
     if let Some(vaults) = &report.vaults {
         table.section("The same for vaults, at the DittoEntryPoint");
@@ -159,14 +169,34 @@ pub fn table(report: &Report) -> String {
         let by = if by.is_empty() { "nobody had to".to_owned() } else { by.join(", ") };
         table.row("taken over", audit.taken_over, &format!("submissions that others had mined: {by}"));
     }
-    let verdict = if report.ok && report.executed < report.due_expected {
-        "The chain was full: the remaining occurrences were deferred, and none was executed twice."
-    } else if report.ok {
-        "Every due occurrence was executed on the chain exactly once."
-    } else {
-        "NOT every due occurrence was executed on the chain exactly once."
-    };
-    format!("{}\n{verdict}\n", table.0)
+    let Report { ok, too_slow, chain_full, slot_seconds, .. } = *report;
+    format!("{}\n{}\n", table.0, verdict(ok, too_slow, chain_full, slot_seconds))
+}
+
+/// The last lines: the result, and the remedy for what is not the network's fault.
+fn verdict(ok: bool, too_slow: u64, chain_full: u64, slot_seconds: u64) -> String {
+    let mut lines = Vec::new();
+    if !ok {
+        lines.push("NOT every due occurrence was executed on the chain exactly once.".to_owned());
+    } else if too_slow + chain_full == 0 {
+        lines.push("Every due occurrence was executed on the chain exactly once.".to_owned());
+    }
+    if chain_full > 0 {
+        let rest = if ok {
+            ", and none was executed twice."
+        } else {
+            ". Raise the gas of its blocks, or use fewer --workflows."
+        };
+        lines.push(format!("The chain was full: {chain_full} occurrences were deferred{rest}"));
+    }
+    if too_slow > 0 {
+        lines.push(format!(
+            "This machine was too slow for slots of {slot_seconds} s: operators had no time for {too_slow} occurrences.\n\
+             Stop other programs, or use longer slots: --slot-seconds {longer}, or `make demo SLOT_SECONDS={longer}`.",
+            longer = 2 * slot_seconds
+        ));
+    }
+    lines.join("\n")
 }
 
 /// Shows where the time went.
@@ -230,6 +260,19 @@ fn thousands(gas: f64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use super::verdict;
+
+    #[test]
+    fn the_verdict_names_each_cause_with_its_remedy() {
+        assert_eq!(verdict(true, 0, 0, 2), "Every due occurrence was executed on the chain exactly once.");
+        assert_eq!(verdict(false, 0, 0, 2), "NOT every due occurrence was executed on the chain exactly once.");
+        let slow = verdict(false, 129, 0, 2);
+        assert!(slow.starts_with("NOT every") && slow.contains("machine was too slow"), "{slow}");
+        assert!(slow.contains("--slot-seconds 4") && !slow.contains("lost"), "{slow}");
+        assert!(verdict(true, 0, 7, 2).starts_with("The chain was full: 7 occurrences were deferred, and none"));
+        assert!(verdict(false, 0, 7, 2).contains("fewer --workflows"));
+    }
+
     #[test]
     fn thousands_are_separated() {
         let parted = [0.0, 999.4, 1_000.0, 1_234_567.0].map(super::thousands);

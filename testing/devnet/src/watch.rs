@@ -20,6 +20,7 @@ use crate::observe::load::LoadWatch;
 use crate::observe::scrape::Scraper;
 use crate::observe::slots::SlotLine;
 use crate::observe::time::{CpuSnapshot, Time};
+use crate::observe::unexecuted::{Backlog, Cause, Evidence};
 use crate::observe::{Shared, lock};
 use crate::options::Options;
 use crate::process::Children;
@@ -30,7 +31,7 @@ use crate::setup::Network;
 use crate::setup::workflows::{Published, Window};
 use crate::transactions::Sender;
 use crate::vaults::watch::{VaultsReport, VaultsWatch};
-use crate::{audit, blocks, faults, gas, signals, stake};
+use crate::{audit, blocks, endpoint, faults, gas, signals, stake};
 
 /// Pause between two checks of the processes.
 const POLL: Duration = Duration::from_millis(250);
@@ -299,6 +300,33 @@ impl<'a> Watch<'a> {
             lock(&self.ledger).executed_per_slot(self.window.first + report.slots / 2..self.window.last() + 1);
         let load = self.load.load(report.slot_seconds, report.due_expected as f64 / report.slots as f64, executed);
         Ok(Report { ok, killed, time, load, money, stake, vaults, batches_by_set: submissions.by_set, ..report })
+    }
+
+    /// Moves the occurrences that the network did not lose out of `report.lost`. The nodes' state is in `dir`, and the
+    /// network was ready at the Unix second `ready_at`.
+    pub(crate) fn explain(&self, report: &mut Report, dir: &Path, ready_at: u64) {
+        if report.lost == 0 {
+            return;
+        }
+        let Options { rest_at, late_blocks, endpoint, .. } = self.options;
+        let has_chain_faults = rest_at.is_some() || *late_blocks || *endpoint != endpoint::Faults::default();
+        let pins = self.network.pins();
+        let backlogs = self.nodes.operators.iter().filter(|node| !node.byzantine).map(|node| {
+            let mut backlog = Backlog::read(&dir.join(&node.name), pins.schedule);
+            if let Some(heard) = self.scraper.of(&node.name) {
+                backlog.note_missed(&heard.slots);
+            }
+            backlog
+        });
+        let evidence = Evidence { backlogs: backlogs.collect(), has_chain_faults, pins, ready_at };
+        for (occurrence, record) in lock(&self.ledger).fates() {
+            match evidence.cause(occurrence, record) {
+                Some(Cause::TooSlow) => report.too_slow += 1,
+                Some(Cause::ChainFull) => report.chain_full += 1,
+                None => {}
+            }
+        }
+        report.lost = report.lost.saturating_sub(report.too_slow + report.chain_full);
     }
 
     /// The operator to kill, and when.

@@ -15,7 +15,7 @@ pub use pool::Pool;
 #[derive(Clone, Copy, Debug, Args)]
 pub struct CongestionOptions {
     /// Limit the blocks of the counted slots to this much gas. The run then passes if at most 5% of the transactions
-    /// are wasted, submitters lose no money and nothing executes twice, even if occurrences are left over.
+    /// are wasted, submitters lose no money and nothing is lost or executes twice, even if occurrences are deferred.
     #[arg(long, value_name = "GAS", value_parser = clap::value_parser!(u64).range(3_000_000..=1_000_000_000))]
     #[arg(conflicts_with_all = ["late_blocks", "rest_at", "find_limit", "overload", "keep", "vaults"])]
     pub full_chain: Option<u64>,

@@ -8,6 +8,7 @@ pub mod scrape;
 pub mod slots;
 pub mod speed;
 pub mod time;
+pub(crate) mod unexecuted;
 
 use std::sync::Arc;
 

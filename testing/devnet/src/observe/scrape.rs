@@ -17,6 +17,8 @@ const METRICS: Duration = Duration::from_secs(2);
 #[serde(default)]
 pub struct SlotCounts {
     pub slot: u64,
+    /// Whether the operator had no plan for it.
+    pub(crate) missed: bool,
     /// Due occurrences, including those carried over.
     pub due: u64,
     /// Finished runs.

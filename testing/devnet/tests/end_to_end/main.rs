@@ -218,7 +218,7 @@ fn other_operators_replace_a_killed_one_and_vaults_lose_nothing() {
     devnet.end();
 }
 
-/// The devnet's verdict covers wasted transactions, the submitter's income and double executions.
+/// The devnet's verdict covers wasted transactions, the submitter's income, losses and double executions.
 #[test]
 #[ignore = "a whole network: run it by `make e2e`, which builds the binaries first"]
 fn a_full_chain_slows_the_network_down() {
@@ -226,7 +226,9 @@ fn a_full_chain_slows_the_network_down() {
     let mut devnet = Devnet::start("full-chain", &arguments.split(' ').collect::<Vec<_>>());
     devnet.read_until("The chain was full");
     assert!(devnet.printed.contains(" 0 refused by the pool"));
-    assert!(number(&devnet.report(), "executed") > 160);
+    let report = devnet.report();
+    assert!(number(&report, "executed") > 160 && number(&report, "chain_full") > 0);
+    assert_eq!(number(&report, "lost"), 0);
     devnet.end();
 }
 
