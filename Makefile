@@ -38,7 +38,7 @@ help:
 .PHONY: demo
 demo: setup
 	cargo build --workspace --bins
-	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds $(or $(SLOT_SECONDS),2)
+	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds $(or $(SLOT_SECONDS),2) --fit-slots
 
 .PHONY: test
 test: setup

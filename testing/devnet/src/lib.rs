@@ -32,6 +32,7 @@ pub mod directory;
 pub mod endpoint;
 mod environment;
 pub mod faults;
+mod fit;
 pub mod gas;
 pub mod governance;
 pub mod keys;

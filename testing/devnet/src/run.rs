@@ -27,7 +27,9 @@ use crate::targets::Targets;
 use crate::transactions::Sender;
 use crate::vaults::watch::VaultsWatch;
 use crate::watch::Watch;
-use crate::{age, anvil, author, delegator, directory, endpoint, faults, new_operator, nodes, setup, summary, vaults};
+use crate::{
+    age, anvil, author, delegator, directory, endpoint, faults, fit, new_operator, nodes, setup, summary, vaults,
+};
 
 /// Seconds from choosing the first counted slot to its pin: time to publish the workflows, and for the operators to
 /// see them.
@@ -64,6 +66,7 @@ impl Outcome {
 /// # Errors
 /// When the network could not be started or observed. The error names the logs to check.
 pub async fn run(options: Options) -> anyhow::Result<bool> {
+    let options = if options.fit_slots { fit::slots(options) } else { options };
     Ok(network(&options).await?.ok())
 }
 
@@ -291,7 +294,9 @@ fn window(options: &Options, network: &Network) -> Window {
     let clock = SlotClock::new(network.config.schedule(), Arc::new(SystemClock));
     let published = options.workflows + options.vaults;
     let per_second = (options.block_gas / GAS_PER_PUBLISHED).clamp(1, MOST_PUBLISHED_PER_SECOND);
-    let lead = LEAD_SECONDS + network.pin_lag_seconds + published / per_second;
+    // A machine that needs longer slots also needs longer to publish.
+    let lead = if options.fit_slots { LEAD_SECONDS.max(2 * options.slot_seconds) } else { LEAD_SECONDS };
+    let lead = lead + network.pin_lag_seconds + published / per_second;
     let lead = lead + options.age_days.map_or(0, |_| AGED_LEAD_SECONDS);
     let earliest = clock.now_ms() + lead * 1_000;
     let first: Slot = clock.schedule().slot_at_ms(earliest).unwrap_or_default() + 1;
