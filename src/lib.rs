@@ -13,6 +13,7 @@
 //! - [`node`], [`config`], [`keyring`]: start-up;
 //! - [`commands`], [`transactions`]: the command line, and its calls to contracts.
 
+mod cache;
 mod cache_file;
 pub mod commands;
 pub mod config;

@@ -105,6 +105,18 @@ contract OtherAccountsTest is OtherMakers {
         }
     }
 
+    function test_accounts_ignore_a_cursor() public {
+        bytes memory cursor = abi.encodePacked(uint64(1), uint64(2), uint32(3));
+        bytes memory record = abi.encodeCall(ICounter.record, (1));
+        bytes memory empty = abi.encodeCall(IExecute.execute, (BATCH, abi.encode(new Execution[](0))));
+        for (uint256 i = 0; i < makers.length; ++i) {
+            check(works(makers[i], bytes.concat(empty, cursor)), "an empty batch");
+            execute(makers[i], 1, bytes.concat(single(address(counter), record), cursor));
+            execute(makers[i], 2, bytes.concat(several(address(counter), record), cursor));
+            eq(counter.count(makers[i], 1), 2, IModules(makers[i]).accountId());
+        }
+    }
+
     function test_nothing_executes_without_a_certificate() public {
         for (uint256 i = 0; i < makers.length; ++i) {
             PackedUserOperation[] memory ops = new PackedUserOperation[](1);

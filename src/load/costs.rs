@@ -5,16 +5,14 @@
 //! and the most expensive ones may use only half of the processors. Those that have not started by the slot's end get
 //! an abstention.
 
-use std::collections::HashMap;
 use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::stage::Deadline;
-use parking_lot::Mutex;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-use ditto_runtime::eviction::keep_most;
+use crate::cache::Cache;
 
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.
 const EXPENSIVE_CPU_TIME: Duration = Duration::from_millis(100);
@@ -37,7 +35,7 @@ enum Of {
 #[derive(Debug)]
 pub struct Costs {
     /// The CPU times of the last runs, for accounts that have had a slow one.
-    times: Mutex<HashMap<Of, Duration>>,
+    times: Cache<Of, Duration, MAX_TIMES>,
     permits: Semaphore,
 }
 
@@ -48,31 +46,25 @@ impl Costs {
     /// For a sandbox with this many workers, one per processor.
     #[must_use]
     pub fn new(workers: usize) -> Self {
-        Self { times: Mutex::default(), permits: Semaphore::new(workers.div_ceil(2).max(1)) }
+        Self { times: Cache::default(), permits: Semaphore::new(workers.div_ceil(2).max(1)) }
     }
 
     /// Records the CPU time of a workflow's run. One that did not finish cannot lower it.
     pub fn note(&self, workflow: WorkflowId, took: Duration, to_its_end: bool) {
-        let mut times = self.times.lock();
-        if times.len() >= MAX_TIMES {
-            let mut keep = keep_most();
-            times.retain(|_, _| keep());
-        }
-        let time = times.entry(Of::Workflow(workflow)).or_default();
-        *time = if to_its_end { took } else { took.max(*time) };
+        let least = |last: Option<&Duration>| last.copied().filter(|_| !to_its_end).unwrap_or_default();
+        self.times.update(Of::Workflow(workflow), |last| took.max(least(last)));
     }
 
     /// Like [`Self::note`], and also for the account.
     pub fn charge(&self, account: Address, workflow: WorkflowId, took: Duration, to_its_end: bool) {
         if took > CHEAP_CPU_TIME || (to_its_end && self.last_time(account, workflow).is_some()) {
             self.note(workflow, took, to_its_end);
-            self.times.lock().insert(Of::Account(account), took);
+            self.times.insert(Of::Account(account), took);
         }
     }
 
     fn last_time(&self, account: Address, workflow: WorkflowId) -> Option<Duration> {
-        let times = self.times.lock();
-        times.get(&Of::Workflow(workflow)).or_else(|| times.get(&Of::Account(account))).copied()
+        self.times.get(&Of::Workflow(workflow)).or_else(|| self.times.get(&Of::Account(account)))
     }
 
     /// The number of its payer's turns that a workflow takes in the slot's order. One that has not run yet counts like
@@ -86,7 +78,7 @@ impl Costs {
     /// Whether a workflow's last run was expensive.
     #[must_use]
     pub fn are_high(&self, workflow: WorkflowId) -> bool {
-        self.times.lock().get(&Of::Workflow(workflow)).is_some_and(|took| *took >= EXPENSIVE_CPU_TIME)
+        self.times.get(&Of::Workflow(workflow)).is_some_and(|took| took >= EXPENSIVE_CPU_TIME)
     }
 
     /// Waits until a workflow may run; only expensive ones wait. `None` when that is not before `until`.

@@ -1,11 +1,9 @@
 //! What this operator knows about paymasters' consent. Anybody can name any address that has a deposit.
 
-use std::collections::HashMap;
-
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
-use ditto_runtime::eviction::keep_most;
-use parking_lot::Mutex;
+
+use crate::cache::Cache;
 
 /// Most workflows that are remembered, in some 10 MB. A forgotten one needs another trial.
 const MAX_WORKFLOWS: usize = 262_144;
@@ -14,7 +12,7 @@ const MAX_PAUSE: Slot = 320;
 
 /// The consent of each sponsored workflow's paymaster.
 #[derive(Debug, Default)]
-pub struct Sponsors(Mutex<HashMap<WorkflowId, Consent>>);
+pub struct Sponsors(Cache<WorkflowId, Consent, MAX_WORKFLOWS>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Consent {
@@ -38,42 +36,32 @@ pub(crate) enum Need {
 impl Sponsors {
     /// Whether a workflow counts as its paymaster's, and not as its account's.
     pub(crate) fn consents(&self, workflow: WorkflowId) -> bool {
-        matches!(self.0.lock().get(&workflow), Some(Consent::Pays | Consent::Accepted))
+        matches!(self.0.get(&workflow), Some(Consent::Pays | Consent::Accepted))
     }
 
     /// Begins a run. Only its operation can spare the next one a trial.
     pub(crate) fn begin(&self, workflow: WorkflowId, slot: Slot) -> Need {
-        match self.0.lock().get_mut(&workflow) {
-            Some(consent @ Consent::Pays) => {
-                *consent = Consent::Accepted;
+        match self.0.get(&workflow) {
+            Some(Consent::Pays) => {
+                self.accepted(workflow, false);
                 Need::Nothing
             }
-            Some(Consent::Refused { until, .. }) if slot < *until => Need::Funds,
+            Some(Consent::Refused { until, .. }) if slot < until => Need::Funds,
             _ => Need::Trial,
         }
     }
 
     /// Records that the paymaster accepted a run's operation, or only a trial.
     pub(crate) fn accepted(&self, workflow: WorkflowId, is_of_run: bool) {
-        self.set(workflow, |_| if is_of_run { Consent::Pays } else { Consent::Accepted });
+        self.0.insert(workflow, if is_of_run { Consent::Pays } else { Consent::Accepted });
     }
 
     /// Records a refused trial. Each pause is eight times the last.
     pub(crate) fn refused(&self, workflow: WorkflowId, slot: Slot) {
-        self.set(workflow, |before| {
+        self.0.update(workflow, |before| {
             let pause = if let Some(Consent::Refused { pause, .. }) = before { 8 * pause } else { MAX_PAUSE / 8 };
             Consent::Refused { until: slot + pause.min(MAX_PAUSE), pause: pause.min(MAX_PAUSE) }
         });
-    }
-
-    fn set(&self, workflow: WorkflowId, consent: impl FnOnce(Option<Consent>) -> Consent) {
-        let mut all = self.0.lock();
-        if all.len() >= MAX_WORKFLOWS {
-            let mut keep = keep_most();
-            all.retain(|_, _| keep());
-        }
-        let consent = consent(all.get(&workflow).copied());
-        all.insert(workflow, consent);
     }
 }
 

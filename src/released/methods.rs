@@ -1,12 +1,16 @@
 //! Released names of methods.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
+use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_runtime::stage::Deadline;
 use ditto_runtime::store::StoreError;
+use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::Workflow;
 
 use crate::load::control::{LoadControl, Permit};
@@ -14,9 +18,10 @@ use crate::load::costs::{CostPermit, Costs};
 use crate::load::quota::Quota;
 use crate::observe::history::{Event, History};
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::ending::{Ending, remember};
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::SlotContext;
-use crate::pipeline::plan::due::{Checked, Occurrences, TriggerCheck};
+use crate::pipeline::plan::due::{Checked, IndexOptions, Occurrences, TriggerCheck};
 
 #[doc(hidden)]
 impl LoadControl {
@@ -94,6 +99,37 @@ impl InFlight {
 
 #[doc(hidden)]
 impl Occurrences {
+    #[must_use]
+    pub fn new(
+        network: Arc<NetworkConfig>,
+        configs: Arc<BTreeMap<u64, ChainConfig>>,
+        reads: Arc<ReadCache>,
+        node: Batcher,
+        contracts: ContractsConfig,
+        in_flight: Arc<InFlight>,
+    ) -> Self {
+        Self::with_index(network, configs, reads, node, contracts, in_flight, IndexOptions::default())
+    }
+
+    /// The checks of all these workflows, without a scheduler.
+    pub fn checks<'a>(
+        &self,
+        workflows: impl Iterator<Item = &'a Arc<Workflow>>,
+        context: &SlotContext,
+    ) -> Vec<TriggerCheck> {
+        self.begin(context);
+        workflows.flat_map(|workflow| self.checks_of(workflow, context.slot)).collect()
+    }
+
+    /// Checks whether an occurrence is due, and records what later slots must know if it is not.
+    pub async fn evaluate(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
+        let decided = self.decide(&check, context).await;
+        if let Err(why) = decided {
+            remember(&self.in_flight, &check.run(), &Ending::NotDue(why), context).await;
+        }
+        (check.occurrence, decided.ok())
+    }
+
     pub fn looks<'a>(
         &self,
         workflows: impl Iterator<Item = &'a Arc<Workflow>>,

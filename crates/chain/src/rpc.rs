@@ -46,6 +46,8 @@ pub struct Rpc {
     pub(super) block_logs: BlockLogs,
     /// Runs calls at pins and heads.
     pub(super) evm: Option<Arc<Evm>>,
+    /// The same for mirrors. Simulated chains deliver only the state that those watch.
+    mirrored: Arc<Evm>,
 }
 
 impl Rpc {
@@ -110,6 +112,7 @@ impl Rpc {
         };
         let batch = config.batch.min(pace);
         let headers = Arc::new(Headers::new(chain));
+        let mirrored = Evm::new(chain, config.evm, limits.batch_bytes, headers.clone());
         Ok(Self {
             chain,
             endpoints: RwLock::new(Endpoint::all(
@@ -124,8 +127,8 @@ impl Rpc {
             timeout,
             limits,
             agreed: Default::default(),
-            // Simulated chains have no state to deliver.
-            evm: mock_transport.is_none().then(|| Evm::new(chain, config.evm, limits.batch_bytes, headers.clone())),
+            evm: mock_transport.is_none().then(|| mirrored.clone()),
+            mirrored,
             mock_transport,
             headers,
             block_logs: BlockLogs::default(),
@@ -458,7 +461,7 @@ impl Rpc {
     #[must_use]
     pub fn mirror(self: &Arc<Self>, trace_from: usize) -> Mirror {
         let rpc = self.clone();
-        Mirror::new(self.evm.clone(), Box::new(move || rpc.endpoints()), trace_from)
+        Mirror::new(self.mirrored.clone(), Box::new(move || rpc.endpoints()), trace_from)
     }
 
     /// Whether a block is an ancestor of another, by the cached headers; `None` if they are insufficient.

@@ -17,3 +17,13 @@ pub mod ports;
 pub mod stage;
 pub mod store;
 pub mod threads;
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    /// Whether blocking work may run on other threads.
+    #[must_use]
+    pub fn has_threads() -> bool {
+        crate::threads::enabled()
+    }
+}

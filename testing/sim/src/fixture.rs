@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, keccak256};
 use alloy::signers::local::PrivateKeySigner;
-use ditto_chain::{ChainConfig, ContractsConfig};
+use ditto_chain::{CallsAt, ChainConfig, ContractsConfig};
 use ditto_operator::config::OperatorConfig;
 use ditto_p2p::{Keypair, PeerId, Role};
 use ditto_protocol::bls::SecretKey;
@@ -108,6 +108,8 @@ pub struct Fixture {
     mute: bool,
     full_chain: Option<Scenario>,
     triggers: Triggers,
+    /// Whether some operators mirror the watched state.
+    mirrors: bool,
     /// The keys by node. The aggregator's consensus key is not used.
     keys: Vec<(SecretKey, PrivateKeySigner)>,
 }
@@ -166,6 +168,7 @@ impl Fixture {
             mute,
             full_chain: setting.full_chain,
             triggers,
+            mirrors: !setting.is_under_load(),
             keys,
         })
     }
@@ -195,6 +198,12 @@ impl Fixture {
         config.chains = BTreeMap::from([(TARGET, self.chain.clone())]);
         if self.triggers.source {
             config.chains.insert(SOURCE, ChainConfig { contracts: None, ..self.chain.clone() });
+        }
+        // Operators learn of changes from their endpoint's answers, from reloading the mirror, or from traces.
+        if !self.mirrors || at.is_multiple_of(3) {
+            config.chains.values_mut().for_each(|chain| chain.evm.calls = CallsAt::Node);
+        } else if at % 3 == 2 {
+            config.watchers.trace_from = 0;
         }
         // Every sleeper is compared with full evaluation in every slot, except on one operator, which relies on them.
         config.watchers.recheck = if at == 2 { 0 } else { usize::MAX };

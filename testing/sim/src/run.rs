@@ -139,7 +139,12 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
         std::fs::write(path, metrics.render()).ok();
     }
     let missed = setting.full_chain.map(|scenario| scenario.judge(&world.chain, setting)).unwrap_or_default();
-    for what in miscounted(&metrics.render()).into_iter().chain(missed) {
+    let metrics = metrics.render();
+    let has_mirrored = metrics.lines().any(|line| line.starts_with("ditto_evm_calls_total") && !line.ends_with(" 0"));
+    if setting.triggers.conditions && !has_mirrored {
+        world.checker.violation("no operator answered a condition from its mirror".to_owned());
+    }
+    for what in miscounted(&metrics).into_iter().chain(missed) {
         world.checker.violation(what);
     }
     for (at, _) in setting.liars.iter().filter(|(at, lie)| *lie == Lie::Wrong && !world.nodes[*at].was_suspended) {

@@ -4,7 +4,7 @@
 //! one. `eth_call` reads them together: state overrides put code at each contract that returns the slots it is asked
 //! for, and code at an unused address that collects them. Dry-runs need overrides anyway.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::hex;
 use alloy::primitives::map::HashMap;
@@ -133,7 +133,7 @@ pub(super) async fn load(
         layer.slots.extend(some.iter().copied().zip(words(&answers.next()?, some.len())?));
     }
 
-    let mut unknown: HashMap<B256, Address> = HashMap::default();
+    let mut unknown: BTreeMap<B256, Address> = BTreeMap::new();
     for (address, balance, hash) in facts {
         // Zero: an account that does not exist.
         let exists = !hash.is_zero();

@@ -22,6 +22,9 @@ impl Processors {
     ///
     /// A job whose caller has given up does not begin. Each caller waits for its job, which bounds the pool's queue.
     pub(crate) async fn run<T: Send + 'static>(&self, job: impl FnOnce() -> T + Send + 'static) -> Option<T> {
+        if !ditto_runtime::internal::has_threads() {
+            return Some(job());
+        }
         let start = || {
             let pool = ThreadPoolBuilder::new().num_threads(self.count).thread_name(|index| format!("evm-{index}"));
             pool.build().inspect_err(|error| tracing::warn!(%error, "cannot start the EVM's threads")).ok()

@@ -4,18 +4,16 @@
 //! position of an earlier result is tried first. A recent result is checked again for every pin, so a reorganisation
 //! leaves no stale data.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
 use alloy::primitives::B256;
 use alloy::serde::quantity;
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
-use parking_lot::Mutex;
 use serde::Deserialize;
 
 use super::Unknown;
-use ditto_runtime::eviction::keep_most;
+use crate::cache::Cache;
 use ditto_workflow::reads::ReadCache;
 
 /// Blocks behind the pin that a reorganisation may still replace; the registry uses the same number.
@@ -74,7 +72,7 @@ where
 pub(super) struct Blocks {
     reads: Arc<ReadCache>,
     /// By time and chain: the last block at that time.
-    cache: Mutex<HashMap<(u64, u64), CachedBlock>>,
+    cache: Cache<(u64, u64), CachedBlock, MAX_CACHED_BLOCKS>,
 }
 
 #[derive(Clone, Copy)]
@@ -87,37 +85,28 @@ struct CachedBlock {
 
 impl Blocks {
     pub(super) fn new(reads: Arc<ReadCache>) -> Self {
-        Self { reads, cache: Mutex::default() }
+        Self { reads, cache: Cache::default() }
     }
 
     /// Remembers the position of the last block at a time.
     pub(super) fn note(&self, block: &Pin, seconds: u64) {
-        self.keep(CachedBlock { block: *block, found_from: None, is_final: false }, seconds);
-    }
-
-    fn keep(&self, cached: CachedBlock, seconds: u64) {
-        let mut cache = self.cache.lock();
-        if cache.len() >= MAX_CACHED_BLOCKS {
-            let mut keep = keep_most();
-            cache.retain(|_, _| keep());
-        }
-        cache.insert((seconds, cached.block.chain_id), cached);
+        self.cache.insert((seconds, block.chain_id), CachedBlock { block: *block, found_from: None, is_final: false });
     }
 
     /// The last block at or before `seconds`; `None` when the chain did not exist yet.
     pub(super) async fn at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
-        let cached = self.cache.lock().get(&(seconds, pin.chain_id)).copied();
+        let cached = self.cache.get(&(seconds, pin.chain_id));
         if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == Some(pin.hash)) {
             return Ok(Some(cached.block));
         }
         let found = match self.around(pin, cached.map(|cached| cached.block.number), seconds).await? {
             Some(found) => Some(found),
-            None => self.search(pin, seconds).await?,
+            None => last_at(self.block(pin, pin.number).await?, seconds, |number| self.block(pin, number)).await?,
         };
         let found = found.map(|block| Pin { chain_id: pin.chain_id, number: block.number, hash: block.hash });
         if let Some(block) = found {
             let is_final = block.number + FINAL_DEPTH <= pin.number;
-            self.keep(CachedBlock { block, found_from: Some(pin.hash), is_final }, seconds);
+            self.cache.insert((seconds, pin.chain_id), CachedBlock { block, found_from: Some(pin.hash), is_final });
         }
         Ok(found)
     }
@@ -131,10 +120,6 @@ impl Blocks {
         };
         let (block, later) = tokio::try_join!(self.block(pin, number), later)?;
         Ok((block.timestamp <= seconds && later).then_some(block))
-    }
-
-    async fn search(&self, pin: Pin, seconds: u64) -> Result<Option<Block>, Unknown> {
-        last_at(self.block(pin, pin.number).await?, seconds, |number| self.block(pin, number)).await
     }
 
     /// The timestamp of an ancestor of the pin, in Unix seconds.

@@ -1,14 +1,10 @@
 //! Finds the due times of a workflow's schedules, and the slots in which a missed due time is retried.
 
-use std::collections::HashMap;
-
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::WorkflowId;
-use parking_lot::Mutex;
-
 use ditto_workflow::registry::Workflow;
 
-use ditto_runtime::eviction::keep_most;
+use crate::cache::Cache;
 
 /// Most workflows whose last due time is cached, in some 20 MB.
 const MAX_CACHED_WORKFLOWS: usize = 262_144;
@@ -16,17 +12,9 @@ const MAX_CACHED_WORKFLOWS: usize = 262_144;
 /// slots, an hour with twelve-second ones.
 pub(super) const MAX_BACKOFF_PERIODS: u64 = 64;
 
-#[derive(Clone, Copy)]
-struct CacheEntry {
-    /// The last slot that was checked.
-    until: Slot,
-    /// The last due time up to that slot.
-    last: Option<Slot>,
-}
-
-/// The last due times of workflows: a cache of values that follow from the schedules.
+/// For each workflow, the last slot that was searched, and the last due time up to it.
 #[derive(Default)]
-pub(super) struct DueSlots(Mutex<HashMap<WorkflowId, CacheEntry>>);
+pub(super) struct DueSlots(Cache<WorkflowId, (Slot, Option<Slot>), MAX_CACHED_WORKFLOWS>);
 
 impl DueSlots {
     /// The last slot from `earliest` to `slot` that matches all of a workflow's schedules. Without a schedule every
@@ -41,17 +29,11 @@ impl DueSlots {
         if !workflow.is_scheduled() {
             return Some(slot);
         }
-        let mut all = self.0.lock();
         // After the clock was set back, compute it again.
-        let known = all.get(&workflow.id).copied().filter(|known| known.until <= slot);
-        let from = known.map_or(earliest, |known| earliest.max(known.until.saturating_add(1)));
-        let fired = workflow.last_due_time(from, slot, schedule);
-        let last = fired.or(known.and_then(|known| known.last));
-        if all.len() >= MAX_CACHED_WORKFLOWS && !all.contains_key(&workflow.id) {
-            let mut keep = keep_most();
-            all.retain(|_, _| keep());
-        }
-        all.insert(workflow.id, CacheEntry { until: slot, last });
+        let known = self.0.get(&workflow.id).filter(|(until, _)| *until <= slot);
+        let from = known.map_or(earliest, |(until, _)| earliest.max(until.saturating_add(1)));
+        let last = workflow.last_due_time(from, slot, schedule).or(known.and_then(|(_, last)| last));
+        self.0.insert(workflow.id, (slot, last));
         last.filter(|last| *last >= earliest)
     }
 }

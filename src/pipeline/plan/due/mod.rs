@@ -40,7 +40,7 @@ use tokio::sync::Semaphore;
 
 use crate::feeds::Feeds;
 use crate::observe::failures::{Failures, Work};
-use crate::pipeline::ending::{Ending, NotDue, Run, remember};
+use crate::pipeline::ending::{NotDue, Run};
 pub use crate::pipeline::in_flight::InFlight;
 pub use crate::pipeline::messages::Events;
 use crate::pipeline::messages::SlotContext;
@@ -56,7 +56,7 @@ pub(crate) use executions::{IndexOptions, open_index};
 pub use order::Position;
 pub(super) use order::sort;
 pub(super) use past::SETTLED_SECONDS;
-use past::{Ended, Outcomes};
+use past::{ByWorkflow, Outcomes};
 
 /// An endpoint did not answer in time, so it is unknown whether a workflow is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -109,7 +109,8 @@ impl Candidate {
     }
 }
 
-/// A checked occurrence; `None` when it is not due.
+// Released name.
+#[doc(hidden)]
 pub type Checked = (Occurrence, Option<Candidate>);
 
 /// The result of one or more triggers for a span: `None`, or evidence that they fired.
@@ -133,28 +134,18 @@ pub struct Occurrences {
     /// Permits for adding a workflow with `overlap` to these indexes.
     indexing: Semaphore,
     failures: Arc<Failures>,
-    ended: Ended,
+    /// Serial workflows whose count is used up or whose operations revert, for good. They stay in the registry.
+    ended: ByWorkflow<()>,
+    /// Whether workflows with `overlap` were suspended at their last check.
+    suspended: ByWorkflow<bool>,
     feeds: Arc<Feeds>,
-    pub(super) in_flight: Arc<InFlight>,
+    pub(crate) in_flight: Arc<InFlight>,
     /// Whether the module is known to log cursors.
     logs_cursors: AtomicBool,
 }
 
 impl Occurrences {
     /// `node` is the target chain's endpoint. Needs a tokio runtime.
-    #[must_use]
-    pub fn new(
-        network: Arc<NetworkConfig>,
-        configs: Arc<BTreeMap<u64, ChainConfig>>,
-        reads: Arc<ReadCache>,
-        node: Batcher,
-        contracts: ContractsConfig,
-        in_flight: Arc<InFlight>,
-    ) -> Self {
-        Self::with_index(network, configs, reads, node, contracts, in_flight, IndexOptions::default())
-    }
-
-    /// As [`Self::new`], with a stored index of executions.
     pub(crate) fn with_index(
         network: Arc<NetworkConfig>,
         configs: Arc<BTreeMap<u64, ChainConfig>>,
@@ -179,7 +170,8 @@ impl Occurrences {
             module,
             due_slots: DueSlots::default(),
             outcomes: Outcomes::default(),
-            ended: Ended::default(),
+            ended: ByWorkflow::default(),
+            suspended: ByWorkflow::default(),
             feeds: Arc::default(),
             in_flight,
             logs_cursors: AtomicBool::new(false),
@@ -196,19 +188,8 @@ impl Occurrences {
         self.in_flight.attempts(slot, due.iter().filter(|due| !due.in_flight).map(|due| due.workflow.id));
     }
 
-    /// The occurrences to check: the slot's own, and those of earlier slots that may be attempted in it, executed
-    /// or not.
-    pub fn checks<'a>(
-        &self,
-        workflows: impl Iterator<Item = &'a Arc<Workflow>>,
-        context: &SlotContext,
-    ) -> Vec<TriggerCheck> {
-        self.begin(context);
-        workflows.flat_map(|workflow| self.checks_of(workflow, context.slot)).collect()
-    }
-
     /// Lets the indexes follow a slot's pins.
-    pub(super) fn begin(&self, context: &SlotContext) {
+    pub(crate) fn begin(&self, context: &SlotContext) {
         if context.edition.rules().one_in_flight {
             self.executions.follow(context);
         }
@@ -217,17 +198,8 @@ impl Occurrences {
         }
     }
 
-    /// Checks whether an occurrence is due, and records what later slots must know if it is not.
-    pub async fn evaluate(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
-        let decided = self.decide(&check, context).await;
-        if let Err(why) = decided {
-            remember(&self.in_flight, &check.run(), &Ending::NotDue(why), context).await;
-        }
-        (check.occurrence, decided.ok())
-    }
-
     /// Checks whether an occurrence is due. Without an answer by the slot's end, its evidence is unknown.
-    pub(super) async fn decide(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, NotDue> {
+    pub(crate) async fn decide(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, NotDue> {
         let deciding = async {
             match check.workflow.is_serial(context.edition) {
                 true => self.serial(check, context).await,
@@ -256,7 +228,7 @@ impl Occurrences {
     }
 
     /// The occurrences to check for a workflow in a slot.
-    fn checks_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Vec<TriggerCheck> {
+    pub(crate) fn checks_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Vec<TriggerCheck> {
         if !workflow.is_known_in(self.network.edition(slot)) {
             return Vec::new();
         }
@@ -320,7 +292,7 @@ impl TriggerCheck {
         self.spans.first().map_or(self.occurrence.slot, |span| span.last)
     }
 
-    pub(super) fn run(&self) -> Run {
+    pub(crate) fn run(&self) -> Run {
         let (workflow, due_slot) = (self.workflow.clone(), self.due_slot());
         Run { workflow, occurrence: self.occurrence, due_slot, follows_backlog: false, is_announced: false }
     }

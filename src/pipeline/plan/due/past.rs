@@ -3,7 +3,6 @@
 //! An execution from the module's bitmap has no result yet. An operation executes after its slot's pin and within its
 //! last attempt's validity, so its event is searched in these few blocks, once.
 
-use std::collections::{HashMap, HashSet};
 use std::pin::pin;
 
 use alloy::eips::BlockNumHash;
@@ -16,16 +15,17 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_protocol::userop::nonce_keys;
 use ditto_workflow::registry::{Publication, REVERTS, Workflow};
-use parking_lot::Mutex;
 
 use super::executions::Execution;
 use super::{Occurrences, Unknown, pin_of};
+use crate::cache::Cache;
 use crate::pipeline::cursor::Cursor;
 use crate::pipeline::messages::SlotContext;
-use ditto_runtime::eviction::keep_most;
 
-/// Most results that are kept, in some 10 MB.
-const MAX_CACHED_OUTCOMES: usize = 262_144;
+/// Most entries of each cache, in some 10 MB.
+const MAX_CACHED: usize = 262_144;
+/// Seconds after which no reorganisation changes an execution's result.
+pub(crate) const SETTLED_SECONDS: u64 = 3_600;
 /// Slots after which a result is read once more, because a reorganisation may have changed it.
 const RECENT: Slot = 64;
 
@@ -48,35 +48,9 @@ pub(super) struct Past {
     pub(super) successes: u64,
 }
 
-/// Results that were read.
-#[derive(Default)]
-pub(super) struct Outcomes(Mutex<HashMap<Occurrence, Outcome>>);
-
-#[derive(Clone, Copy)]
-struct Outcome {
-    success: bool,
-    /// The slot in which it was read.
-    read_in: Slot,
-}
-
-impl Outcomes {
-    fn get(&self, occurrence: Occurrence, slot: Slot) -> Option<bool> {
-        let known = self.0.lock().get(&occurrence).copied()?;
-        // It was read while it was recent, and is needed again later.
-        let was_recent = known.read_in < occurrence.slot.saturating_add(RECENT);
-        let is_recent = slot < occurrence.slot.saturating_add(RECENT);
-        (is_recent || !was_recent).then_some(known.success)
-    }
-
-    fn note(&self, occurrence: Occurrence, success: bool, slot: Slot) {
-        let mut known = self.0.lock();
-        if known.len() >= MAX_CACHED_OUTCOMES {
-            let mut keep = keep_most();
-            known.retain(|_, _| keep());
-        }
-        known.insert(occurrence, Outcome { success, read_in: slot });
-    }
-}
+/// Whether executions succeeded, and the slots in which that was read.
+pub(super) type Outcomes = Cache<Occurrence, (bool, Slot), MAX_CACHED>;
+pub(super) type ByWorkflow<T> = Cache<WorkflowId, T, MAX_CACHED>;
 
 impl Occurrences {
     /// The results of a workflow's executions, at the slot's pin.
@@ -156,7 +130,7 @@ impl Occurrences {
     /// once per period, because each check queries the chain; until then the last result applies.
     pub(super) async fn is_suspended(&self, workflow: &Workflow, context: &SlotContext) -> bool {
         if !self.network.ends_period(workflow.id, context.slot) {
-            return self.ended.is_suspended(workflow.id);
+            return self.suspended.get(&workflow.id) == Some(true);
         }
         let past = pin!(self.past(workflow, context));
         let past = match context.end.remaining() {
@@ -165,7 +139,7 @@ impl Occurrences {
         };
         // An unknown result suspends nothing.
         let is_suspended = past.is_ok_and(|past| past.reverted >= REVERTS);
-        self.ended.set_suspended(workflow.id, is_suspended);
+        self.suspended.insert(workflow.id, is_suspended);
         is_suspended
     }
 
@@ -176,13 +150,17 @@ impl Occurrences {
         account: Address,
         context: &SlotContext,
     ) -> Result<bool, Unknown> {
-        if let Some(success) = self.outcomes.get(occurrence, context.slot) {
+        // One that was read while it was recent is read once more.
+        let is_recent = |slot: Slot| slot < occurrence.slot.saturating_add(RECENT);
+        let known =
+            self.outcomes.get(&occurrence).filter(|(_, read_in)| is_recent(context.slot) || !is_recent(*read_in));
+        if let Some((success, _)) = known {
             return Ok(success);
         }
         let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
         let read = |log: &LogEntry| self.outcome_in(log, occurrence);
         let success = self.find_log(occurrence, (self.entry_point, topics), read, context).await?;
-        self.outcomes.note(occurrence, success, context.slot);
+        self.outcomes.insert(occurrence, (success, context.slot));
         Ok(success)
     }
 
@@ -252,62 +230,5 @@ impl Occurrences {
         let key: U256 = outcome.nonce >> 64;
         let is_in = |lane| nonce_keys(self.module, lane).contains(&key);
         (is_in(occurrence.workflow_lane()) || is_in(occurrence.lane())).then_some(outcome.failure.is_none())
-    }
-}
-
-/// Workflows that do not execute any more, because their count is used up or their operations revert. Most
-/// workflows with a count have used it up, and stay in the registry.
-#[derive(Default)]
-pub(super) struct Ended {
-    ended: Mutex<HashMap<WorkflowId, EndReason>>,
-    /// Suspended workflows with several operations in flight, by their last check.
-    suspended: Mutex<HashSet<WorkflowId>>,
-}
-
-/// Why a workflow does not execute any more.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum EndReason {
-    /// It succeeded as often as it may.
-    Done,
-    /// Its last operations reverted, so it is suspended until it is published again.
-    Reverts,
-}
-
-/// Seconds after which no reorganisation changes an execution's result.
-pub(crate) const SETTLED_SECONDS: u64 = 3_600;
-
-impl Ended {
-    fn is_suspended(&self, workflow: WorkflowId) -> bool {
-        self.suspended.lock().contains(&workflow)
-    }
-
-    fn set_suspended(&self, workflow: WorkflowId, is_suspended: bool) {
-        let mut suspended = self.suspended.lock();
-        if is_suspended {
-            suspended.insert(workflow)
-        } else {
-            suspended.remove(&workflow)
-        };
-    }
-
-    /// Whether a workflow is known not to execute any more.
-    pub(super) fn contains(&self, workflow: WorkflowId) -> bool {
-        self.ended.lock().contains_key(&workflow)
-    }
-
-    /// Records that a workflow does not execute any more, if its last execution (in Unix seconds) is long enough
-    /// ago.
-    pub(super) fn note(&self, workflow: WorkflowId, why: EndReason, last: u64, now: u64) {
-        if last.saturating_add(SETTLED_SECONDS) > now {
-            return;
-        }
-        let mut ended = self.ended.lock();
-        if ended.len() >= MAX_CACHED_OUTCOMES {
-            let mut keep = keep_most();
-            ended.retain(|_, _| keep());
-        }
-        if ended.insert(workflow, why).is_none() {
-            tracing::info!(workflow, ?why, "a workflow does not execute any more until it is published again");
-        }
     }
 }

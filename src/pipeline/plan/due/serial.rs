@@ -15,7 +15,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 
 use super::REVERTS;
-use super::past::{EndReason, Past, SETTLED_SECONDS};
+use super::past::SETTLED_SECONDS;
 use super::{Candidate, Fired, Occurrences, Stop, TriggerCheck, Unknown, all, due_slots, earlier, pin_of};
 use crate::pipeline::ending::NotDue;
 use crate::pipeline::hints::Hint;
@@ -40,7 +40,7 @@ impl Occurrences {
         }
         let earliest = workflow.first_due_time(&pace).max(slot.saturating_sub(workflow.late_slots(&schedule)));
         let due_slot = self.due_slots.last(workflow, earliest, slot, &schedule)?;
-        if !self.is_attempted(workflow, due_slot, slot) || self.ended.contains(workflow.id) {
+        if !self.is_attempted(workflow, due_slot, slot) || self.ended.get(&workflow.id).is_some() {
             return None;
         }
         if !self.has_new_values(workflow, slot, |_| false) {
@@ -106,9 +106,17 @@ impl Occurrences {
         require(!is_served(due_slot) && self.has_new_values(workflow, slot, is_served), NotDue::Served)?;
         let past = self.past(workflow, context).await?;
         past.last.into_iter().for_each(|last| context.hints.add(workflow, Hint::Executed(last)));
-        if let Some(why) = ended(workflow, &past) {
+        let (count, is_suspended) = (workflow.limit().map_or(0, |limit| limit.count), past.reverted >= REVERTS);
+        if is_suspended || (count != 0 && past.successes >= count) {
             let last = self.network.schedule().start_seconds(past.last.unwrap_or_default());
-            self.ended.note(workflow.id, why, last, context.start_seconds);
+            if last + SETTLED_SECONDS <= context.start_seconds && self.ended.update(workflow.id, |_| ()).is_none() {
+                let workflow = workflow.id;
+                tracing::info!(
+                    workflow,
+                    is_suspended,
+                    "a workflow does not execute any more until it is published again"
+                );
+            }
             return Err(NotDue::Limited(Some(slot + SETTLED_SECONDS / self.network.slot_seconds)).into());
         }
         require(self.has_new_values(workflow, slot, |first| past.whole >= Some(first)), NotDue::Served)?;
@@ -205,74 +213,4 @@ fn waits(sent: Slot, slot: Slot, every: u64, is_overloaded: bool) -> bool {
     sent < slot
         && slot < sent.saturating_add(every)
         && (period.is_multiple_of(2) || (is_overloaded && sent / every == period))
-}
-
-/// Whether a workflow does not execute any more, and why.
-fn ended(workflow: &Workflow, past: &Past) -> Option<EndReason> {
-    let count = workflow.limit().map_or(0, |limit| limit.count);
-    if past.reverted >= REVERTS {
-        return Some(EndReason::Reverts);
-    }
-    (count != 0 && past.successes >= count).then_some(EndReason::Done)
-}
-#[cfg(test)]
-mod tests {
-    use super::{InFlight, is_in_flight, waits};
-
-    #[test]
-    fn operators_that_are_out_of_step_on_a_full_chain_act_together_soon() {
-        let acts = |records: &InFlight, slot, every| {
-            let acts = !is_in_flight(records, 7, slot, None, every, true);
-            records.attempts(slot, [if acts { 7 } else { 8 }]);
-            if acts {
-                records.approved(7, slot);
-            }
-            acts
-        };
-        for (every, first) in (4..8).flat_map(|every| (20..20 + 2 * every).map(move |first| (every, first))) {
-            for late in 1..every {
-                let (one, other) = (InFlight::default(), InFlight::default());
-                let together = (first..first + 4 * every).find(|slot| {
-                    [acts(&one, *slot, every), *slot >= first + late && acts(&other, *slot, every)] == [true; 2]
-                });
-                assert!(together >= Some(first + every), "{together:?} after {first} and {late} more, every {every}");
-            }
-        }
-    }
-
-    #[test]
-    fn under_overload_at_most_one_operation_in_two_periods_is_made_while_another_is_in_flight() {
-        let mut sent = 0;
-        let made: Vec<u64> = (1..=20)
-            .filter(|slot| {
-                let acts = !waits(sent, *slot, 5, true) || *slot >= sent + 3;
-                sent = if acts { *slot } else { sent };
-                acts
-            })
-            .collect();
-        assert_eq!(made, [3, 5, 8, 11, 14, 15, 18], "each shows at a pin after three slots");
-    }
-
-    #[test]
-    fn without_overload_no_operator_waits_in_every_second_period() {
-        assert!((15..20).all(|slot| !waits(slot - 1, slot, 5, false)));
-    }
-
-    #[test]
-    fn operators_that_approved_in_different_slots_act_together_soon() {
-        for (every, due_every) in (3..8).flat_map(|every| (1..=every).map(move |due| (every, due))) {
-            for (late, is_overloaded) in (1..2 * every).flat_map(|late| [(late, false), (late, true)]) {
-                // One approved an operation in slot 20, the other one in a later slot, and neither executed.
-                let mut sent = [20, 20 + late];
-                let together = (21 + late..21 + late + 3 * every).filter(|slot| slot % due_every == 0).any(|slot| {
-                    let acts = sent.map(|sent| !waits(sent, slot, every, is_overloaded));
-                    for (sent, acts) in sent.iter_mut().zip(acts) {
-                        *sent = if acts { slot } else { *sent };
-                    }
-                    acts == [true, true]
-                });
-                assert!(together, "{late} slots apart, due in every {due_every}, with periods of {every}");
-            }
-        }
-    }
 }

@@ -113,21 +113,14 @@ impl Bench {
         let configs = Arc::new(BTreeMap::from([(CHAIN, config)]));
         let (node, in_flight) = (self.batcher.clone(), Arc::default());
         let config = WatchersConfig { recheck: self.recheck, ..WatchersConfig::default() };
+        let visits = Visits::new(config.awake_per_second.get() * SLOT_SECONDS as usize);
         let mut stats = SlotStats::default();
         stats.failures = index.failures.clone();
         let stats = Arc::new(stats);
         let scheduler = Scheduler::new(config, &network, contracts, reads.chains(), stats.clone());
         let occurrences =
             Occurrences::with_index(Arc::new(network), configs, reads.clone(), node, contracts, in_flight, index);
-        Operator {
-            scheduler,
-            visits: Visits::new(usize::MAX),
-            stats,
-            occurrences,
-            reads,
-            chain: self.chain.clone(),
-            lag,
-        }
+        Operator { scheduler, visits, stats, occurrences, reads, chain: self.chain.clone(), lag }
     }
 }
 

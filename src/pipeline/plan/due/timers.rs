@@ -32,7 +32,7 @@ impl Occurrences {
         let is_expired = self.expiry(workflow, context).is_some_and(|expiry| expiry <= from);
         if is_expired
             || !workflow.has_triggers()
-            || (is_serial && (workflow.options.is_err() || self.ended.contains(workflow.id)))
+            || (is_serial && (workflow.options.is_err() || self.ended.get(&workflow.id).is_some()))
             || (!is_serial && workflow.limit().is_some_and(|limit| self.executions.bitmap.are_used_up(workflow, limit)))
         {
             return None;

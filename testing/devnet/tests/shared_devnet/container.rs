@@ -1,4 +1,4 @@
-//! The `docker run … avs-operator` commands of Ditto's documentation against a real network, with the container's
+//! The `docker run …` commands of Ditto's documentation against a real network, with the container's
 //! own entry point: two flags, keys in the environment, and no configuration file.
 
 use std::collections::HashMap;
@@ -20,7 +20,7 @@ use super::said;
 /// Its part of the power: too little to keep the others from a quorum when it stops.
 const POWER: u64 = 1;
 
-/// `docker run --env … avs-operator …`, without the container.
+/// `docker run --env …`, without the container.
 fn docker(variables: &[(&str, &str)], arguments: &[&str]) -> Command {
     let entrypoint = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../packaging/docker-entrypoint.sh");
     let mut command = Command::new(entrypoint);

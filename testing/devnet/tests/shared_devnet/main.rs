@@ -16,6 +16,7 @@ mod first_hour;
 mod harness;
 mod imported;
 mod local_run;
+mod modelled;
 mod money;
 mod payments;
 mod published;
@@ -47,7 +48,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 24] = [
+static STORIES: [Story; 25] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -71,6 +72,7 @@ static STORIES: [Story; 24] = [
     ("existing wallets", accounts::existing_wallets_work_from_the_command_line_and_the_page),
     ("own wallet", accounts::a_wallet_publishes_and_cancels_from_files),
     ("corrected", edits::an_edit_keeps_the_open_run_and_the_spent_budget),
+    ("modelled", modelled::edits_during_backlogs_pay_what_the_model_owes),
     // The network prints its commands for the last account, which the last story gets.
     ("first hour", first_hour::the_printed_commands_lead_to_an_executed_workflow),
 ];

@@ -10,6 +10,7 @@ mod market;
 mod node;
 mod operation;
 mod state;
+mod storage;
 mod submit;
 mod watched;
 

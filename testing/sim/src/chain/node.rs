@@ -11,6 +11,7 @@ use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
+use super::storage::Storage;
 use super::{Block, Chain, Log, Receipt, Transaction, market};
 
 /// An endpoint's view of the chain.
@@ -126,6 +127,10 @@ impl Chain {
         }
     }
 
+    fn storage(&self, view: View, named: &Value) -> Option<Storage<'_>> {
+        Some(Storage { terms: &self.terms, block: self.block(view, named)?, lies: view.lies })
+    }
+
     fn one(&mut self, view: View, method: &str, params: &Value) -> Result<Value, Refusal> {
         let missing = || refusal(-32_001, "header not found");
         Ok(match method {
@@ -137,10 +142,14 @@ impl Chain {
                 market::fee_history(blocks, &read::<Vec<u64>>(&params[2])?)
             }
             "eth_getBalance" => {
-                let (account, block) = (read(&params[0])?, self.block(view, &params[1]).ok_or_else(missing)?);
-                let balance =
-                    if block.state.drained.contains(&account) { U256::ZERO } else { Self::balance(block, account) };
-                json!(if view.lies && !balance.is_zero() { balance + super::LIE } else { balance })
+                json!(self.storage(view, &params[1]).ok_or_else(missing)?.balance(read(&params[0])?))
+            }
+            // Operators run calls only under rules that they know.
+            "web3_clientVersion" => json!("anvil"),
+            "anvil_nodeInfo" => json!({ "hardFork": "Osaka" }),
+            "debug_traceBlockByHash" => {
+                let storage = self.storage(view, &params[0]).ok_or_else(missing)?;
+                storage.trace(self.block(view, &json!(storage.block.parent)).ok_or_else(missing)?)
             }
             "eth_getTransactionCount" => {
                 let block = self.block(view, &params[1]).ok_or_else(missing)?;
@@ -159,6 +168,10 @@ impl Chain {
             "eth_call" => {
                 let block = self.block(view, &params[1]).ok_or_else(missing)?.clone();
                 let (to, data): (Address, Bytes) = (read(&params[0]["to"])?, read(&params[0]["data"])?);
+                if let Some(loaded) = (Storage { terms: &self.terms, block: &block, lies: view.lies }).load(to, params)
+                {
+                    return Ok(json!(loaded));
+                }
                 let from = serde_json::from_value(params[0]["from"].clone()).unwrap_or_default();
                 let called = self.call(&block, (from, to), &data, params.get(2).is_some());
                 let returned = called.map_err(|data| Refusal {

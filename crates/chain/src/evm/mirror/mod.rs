@@ -100,7 +100,7 @@ impl Pause {
 
 /// The mirrored state of one chain.
 pub struct Mirror {
-    evm: Option<Arc<Evm>>,
+    evm: Arc<Evm>,
     endpoints: Endpoints,
     at: Option<(BlockNumHash, Base)>,
     state: Arc<RwLock<Layer>>,
@@ -119,7 +119,7 @@ pub struct Mirror {
 }
 
 impl Mirror {
-    pub(crate) fn new(evm: Option<Arc<Evm>>, endpoints: Endpoints, trace_from: usize) -> Self {
+    pub(crate) fn new(evm: Arc<Evm>, endpoints: Endpoints, trace_from: usize) -> Self {
         let (state, read_sets, lists, traces, changes) = Default::default();
         Self {
             evm,
@@ -234,9 +234,8 @@ impl Mirror {
     }
 
     fn evm(&self) -> Option<(Arc<Evm>, Source)> {
-        let evm = self.evm.clone().filter(|evm| evm.runs_calls() && !evm.backoff.is_active(Instant::now()))?;
-        let source = evm.source(&(self.endpoints)());
-        Some((evm, source))
+        let is_usable = self.evm.runs_calls() && !self.evm.backoff.is_active(Instant::now());
+        is_usable.then(|| (self.evm.clone(), self.evm.source(&(self.endpoints)())))
     }
 
     /// Loads the entries that may have changed. Also returns whether the traces missed a change.

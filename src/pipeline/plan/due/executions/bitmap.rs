@@ -17,7 +17,7 @@ use tokio::sync::Semaphore;
 use super::records::{Executed, Execution, Record, Records, Source};
 use crate::observe::failures::Failures;
 use crate::pipeline::messages::SlotContext;
-use crate::pipeline::plan::due::{Candidate, Unknown};
+use crate::pipeline::plan::due::{Candidate, SETTLED_SECONDS, Unknown};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::Limit;
 
@@ -30,8 +30,6 @@ const LONG_READ_WORDS: u64 = 64;
 /// Most words of long reads that are requested at once. With many more, the reads would share the endpoint until the
 /// slot's end, and none would finish a call. A check that finds no room does not wait, because it would hold up others.
 const LONG_READ_BUDGET: usize = 8 * WORDS as usize;
-/// Seconds after which no reorganisation changes a slot's word.
-const SETTLED_SECONDS: u64 = 3_600;
 
 pub(crate) struct Bitmap {
     node: Batcher,

@@ -7,6 +7,7 @@ use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 
 use super::*;
+use crate::pipeline::ending::close;
 use crate::pipeline::hints::Hint;
 
 fn random_workflow(id: u64, random: &mut StdRng) -> Arc<Workflow> {
@@ -192,7 +193,7 @@ async fn an_idle_script_runs_again_at_the_first_due_time_with_another_answer() {
         for slot in 300..370 {
             let context = operator.context(slot);
             for check in operator.awake(&workflows, &context).await {
-                operator.occurrences.record_empty_runs(vec![(ID, check.due_slot())], &context).await;
+                close(&operator.occurrences.in_flight, vec![(ID, check.due_slot())], &context).await;
                 context.hints.add(&check.workflow, idle_at(if slot < 322 { 1 } else { 2 }));
                 ran.push(slot);
             }

@@ -1,0 +1,115 @@
+//! The chain's state as an EVM sees it, so that operators can mirror it. Endpoints run the operators' own loaders on it.
+//!
+//! The contracts that sleeping workflows watch have bytecode for that one view function. It must answer as
+//! [`Chain::call`] does, or the operators' rechecks fail the seed.
+
+use std::collections::BTreeMap;
+use std::sync::OnceLock;
+
+use alloy::primitives::{Address, B256, Bytes, U256, hex, keccak256};
+use ditto_evm::{Account, Call, Code, Fork, Limits, Outcome, Rules};
+use serde_json::{Value, json};
+
+use super::{Block, Chain, GAUGE, Terms};
+
+/// Returns slot 0.
+const GAUGE_CODE: &[u8] = &hex!("5f545f5260205ff3");
+/// `balanceOf(account)` returns the slot with that number.
+const ENTRY_POINT_CODE: &[u8] = &hex!("600435545f5260205ff3");
+/// `sessionOf(account, key)` returns the key, the account's slot, zero, and the slot with the key's inverted bits.
+const MODULE_CODE: &[u8] = &hex!("6024355f52" "60043554602052" "6024351954606052" "60805ff3");
+/// Reads a block's hash, which leaves the call to the endpoint.
+const REGISTRY_CODE: &[u8] = &hex!("600243034000");
+/// The first bytes of the addresses at which operators place their loaders and probes.
+const LOADERS: [u8; 2] = [0xd1, 0x77];
+
+/// A block's state at an endpoint.
+pub(super) struct Storage<'a> {
+    pub terms: &'a Terms,
+    pub block: &'a Block,
+    /// Whether it returns false balances.
+    pub lies: bool,
+}
+
+impl Storage<'_> {
+    fn codes(&self) -> [(Address, &'static [u8]); 4] {
+        let contracts = self.terms.contracts;
+        [
+            (GAUGE, GAUGE_CODE),
+            (contracts.entry_point, ENTRY_POINT_CODE),
+            (contracts.validator_module, MODULE_CODE),
+            (contracts.registry, REGISTRY_CODE),
+        ]
+    }
+
+    pub(super) fn balance(&self, account: Address) -> U256 {
+        if self.block.state.drained.contains(&account) {
+            return U256::ZERO;
+        }
+        Chain::balance(self.block, account) + if self.lies { super::LIE } else { U256::ZERO }
+    }
+
+    /// Runs an `eth_call` if it is a loader's or a probe's.
+    pub(super) fn load(&self, to: Address, params: &Value) -> Option<Bytes> {
+        // Only the probe has no data. It takes long, and its result depends on nothing but the rules.
+        static PROBED: OnceLock<Option<Bytes>> = OnceLock::new();
+        let call = to.starts_with(&LOADERS).then(|| Call::read(&params.to_string()))?.ok()?;
+        if call.data.is_empty() { PROBED.get_or_init(|| self.run(&call)).clone() } else { self.run(&call) }
+    }
+
+    fn run(&self, call: &Call) -> Option<Bytes> {
+        let header = ditto_evm::Block::read(self.block.header.strip_prefix("\"result\":")?)?;
+        let rules = Rules::anvil(self.terms.network.target_chain, Fork::Osaka);
+        match ditto_evm::call(call, &header, rules, self, &Limits::default()) {
+            Outcome::Returned(returned) => Some(returned),
+            _ => None,
+        }
+    }
+
+    /// The slots that the block wrote, as `prestateTracer` lists them.
+    pub(super) fn trace(&self, parent: &Block) -> Value {
+        let (before, after, contracts) = (&parent.state, &self.block.state, self.terms.contracts);
+        let mut written: BTreeMap<Address, BTreeMap<B256, U256>> = BTreeMap::new();
+        let gauge = (before.gauge != after.gauge).then_some((GAUGE, &Address::ZERO));
+        let deposits = before.drained.symmetric_difference(&after.drained).map(|of| (contracts.entry_point, of));
+        let sessions = before.paused.symmetric_difference(&after.paused).map(|of| (contracts.validator_module, of));
+        for (contract, key) in gauge.into_iter().chain(deposits).chain(sessions) {
+            let value = ditto_evm::State::slot(self, contract, key.into_word().into()).unwrap_or_default();
+            written.entry(contract).or_default().insert(key.into_word(), value);
+        }
+        let post: BTreeMap<_, _> = written.into_iter().map(|(at, slots)| (at, json!({ "storage": slots }))).collect();
+        json!([{ "result": { "pre": {}, "post": post } }])
+    }
+}
+
+impl ditto_evm::State for Storage<'_> {
+    fn account(&self, address: Address) -> Option<Account> {
+        // The probe's result depends on which accounts exist.
+        if address.starts_with(&LOADERS) || address.starts_with(&[0; 18]) {
+            return Some(Account::default());
+        }
+        let code = self.codes().into_iter().find(|(at, _)| *at == address).map_or(&[][..], |(_, code)| code);
+        Some(Account { nonce: Some(1), balance: self.balance(address), code_hash: keccak256(code) })
+    }
+
+    fn code(&self, hash: B256) -> Option<Code> {
+        let code = self.codes().into_iter().map(|(_, code)| code).find(|code| keccak256(code) == hash);
+        Some(Code::new(code.unwrap_or_default().into()))
+    }
+
+    fn slot(&self, address: Address, slot: U256) -> Option<U256> {
+        let (state, contracts) = (&self.block.state, self.terms.contracts);
+        let named = |slot: U256| Address::from_word(slot.into());
+        Some(match address {
+            GAUGE => U256::from(state.gauge),
+            _ if address == contracts.entry_point => state.deposit(named(slot)),
+            _ if address != contracts.validator_module => U256::ZERO,
+            _ if slot.bit(255) => (self.terms.policy)(named(!slot)).into(),
+            _ => U256::from(state.opens(named(slot))),
+        })
+    }
+
+    fn block_hash(&self, _number: u64) -> Option<B256> {
+        Some(B256::ZERO)
+    }
+}
