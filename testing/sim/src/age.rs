@@ -4,6 +4,8 @@ use crate::chain::{AdminAction, Chain};
 use crate::random::Random;
 use crate::workflows;
 
+/// The slot in which the simulation of a new network begins.
+pub const FIRST_SLOT: u64 = 1_000;
 const DAY: u64 = 86_400;
 /// Blocks in an old network's past: more than a reorganisation may replace, so that operators store some.
 const OLD_BLOCKS: u64 = 80;

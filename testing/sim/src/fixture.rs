@@ -18,7 +18,7 @@ use serde_json::json;
 use tokio::runtime::Runtime;
 use tokio::sync::{mpsc, watch};
 
-use crate::age::{self, Age};
+use crate::age::{self, Age, FIRST_SLOT};
 use crate::aggregator::{self, Aggregator};
 use crate::authors::Authors;
 use crate::chain::{AdminAction, Chain, Member, REGISTRY, SOURCE, State, TARGET, Terms, View};
@@ -33,8 +33,6 @@ use crate::story::Act;
 use crate::workflows::{self, FRUGAL_SESSION, SESSION, Triggers};
 use crate::world::{Node, Order, World, with};
 
-/// The slot in which the simulation of a new network begins.
-pub const FIRST_SLOT: u64 = 1_000;
 /// The age of the chains at that time, in seconds: more than the longest pin lag, and time for a set to settle.
 const INITIAL_AGE_SECONDS: u64 = 40;
 /// Seconds between two blocks until then. Every node reads all of them when it starts.

@@ -10,8 +10,8 @@ use clap::ValueEnum;
 use ditto_model::Schedule;
 use rayon::prelude::*;
 
+use crate::age::FIRST_SLOT;
 use crate::chain::{Chain, Demand};
-use crate::fixture::FIRST_SLOT;
 use crate::os::SECOND;
 use crate::plan::{Scenario, Setting};
 use crate::workflows::{FRUGAL_SESSION, Spec};

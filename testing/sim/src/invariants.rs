@@ -25,7 +25,6 @@ use ditto_settlement::ledger::{TaskRecord, TaskState};
 
 use crate::chain::{Block, Chain, Executed};
 use crate::os::{self, MS};
-use crate::verdict::Ran;
 
 /// The time from a submitter's last look at a pin until its transaction arrives.
 const SENDING: u64 = 100 * MS;
@@ -35,6 +34,16 @@ const SENDING: u64 = 100 * MS;
 struct RecordedVerdict {
     approved: BTreeSet<B256>,
     rejected: BTreeSet<B256>,
+}
+
+/// A script's run on true answers.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Ran {
+    pub outcome: Outcome,
+    /// The numbers of its events.
+    pub events: Vec<u64>,
+    /// The state that it read, if it saves one.
+    pub state: Option<u64>,
 }
 
 /// The recorded events.

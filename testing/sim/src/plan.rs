@@ -1,9 +1,8 @@
 //! Derives a run from a seed: the size of the network, the quality of its connections, and the faults with their
 //! times.
 
-use crate::age::{Age, NEVER};
+use crate::age::{Age, FIRST_SLOT, NEVER};
 use crate::chain::{LogFaults, View};
-use crate::fixture::FIRST_SLOT;
 use crate::liar::Lie;
 use crate::os::Disk;
 use crate::random::Random;

@@ -14,8 +14,8 @@ use ditto_workflow::state::Store;
 use tokio::sync::oneshot;
 
 use crate::chain::{Chain, GAUGE, REGISTRY, TARGET};
+use crate::invariants::Ran;
 use crate::os;
-use crate::verdict::Ran;
 use crate::workflows::{LEAST, PAYEE, Script, Spec, outcome_of};
 use crate::world::with;
 

@@ -9,6 +9,7 @@ use ditto_protocol::proposal::BatchId;
 use ditto_sandbox::Outcome;
 
 use crate::chain::{AdminAction, Chain, Executed, SOURCE, SPONSOR, TARGET};
+use crate::invariants::Ran;
 use crate::workflows::{LEAST, PAYEE, Script};
 use crate::world::World;
 
@@ -19,16 +20,6 @@ pub const PATIENCE_SLOTS: u64 = 24;
 const RETRIED_SLOTS: u64 = 300;
 /// The runs that an operator may spend on a workflow for which nobody pays, to learn whether its paymaster does.
 const FREE_RUNS: usize = 2;
-
-/// A script's run on true answers.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Ran {
-    pub outcome: Outcome,
-    /// The numbers of its events.
-    pub events: Vec<u64>,
-    /// The state that it read, if it saves one.
-    pub state: Option<u64>,
-}
 
 impl World {
     /// Records a run of a workflow in a slot. The balance that it has read identifies the fork.

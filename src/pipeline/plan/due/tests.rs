@@ -77,7 +77,8 @@ impl MockTransport for Node {
 impl Bench {
     fn new() -> Self {
         let chain = Arc::new(Mutex::new(Chain::default()));
-        let config = ChainConfig::new(vec!["http://127.0.0.1:1".to_owned().into()]);
+        let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".to_owned().into()]);
+        config.evm.calls = ditto_chain::CallsAt::Node;
         let rpc = Rpc::playing(CHAIN, &config, Arc::new(Node(chain.clone()))).unwrap();
         // A single request does not wait for a batch to fill.
         Self { chain, batcher: Batcher::start(Arc::new(rpc), 1), recheck: 0 }
@@ -208,8 +209,8 @@ fn network() -> NetworkConfig {
     .unwrap()
 }
 
-/// A network that has had the newest edition from its start.
-fn newest() -> NetworkConfig {
+/// A network that has had the third edition from its start.
+fn third_edition() -> NetworkConfig {
     NetworkConfig { edition_2_from: Some(0), edition_3_from: Some(0), ..network() }
 }
 

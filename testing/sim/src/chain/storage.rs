@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use alloy::primitives::{Address, B256, Bytes, U256, hex, keccak256};
+use alloy::primitives::{Address, B256, Bytes, U256, address, hex, keccak256};
 use ditto_evm::{Account, Call, Code, Fork, Limits, Outcome, Rules};
 use serde_json::{Value, json};
 
@@ -20,8 +20,9 @@ const ENTRY_POINT_CODE: &[u8] = &hex!("600435545f5260205ff3");
 const MODULE_CODE: &[u8] = &hex!("6024355f52" "60043554602052" "6024351954606052" "60805ff3");
 /// Reads a block's hash, which leaves the call to the endpoint.
 const REGISTRY_CODE: &[u8] = &hex!("600243034000");
-/// The first bytes of the addresses at which operators place their loaders and probes.
-const LOADERS: [u8; 2] = [0xd1, 0x77];
+/// The addresses at which operators place their loader, and their probe of the EVM's rules.
+const LOADER: Address = address!("d177000000000000000000000000000000000003");
+const PROBE: Address = address!("d177000000000000000000000000000000000005");
 
 /// A block's state at an endpoint.
 pub(super) struct Storage<'a> {
@@ -51,10 +52,10 @@ impl Storage<'_> {
 
     /// Runs an `eth_call` if it is a loader's or a probe's.
     pub(super) fn load(&self, to: Address, params: &Value) -> Option<Bytes> {
-        // Only the probe has no data. It takes long, and its result depends on nothing but the rules.
+        // The probe takes long, and its result depends on nothing but the rules.
         static PROBED: OnceLock<Option<Bytes>> = OnceLock::new();
-        let call = to.starts_with(&LOADERS).then(|| Call::read(&params.to_string()))?.ok()?;
-        if call.data.is_empty() { PROBED.get_or_init(|| self.run(&call)).clone() } else { self.run(&call) }
+        let call = [LOADER, PROBE].contains(&to).then(|| Call::read(&params.to_string()))?.ok()?;
+        if to == PROBE { PROBED.get_or_init(|| self.run(&call)).clone() } else { self.run(&call) }
     }
 
     fn run(&self, call: &Call) -> Option<Bytes> {
@@ -85,7 +86,7 @@ impl Storage<'_> {
 impl ditto_evm::State for Storage<'_> {
     fn account(&self, address: Address) -> Option<Account> {
         // The probe's result depends on which accounts exist.
-        if address.starts_with(&LOADERS) || address.starts_with(&[0; 18]) {
+        if [LOADER, PROBE].contains(&address) || address.starts_with(&[0; 18]) {
             return Some(Account::default());
         }
         let code = self.codes().into_iter().find(|(at, _)| *at == address).map_or(&[][..], |(_, code)| code);

@@ -18,7 +18,7 @@ fn changing(network: NetworkConfig) -> NetworkConfig {
 async fn a_serial_workflow_gets_each_event_once() {
     let (bench, blocks) = (Bench::new(), 604..680);
     bench.chain().logs = blocks.clone().map(|block| (block, 1)).collect();
-    let (operator, workflow) = (bench.operator_of(changing(newest()), 1), Arc::new(workflow(vec![event(None)])));
+    let (operator, workflow) = (bench.operator_of(changing(third_edition()), 1), Arc::new(workflow(vec![event(None)])));
     let mut seen = Vec::new();
     for slot in 300..360 {
         let pin = (operator.occurrences.pin_times(CHAIN).at(slot) - GENESIS) / BLOCK_SECONDS;

@@ -37,9 +37,9 @@ async fn a_value_triggers_until_a_run_succeeds_or_has_nothing_to_do() {
     for (success, expected) in [(true, vec![302, 305, 306]), (false, vec![302, 303, 304, 305, 306])] {
         let bench = Bench::new();
         bench.chain().executed = vec![(302, 605, success)];
-        assert_eq!(slots(&operator(&bench, newest()), true).await, [expected, vec![]]);
+        assert_eq!(slots(&operator(&bench, third_edition()), true).await, [expected, vec![]]);
     }
-    let operator = operator(&Bench::new(), newest());
+    let operator = operator(&Bench::new(), third_edition());
     operator.occurrences.in_flight.record_empty_run(ID, 302);
     assert_eq!(slots(&operator, true).await, [vec![305, 306], vec![]]);
 }
@@ -47,7 +47,7 @@ async fn a_value_triggers_until_a_run_succeeds_or_has_nothing_to_do() {
 #[tokio::test]
 async fn a_schedule_is_deferred_without_a_value_and_never_due_in_the_second_edition() {
     let bench = Bench::new();
-    assert_eq!(slots(&operator(&bench, newest()), false).await, [vec![302, 303, 304, 305, 306], vec![301, 307]]);
-    let second = operator(&bench, NetworkConfig { edition_3_from: None, ..newest() });
+    assert_eq!(slots(&operator(&bench, third_edition()), false).await, [vec![302, 303, 304, 305, 306], vec![301, 307]]);
+    let second = operator(&bench, NetworkConfig { edition_3_from: None, ..third_edition() });
     assert!(slots(&second, false).await.concat().is_empty());
 }
