@@ -16,12 +16,12 @@ pub struct Sponsors(Cache<WorkflowId, Consent, MAX_WORKFLOWS>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Consent {
-    /// It accepted the last run's operation.
+    /// It has accepted a run's operation, and refused none since.
     Pays,
-    /// It has accepted an operation, but not that of the last run.
+    /// It accepted the last trial.
     Accepted,
-    /// It refused, and is not asked again before `until`.
-    Refused { until: Slot, pause: Slot },
+    /// It refused, and is not asked again before `until`. With `may_run`, it has yet to see one run's calls.
+    Refused { until: Slot, pause: Slot, may_run: bool },
 }
 
 /// What a sponsored workflow needs before its script runs.
@@ -39,16 +39,24 @@ impl Sponsors {
         matches!(self.0.get(&workflow), Some(Consent::Pays | Consent::Accepted))
     }
 
-    /// Begins a run. Only its operation can spare the next one a trial.
-    pub(crate) fn begin(&self, workflow: WorkflowId, slot: Slot) -> Need {
+    pub(crate) fn need(&self, workflow: WorkflowId, slot: Slot) -> Need {
         match self.0.get(&workflow) {
-            Some(Consent::Pays) => {
-                self.accepted(workflow, false);
-                Need::Nothing
-            }
+            Some(Consent::Pays | Consent::Refused { may_run: true, .. }) => Need::Nothing,
             Some(Consent::Refused { until, .. }) if slot < until => Need::Funds,
             _ => Need::Trial,
         }
+    }
+
+    /// Records that a workflow's script runs.
+    pub(crate) fn runs(&self, workflow: WorkflowId) {
+        if let Some(Consent::Refused { until, pause, .. }) = self.0.get(&workflow) {
+            self.0.insert(workflow, Consent::Refused { until, pause, may_run: false });
+        }
+    }
+
+    /// Records that the chain shows an operation that the paymaster paid for. Later answers take precedence.
+    pub(crate) fn has_paid(&self, workflow: WorkflowId) {
+        self.0.update(workflow, |known| known.copied().unwrap_or(Consent::Pays));
     }
 
     /// Records that the paymaster accepted a run's operation, or only a trial.
@@ -56,13 +64,24 @@ impl Sponsors {
         self.0.insert(workflow, if is_of_run { Consent::Pays } else { Consent::Accepted });
     }
 
-    /// Records a refused trial. Each pause is eight times the last.
-    pub(crate) fn refused(&self, workflow: WorkflowId, slot: Slot) {
+    /// Records a refusal. Each pause is eight times the last.
+    pub(crate) fn refused(&self, workflow: WorkflowId, slot: Slot, may_run: bool) {
         self.0.update(workflow, |before| {
-            let pause = if let Some(Consent::Refused { pause, .. }) = before { 8 * pause } else { MAX_PAUSE / 8 };
-            Consent::Refused { until: slot + pause.min(MAX_PAUSE), pause: pause.min(MAX_PAUSE) }
+            let pause = match before {
+                Some(known @ Consent::Refused { until, .. }) if slot < *until => return *known,
+                Some(Consent::Refused { pause, .. }) => MAX_PAUSE.min(8 * pause),
+                _ => MAX_PAUSE / 8,
+            };
+            Consent::Refused { until: slot + pause, pause, may_run }
         });
     }
+}
+
+/// Whether a dry run failed because the paymaster refused: ERC-4337's codes AA3x, except AA31 for an empty deposit.
+/// `None` without a code, as when the paymaster is no contract.
+pub(crate) fn is_refusal(revert: &[u8]) -> Option<bool> {
+    let code = revert.windows(4).find(|code| code.starts_with(b"AA") && code[2..].iter().all(u8::is_ascii_digit))?;
+    Some(code[2] == b'3' && code[3] != b'1')
 }
 
 #[cfg(test)]
@@ -72,12 +91,24 @@ mod tests {
     #[test]
     fn trials_back_off_until_an_operation_is_accepted() {
         let sponsors = Sponsors::default();
-        let refuse =
-            |slot: &Slot| (sponsors.begin(7, *slot) == Need::Trial).then(|| sponsors.refused(7, *slot)).is_some();
-        assert_eq!((0..700).filter(refuse).collect::<Vec<_>>(), [0, 40, 360, 680]);
+        let refuse = |slot: &Slot| (sponsors.need(7, *slot) == Need::Trial).then(|| sponsors.refused(7, *slot, false));
+        assert_eq!((0..700).filter(|slot| refuse(slot).is_some()).collect::<Vec<_>>(), [0, 40, 360, 680]);
+        sponsors.has_paid(7);
         assert!(!sponsors.consents(7));
         sponsors.accepted(7, true);
-        assert_eq!([700, 701].map(|slot| sponsors.begin(7, slot)), [Need::Nothing, Need::Trial]);
-        assert!(sponsors.consents(7));
+        sponsors.runs(7);
+        assert!(sponsors.consents(7) && sponsors.need(7, 9_999) == Need::Nothing);
+    }
+
+    #[test]
+    fn a_selective_paymaster_keeps_its_one_run_until_the_script_runs() {
+        let sponsors = Sponsors::default();
+        sponsors.refused(7, 0, true);
+        assert_eq!([1, 2].map(|slot| sponsors.need(7, slot)), [Need::Nothing; 2]);
+        sponsors.runs(7);
+        sponsors.refused(7, 2, false);
+        assert_eq!([39, 40].map(|slot| sponsors.need(7, slot)), [Need::Funds, Need::Trial]);
+        let codes = [&b"AA33 reverted"[..], b"AA31 deposit", b"AA21 prefund", b""];
+        assert_eq!(codes.map(is_refusal), [Some(true), Some(false), Some(false), None]);
     }
 }

@@ -13,6 +13,9 @@ use ditto_workflow::registry::Workflow;
 /// The bytes for one chain: its id and the block in 64 bits each, and the log's index in 32.
 const ENTRY: usize = 20;
 
+/// The most gas that the module takes to log a cursor. A session's limits may need all of the usual verification gas.
+pub(crate) const VALIDATION_GAS: u64 = 4_096;
+
 /// A place among a chain's logs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Position {

@@ -115,6 +115,7 @@ impl Handler for Simulate {
         if context.gate.is_void() {
             return DEFERRED;
         }
+        context.sponsors.runs(due.workflow.id);
         let rearming = due.events.rearms.then(|| ditto_sandbox::Outcome::Calls(Vec::new()));
         if let Some(outcome) = rearming.or_else(|| declared(&due.code)) {
             let kind = outcome.kind();

@@ -24,8 +24,10 @@ use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
 
 use crate::duties::attention::Attention;
+use crate::load::sponsors::is_refusal;
 use crate::observe::failures::Work;
 use crate::observe::history::Event;
+use crate::pipeline::cursor;
 use crate::pipeline::cursor::Cursor;
 use crate::pipeline::ending::{Ending, Finish};
 use crate::pipeline::engines::Engines;
@@ -209,7 +211,8 @@ impl Build {
         let (sender, fee_cap) = (workflow.account, policy.maxFeePerGas);
         let mut op = prices.operation(Draft { sender, nonce, call_data, call_gas, fee_cap, paymaster });
         if workflow.is_serial(context.edition) {
-            op.verification_gas = due.occurrence.marked_gas(op.verification_gas);
+            let logging = if due.events.cursor.is_empty() { 0 } else { cursor::VALIDATION_GAS };
+            op.verification_gas = due.occurrence.marked_gas(op.verification_gas.saturating_add(logging));
         }
         let (evidence, inputs) = (due.evidence.to_vec(), due.events.inputs.bytes());
         let mut task = Task { occurrence: due.occurrence, op, terms, evidence, inputs, run: B256::ZERO };
@@ -229,6 +232,9 @@ impl Build {
                 let cause = ditto_workflow::dry_run::decode_revert(&data);
                 if is_fault_of_bundle(&data) {
                     self.finish.stats.failures.failed(Work::Trials, context.slot, &cause);
+                }
+                if is_refusal(&data) == Some(true) {
+                    context.sponsors.refused(workflow.id, context.slot, false);
                 }
                 return Ok(self.refuse(due, Reason::Reverts, &cause));
             }

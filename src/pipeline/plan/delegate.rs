@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::Edition;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox::{Outcome, ReadRequest, Report};
 use ditto_workflow::registry::Workflow;
@@ -42,7 +43,9 @@ impl Plan {
         context: &Arc<SlotContext>,
     ) {
         let input = SlotInput::new(&self.network, self.contracts.registry, context);
-        let view = SlotView { edition: context.edition, head: context.head, pins: context.pins.clone(), input };
+        // Scripts run alike since the third edition, and released workers know no later one.
+        let edition = context.edition.min(Edition::Three);
+        let view = SlotView { edition, head: context.head, pins: context.pins.clone(), input };
         // A plan that begins late still gives workers time, because they are faster than this machine alone.
         let left = self.clock.until(context.slot, u64::try_from(fleet.deadline.as_millis()).unwrap_or_default());
         let until = Instant::now() + left.max(fleet.deadline / 2);
@@ -93,6 +96,7 @@ impl Plan {
         let has_just_acted = |sent: Slot| context.slot <= self.network.next_attempt(sent);
         super::sleep::depends_only_on_reads(workflow, context.edition)
             && !workflow.has_crossing()
+            && (workflow.paymaster(context.edition).is_none() || context.sponsors.consents(workflow.id))
             && !mix(context.slot, workflow.id).is_multiple_of(LOCAL_ONE_IN)
             && !in_flight.last_approved(workflow.id, None).is_some_and(has_just_acted)
             && !context.hints.is_rechecked(workflow.id)

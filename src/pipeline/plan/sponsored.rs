@@ -10,7 +10,7 @@ use ditto_workflow::policy::account::empty_batch;
 
 use super::due::Candidate;
 use super::{Plan, funds};
-use crate::load::sponsors::Need;
+use crate::load::sponsors::{Need, is_refusal};
 use crate::pipeline::messages::SlotContext;
 
 impl Plan {
@@ -20,7 +20,7 @@ impl Plan {
         let Some(paymaster) = workflow.paymaster(context.edition).filter(|_| runs) else { return true };
         // Boxed, so that the checks of other workflows stay small.
         let asking = Box::pin(async {
-            let has_consent = match context.sponsors.begin(workflow.id, context.slot) {
+            let has_consent = match context.sponsors.need(workflow.id, context.slot) {
                 Need::Nothing => true,
                 Need::Trial => self.ask(paymaster, due, context).await.unwrap_or(true),
                 Need::Funds => false,
@@ -53,13 +53,11 @@ impl Plan {
             context.sponsors.accepted(workflow.id, false);
             return Ok(true);
         };
-        let code = data.windows(4).find(|code| code.starts_with(b"AA") && code[2..].iter().all(u8::is_ascii_digit));
-        // ERC-4337's codes AA2x blame the account, and AA31 an empty deposit. Both can end at any time.
-        if matches!(code, Some([.., b'2', _] | [.., b'3', b'1'])) {
-            return Ok(false);
+        let is_refusal = is_refusal(&data);
+        if is_refusal != Some(false) {
+            // A paymaster may accept only certain calls, so one run shows it those.
+            context.sponsors.refused(workflow.id, context.slot, is_refusal.is_some());
         }
-        context.sponsors.refused(workflow.id, context.slot);
-        // A paymaster may accept only certain calls, so one run shows it those. An address without code causes no error code.
-        Ok(code.is_some())
+        Ok(is_refusal == Some(true))
     }
 }

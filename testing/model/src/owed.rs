@@ -133,8 +133,11 @@ impl History {
         let value_of = |chain| self.blocks(chain, slot).last().map_or(0, |block| block.value);
         let holds = condition.is_none_or(|condition| value_of(condition.chain) >= condition.at_least);
         let rearms = ledger.is_disarmed && condition.is_some_and(|condition| condition.once_per_crossing);
-        let events = self.waiting(version, events_since, ledger, slot);
-        let has_backlog = ledger.backlog > Some(events_since);
+        let grace = if version.schedule.is_some() { SCHEDULED_GRACE } else { GRACE };
+        let unexpired = events_since.max((self.pin_time(slot) - version.late_hours * HOUR - grace) / 60 * 60);
+        // A backlog expires with its last success, and not event by event.
+        let has_backlog = ledger.backlog > Some(unexpired);
+        let events = self.waiting(version, if has_backlog { events_since } else { unexpired }, ledger, slot);
         if rearms {
             require(!holds, Reason::Disarmed)?;
         } else {
@@ -177,15 +180,13 @@ impl History {
         Running { id, version, events_since, first_due: first_due.max(self.slot_from(version.valid_after)) }
     }
 
-    /// The matching events that follow the start and the cursor and have not expired, by chain and position.
+    /// The matching events that follow a time and the cursor, by chain and position.
     fn waiting(&self, version: &Version, since: u64, ledger: &Ledger, slot: u64) -> Vec<Waiting> {
-        let grace = if version.schedule.is_some() { SCHEDULED_GRACE } else { GRACE };
-        let expired = (self.pin_time(slot) - version.late_hours * HOUR - grace) / 60 * 60;
         let mut waiting = Vec::new();
         for &chain in self.chains.keys() {
             let all = self.blocks(chain, slot).flat_map(|block| block.events.iter().map(|event| (block.time, event)));
             for (position, (time, event)) in all.enumerate().skip(ledger.cursor.get(&chain).copied().unwrap_or(0)) {
-                if time > since.max(expired) && version.filters.iter().any(|of| of.matches(chain, event.topic)) {
+                if time > since && version.filters.iter().any(|of| of.matches(chain, event.topic)) {
                     waiting.push(Waiting { id: event.id, chain, topic: event.topic, position, time });
                 }
             }

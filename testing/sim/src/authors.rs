@@ -13,7 +13,7 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::options::Options;
 
-use crate::chain::{AdminAction, Chain, SPONSOR, TARGET};
+use crate::chain::{AdminAction, Chain, SELECTIVE, SPONSOR, TARGET};
 use crate::story::Act;
 use crate::workflows::{self, Spec};
 
@@ -105,7 +105,7 @@ impl Authors {
             target.actions.push(AdminAction::Cancel(old.id));
         }
         if let Some(paymaster) = spec.paymaster {
-            let record = AdminAction::Record(name, Action::Funded(paymaster == SPONSOR));
+            let record = AdminAction::Record(name, Action::Funded([SPONSOR, SELECTIVE].contains(&paymaster)));
             target.actions.extend([AdminAction::Drain(spec.account, true), record]);
         }
         let record = AdminAction::Record(name, Action::Publish { id, version: spec.version.clone(), prepared: now });

@@ -126,6 +126,14 @@ fn main() -> anyhow::Result<ExitCode> {
         println!("{story}");
         return Ok(ExitCode::from(u8::from(shrink::kind_of(&story).is_some())));
     }
+    // Not in the simulation's thread, where its hash tables would change the order of all later ones.
+    if options.log {
+        tracing_subscriber::fmt()
+            .with_ansi(false)
+            .with_timer(SimTimer)
+            .with_env_filter(EnvFilter::from_default_env())
+            .init();
+    }
     os::seed(seed);
     ditto_runtime::threads::do_without();
     // Hash tables are ordered by random numbers that each thread draws at its start, so the whole simulation runs
@@ -152,11 +160,6 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
         setting.age.fourth_edition_after = Some(age::NEVER);
     }
     if log {
-        tracing_subscriber::fmt()
-            .with_ansi(false)
-            .with_timer(SimTimer)
-            .with_env_filter(EnvFilter::from_default_env())
-            .init();
         println!("{setting:?}");
     }
     let directory = scratch(seed);

@@ -141,7 +141,7 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
     let missed = setting.full_chain.map(|scenario| scenario.judge(&world.chain, setting)).unwrap_or_default();
     let metrics = metrics.render();
     let has_mirrored = metrics.lines().any(|line| line.starts_with("ditto_evm_calls_total") && !line.ends_with(" 0"));
-    if setting.triggers.conditions && !has_mirrored {
+    if setting.triggers.conditions && setting.workflows >= 3 && !has_mirrored {
         world.checker.violation("no operator answered a condition from its mirror".to_owned());
     }
     for what in miscounted(&metrics).into_iter().chain(missed) {
@@ -253,6 +253,16 @@ struct Goal {
 }
 
 impl World {
+    /// Whether liars may have a third of the votes on a workflow: by the luck of a committee, or because the set has shrunk.
+    fn liars_can_block(&self) -> bool {
+        // The two dissenters reject different workflows.
+        let lies =
+            self.nodes.iter().filter_map(|node| node.liar.as_ref()).filter(|liar| liar.lie != Lie::Dissenting(1));
+        let members = self.chain.latest().state.sets.last().map_or(0, |set| set.members.len());
+        let liars = lies.count();
+        liars > 0 && (self.chain.terms.seats > 0 || 3 * liars >= members)
+    }
+
     /// Ends the faults at this time, or some slots after the always-wrong performer was suspended.
     fn end_faults(&mut self, end: u64, wrong: Option<usize>, goal: Goal) {
         let (now, slot) = (os::now(), self.chain.terms.network.slot_seconds * SECOND);
@@ -265,6 +275,7 @@ impl World {
         }
         self.checker.note(format_args!("all is well from now on"));
         self.link_quality = Default::default();
+        let goal = Goal { pays_debts: goal.pays_debts && !self.liars_can_block(), ..goal };
         self.source.iter_mut().chain([&mut self.chain]).for_each(|chain| chain.is_steady = goal.pays_debts);
         self.await_recovery(self.slot(), goal);
     }

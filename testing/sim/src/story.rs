@@ -4,7 +4,7 @@ use std::fmt;
 
 use ditto_model::{Condition, Filter, Schedule, Version};
 
-use crate::chain::{SOURCE, SPONSORS, TARGET};
+use crate::chain::{SELECTIVE, SOURCE, SPONSORS, TARGET};
 use crate::os::BEGINNING;
 use crate::random::Random;
 use crate::workflows::{LEAST, Script, Spec, ZONES};
@@ -16,6 +16,8 @@ pub const TOPICS: u64 = 3;
 /// The oldest second of a new network at which a workflow can be published.
 const EARLY: i64 = -32;
 const HOUR: i64 = 3_600;
+/// With `late_hours = 0`, events of this age wait only until the pins reach the run's beginning.
+const EXPIRING: i64 = 330;
 
 /// An action, at a second since the run's beginning.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -104,7 +106,9 @@ impl Teller<'_> {
     fn life(&mut self, name: u64) {
         let mut second = self.first_second();
         let script = self.random.pick(&[Script::Usual, Script::Pays, Script::Pays, Script::Discards]);
-        let paymaster = self.random.happens(250).then(|| self.random.pick(&SPONSORS));
+        let paymaster = self.random.happens(300).then(|| self.random.pick(&SPONSORS));
+        // Until its first operation, such a paymaster's workflow gets only rare runs, and an idle one would use them up.
+        let script = if paymaster == Some(SELECTIVE) { Script::Pays } else { script };
         let mut spec = Spec { version: self.version(second), script, paymaster, ..Spec::new(name) };
         self.at(second, Act::Publish(name, spec.clone().into()));
         if spec.version.follows_feed {
@@ -164,7 +168,10 @@ impl Teller<'_> {
         spec.version.late_hours = self.random.pick(&[0, 0, 1, 24]);
         spec.version.schedule = self.random.happens(300).then(|| self.schedule());
         self.at(-ages[0] - 8, Act::Publish(name, spec.into()));
+        // A backlog whose events expire a few slots after its first run.
+        let burst = (self.stage.is_old && self.stage.has_cursors && self.random.happens(600)).then_some(EXPIRING);
         ages.iter().for_each(|age| self.at(-age, Act::Emit(TARGET, 0, 1)));
+        burst.into_iter().for_each(|age| self.at(-age, Act::Emit(TARGET, 0, 501)));
     }
 
     fn version(&mut self, second: i64) -> Version {

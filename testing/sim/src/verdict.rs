@@ -8,7 +8,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::BatchId;
 use ditto_sandbox::Outcome;
 
-use crate::chain::{AdminAction, Chain, Executed, SOURCE, SPONSOR, TARGET};
+use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SPONSOR, TARGET};
 use crate::invariants::Ran;
 use crate::workflows::{LEAST, PAYEE, Script};
 use crate::world::World;
@@ -32,7 +32,7 @@ impl World {
         if (is_conditional || spec.script == Script::ReadsGauge) && !self.chain_of(spec.chain).is_none_or(holds) {
             self.checker.violation(format!("(2) {node} ran workflow {id}, whose condition does not hold"));
         }
-        if spec.paymaster.is_some_and(|paymaster| paymaster != SPONSOR) {
+        if spec.paymaster.is_some_and(|paymaster| ![SPONSOR, SELECTIVE].contains(&paymaster)) {
             let runs = self.free_runs.entry((node, self.nodes[node].life, id)).or_default();
             *runs += 1;
             if *runs == FREE_RUNS + 1 {

@@ -77,8 +77,8 @@ impl Occurrences {
         past: &Past,
         context: &SlotContext,
     ) -> Result<Unhandled, Unknown> {
-        let is_too_old =
-            |last: &Slot| self.network.schedule().start_seconds(*last) < self.oldest(workflow, context.slot);
+        let oldest = self.oldest(workflow, self.network.target_chain, context.slot);
+        let is_too_old = |last: &Slot| self.network.schedule().start_seconds(*last) < oldest;
         let given_up = past.parts.last().filter(|last| past.parts.len() >= PARTS || is_too_old(last));
         let (served, parts) = given_up.map_or((past.whole, &past.parts[..]), |last| (Some(*last), &[]));
         // Every part must count from the same event, so the first one's edition applies.
@@ -88,7 +88,10 @@ impl Occurrences {
             let is_new = |slot| self.network.edition(slot).rules().cursors;
             let has_start = is_new(first) || (is_new(context.slot) && parts.iter().all(|part| pins.at(*part) <= start));
             let seen = served.map_or(workflow.events_since(), |slot| pins.at(slot));
-            self.position_after(pin, self.oldest(workflow, first).max(seen).max(if has_start { start } else { 0 }))
+            self.position_after(
+                pin,
+                self.oldest(workflow, pin.chain_id, first).max(seen).max(if has_start { start } else { 0 }),
+            )
         };
         let (mut later, mut part) = (self.logs(workflow, from, parts.len() + 1, false, context).await?, 0);
         let mut in_range = Vec::new();
@@ -105,9 +108,9 @@ impl Occurrences {
     }
 
     /// The time up to which events are too old in a slot. Before the fourth edition, it is in whole hours.
-    fn oldest(&self, workflow: &Workflow, slot: Slot) -> u64 {
+    fn oldest(&self, workflow: &Workflow, chain: u64, slot: Slot) -> u64 {
         if self.network.edition(slot).rules().cursors {
-            return self.expired(workflow, slot);
+            return self.expired(workflow, chain, slot);
         }
         let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
         self.network.schedule().start_seconds(slot).saturating_sub(late) / HOUR * HOUR

@@ -123,6 +123,10 @@ impl Occurrences {
             }
         }
         past.parts.reverse();
+        let has_succeeded = past.handled.is_some_and(|(last, _)| last.workflow == workflow.id);
+        if has_succeeded && workflow.paymaster(context.edition).is_some() {
+            context.sponsors.has_paid(workflow.id);
+        }
         Ok(past)
     }
 

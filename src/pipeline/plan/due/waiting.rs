@@ -75,9 +75,11 @@ impl Occurrences {
         past: &Past,
         context: &SlotContext,
     ) -> Result<Events, Unknown> {
-        let start = events_start(workflow).max(self.expired(workflow, context.slot));
+        let began = events_start(workflow);
+        let start = |chain| began.max(self.expired(workflow, chain, context.slot));
         let seen = |chain| past.handled.map_or(0, |(last, _)| self.pin_times(chain).at(last.slot));
-        let last = past.handled.filter(|_| workflow.events().any(|(_, event)| seen(event.chain_id) > start));
+        let last =
+            past.handled.filter(|_| workflow.events().any(|(_, event)| seen(event.chain_id) > start(event.chain_id)));
         let follows_backlog = last.is_some_and(|(_, share)| share.leaves_events());
         let cursor = match last {
             Some((last, _)) if self.has_cursor(workflow, last) => {
@@ -88,11 +90,13 @@ impl Occurrences {
         };
         let cursor = &cursor;
         let from = |pin: Pin| async move {
-            Ok(match cursor.on(pin.chain_id) {
-                Some(position) if !follows_backlog && seen(pin.chain_id) >= start => position,
-                Some(position) => position.max(self.position_after(pin, start).await?),
-                None => self.position_after(pin, start.max(seen(pin.chain_id))).await?,
-            })
+            let Some(position) = cursor.on(pin.chain_id) else {
+                return self.position_after(pin, start(pin.chain_id).max(seen(pin.chain_id))).await;
+            };
+            // A backlog expires with its last success. Only a later `valid_after` can have passed the cursor.
+            let before = position.block.saturating_sub(1).min(pin.number);
+            let handled = if follows_backlog { self.blocks.time(pin, before).await? } else { seen(pin.chain_id) };
+            Ok(if handled > began { position } else { position.max(self.position_after(pin, began).await?) })
         };
         let logs = self.logs(workflow, from, 1, follows_backlog, context).await?;
         let (run, rest) = next_run(&logs);
@@ -100,11 +104,11 @@ impl Occurrences {
         Ok(Events { logs: run.into(), more, part: more, follows_backlog, cursor, ..Events::default() })
     }
 
-    /// The time up to which events are too old in a slot.
-    pub(super) fn expired(&self, workflow: &Workflow, slot: Slot) -> u64 {
+    /// The time up to which a chain's events are too old in a slot.
+    pub(super) fn expired(&self, workflow: &Workflow, chain: u64, slot: Slot) -> u64 {
         let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
         let grace = if workflow.is_scheduled() { SCHEDULED_GRACE_SECONDS } else { GRACE_SECONDS };
-        let time = self.pin_times(self.network.target_chain).at(slot).saturating_sub(late + grace);
+        let time = self.pin_times(chain).at(slot).saturating_sub(late + grace);
         time / EXPIRY_STEP_SECONDS * EXPIRY_STEP_SECONDS
     }
 

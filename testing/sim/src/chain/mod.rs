@@ -29,7 +29,7 @@ pub use market::{Demand, Market};
 pub use node::{LogFaults, View};
 pub use state::{Executed, State};
 pub use submit::{Certificate, REVERTS};
-pub use watched::{BELL, GAUGE, SPONSOR, SPONSORS, rings};
+pub use watched::{BELL, GAUGE, SELECTIVE, SPONSOR, SPONSORS, rings};
 
 /// The chain on which workflows execute.
 pub const TARGET: u64 = 31_337;

@@ -14,8 +14,8 @@ use super::{Block, Chain, GAUGE, Terms};
 
 /// Returns slot 0.
 const GAUGE_CODE: &[u8] = &hex!("5f545f5260205ff3");
-/// `balanceOf(account)` returns the slot with that number.
-const ENTRY_POINT_CODE: &[u8] = &hex!("600435545f5260205ff3");
+/// `balanceOf(account)` returns the slot with that number. Longer calls run [`REGISTRY_CODE`].
+const ENTRY_POINT_CODE: &[u8] = &hex!("36602414600d57" "600243034000" "5b600435545f5260205ff3");
 /// `sessionOf(account, key)` returns the key, the account's slot, zero, and the slot with the key's inverted bits.
 const MODULE_CODE: &[u8] = &hex!("6024355f52" "60043554602052" "6024351954606052" "60805ff3");
 /// Reads a block's hash, which leaves the call to the endpoint.

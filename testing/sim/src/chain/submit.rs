@@ -11,9 +11,10 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorde
 use ditto_protocol::bls::{KeySum, Purpose, Signature, SignatureSum};
 use ditto_protocol::consent::{Proposal, UserOpConsent, UserOpRejection, VerdictBatch};
 use ditto_protocol::proposal::{hash_batches, recover};
+use ditto_workflow::policy::account::empty_batch;
 
 use super::state::Executed;
-use super::watched::{REFUSER, SPONSOR};
+use super::watched::{REFUSER, SELECTIVE, SPONSOR};
 use super::{Chain, State, market, operation};
 
 /// Calls with this last byte revert.
@@ -68,8 +69,10 @@ pub(super) fn refused(state: &State, op: &Center::PackedUserOperation, time: u64
         Some("AA25 invalid account nonce")
     } else if state.spent.contains(&(op.sender, occurrence)) {
         Some("AA23 reverted")
-    } else if paymaster.is_some_and(|paymaster| paymaster != SPONSOR) {
-        Some(if paymaster == Some(REFUSER) { "AA33 reverted" } else { NO_CODE })
+    } else if paymaster == Some(REFUSER) || (paymaster == Some(SELECTIVE) && op.callData == empty_batch()) {
+        Some("AA33 reverted")
+    } else if paymaster.is_some_and(|paymaster| ![SPONSOR, SELECTIVE].contains(&paymaster)) {
+        Some(NO_CODE)
     } else if time < after.max(state.opens(op.sender)) || time > until {
         Some("AA22 expired or not due")
     } else {

@@ -16,10 +16,12 @@ pub const BELL: Address = Address::repeat_byte(0xbe);
 pub const GAUGE: Address = Address::repeat_byte(0x6a);
 /// A paymaster that pays for every operation.
 pub const SPONSOR: Address = Address::repeat_byte(0x91);
+/// A paymaster that inspects the calls, and so refuses the operators' trial.
+pub const SELECTIVE: Address = Address::repeat_byte(0x94);
 /// A paymaster that pays only for its own users.
 pub(super) const REFUSER: Address = Address::repeat_byte(0x92);
 /// Addresses with a deposit that workflows name as paymaster. The last has no code.
-pub const SPONSORS: [Address; 3] = [SPONSOR, REFUSER, Address::repeat_byte(0x93)];
+pub const SPONSORS: [Address; 4] = [SPONSOR, SELECTIVE, REFUSER, Address::repeat_byte(0x93)];
 /// Seconds between two changes of the gauge.
 const STEADY: u64 = 5;
 

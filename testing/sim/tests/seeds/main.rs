@@ -3,6 +3,17 @@
 
 use std::process::Command;
 
+fn sim(arguments: &[&str]) -> String {
+    let output = Command::new(env!("CARGO_BIN_EXE_ditto-sim")).args(arguments).env("RUST_LOG", "info").output();
+    String::from_utf8(output.unwrap().stdout).unwrap()
+}
+
+#[test]
+fn a_replay_with_its_log_is_the_same_run() {
+    let [plain, logged] = [&["--seed", "7"][..], &["--seed", "7", "--log"]].map(sim);
+    assert!(plain.contains(" executed, ") && logged.ends_with(&plain), "{plain}");
+}
+
 #[test]
 fn equal_seeds_give_equal_runs_that_keep_to_the_invariants() {
     let run = Command::new(env!("CARGO_BIN_EXE_ditto-sim"))

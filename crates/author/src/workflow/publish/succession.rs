@@ -39,10 +39,18 @@ pub(crate) async fn takeover(
     let mut old = Workflow::new(id, old.workflow.clone(), 0);
     // Operators reach back no further than the oldest version, which may have been cancelled.
     let unknown = if old.replaces().is_empty() { 0 } else { now };
-    old.published_at = recent::published(network, &status.found).await.unwrap_or(unknown);
+    let published = recent::published(network, &status.found).await;
+    old.published_at = published.unwrap_or(unknown);
     let new = Workflow::new(0, new.clone(), now);
     let takeover = new.takeover_from(&old, &pace, now).filter(|_| rules.takeovers);
     let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
+    if published.is_none() && unknown == now && old.takeover().is_none() && takeover.is_some() {
+        let warning = format!(
+            "the endpoint has no log of workflow {id}'s publication, so this edit drops any run or event that it still owes. \
+             To keep them, publish with an `--rpc` that has older logs"
+        );
+        return Ok((takeover, Some(warning)));
+    }
     let prevent = format!("To prevent that, `workflow cancel {id}` first");
     let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
     if takeover.is_some_and(|takeover| takeover.events_since.is_some()) && (is_done || has_other_events) {

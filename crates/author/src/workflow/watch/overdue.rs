@@ -130,7 +130,9 @@ pub(crate) async fn open_run(network: &Network, status: &WorkflowStatus, publish
     }
     let check = OverdueCheck { network, nodes: &[], patience: 0, published };
     let due = Memory::due_at(&check, status, &mut Seen::default()).await?;
-    if due.saturating_add(status.found.options().late_hours * 3_600) < network.block.timestamp {
+    // Events wait five minutes longer.
+    let grace = if status.found.for_operators().is_scheduled() { 0 } else { 300 };
+    if due.saturating_add(status.found.options().late_hours * 3_600 + grace) < network.block.timestamp {
         return None;
     }
     would_act(&check, status, due).await.map(|_| due)
