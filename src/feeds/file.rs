@@ -63,7 +63,10 @@ impl FeedsFile {
     }
 }
 
-fn read(writer: &Writer) -> Result<Vec<(B256, Vec<Vec<u8>>)>, StoreError> {
+/// A feed's id, and the bytes of its values.
+type Stored = (B256, Vec<Vec<u8>>);
+
+fn read(writer: &Writer) -> Result<Vec<Stored>, StoreError> {
     writer.store().read(|tx| match tx.open_table(VALUES) {
         Ok(table) => {
             let entries = table.iter()?.map(|entry| entry.map(|(id, values)| (id.value().into(), values.value())));

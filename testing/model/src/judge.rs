@@ -130,7 +130,8 @@ impl History {
             // A due time is closed once its script had nothing to do, or its schedule found the other triggers idle.
             let is_open = |run: &Run| {
                 let was_empty = workflow.empty_runs.iter().any(|empty| (run.due..=slot).contains(empty));
-                !was_empty && !(run.is_scheduled && did_not_fire >= Some(run.due)) && slot - run.due < patience.max_age
+                let was_idle = run.is_scheduled && did_not_fire >= Some(run.due);
+                !was_empty && !was_idle && slot - run.due < patience.max_age
             };
             let can_execute = patience.healthy.contains(&slot) && !workflow.failed_runs.contains(&slot);
             match owed.ok().filter(|run| can_execute && is_open(run)) {

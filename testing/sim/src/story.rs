@@ -61,8 +61,8 @@ pub fn draw(random: &mut Random, stage: Stage) -> Vec<Step> {
     let mut teller = Teller { random, stage, steps: Vec::new() };
     for name in FIRST_NAME..FIRST_NAME + teller.random.within(1, 3) {
         match teller.random.within(0, 9) {
-            0 | 1 if name == FIRST_NAME => teller.backlog(name),
-            2 if stage.begins < 0 => teller.past(name),
+            0..3 if name == FIRST_NAME => teller.backlog(name),
+            3 if stage.begins < 0 => teller.past(name),
             _ => teller.life(name),
         }
     }
@@ -142,7 +142,10 @@ impl Teller<'_> {
     fn backlog(&mut self, name: u64) {
         let mut spec = Spec { script: self.random.pick(&[Script::Usual, Script::Pays]), ..Spec::new(name) };
         spec.version.filters = self.filters();
-        spec.version.filters[0].topics = self.random.pick(&[vec![], vec![0], vec![0, 1]]);
+        // The edit widens the filter, narrows it, or does both.
+        let edits: [(&[u64], &[u64]); 5] = [(&[0], &[0, 1]), (&[0], &[]), (&[], &[0]), (&[], &[2]), (&[0, 1], &[1, 2])];
+        let (before, after) = self.random.pick(&edits);
+        spec.version.filters[0].topics = before.into();
         (spec.version.count, spec.version.interval) = self.random.pick(&[(0, 0), (0, 12), (0, 3_600), (1, 0)]);
         // The backlog may begin before the edition.
         self.at(EARLY, Act::Publish(name, spec.clone().into()));
@@ -153,7 +156,7 @@ impl Teller<'_> {
         }
         // Parts without a cursor are counted with the present filters.
         if self.stage.has_cursors && self.stage.begins < 0 {
-            spec.version.filters[0].topics = self.topics();
+            spec.version.filters[0].topics = after.into();
         }
         (spec.version.count, spec.version.interval) = (0, 0);
         let edited = (second + self.seconds(6, 14)).max(self.stage.begins);

@@ -1,7 +1,7 @@
 //! The state of the contracts, the EntryPoint and the accounts.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, LogData, U256};
 use alloy::sol_types::SolEvent;
@@ -39,7 +39,7 @@ pub struct Executed {
     /// Its hash.
     pub hash: B256,
     /// Its calls.
-    pub calls: Rc<[Call]>,
+    pub calls: Arc<[Call]>,
     /// The time of its block.
     pub time: u64,
     /// Whether its calls succeeded.
