@@ -392,3 +392,11 @@ proptest! {
         })?;
     }
 }
+
+impl TriggerCheck {
+    /// A serial workflow's check of a slot's own due time.
+    pub(crate) fn bare(workflow: Arc<Workflow>, slot: Slot) -> Self {
+        let occurrence = Occurrence { workflow: workflow.id, slot };
+        Self { occurrence, workflow, spans: vec![Span::of(slot)], is_heavy: false }
+    }
+}

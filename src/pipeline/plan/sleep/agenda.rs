@@ -417,3 +417,6 @@ pub(crate) fn sleeps_on_events(workflow: &Workflow, edition: Edition, pins: &[Pi
 fn has_pins(workflow: &Workflow, pins: &[Pin]) -> bool {
     workflow.chains().all(|chain| pins.iter().any(|pin| pin.chain_id == chain))
 }
+
+#[cfg(test)]
+mod tests;
