@@ -23,6 +23,8 @@ const ORACLE: Address = Address::repeat_byte(0xa1);
 /// Every script reads this contract, and acts if it returns 0.
 const INPUT: Address = Address::repeat_byte(0xa2);
 const MODULE: Address = Address::repeat_byte(0xa3);
+/// The times of a session that the module does not have.
+const REVOKED: (u64, u64) = (0, 1);
 
 /// The rules and the chain.
 #[derive(Default)]
@@ -126,6 +128,9 @@ impl World {
             Query::Call { to: INPUT, .. } => self.input.abi_encode(),
             Query::Call { to: MODULE, data, .. } => {
                 let (first, last) = self.sessions.get(&account(data)).copied().unwrap_or_default();
+                if (first, last) == REVOKED {
+                    return Answer::local(Err(Default::default()));
+                }
                 (Address::ZERO, first, last, B256::ZERO).abi_encode()
             }
             Query::Call { data, .. } => self.deposit(account(data)).abi_encode(),
@@ -257,6 +262,13 @@ fn above(level: u64) -> Trigger {
     )
 }
 
+fn on_another_chain(mut trigger: Trigger) -> Trigger {
+    if let Trigger::Condition(condition) = &mut trigger {
+        condition.chain_id = CHAIN + 1;
+    }
+    trigger
+}
+
 fn event() -> Trigger {
     Trigger::Event(EventFilter { chain_id: CHAIN, emitter: ORACLE, signature: B256::ZERO, topics: Vec::new() }.into())
 }
@@ -274,7 +286,10 @@ fn change(bench: &mut Bench, random: &mut StdRng) -> Vec<WorkflowId> {
             match kind {
                 3 => _ = bench.world.deposits.insert(account, random.random_range(3..9)),
                 4 => {
-                    _ = bench.world.sessions.insert(account, [(0, 0), (soon, 0), (0, soon)][random.random_range(0..3)])
+                    _ = bench
+                        .world
+                        .sessions
+                        .insert(account, [(0, 0), (soon, 0), (0, soon), REVOKED][random.random_range(0..4)])
                 }
                 5 => {
                     bench.world.events.insert(id);
@@ -352,6 +367,9 @@ fn reads_are_watched_only_while_a_check_is_near_and_can_be_paid_for() {
     assert_eq!(watched_at(&mut bench, 1_002), 3, "its session and two kinds of funds");
     bench.world.prefund = 9;
     assert_eq!(watched_at(&mut bench, 1_003), 1, "only its condition");
+    bench.world.sessions.insert(bench.workflows[&1].account, REVOKED);
+    bench.hints.push((bench.workflows[&1].clone(), Hint::Doubtful));
+    assert_eq!(watched_at(&mut bench, 1_004), 3, "no longer its condition");
 }
 
 #[test]
@@ -428,4 +446,54 @@ fn other_rules_make_sleeping_scripts_run_again() {
     assert_eq!(bench.evaluated_in(3), [vec![1], vec![], vec![]]);
     bench.agenda.revisit(|workflow| workflow.id == 2);
     assert_eq!((bench.plan().evaluated, bench.world.visited.lock().clone()), (vec![1], [1, 2].into()));
+}
+
+#[test]
+fn only_a_current_hint_about_the_same_publication_lets_a_workflow_sleep() {
+    let idle = || Hint::IdleScript(Vec::new());
+    let cases = [
+        (interval(1), Hint::NotBefore(9_999), (true, true), true),
+        (interval(1), Hint::NotBefore(9_999), (false, true), false),
+        (interval(1), Hint::NotBefore(9_999), (true, false), false),
+        (interval(1), idle(), (false, true), true),
+        (interval(1), idle(), (true, false), false),
+        // Nothing would wake these.
+        (interval(1), Hint::NoCrossing, (true, true), false),
+        (event(), idle(), (true, true), false),
+        (on_another_chain(above(5)), idle(), (true, true), false),
+    ];
+    for (case, (trigger, hint, (is_of_last, is_own), sleeps)) in cases.into_iter().enumerate() {
+        let mut bench = Bench::new();
+        bench.publish(1, vec![trigger], 0);
+        bench.plan();
+        bench.hints.clear();
+        let workflow = bench.agenda.workflow(1).unwrap();
+        let hinted = if is_own { workflow } else { Arc::new(Workflow::clone(&workflow)) };
+        bench.agenda.hint(&hinted, hint, is_of_last, bench.world.now());
+        assert_eq!(bench.plan().evaluated.is_empty(), sleeps, "case {case}");
+        assert!(bench.agenda.ids().eq([1]));
+    }
+}
+
+#[test]
+fn a_recheck_reports_a_workflow_that_nothing_woke() {
+    let mut bench = Bench { most: (100, 100, 1), ..Bench::new() };
+    bench.publish(1, vec![above(5)], 0);
+    bench.plan();
+    // As if a change had been reported without its readers.
+    bench.world.price = 6;
+    let (id, (query, known)) = bench.answers.iter_mut().next_back().unwrap();
+    *known = bench.world.answer(query);
+    bench.agenda.reads.watched.answered(*id, known.clone(), false);
+    let planned = bench.plan();
+    assert_eq!((planned.evaluated, planned.rechecked), (vec![], vec![1]));
+}
+
+#[test]
+fn only_calls_of_other_contracts_need_a_trial_of_their_gas() {
+    let mut bench = Bench::new();
+    let id = bench.agenda.reads.watched.add(CHAIN, call(ORACLE, Default::default()), Payer::Account(ORACLE));
+    let session = &sessionOfCall::SELECTOR[..];
+    let calls = [(CHAIN, MODULE, session), (2, MODULE, session), (CHAIN, ORACLE, session), (CHAIN, MODULE, &[1])];
+    assert_eq!(calls.map(|(chain, to, data)| bench.agenda.needs_trial(id, chain, to, data)), [false, true, true, true]);
 }
