@@ -19,7 +19,7 @@ help:
 	@echo "make e2e      only the end-to-end tests, in a debug build"
 	@echo "make npm      the package @ditto/workflow from its tarball, and the examples on Uniswap and Aave"
 	@echo "make guide    the founders' guide on anvil, from an empty chain to a rotated aggregator"
-	@echo "make sim      simulated networks from 200 seeds, in two minutes"
+	@echo "make sim      simulated networks from 200 seeds, in five minutes"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
 	@echo "make chaos    real processes under faults from SEED=1, for MINUTES=15"
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
@@ -127,7 +127,7 @@ released: setup
 # docs/promises.md. `make test` runs it beside `released`, which leaves the processor idle.
 .PHONY: paths
 paths: setup
-	nice scripts/public_paths.py --check
+	MAKEFLAGS= nice scripts/public_paths.py --check
 
 .PHONY: slither
 slither: setup
