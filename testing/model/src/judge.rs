@@ -100,7 +100,7 @@ impl History {
             let seen = self.blocks(chain, execution.slot).map(|block| block.events.len()).sum();
             ledger.cursor.insert(chain, left.iter().find(|event| event.chain == chain).map_or(seen, |it| it.position));
         }
-        ledger.backlog = left.first().map(|_| self.pin_time(execution.slot));
+        ledger.backlog = left.first().map(|_| (self.pin_time(execution.slot), execution.id));
         ledger.is_disarmed = execution.effect == Effect::Paid || (ledger.is_disarmed && !left.is_empty());
         ledger.saves += u64::from(execution.state.is_some());
         ledger.reverts.clear();

@@ -40,8 +40,8 @@ pub(crate) struct Ledger {
     pub cursor: BTreeMap<u64, usize>,
     /// The slot of the last success that left no events.
     pub served: Option<u64>,
-    /// The pin time of the last success, if it left events.
-    pub backlog: Option<u64>,
+    /// The pin time and version of the last success, if it left events.
+    pub backlog: Option<(u64, u64)>,
     pub payments: u64,
     /// The time for which the last payment was due.
     pub paid_for: Option<u64>,
@@ -136,18 +136,18 @@ impl History {
         let grace = if version.schedule.is_some() { SCHEDULED_GRACE } else { GRACE };
         let unexpired = events_since.max((self.pin_time(slot) - version.late_hours * HOUR - grace) / 60 * 60);
         // A backlog expires with its last success, and not event by event.
-        let has_backlog = ledger.backlog > Some(unexpired);
-        let events = self.waiting(version, if has_backlog { events_since } else { unexpired }, ledger, slot);
+        let backlog_of = ledger.backlog.filter(|(time, _)| *time > unexpired).map(|(_, id)| id);
+        let events = self.waiting(version, if backlog_of.is_some() { events_since } else { unexpired }, ledger, slot);
         if rearms {
             require(!holds, Reason::Disarmed)?;
         } else {
             require(holds, Reason::ConditionFalse)?;
             require(ledger.paid_for.is_none_or(|last| time >= last + version.interval), Reason::Interval)?;
-            require(version.events_fire(&events, has_backlog), Reason::NoEvents)?;
+            require(version.events_fire(&events, backlog_of == Some(id)), Reason::NoEvents)?;
         }
         require(!is_paused, Reason::Paused)?;
         require(is_funded, Reason::Unfunded)?;
-        if version.schedule.is_none() && !has_backlog {
+        if version.schedule.is_none() && backlog_of.is_none() {
             due = events.iter().map(|event| self.first_showing(event.time)).max().unwrap_or(due);
         }
         Ok(Run { id, due, time, is_scheduled: version.schedule.is_some(), events, rearms })
@@ -196,7 +196,7 @@ impl History {
 }
 
 impl Version {
-    /// Each event trigger needs a waiting event. With `any_event` and in a backlog, one suffices.
+    /// Each event trigger needs a waiting event. With `any_event` and in its own backlog, one suffices.
     fn events_fire(&self, waiting: &[Waiting], has_backlog: bool) -> bool {
         let fires = |filter: &Filter| waiting.iter().any(|event| filter.matches(event.chain, event.topic));
         self.filters.iter().all(fires) || ((self.any_event || has_backlog) && !waiting.is_empty())

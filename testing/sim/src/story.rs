@@ -158,6 +158,8 @@ impl Teller<'_> {
         if self.stage.has_cursors && self.stage.begins < 0 {
             spec.version.filters[0].topics = after.into();
         }
+        // They also need no new events of other triggers.
+        spec.version.any_event = !self.stage.has_cursors;
         (spec.version.count, spec.version.interval) = (0, 0);
         let edited = (second + self.seconds(6, 14)).max(self.stage.begins);
         self.at(edited, Act::Publish(name, spec.into()));

@@ -98,7 +98,9 @@ impl Occurrences {
             let handled = if follows_backlog { self.blocks.time(pin, before).await? } else { seen(pin.chain_id) };
             Ok(if handled > began { position } else { position.max(self.position_after(pin, began).await?) })
         };
-        let logs = self.logs(workflow, from, 1, follows_backlog, context).await?;
+        // This version's triggers have all fired for its own backlog. An edit may have added one.
+        let has_fired = follows_backlog && last.is_some_and(|(last, _)| last.workflow == workflow.id);
+        let logs = self.logs(workflow, from, 1, has_fired, context).await?;
         let (run, rest) = next_run(&logs);
         let (more, cursor) = (!rest.is_empty(), Cursor::before(rest, workflow, &context.pins).encode());
         Ok(Events { logs: run.into(), more, part: more, follows_backlog, cursor, ..Events::default() })

@@ -1,4 +1,4 @@
-//! Runs two short seeds twice each; `make sim` runs more.
+//! Runs a few short seeds; `make sim` runs more.
 #![allow(clippy::unwrap_used)]
 
 use std::process::Command;
@@ -6,6 +6,15 @@ use std::process::Command;
 fn sim(arguments: &[&str]) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_ditto-sim")).args(arguments).env("RUST_LOG", "info").output();
     String::from_utf8(output.unwrap().stdout).unwrap()
+}
+
+/// These seeds edit a filter during a backlog. After a change of the stories, `--seeds 200 --third-edition` finds others.
+#[test]
+fn the_model_finds_the_faults_of_the_third_edition() {
+    for (seed, fault) in [("28", "BROKEN: EventTwice"), ("14", "BROKEN: EventSkipped")] {
+        let text = sim(&["--seed", seed, "--third-edition"]);
+        assert!(text.contains(fault), "{text}");
+    }
 }
 
 #[test]

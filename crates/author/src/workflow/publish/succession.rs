@@ -32,11 +32,18 @@ pub(crate) async fn takeover(
     let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;
     let status = inspect::at(network, found, 1, known).await?;
     let is_done = status.state == State::Done;
-    if (status.state.is_over() && !is_done) || status.state == State::Waiting {
-        return Ok((None, None));
-    }
     let (now, rules) = (network.block.timestamp, network.block.rules.edition.rules());
     let mut old = Workflow::new(id, old.workflow.clone(), 0);
+    let has_events = old.events().next().is_some() && old.is_serial(network.block.rules.edition);
+    let dropped = |why: &str| {
+        has_events.then(|| format!("this drops any events that still wait for workflow {id}, because {why}"))
+    };
+    match status.state {
+        State::Expired => return Ok((None, dropped("it has expired"))),
+        State::Revoked => return Ok((None, dropped("its session was revoked"))),
+        State::Cancelled | State::Waiting => return Ok((None, None)),
+        _ => {}
+    }
     // Operators reach back no further than the oldest version, which may have been cancelled.
     let unknown = if old.replaces().is_empty() { 0 } else { now };
     let published = recent::published(network, &status.found).await;
@@ -50,6 +57,9 @@ pub(crate) async fn takeover(
              To keep them, publish with an `--rpc` that has older logs"
         );
         return Ok((takeover, Some(warning)));
+    }
+    if has_events && new.valid_after > now {
+        return Ok((takeover, dropped("the new version's `valid_after` is later")));
     }
     let prevent = format!("To prevent that, `workflow cancel {id}` first");
     let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
@@ -83,7 +93,8 @@ pub(crate) async fn takeover(
             ),
         }
     });
-    Ok((takeover, warning))
+    let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
+    Ok((takeover, warning.or_else(|| dropped("the new version cannot take them over").filter(|_| !takes_events))))
 }
 
 async fn logs_cursors(network: &Network) -> bool {
