@@ -384,7 +384,9 @@ async fn begin(
     starting: impl Future<Output = anyhow::Result<Program>> + Send,
 ) {
     let program = starting.await.unwrap_or_else(|error| {
-        with(|world| world.checker.note(format_args!("{at} does not start: {error:#}")));
+        // The error's paths contain the process id, so it stays out of the run's digest.
+        tracing::error!("{error:#}");
+        with(|world| world.checker.note(format_args!("{at} does not start")));
         Program::Failed
     });
     *shared_program.lock() = program;
