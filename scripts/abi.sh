@@ -39,7 +39,7 @@ const contracts = [
   "OccurrenceCounter", "DemoToken", "DemoOracle", "DemoVault", "DemoPool", "DemoUpkeep", "Mischief",
   "AvsGovernance", "InternalTaskHandler", "Rewards", "ChallengeManager", "Slasher", "MessageHandler", "StakePowers", "StakerPayments",
   "DevnetAllocationManager", "DevnetDelegationManager", "DevnetAVSDirectory", "DevnetStrategy", "DevnetRewardsCoordinator",
-  "DevnetOthentic", "NetworkDeployer", "ContractCreator", "AnnouncementGuard",
+  "DevnetOthentic", "NetworkDeployer", "ContractCreator", "AnnouncementGuard", "StateGuard",
 ];
 
 const artifacts = new Map();
@@ -102,14 +102,24 @@ if (gone.length > 0) {
 const folder = path.join(root, "abi");
 fs.mkdirSync(folder, { recursive: true });
 const wrong = [];
-for (const [name, artifact] of artifacts) {
-  const file = path.join(folder, `${name}.json`);
-  const text = JSON.stringify(artifact, null, 1) + "\n";
+const write = (name, text) => {
+  const file = path.join(root, name);
   const old = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
-  if (old === text) continue;
-  if (mode === "--check") wrong.push(`abi/${name}.json`);
+  if (old === text) return;
+  if (mode === "--check") wrong.push(name);
   else fs.writeFileSync(file, text);
+};
+for (const [name, artifact] of artifacts) write(`abi/${name}.json`, JSON.stringify(artifact, null, 1) + "\n");
+
+// The code that an announcement may name. The compiler leaves a PUSH32 of zero for each use of an immutable.
+const known = fs.readFileSync(path.join(folder, "code.txt"), "utf8").split("\n").filter((line) => line && !line.startsWith("next "));
+for (const name of ["WorkflowRegistry", "DittoAccountFactory", "DittoAccount", "AvsGovernance", "Slasher"]) {
+  const code = artifacts.get(name).deployedBytecode;
+  const immutables = [...code.matchAll(/7f0{64}/g)].filter(({ index }) => index % 2 === 0).map(({ index }) => index / 2);
+  known.push(["next", name, keccak256(code), ...immutables].join(" "));
 }
+write("abi/code.txt", known.join("\n") + "\n");
+write("workflows/sdk/actions/guard-code.js", `// Written by scripts/abi.sh: the creation code of StateGuard.\nexport const GUARD_CODE = "${artifacts.get("StateGuard").bytecode}";\n`);
 for (const file of fs.readdirSync(folder)) {
   if (file.endsWith(".json") && !artifacts.has(file.slice(0, -5))) wrong.push(`abi/${file} (built by nothing)`);
 }

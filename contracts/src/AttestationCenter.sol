@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
+import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.sol";
+import {Governable} from "./Governable.sol";
 import {IAttestationCenter} from "./interfaces/IAttestationCenter.sol";
 import {IOBLS, Electorate} from "./interfaces/IOBLS.sol";
 import {IDittoHook} from "./interfaces/IDittoHook.sol";
 import {IDittoValidatorModule} from "./interfaces/IDittoValidatorModule.sol";
 import {Committee} from "./Committee.sol";
 import {HandoverGas} from "./HandoverGas.sol";
-import {hasLapsed} from "./Notice.sol";
+import {hasLapsed, noticeFor} from "./Notice.sol";
 import {SignedTypes} from "./SignedTypes.sol";
+import {TargetPin} from "./TargetPin.sol";
 import {VerdictVector} from "./VerdictVector.sol";
 import {Proposal, Batch, Certificate, TaskDefinition, GasTerms, SCHEME_BLS12_381} from "./Protocol.sol";
 
@@ -20,7 +22,7 @@ import {Proposal, Batch, Certificate, TaskDefinition, GasTerms, SCHEME_BLS12_381
 /// @notice The caller cannot change what was signed. The proposal's digest covers set, slot, quorum rule and
 ///         performer. The verdict's digest covers the proposal's digest and every operation's hash, and is what the
 ///         operators must have signed. The contract computes both from the submitted operations.
-contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, ReentrancyGuardTransient {
+contract AttestationCenter is IAttestationCenter, SignedTypes, Governable, ReentrancyGuardTransient {
     /// @inheritdoc IAttestationCenter
     address public immutable obls;
     /// @inheritdoc IAttestationCenter
@@ -69,6 +71,10 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, Ree
     string public announcement;
     /// @inheritdoc IAttestationCenter
     uint256 public definitionNoticeEnds;
+    /// @inheritdoc IAttestationCenter
+    uint256 public announcedAt;
+    /// The number of entries in _proposed.
+    uint256 private _proposals;
 
     /// @param owner_ governance
     /// @param hook_ a DittoHook deployed with this contract's address
@@ -156,13 +162,14 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, Ree
         emit BatchCertified(digest, batch.index, proposal.slot, proposal.setId, certificate.signers, handedOver);
     }
 
-    /// Checks chain, set, performer and submitter.
+    /// Checks chain, pin, set, performer and submitter.
     function _checkProposal(Proposal calldata proposal, bytes calldata performerSignature)
         private
         view
         returns (bytes32 digest)
     {
         require(proposal.targetChainId == block.chainid, WrongChain(proposal.targetChainId, block.chainid));
+        TargetPin.check(proposal.pins);
         require(IOBLS(obls).isAccepted(proposal.setId), SetNotAccepted(proposal.setId));
         digest = proposalDigest(proposal);
         (address recovered,,) = ECDSA.tryRecoverCalldata(digest, performerSignature);
@@ -354,20 +361,19 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, Ree
         uint256 rn = definition.rejectNumerator;
         uint256 rd = definition.rejectDenominator;
         // Approval takes more than an/ad and rejection at least rn/rd. When an/ad + rn/rd >= 1, two disjoint groups
-        // cannot reach both. When an/ad >= 1/2, two groups cannot approve different things, and exchanged fractions
-        // are refused.
-        require(an < ad && 2 * an >= ad, TaskDefinitionInvalid());
+        // cannot reach both. With less than 66%, jailing could let well under half of a set approve.
+        require(an < ad && 100 * an >= 66 * ad, TaskDefinitionInvalid());
         require(rn != 0 && rn <= rd && an * rd + rn * ad >= ad * rd, TaskDefinitionInvalid());
         uint256 cap = definition.maxAttesters;
         require(cap <= Committee.MAX_SEATS, TooManyAttesters(cap, Committee.MAX_SEATS));
         require(cap == 0 || definition.minimumPower == 0, MinimumPowerUnderCap(definition.minimumPower));
         // A quorum rule decides who can approve, as an operator set does, so owners of accounts need the same time
         // to leave.
-        uint256 from = block.timestamp + (definition.active ? IOBLS(obls).settleSeconds() : 0);
+        uint256 from = block.timestamp + (definition.active ? noticeFor(IOBLS(obls).settleSeconds()) : 0);
         if (from == block.timestamp) {
-            delete _proposed[id];
             _setRule(id, definition);
         } else {
+            if (_proposed[id].from == 0) ++_proposals;
             _proposed[id] = ProposedDefinition(from, keccak256(abi.encode(definition)));
             if (from > definitionNoticeEnds) definitionNoticeEnds = from;
             emit TaskDefinitionProposed(id, definition, from);
@@ -379,11 +385,12 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, Ree
         ProposedDefinition memory proposed = _proposed[id];
         bool known = proposed.hash == keccak256(abi.encode(definition)) && !hasLapsed(proposed.from);
         require(known && block.timestamp >= proposed.from, TaskDefinitionNotDue(id, proposed.from));
-        delete _proposed[id];
         _setRule(id, definition);
     }
 
     function _setRule(uint16 id, TaskDefinition calldata definition) private {
+        if (_proposed[id].from != 0 && --_proposals == 0) delete definitionNoticeEnds;
+        delete _proposed[id];
         _rules[id] = Rule(
             definition.approveNumerator,
             definition.approveDenominator,
@@ -401,6 +408,7 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Ownable2Step, Ree
     /// @inheritdoc IAttestationCenter
     function announce(string calldata text) external onlyOwner {
         announcement = text;
+        announcedAt = block.timestamp;
         emit Announced(text);
     }
 

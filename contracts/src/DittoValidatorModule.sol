@@ -12,6 +12,7 @@ import {HookPointer} from "./HookPointer.sol";
 import {MODULE_ANSWER_GAS, isModule} from "./IsModule.sol";
 import {SessionLimits} from "./SessionLimits.sol";
 import {SpentOccurrences} from "./SpentOccurrences.sol";
+import {IAttestationCenter} from "./interfaces/IAttestationCenter.sol";
 import {IDittoHook} from "./interfaces/IDittoHook.sol";
 import {IDittoValidatorModule, Session, Limits} from "./interfaces/IDittoValidatorModule.sol";
 import {USEROP_CONSENT_TYPEHASH} from "./TypeHashes.sol";
@@ -43,6 +44,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     bytes4 private constant ERC1271_INVALID = 0xffffffff;
     /// How long after midnight an operation of the previous day may still execute.
     uint256 private constant DAY_OVERRUN = 15 minutes;
+    /// The bits of `limited` and `revision` in a Grant's first slot.
+    uint256 private constant OUTLIVES_SESSION = 0xff << 104 | 0xffffffff << 168;
 
     struct Grant {
         uint48 validAfter;
@@ -51,7 +54,14 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         bool limited;
         uint48 enabledAt;
         bool ofSafe;
+        uint32 revision;
         bytes32 policyHash;
+    }
+
+    /// @param revocations how often the account has ended all its sessions
+    struct Installation {
+        bool installed;
+        uint32 revocations;
     }
 
     /// The amount taken from a budget on a day.
@@ -60,7 +70,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         uint224 amount;
     }
 
-    mapping(address account => bool) private _installed;
+    mapping(address account => Installation) private _accounts;
     mapping(address sessionKey => mapping(address account => Grant)) private _grants;
     mapping(address account => address[]) private _sessionKeys;
     SpentOccurrences.Set private _spent;
@@ -68,6 +78,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     /// it in validation.
     mapping(address sessionKey => mapping(address account => address)) private _limits;
     mapping(bytes32 budget => mapping(address account => Spending)) private _spendings;
+    /// @inheritdoc IDittoValidatorModule
+    IDittoValidatorModule public predecessor;
 
     constructor(address hook_) HookPointer(hook_) {}
 
@@ -279,7 +291,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
 
     /// @inheritdoc IDittoValidatorModule
     function isSpent(address account, uint256 sessionNonce) public view returns (bool) {
-        return _spent.contains(account, sessionNonce);
+        return _spent.contains(account, sessionNonce)
+            || (address(predecessor) != address(0) && predecessor.isSpent(account, sessionNonce));
     }
 
     /// @inheritdoc IDittoValidatorModule
@@ -297,26 +310,84 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
 
     /// @inheritdoc IDittoValidatorModule
     function spentWords(address account, uint256 first, uint256 count) external view returns (uint256[] memory words) {
-        return _spent.words(account, first, count);
+        words = _spent.words(account, first, count);
+        if (address(predecessor) == address(0)) return words;
+        uint256[] memory earlier = predecessor.spentWords(account, first, count);
+        for (uint256 i = 0; i < count; ++i) {
+            words[i] |= earlier[i];
+        }
+    }
+
+    /// @inheritdoc IDittoValidatorModule
+    function setPredecessor(IDittoValidatorModule module) external onlyGovernance {
+        require(address(predecessor) == address(0) && IAttestationCenter(_center()).announcedAt() == 0, NetworkStarted());
+        predecessor = module;
     }
 
     // ---------------------------------------------------------------- sessions
 
     /// @inheritdoc IDittoValidatorModule
     function enableSession(Session calldata session) external {
-        require(_installed[msg.sender], NotInstalled(msg.sender));
+        require(isInitialized(msg.sender), NotInstalled(msg.sender));
         _enable(session);
     }
 
     /// @inheritdoc IDittoValidatorModule
     function enableSessionWithLimits(Session calldata session, Limits calldata limits) external {
-        require(_installed[msg.sender], NotInstalled(msg.sender));
+        require(isInitialized(msg.sender), NotInstalled(msg.sender));
         SessionLimits.check(limits);
         _enable(session);
         _grants[session.sessionKey][msg.sender].limited = true;
         bytes memory encoded = abi.encode(limits);
         _limits[session.sessionKey][msg.sender] = CodeStore.write(encoded, 0, encoded.length);
+        if (address(predecessor) != address(0)) _inheritSpending(session.sessionKey, limits.budgets.length);
         emit SessionLimited(msg.sender, session.sessionKey, limits);
+    }
+
+    /// So that moving here does not renew the day's budgets.
+    function _inheritSpending(address sessionKey, uint256 budgets) private {
+        for (uint8 budget = 1; budget <= budgets; ++budget) {
+            Spending storage spending = _spendings[_budgetId(sessionKey, budget)][msg.sender];
+            if (spending.day != 0) continue;
+            (uint256 day, uint256 amount) = predecessor.spentOf(msg.sender, sessionKey, budget);
+            (spending.day, spending.amount) = (uint32(day), uint224(amount));
+        }
+    }
+
+    /// @inheritdoc IDittoValidatorModule
+    function removeLimits(address sessionKey) external {
+        Grant storage grant = _grants[sessionKey][msg.sender];
+        grant.limited = false;
+        _revise(grant);
+        emit LimitsRemoved(msg.sender, sessionKey);
+    }
+
+    /// @inheritdoc IDittoValidatorModule
+    function restrictSession(address sessionKey, uint48 notBefore, uint48 notAfter) external {
+        Grant storage grant = _known(msg.sender, sessionKey);
+        if (notBefore > grant.validAfter) grant.validAfter = notBefore;
+        if (notAfter != 0 && (grant.validUntil == 0 || notAfter < grant.validUntil)) grant.validUntil = notAfter;
+        _changed(sessionKey, grant);
+    }
+
+    /// @inheritdoc IDittoValidatorModule
+    function setSessionStart(address sessionKey, uint48 validAfter, uint256 revision) external {
+        Grant storage grant = _known(msg.sender, sessionKey);
+        advanceRevision(sessionKey, revision);
+        grant.validAfter = validAfter;
+        _changed(sessionKey, grant);
+    }
+
+    /// @inheritdoc IDittoValidatorModule
+    function advanceRevision(address sessionKey, uint256 revision) public {
+        uint256 current = revisionOf(msg.sender, sessionKey);
+        require(revision == current, RevisionOutdated(sessionKey, revision, current));
+        _revise(_grants[sessionKey][msg.sender]);
+    }
+
+    /// @inheritdoc IDittoValidatorModule
+    function revisionOf(address account, address sessionKey) public view returns (uint256) {
+        return uint256(_grants[sessionKey][account].revision) + _accounts[account].revocations;
     }
 
     /// @inheritdoc IDittoValidatorModule
@@ -344,17 +415,15 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     function revokeAllSessions() public {
         address[] storage keys = _sessionKeys[msg.sender];
         for (uint256 i = keys.length; i > 0; --i) {
-            address sessionKey = keys[i - 1];
-            delete _grants[sessionKey][msg.sender];
+            _revoke(keys[i - 1]);
             keys.pop();
-            emit SessionRevoked(msg.sender, sessionKey);
         }
+        ++_accounts[msg.sender].revocations;
     }
 
     /// @inheritdoc IDittoValidatorModule
     function revokeSession(address sessionKey) external {
-        require(_grants[sessionKey][msg.sender].enabled, SessionUnknown(msg.sender, sessionKey));
-        delete _grants[sessionKey][msg.sender];
+        _revoke(sessionKey);
         address[] storage keys = _sessionKeys[msg.sender];
         uint256 last = keys.length - 1;
         for (uint256 i = 0; i < last; ++i) {
@@ -364,13 +433,21 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
             }
         }
         keys.pop();
+    }
+
+    function _revoke(address sessionKey) private {
+        Grant storage grant = _known(msg.sender, sessionKey);
+        assembly ("memory-safe") {
+            sstore(grant.slot, and(sload(grant.slot), OUTLIVES_SESSION))
+        }
+        delete grant.policyHash;
+        _revise(grant);
         emit SessionRevoked(msg.sender, sessionKey);
     }
 
     /// @inheritdoc IDittoValidatorModule
     function sessionOf(address account, address sessionKey) external view returns (Session memory session) {
-        Grant storage grant = _grants[sessionKey][account];
-        require(grant.enabled, SessionUnknown(account, sessionKey));
+        Grant storage grant = _known(account, sessionKey);
         return Session(sessionKey, grant.validAfter, grant.validUntil, grant.policyHash);
     }
 
@@ -394,15 +471,32 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         }
         (grant.validAfter, grant.validUntil, grant.enabled) = (session.validAfter, session.validUntil, true);
         grant.policyHash = session.policyHash;
-        emit SessionEnabled(msg.sender, session.sessionKey, session);
+        _changed(session.sessionKey, grant);
+    }
+
+    function _changed(address sessionKey, Grant storage grant) private {
+        _revise(grant);
+        emit SessionEnabled(msg.sender, sessionKey, Session(sessionKey, grant.validAfter, grant.validUntil, grant.policyHash));
+    }
+
+    function _revise(Grant storage grant) private {
+        // Each step costs the account a call.
+        unchecked {
+            ++grant.revision;
+        }
+    }
+
+    function _known(address account, address sessionKey) private view returns (Grant storage grant) {
+        grant = _grants[sessionKey][account];
+        require(grant.enabled, SessionUnknown(account, sessionKey));
     }
 
     // ---------------------------------------------------------------- ERC-7579
 
     /// @param data empty, or abi.encode(Session[])
     function onInstall(bytes calldata data) external {
-        require(!_installed[msg.sender], AlreadyInstalled(msg.sender));
-        _installed[msg.sender] = true;
+        require(!isInitialized(msg.sender), AlreadyInstalled(msg.sender));
+        _accounts[msg.sender].installed = true;
         if (data.length == 0) return;
         Session[] memory sessions = abi.decode(data, (Session[]));
         for (uint256 i = 0; i < sessions.length; ++i) {
@@ -413,16 +507,16 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
     /// @notice Ends every session of the caller. Spent occurrences stay spent, so that a new installation replays
     ///         nothing.
     function onUninstall(bytes calldata) external {
-        require(_installed[msg.sender], NotInstalled(msg.sender));
+        require(isInitialized(msg.sender), NotInstalled(msg.sender));
         revokeAllSessions();
-        _installed[msg.sender] = false;
+        _accounts[msg.sender].installed = false;
     }
 
     function isModuleType(uint256 moduleTypeId) external pure returns (bool) {
         return moduleTypeId == MODULE_TYPE_VALIDATOR;
     }
 
-    function isInitialized(address account) external view returns (bool) {
-        return _installed[account];
+    function isInitialized(address account) public view returns (bool) {
+        return _accounts[account].installed;
     }
 }

@@ -28,6 +28,19 @@ abstract contract HookPointer is IDittoValidatorModule {
         _;
     }
 
+    modifier onlyGovernance() {
+        _checkGovernance();
+        _;
+    }
+
+    function _checkGovernance() private view {
+        require(msg.sender == Ownable(_center()).owner(), OnlyGovernance(msg.sender));
+    }
+
+    function _center() internal view returns (address) {
+        return IDittoHook(hook).attestationCenter();
+    }
+
     /// @inheritdoc IDittoValidatorModule
     function nextHook() public view returns (address, uint256) {
         Proposal memory proposal = _proposal;
@@ -35,8 +48,7 @@ abstract contract HookPointer is IDittoValidatorModule {
     }
 
     /// @inheritdoc IDittoValidatorModule
-    function proposeNextHook(address next) external {
-        require(msg.sender == Ownable(IDittoHook(hook).attestationCenter()).owner(), OnlyGovernance(msg.sender));
+    function proposeNextHook(address next) external onlyGovernance {
         require(next == address(0) || IDittoHook(next).module() == address(this), WrongHook(next));
         uint256 from = next == address(0) ? 0 : block.timestamp + NOTICE;
         _proposal = Proposal(next, uint48(from));

@@ -12,6 +12,11 @@ uint64 constant UNBONDING = 14 days;
 // For stake: unbonding, and some days to react.
 uint64 constant STAKE_NOTICE = 18 days;
 
+// The notice of a change to whom accounts trust. A network whose sets do not wait is a test network, and gives none.
+function noticeFor(uint64 settleSeconds) pure returns (uint64) {
+    return settleSeconds == 0 || settleSeconds > NOTICE ? settleSeconds : NOTICE;
+}
+
 // Whether a change that became applicable at `from` has lapsed. Without a lapse, it could be applied years later, and
 // surprise users who joined after the announcement.
 function hasLapsed(uint256 from) view returns (bool) {

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
+import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
+import {Governable} from "./Governable.sol";
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Bls} from "./Bls.sol";
 import {OperatorSets} from "./OperatorSets.sol";
 import {IOBLS, Set, Member} from "./interfaces/IOBLS.sol";
+import {IStakeSource} from "./interfaces/IStakeSource.sol";
 import {SCHEME_BLS12_381} from "./Protocol.sol";
 
 /// @title Operators, and their snapshots as operator sets.
 /// @notice Registration and voting power change at any time. A certificate is verified against a set, which never
 ///         changes, except that jailed members count zero immediately. OperatorSets stores and verifies the sets.
-contract OBLS is IOBLS, OperatorSets, Ownable2Step {
+contract OBLS is IOBLS, OperatorSets, Governable {
     /// A record stays after its operator has left, so that the operator can still be jailed in the accepted sets.
     struct Operator {
         address signer; // zero after leaving
@@ -232,6 +235,12 @@ contract OBLS is IOBLS, OperatorSets, Ownable2Step {
 
     /// @inheritdoc IOBLS
     function setPowerSource(address powerSource_) external onlyOwner {
+        if (powerSource_ != _state.powerSource) {
+            (bool ok, bytes memory answer) = powerSource_.staticcall(abi.encodeCall(IStakeSource.maxSetLifetime, ()));
+            uint64 lifetime = ok && answer.length == 32 ? abi.decode(answer, (uint64)) : 0;
+            _source = Source(lifetime, uint64(block.timestamp) + noticeSeconds());
+            _checkLifetime();
+        }
         _state.powerSource = powerSource_;
         emit PowerSourceChanged(powerSource_);
     }
@@ -245,8 +254,9 @@ contract OBLS is IOBLS, OperatorSets, Ownable2Step {
     function setSettleSeconds(uint64 settleSeconds_) external onlyOwner {
         require(settleSeconds_ <= MAX_SETTLE, SettleTooLong(settleSeconds_));
         uint256 now_ = settleSeconds();
-        uint256 from = settleSeconds_ < now_ ? block.timestamp + now_ : block.timestamp;
+        uint256 from = settleSeconds_ < now_ ? block.timestamp + noticeSeconds() : block.timestamp;
         _settling = Settling(uint32(now_), uint32(settleSeconds_), uint40(from));
+        _checkLifetime();
         emit SettleSecondsChanged(settleSeconds_, uint64(from));
     }
 
@@ -276,10 +286,19 @@ contract OBLS is IOBLS, OperatorSets, Ownable2Step {
     function _setGrace(uint64 graceSeconds_) private {
         require(graceSeconds_ <= MAX_GRACE, GraceTooLong(graceSeconds_));
         uint64 now_ = graceSeconds();
-        // A longer grace time can make an old set accepted again, so it waits like a new set.
-        uint256 until = graceSeconds_ > now_ ? block.timestamp + settleSeconds() : 0;
+        // A longer grace time can make an old set accepted again, so it needs notice.
+        uint256 until = graceSeconds_ > now_ ? block.timestamp + noticeSeconds() : 0;
         _formerGrace = FormerGrace(uint32(now_), uint40(until));
         _state.graceSeconds = uint32(graceSeconds_);
+        _checkLifetime();
         emit GraceChanged(graceSeconds_);
+    }
+
+    /// Stake must stay slashable while a set that counted it is accepted: that set settles, then the next one, then its
+    /// replacement, and then the grace time passes.
+    function _checkLifetime() private view {
+        uint256 limit = _source.maxSetLifetime;
+        uint256 lifetime = 3 * Math.max(settleSeconds(), _settling.next) + _state.graceSeconds;
+        require(limit == 0 || lifetime < limit, SetsOutliveStake());
     }
 }

@@ -12,7 +12,7 @@ import {PackedUserOperation} from "@openzeppelin/contracts/interfaces/IERC4337.s
 /// @param taskDefinitionId the task definition whose quorum rule applies
 /// @param performer the performer's delegated signer; a member of the set
 /// @param aggregator only this address may submit before the aggregator's deadline
-/// @param pins hash of the slot's block pins; not interpreted on chain
+/// @param pins commits to the slot's block pins (see TargetPin)
 /// @param tasks keccak256(batchHash_0 ‖ .. ‖ batchHash_{k-1}), batchHash = keccak256 of (userOpHash ‖ proofOfTask)
 ///        of every task of the batch, in batch order
 /// @param targetChainId the chain that executes the operations

@@ -2,6 +2,7 @@
 pragma solidity 0.8.37;
 
 import {IOBLS} from "./interfaces/IOBLS.sol";
+import {noticeFor} from "./Notice.sol";
 
 /// @title Decides which operator set is in force.
 /// @notice A new set comes into force when it has settled. Until then, owners of accounts can see it and leave, and
@@ -57,10 +58,18 @@ abstract contract SetsInOffice is IOBLS {
         uint40 until;
     }
 
+    /// @param maxSetLifetime of a source that follows stake; otherwise 0
+    /// @param trustedFrom the end of the notice of its appointment
+    struct Source {
+        uint64 maxSetLifetime;
+        uint64 trustedFrom;
+    }
+
     State internal _state;
     Settling internal _settling;
     FormerGrace internal _formerGrace;
     mapping(uint32 setId => Snapshot) internal _sets;
+    Source internal _source;
 
     /// @inheritdoc IOBLS
     function currentSetId() external view returns (uint32) {
@@ -106,6 +115,21 @@ abstract contract SetsInOffice is IOBLS {
         return (_settling.next, _settling.nextFrom);
     }
 
+    /// @inheritdoc IOBLS
+    function nextGraceSeconds() external view returns (uint64 next, uint64 from) {
+        return (_state.graceSeconds, _formerGrace.until);
+    }
+
+    /// @inheritdoc IOBLS
+    function noticeSeconds() public view returns (uint64) {
+        return noticeFor(settleSeconds());
+    }
+
+    /// @inheritdoc IOBLS
+    function powerSourceNoticeEnds() external view returns (uint64) {
+        return _source.trustedFrom;
+    }
+
     function _known(uint32 setId) internal view returns (Snapshot storage snapshot) {
         snapshot = _sets[setId];
         require(snapshot.size != 0, SetUnknown(setId));
@@ -127,7 +151,9 @@ abstract contract SetsInOffice is IOBLS {
         // it is the last.
         (uint32 before, uint40 settled) = _last();
         require(block.timestamp >= settled, SetNotSettled(before, settled));
-        uint40 from = uint40(block.timestamp + settleSeconds());
+        Source memory source = _source;
+        uint40 from = uint40(block.timestamp + (source.maxSetLifetime == 0 ? noticeSeconds() : settleSeconds()));
+        if (from < source.trustedFrom) from = uint40(source.trustedFrom);
         if (before != 0) _sets[before].supersededAt = from;
         else if (_settling.nextFrom == 0) _settling = Settling(0, SETTLE, uint40(block.timestamp));
         setId = ++_state.currentSetId;

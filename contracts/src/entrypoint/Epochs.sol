@@ -16,6 +16,9 @@ abstract contract Epochs is Executors {
     /// choose between two results only if it also controlled the next three blocks.
     uint256 private constant SEED_DELAY = 4;
 
+    /// The OP Stack's record of L1. Such a chain repeats an earlier RANDAO value of L1, which everybody knows.
+    address private constant L1_BLOCK = 0x4200000000000000000000000000000000000015;
+
     /// How far back a contract can see a block's hash.
     uint256 private constant HASHES = 256;
 
@@ -110,8 +113,8 @@ abstract contract Epochs is Executors {
         require(next.number == number, DittoEntryPoint_NotArranged());
         bytes32 hash = blockhash(next.seedBlock);
         require(hash != 0 && keccak256(header) == hash, DittoEntryPoint_WrongHeader(next.seedBlock));
-        bytes32 randomness = HeaderReader.randomness(header);
-        // A chain without RANDAO has a sequencer, which can choose the hash; it decides what is executed anyway.
+        bytes32 randomness = L1_BLOCK.code.length == 0 ? HeaderReader.randomness(header) : bytes32(0);
+        // A chain without its own RANDAO has a sequencer, which can choose the hash; it decides what is executed anyway.
         next.seed = keccak256(abi.encode(randomness == 0 ? hash : randomness, number));
         next.startBlock = uint40(_nextSlot(_epochs[(number - 1) & 1]));
         _settings.epoch = number;

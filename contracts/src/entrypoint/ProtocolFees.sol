@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
+import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
+import {Governable} from "../Governable.sol";
 import {ExecutionTerms, IProtocolFees} from "../interfaces/IProtocolFees.sol";
 import {NOTICE, hasLapsed} from "../Notice.sol";
 
 /// @title Executors' pay, within ceilings that are fixed when this contract is deployed.
-contract ProtocolFees is IProtocolFees, Ownable2Step {
+contract ProtocolFees is IProtocolFees, Governable {
     /// The fee of vaults that run without the entry point. A higher fee applies automatically when its time has come.
     /// Until then, vaults read only one storage slot.
     /// @param ofGas part of the gas cost; 1e18 is all of it

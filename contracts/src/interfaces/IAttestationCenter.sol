@@ -18,6 +18,8 @@ interface IAttestationCenter {
     event GasTermsSet(GasTerms terms);
 
     error WrongChain(uint256 targetChainId, uint256 chainId);
+    /// @notice The proposal was computed on a block with this number that is not an ancestor of the current one.
+    error PinNotOnChain(uint256 number);
     error SetNotAccepted(uint32 setId);
     error TaskDefinitionInactive(uint16 id);
     error TaskDefinitionInvalid();
@@ -73,8 +75,8 @@ interface IAttestationCenter {
     ) external;
 
     /// @notice Sets a quorum rule. Only the owner. An active rule takes effect when applyTaskDefinition is called
-    ///         after the waiting time of a new operator set (OBLS.settleSeconds); it takes effect immediately where
-    ///         sets do not wait, or when it only deactivates the tasks. Reverts when approval and rejection are not
+    ///         after OBLS.noticeSeconds; it takes effect immediately where sets do not wait, or when it only
+    ///         deactivates the tasks. Reverts when approval needs less than 66%, when approval and rejection are not
     ///         exclusive, when the cap exceeds the most seats, and when a cap is combined with a minimum of signed
     ///         power.
     function setTaskDefinition(uint16 id, TaskDefinition calldata definition) external;
@@ -82,7 +84,8 @@ interface IAttestationCenter {
     /// @notice Applies a proposed rule (TaskDefinitionProposed) in the week after its waiting time. Anybody.
     function applyTaskDefinition(uint16 id, TaskDefinition calldata definition) external;
 
-    /// @notice The latest Unix second from which a proposed task definition, with any id, can be applied.
+    /// @notice The latest Unix second from which a proposed task definition, with any id, can be applied; 0 once all
+    ///         are applied.
     function definitionNoticeEnds() external view returns (uint256);
 
     /// @notice Sets the gas of a handover, within limits. Only the owner. It takes effect immediately.
@@ -99,6 +102,9 @@ interface IAttestationCenter {
     ///         rules and bootstrap nodes. TOML, with the keys of the nodes' configuration; no function here depends
     ///         on it.
     function announcement() external view returns (string memory);
+
+    /// @notice Unix second of the last announcement. Nodes need no earlier text once it is seven days old.
+    function announcedAt() external view returns (uint256);
 
     /// @notice The settled tasks of a batch: bit i is task i.
     function done(bytes32 proposal, uint16 index) external view returns (uint256);

@@ -57,6 +57,7 @@ interface IDittoValidatorModule {
     event SessionEnabled(address indexed account, address indexed sessionKey, Session session);
     event SessionRevoked(address indexed account, address indexed sessionKey);
     event SessionLimited(address indexed account, address indexed sessionKey, Limits limits);
+    event LimitsRemoved(address indexed account, address indexed sessionKey);
     /// @notice From `from` on, another hook can approve operations. Account owners who reject that must revoke
     ///         their sessions before.
     event HookProposed(address indexed hook, uint256 from);
@@ -90,12 +91,32 @@ interface IDittoValidatorModule {
     error OnlyGovernance(address caller);
     error HookNotDue(address hook, uint256 from);
     error WrongHook(address hook);
+    /// @notice The account has made another change since this call was prepared.
+    error RevisionOutdated(address sessionKey, uint256 expected, uint256 current);
+    error NetworkStarted();
 
     /// @notice Enables a session, or changes it. Its limits stay.
     function enableSession(Session calldata session) external;
 
     /// @notice Enables a session with limits that this module enforces, whatever operators approve.
     function enableSessionWithLimits(Session calldata session, Limits calldata limits) external;
+
+    /// @notice Removes a session's limits. Nothing else does: they outlive a revocation.
+    function removeLimits(address sessionKey) external;
+
+    /// @notice Pauses or shortens an existing session. It never widens the validity, so it is safe at any time.
+    /// @param notAfter 0 keeps the end
+    function restrictSession(address sessionKey, uint48 notBefore, uint48 notAfter) external;
+
+    /// @notice Resumes an existing session at a time, unless `revision` is outdated.
+    function setSessionStart(address sessionKey, uint48 validAfter, uint256 revision) external;
+
+    /// @notice Reverts unless `revision` is the caller's current one, and then raises it. A batch that begins with this call
+    ///         executes at most once, and only on the state for which it was prepared.
+    function advanceRevision(address sessionKey, uint256 revision) external;
+
+    /// @notice A number that rises with every change of a session, and when the account revokes all.
+    function revisionOf(address account, address sessionKey) external view returns (uint256);
 
     function revokeSession(address sessionKey) external;
 
@@ -130,6 +151,13 @@ interface IDittoValidatorModule {
     function spentWords(address account, uint256 first, uint256 count) external view returns (uint256[] memory words);
 
     function isSpent(address account, uint256 sessionNonce) external view returns (bool);
+
+    /// @notice The module of the network that this one succeeds; zero if none. `isSpent`, `spent` and `spentWords` include
+    ///         its occurrences, so operators do not repeat them.
+    function predecessor() external view returns (IDittoValidatorModule);
+
+    /// @notice Names the predecessor. Only the AttestationCenter's owner, once, and before the first announcement.
+    function setPredecessor(IDittoValidatorModule module) external;
 
     /// @notice Whether the module emits CursorRecorded. Those of earlier releases lack this function.
     function recordsCursors() external pure returns (bool);

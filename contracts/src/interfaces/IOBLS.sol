@@ -82,6 +82,7 @@ interface IOBLS {
     error SchemeUnknown(uint8 scheme);
     error SetNotSettled(uint32 setId, uint256 countsFrom);
     error SetCounts(uint32 setId);
+    error SetsOutliveStake();
     error SettleTooLong(uint64 settleSeconds);
     error PairingGasOutOfBounds(uint256 gas);
 
@@ -124,16 +125,17 @@ interface IOBLS {
     /// @return setId numbered from 1
     function commitSet() external returns (uint32 setId);
 
-    /// @notice Sets the address that updates voting power. Only the owner.
+    /// @notice Sets the address that updates voting power. Only the owner. None of its sets takes effect before
+    ///         `noticeSeconds` have passed.
     function setPowerSource(address powerSource) external;
 
     /// @notice Sets how many seconds the set before the current one stays accepted, at most 14 days. Only the owner. A shorter time
-    ///         applies immediately, a longer one as late as a new set.
+    ///         applies immediately, a longer one after `noticeSeconds`.
     function setGraceSeconds(uint64 graceSeconds) external;
 
     /// @notice Sets how long a new set waits before it takes effect, so that account owners can see SetCommitted
-    ///         and leave. Only the owner. A longer time applies immediately, a shorter one after the current one
-    ///         has passed.
+    ///         and leave. Only the owner. A longer time applies immediately, a shorter one after
+    ///         `noticeSeconds`. Sets that do not follow stake wait `noticeSeconds` instead.
     function setSettleSeconds(uint64 settleSeconds) external;
 
     /// @notice Withdraws the last set before it takes effect. Only the owner or the power source.
@@ -147,6 +149,15 @@ interface IOBLS {
 
     /// @notice The last value that was set for `settleSeconds`, and the Unix second from which it applies.
     function nextSettleSeconds() external view returns (uint64 next, uint64 from);
+
+    /// @notice The same for `graceSeconds`.
+    function nextGraceSeconds() external view returns (uint64 next, uint64 from);
+
+    /// @notice Seven days, or `settleSeconds` if that is longer or zero.
+    function noticeSeconds() external view returns (uint64);
+
+    /// @notice Unix second before which no set of the current power source takes effect.
+    function powerSourceNoticeEnds() external view returns (uint64);
 
     /// @notice Unix second from which a set is in effect; the largest number for a withdrawn one.
     function countsFrom(uint32 setId) external view returns (uint64);

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
+import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
 import {EnumerableSet} from "@openzeppelin/contracts/utils/structs/EnumerableSet.sol";
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {IOBLS, Member} from "../interfaces/IOBLS.sol";
 import {IAVSDirectory, SignatureWithSaltAndExpiry} from "../interfaces/IRestaking.sol";
+import {NOTICE, noticeFor} from "../Notice.sol";
+import {AnnouncedCalls} from "./AnnouncedCalls.sol";
 import {
     CreateSetParamsV2,
     DeregisterParams,
@@ -19,6 +22,7 @@ import {
 } from "./EigenLayer.sol";
 import {IAvsGovernance, Stake, Standing, Terms} from "./IAvsGovernance.sol";
 import {IStakerPayments} from "./IStakerPayments.sol";
+import {Slashings} from "./Slashings.sol";
 import {StakeWeights} from "./StakeWeights.sol";
 
 /// @title Decides on L1 which operators may register, and how much power their stake gives.
@@ -26,7 +30,7 @@ import {StakeWeights} from "./StakeWeights.sol";
 ///         record that could differ. Operators of the target chains read the powers here, and certify them there
 ///         (InternalTaskHandler). A key identifies an operator on all chains, so its controllers may be different
 ///         addresses, such as Safes that do not exist on every chain.
-contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
+contract AvsGovernance is IAvsGovernance, StakeWeights, Slashings, AnnouncedCalls {
     using EnumerableSet for EnumerableSet.AddressSet;
 
     /// A slashing covers the operator's faults until this time, so it could sign twice for free.
@@ -55,6 +59,10 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
     EnumerableSet.AddressSet private _signed;
 
     mapping(bytes32 case_ => bool) private _punished;
+    /// @inheritdoc IAvsGovernance
+    uint96 public bounty;
+    /// The time from which the owner may bar another operator without notice.
+    uint256 private _nextBar;
     address private _slasher;
     address private _nextSlasher;
     uint256 private _nextSlasherFrom;
@@ -68,7 +76,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
     uint256 private _lastSlashId;
     uint256 private _lastClearedId;
 
-    /// @param owner_ governance; a timelock, because operators need time to leave
+    /// @param owner_ governance
     /// @param keys OBLS on this chain
     /// @param recipient receives slashed stake; zero: it is burnt. It cannot be changed, and with a recipient
     ///        EigenLayer refuses native ether and EIGEN as strategies
@@ -135,7 +143,7 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
 
     /// @inheritdoc IAvsGovernance
     function remove(address operator) external onlyOwner {
-        _remove(operator);
+        if (_isDue(_notice())) _remove(operator);
     }
 
     modifier onlyAllocationManager(address avs) {
@@ -249,22 +257,84 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
 
     // ---------------------------------------------------------------- slashing
 
-    /// @inheritdoc IAvsGovernance
-    function slash(address operator, uint256 wad, string calldata evidence) external {
+    modifier onlySlasher() {
         require(msg.sender == slasher(), OnlySlasher(msg.sender));
-        // A new slasher does not know which evidence the previous one has used.
-        bytes32 case_ = keccak256(abi.encode(operator, evidence));
-        if (_punished[case_]) return;
-        _punished[case_] = true;
+        _;
+    }
+
+    /// @inheritdoc IAvsGovernance
+    function slashProven(address operator, uint64 time, uint64 wad, string calldata evidence, address challenger)
+        external
+        onlySlasher
+    {
         _setStanding(operator, Standing.Barred);
-        if (!_allocations.isOperatorSlashable(operator, _set())) return;
+        uint256 taken = _take(operator, _raiseProvenLoss(operator, time, wad), evidence);
+        // In full only for as much as the smallest operator loses. Otherwise a rest of stake could earn it.
+        uint256 full = Math.max(uint256(_terms.minimumPower) * wad / ALL, 1);
+        uint256 amount = Math.min(bounty * Math.min(taken, full) / full, address(this).balance);
+        if (amount == 0) return;
+        // Everything is written. A challenger that refuses the bounty does not stop the slashing.
+        // slither-disable-next-line arbitrary-send-eth
+        (bool paid,) = challenger.call{value: amount}("");
+        if (paid) emit BountyPaid(operator, challenger, amount);
+    }
+
+    /// @inheritdoc IAvsGovernance
+    function penalize(address operator, uint64 wad, string calldata evidence) external onlySlasher {
+        if (_isNew(operator, evidence)) _take(operator, _raiseLoss(operator, block.timestamp, wad), evidence);
+    }
+
+    /// @inheritdoc IAvsGovernance
+    function slash(address operator, uint256 wad, string calldata evidence) external onlySlasher {
+        if (!_isNew(operator, evidence)) return;
+        _setStanding(operator, Standing.Barred);
+        if (block.timestamp <= provenUntil[operator]) return;
+        _take(operator, _raiseProvenLoss(operator, block.timestamp, wad), evidence);
+    }
+
+    /// A new slasher does not know which evidence the previous one has used.
+    function _isNew(address operator, string calldata evidence) private returns (bool isNew) {
+        bytes32 case_ = keccak256(abi.encode(operator, evidence));
+        isNew = !_punished[case_];
+        _punished[case_] = true;
+    }
+
+    /// @return power that the slashed stake was worth
+    function _take(address operator, uint256 wad, string calldata evidence) private returns (uint256 power) {
+        if (wad == 0 || !_allocations.isOperatorSlashable(operator, _set())) return 0;
         address[] memory strategies = _strategies();
         uint256[] memory wads = new uint256[](strategies.length);
         for (uint256 i = 0; i < wads.length; ++i) {
             wads[i] = wad;
         }
-        (_lastSlashId,) =
+        uint256[] memory shares;
+        (_lastSlashId, shares) =
             _allocations.slashOperator(address(this), SlashingParams(operator, SET, strategies, wads, evidence));
+        // A strategy that reverts must not stop a slashing.
+        try this.powerOfShares(shares) returns (uint256 worth) {
+            power = worth;
+        } catch {}
+    }
+
+    /// @inheritdoc IAvsGovernance
+    function powerOfShares(uint256[] calldata shares) external view returns (uint256) {
+        return _weigh(shares);
+    }
+
+    /// @inheritdoc IAvsGovernance
+    function setBounty(uint96 amount) external onlyOwner {
+        bounty = amount;
+        emit BountySet(amount);
+    }
+
+    /// Ether for bounties.
+    receive() external payable {}
+
+    /// @inheritdoc IAvsGovernance
+    function withdraw(address payable to) external onlyOwner {
+        // slither-disable-next-line arbitrary-send-eth
+        (bool paid,) = to.call{value: address(this).balance}("");
+        require(paid, PaymentRefused(to));
     }
 
     /// @inheritdoc IAvsGovernance
@@ -276,6 +346,11 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
     /// @inheritdoc IAvsGovernance
     function slasher() public view returns (address) {
         return _nextSlasherFrom != 0 && block.number >= _nextSlasherFrom ? _nextSlasher : _slasher;
+    }
+
+    /// @inheritdoc IAvsGovernance
+    function nextSlasher() external view returns (address next, uint256 fromBlock) {
+        return (_nextSlasher, _nextSlasherFrom);
     }
 
     /// @inheritdoc IAvsGovernance
@@ -295,11 +370,12 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
 
     /// @inheritdoc IAvsGovernance
     function setTerms(Terms calldata terms_) external onlyOwner {
-        _setTerms(terms_);
+        if (_isDue(_notice())) _setTerms(terms_);
     }
 
     /// @inheritdoc IAvsGovernance
     function setWeight(address strategy, uint88 perToken) external onlyOwner {
+        if (!_isDue(_notice())) return;
         _removableFrom[strategy] = perToken == 0 ? block.number + _allocations.DEALLOCATION_DELAY() : type(uint256).max;
         if (_setWeight(strategy, perToken)) {
             _allocations.addStrategiesToOperatorSet(address(this), SET, _only(strategy));
@@ -318,11 +394,12 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
     /// @inheritdoc IAvsGovernance
     function setStanding(address operator, Standing standing) external onlyOwner {
         if (standing != Standing.Barred) {
-            // A slasher that takes no proofs lacks this function.
-            (bool ok, bytes memory answer) =
-                slasher().staticcall(abi.encodeWithSignature("provenUntil(address)", operator));
-            uint256 until = ok && answer.length == 32 ? abi.decode(answer, (uint256)) : 0;
-            require(block.timestamp > until, BarredUntil(until));
+            require(block.timestamp > provenUntil[operator], BarredUntil(provenUntil[operator]));
+        } else if (standingOf[operator] != Standing.Barred) {
+            // One bar a week serves an emergency. With more, the owner could choose who remains.
+            bool isUrgent = block.timestamp >= _nextBar;
+            if (!_isDue(isUrgent ? 0 : _notice())) return;
+            if (isUrgent) _nextBar = block.timestamp + NOTICE;
         }
         _setStanding(operator, standing);
     }
@@ -348,6 +425,11 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Ownable2Step {
     /// @inheritdoc IAvsGovernance
     function setMetadata(string calldata uri) external onlyOwner {
         _allocations.updateAVSMetadataURI(address(this), uri);
+    }
+
+    /// Terms, weights and removals decide who approves operations on the target chains.
+    function _notice() private view returns (uint256) {
+        return _hasOperators ? noticeFor(_keys.settleSeconds()) : 0;
     }
 
     function _setTerms(Terms memory terms_) private {

@@ -16,12 +16,14 @@ import {IInternalTaskHandler} from "./IInternalTaskHandler.sol";
 ///         fault: a rejection does not name its occurrence, and the operation may also have been proposed for a wrong
 ///         one.
 contract ChallengeManager is Convictions {
+    /// Most verdicts of a vote, as in a batch. Two such votes fit into a transaction on L1.
+    uint256 private constant MAX_VERDICTS = 256;
+
     /// @param owner_ governance
     /// @param handler_ the power source of the center's OBLS
     /// @param challengeableFor_ at most 12 days, together with refusableFor_
-    /// @param wad_ the penalty for contradictory signatures, as in the Slasher
-    /// @param bounty_ must be less than the smallest operator's loss, or it pays to convict oneself. So it must be 0
-    ///        where stake that cannot be slashed gives power
+    /// @param wad_ the penalty for contradictory votes, as in the Slasher
+    /// @param bounty_ ignored: AvsGovernance pays the bounty.
     constructor(
         address owner_,
         IAttestationCenter center_,
@@ -30,7 +32,9 @@ contract ChallengeManager is Convictions {
         uint64 refusableFor_,
         uint64 wad_,
         uint96 bounty_
-    ) payable Convictions(owner_, center_, handler_, challengeableFor_, refusableFor_, wad_, bounty_) {}
+    ) payable Convictions(owner_, center_, handler_, challengeableFor_, refusableFor_, wad_) {
+        bounty_;
+    }
 
     /// @inheritdoc IChallengeManager
     function challengeVotes(uint32 setId, uint16 member, SignedVote calldata first, SignedVote calldata second)
@@ -38,6 +42,8 @@ contract ChallengeManager is Convictions {
         returns (uint64 conviction)
     {
         require(Contradictions.inVotes(first, second), NoContradiction());
+        // A proof that L1 cannot take would convict for free. Such votes are in no valid certificate.
+        require(_isRelayable(first) && _isRelayable(second), NoContradiction());
         (Member memory accused, bytes memory alone) = _memberOf(setId, member);
         _checkVote(setId, alone, first);
         _checkVote(setId, alone, second);
@@ -95,6 +101,10 @@ contract ChallengeManager is Convictions {
     }
 
     // ---------------------------------------------------------------- signatures
+
+    function _isRelayable(SignedVote calldata vote) private view returns (bool) {
+        return vote.proposal.targetChainId == block.chainid && vote.approved.length + vote.rejected.length <= MAX_VERDICTS;
+    }
 
     /// A member, and the bitmap of a certificate that it signed alone. Any set will do: consensus keys do not change.
     function _memberOf(uint32 setId, uint16 index) private view returns (Member memory member, bytes memory alone) {

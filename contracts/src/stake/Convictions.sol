@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
-import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
+import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
+import {Governable} from "../Governable.sol";
 import {IAttestationCenter} from "../interfaces/IAttestationCenter.sol";
 import {IOBLS, Member} from "../interfaces/IOBLS.sol";
 import {STAKE_NOTICE, UNBONDING} from "../Notice.sol";
 import {Conviction, Fault, IChallengeManager} from "./IChallengeManager.sol";
 import {IInternalTaskHandler} from "./IInternalTaskHandler.sol";
 
-/// @title The consequences of a proof: the operator is jailed, governance may refuse, the challenger is paid.
-/// @notice A refusal releases the operator here. A proof of double signing stays valid on L1.
-abstract contract Convictions is IChallengeManager, Ownable2Step {
+/// @title The consequences of a proof: double signing jails the operator, and an optional penalty is recorded for L1.
+/// @notice Governance may refuse either. A proof of contradictory votes stays valid on L1, which slashes and pays the bounty.
+abstract contract Convictions is IChallengeManager, Governable {
     uint64 private constant WHOLE = 1e18;
     /// Leaves two days to reach L1 before stake can have left.
     uint256 private constant MAX_PERIODS = UNBONDING - 2 days;
@@ -22,8 +22,8 @@ abstract contract Convictions is IChallengeManager, Ownable2Step {
         uint64 from;
     }
 
-    /// @param last its last conviction
-    /// @param coveredUntil its signatures for slots up to this unix second are punished or forgiven
+    /// @param last an operator's last conviction for one kind of fault
+    /// @param coveredUntil such faults in slots up to this unix second are punished or forgiven
     struct Record {
         uint64 last;
         uint64 coveredUntil;
@@ -41,13 +41,13 @@ abstract contract Convictions is IChallengeManager, Ownable2Step {
     /// @inheritdoc IChallengeManager
     uint64 public immutable wad;
     /// @inheritdoc IChallengeManager
-    uint96 public immutable bounty;
+    uint96 public constant bounty = 0;
+    /// @inheritdoc IChallengeManager
+    mapping(address operator => uint64) public lastConvictionOf;
 
     Conviction[] private _convictions;
-    mapping(address operator => Record) private _records;
+    mapping(address operator => mapping(Fault => Record)) private _records;
     mapping(Fault => Penalty) private _penalties;
-    /// Ether for bounties that are not paid yet.
-    uint256 private _promised;
 
     constructor(
         address owner_,
@@ -55,13 +55,12 @@ abstract contract Convictions is IChallengeManager, Ownable2Step {
         IInternalTaskHandler handler_,
         uint64 challengeableFor_,
         uint64 refusableFor_,
-        uint64 wad_,
-        uint96 bounty_
+        uint64 wad_
     ) Ownable(owner_) {
         require(wad_ != 0 && wad_ <= WHOLE, WadOutOfBounds(wad_));
         require(uint256(challengeableFor_) + refusableFor_ <= MAX_PERIODS, PeriodsTooLong(MAX_PERIODS));
         (_center, _handler, _obls) = (center_, handler_, IOBLS(center_.obls()));
-        (challengeableFor, refusableFor, wad, bounty) = (challengeableFor_, refusableFor_, wad_, bounty_);
+        (challengeableFor, refusableFor, wad) = (challengeableFor_, refusableFor_, wad_);
     }
 
     receive() external payable {
@@ -71,66 +70,48 @@ abstract contract Convictions is IChallengeManager, Ownable2Step {
     /// Call this only with a proof.
     function _convict(Member memory accused, Fault fault, uint64 slot) internal returns (uint64 conviction) {
         uint256 start = _center.slotStart(slot);
+        // L1 refuses a future slot, so its conviction would cost nothing.
+        require(start <= block.timestamp, TooEarly(slot));
         require(start >= _since && block.timestamp <= start + challengeableFor, TooOld(slot));
         uint64 penalty = penaltyOf(fault, slot);
-        require(penalty != 0, NotPunished(fault, slot));
+        require(penalty != 0 || _jails(fault), NotPunished(fault, slot));
         address operator = accused.controller;
-        Record memory record = _records[operator];
-        require(!_isCovered(operator, record, start, penalty), AlreadyConvicted(record.last));
-        uint96 promised = uint96(Math.min(bounty, free()));
-        _promised += promised;
+        Record storage record = _records[operator][fault];
+        require(record.last == 0 || start > record.coveredUntil, AlreadyConvicted(record.last));
         uint64 now_ = uint64(block.timestamp);
+        bytes32 keyHash = keccak256(accused.key);
         _convictions.push(
-            Conviction(
-                operator,
-                keccak256(accused.key),
-                fault,
-                slot,
-                penalty,
-                now_,
-                now_ + refusableFor,
-                false,
-                msg.sender,
-                promised
-            )
+            Conviction(operator, keyHash, fault, slot, penalty, now_, now_ + refusableFor, false, msg.sender, 0)
         );
         conviction = uint64(_convictions.length);
-        _records[operator] = Record(conviction, now_);
+        // A convicted operator's node may keep signing. L1 takes nothing more for that time either.
+        (record.last, record.coveredUntil) = (conviction, now_ + STAKE_NOTICE);
+        lastConvictionOf[operator] = conviction;
         emit Convicted(conviction, operator, fault, slot, msg.sender);
-        _handler.convict(operator);
+        emit ProofLogged(conviction, msg.data);
+        if (_jails(fault)) _handler.convict(operator);
     }
 
-    /// Whether the operator's last conviction also settles a fault at this time. It never settles a more costly one.
-    function _isCovered(address operator, Record memory record, uint256 start, uint64 penalty)
-        private
-        view
-        returns (bool)
-    {
-        if (record.last == 0) return false;
-        Conviction storage last = _convictions[record.last - 1];
-        if (penalty > last.wad) return false;
-        // A convicted operator's node may keep signing: that is one fault, and is punished once.
-        (, bool jailed,) = _obls.operatorOf(operator);
-        return start <= record.coveredUntil || (jailed && !last.refused);
+    /// An honest operator with a faulty node commits the other faults too.
+    function _jails(Fault fault) private pure returns (bool) {
+        return fault == Fault.Votes || fault == Fault.Proposals;
     }
 
     /// @inheritdoc IChallengeManager
     function refuse(uint64 conviction) external onlyOwner {
         Conviction storage refused = _known(conviction);
         require(!refused.refused && block.timestamp < refused.finalFrom, ConvictionFinal(conviction));
-        _promised -= refused.bounty;
-        (refused.refused, refused.bounty) = (true, 0);
-        emit Refused(conviction, refused.operator);
-        Record storage record = _records[refused.operator];
-        // A later conviction stands.
-        if (record.last != conviction) return;
-        record.coveredUntil = uint64(block.timestamp);
-        _handler.acquit(refused.operator);
+        refused.refused = true;
+        (address operator, Fault fault) = (refused.operator, refused.fault);
+        emit Refused(conviction, operator);
+        _records[operator][fault].coveredUntil = uint64(block.timestamp);
+        Fault other = fault == Fault.Votes ? Fault.Proposals : Fault.Votes;
+        if (_jails(fault) && _records[operator][other].coveredUntil <= block.timestamp) _handler.acquit(operator);
     }
 
     /// @inheritdoc IChallengeManager
     function setPenalty(Fault fault, uint64 wad_) external onlyOwner {
-        require(fault == Fault.Dissent || fault == Fault.Rejected, PenaltyFixed(fault));
+        require(!_jails(fault), PenaltyFixed(fault));
         require(wad_ <= WHOLE, WadOutOfBounds(wad_));
         uint64 from = uint64(block.timestamp) + STAKE_NOTICE;
         _penalties[fault] = Penalty(wad_, from);
@@ -140,35 +121,21 @@ abstract contract Convictions is IChallengeManager, Ownable2Step {
     // ---------------------------------------------------------------- money
 
     /// @inheritdoc IChallengeManager
-    function payBounty(uint64 conviction) external {
-        Conviction storage due = _known(conviction);
-        require(block.timestamp >= due.finalFrom, ConvictionNotFinal(conviction));
-        uint96 amount = due.bounty;
-        require(amount != 0, NothingToPay(conviction));
-        due.bounty = 0;
-        _promised -= amount;
-        emit BountyPaid(conviction, due.challenger, amount);
-        _pay(payable(due.challenger), amount);
+    function payBounty(uint64 conviction) external pure {
+        revert NothingToPay(conviction);
     }
 
     /// @inheritdoc IChallengeManager
     function withdraw(address payable to) external onlyOwner {
-        uint256 amount = free();
-        emit Withdrawn(to, amount);
-        _pay(to, amount);
-    }
-
-    /// Everything is written before this, so a recipient that calls back finds nothing left to take.
-    function _pay(address payable to, uint256 amount) private {
-        // The challenger, or the owner's choice for free funds.
+        emit Withdrawn(to, free());
         // slither-disable-next-line arbitrary-send-eth
-        (bool paid,) = to.call{value: amount}("");
+        (bool paid,) = to.call{value: free()}("");
         require(paid, PaymentRefused(to));
     }
 
     /// @inheritdoc IChallengeManager
     function free() public view returns (uint256) {
-        return address(this).balance - _promised;
+        return address(this).balance;
     }
 
     // ---------------------------------------------------------------- reading
@@ -180,7 +147,7 @@ abstract contract Convictions is IChallengeManager, Ownable2Step {
 
     /// @inheritdoc IChallengeManager
     function penaltyOf(Fault fault, uint64 slot) public view returns (uint64) {
-        if (fault == Fault.Votes || fault == Fault.Proposals) return wad;
+        if (_jails(fault)) return fault == Fault.Votes ? wad : 0;
         Penalty memory penalty = _penalties[fault];
         return _center.slotStart(slot) < penalty.from ? 0 : penalty.wad;
     }
@@ -193,11 +160,6 @@ abstract contract Convictions is IChallengeManager, Ownable2Step {
     /// @inheritdoc IChallengeManager
     function convictionOf(uint64 conviction) external view returns (Conviction memory) {
         return _known(conviction);
-    }
-
-    /// @inheritdoc IChallengeManager
-    function lastConvictionOf(address operator) external view returns (uint64) {
-        return _records[operator].last;
     }
 
     /// @inheritdoc IChallengeManager

@@ -44,6 +44,8 @@ enum Standing {
 }
 
 /// @title Ditto as an actively validated service (AVS) of EigenLayer.
+/// @notice Once an operator has joined, `setTerms`, `setWeight`, `remove` and a second bar within a week need seven days of
+///         notice: the first call only announces itself (AnnouncedCalls).
 interface IAvsGovernance is IAVSRegistrar {
     event OperatorJoined(address indexed operator, bytes32 indexed keyHash, bool slashable);
     event OperatorLeft(address indexed operator);
@@ -53,6 +55,8 @@ interface IAvsGovernance is IAVSRegistrar {
     event StrategyRemoved(address indexed strategy);
     event SlasherProposed(address indexed slasher, uint256 fromBlock);
     event StakerPaymentsNamed(address payments);
+    event BountySet(uint96 amount);
+    event BountyPaid(address indexed operator, address indexed challenger, uint256 amount);
 
     error OnlyAllocationManager(address caller);
     error OnlySlasher(address caller);
@@ -67,6 +71,9 @@ interface IAvsGovernance is IAVSRegistrar {
     error StrategyInUse(address strategy);
     error TooManyStrategies(uint256 most);
     error NothingToClear();
+    /// @notice An earlier slashing covers the operator's faults up to this unix second.
+    error AlreadySlashed(uint64 coveredUntil);
+    error PaymentRefused(address to);
     error TooManyDecimals(address strategy, uint8 decimals);
 
     /// @notice Registers an operator with its signature for AVSDirectory (a Safe's by ERC-1271), the older way. Its stake cannot be slashed,
@@ -81,11 +88,39 @@ interface IAvsGovernance is IAVSRegistrar {
     ///         slashed any more.
     function remove(address operator) external;
 
-    /// @notice Slashes the same part of an operator's stake in every strategy, and bars it. Only the slasher. An
-    ///         operator whose stake cannot be slashed, or not any more, is only barred. The same evidence counts once,
-    ///         even under another slasher.
+    /// @notice Slashes the same part of an operator's stake in every strategy, bars it, and pays the bounty. Only the
+    ///         slasher. An operator whose stake cannot be slashed is only barred, and earns nobody a bounty.
+    /// @param time unix second of the fault; must be after `provenUntil`
     /// @param wad the part; 1e18 is all that it allocated to this network
+    function slashProven(address operator, uint64 time, uint64 wad, string calldata evidence, address challenger) external;
+
+    /// @notice Raises an operator's loss of the last 18 days to `wad`, without barring it. Only the slasher. The same evidence
+    ///         counts once, even under another slasher.
+    function penalize(address operator, uint64 wad, string calldata evidence) external;
+
+    /// @notice For slashers of earlier releases: slashProven for a fault at this time, without a bounty. It takes nothing
+    ///         for covered faults and for known evidence.
     function slash(address operator, uint256 wad, string calldata evidence) external;
+
+    /// @notice Sets the bounty in wei. Only the owner. It must be worth less than an operator with `minimumPower` loses.
+    function setBounty(uint96 amount) external;
+
+    /// @notice Withdraws the ether for bounties. Only the owner.
+    function withdraw(address payable to) external;
+
+    function bounty() external view returns (uint96);
+
+    /// @notice An operator's last loss, and the unix second up to which it covers faults that cost no more.
+    function lastSlashing(address operator) external view returns (uint64 lost, uint64 coveredUntil);
+
+    /// @notice The cover of the last proof. The operator stays barred until then.
+    function provenUntil(address operator) external view returns (uint64);
+
+    /// @notice The power that shares of all strategies are worth, in the order of `weights`.
+    function powerOfShares(uint256[] calldata shares) external view returns (uint256);
+
+    /// @notice The slasher that was proposed last, and the block from which it is in force.
+    function nextSlasher() external view returns (address next, uint256 fromBlock);
 
     /// @notice Has EigenLayer burn or pass on the tokens of the oldest slashing that still holds them. Anybody.
     ///         EigenLayer refuses for 50,400 blocks after the slashing.

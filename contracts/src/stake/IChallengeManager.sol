@@ -5,7 +5,7 @@ import {Certificate, Proposal, UserOpConsent, UserOpRejection} from "../Protocol
 
 /// @notice The fault that an operator was convicted of.
 /// @param Votes it approved two operations for one occurrence in one slot
-/// @param Proposals it signed two proposals for one slot
+/// @param Proposals it signed two proposals for one slot; this only jails
 /// @param Dissent it voted against a quorum; punished only if governance sets a penalty
 /// @param Rejected a quorum rejected its proposal; punished only if governance sets a penalty
 enum Fault {
@@ -52,10 +52,10 @@ struct SignedProposal {
 /// @param slot of the contradictory signatures
 /// @param wad the part of its stake that it loses on L1; 1e18 is all of it
 /// @param convictedAt unix seconds
-/// @param finalFrom unix second from which governance can refuse it no more, and operators ask L1 to slash
+/// @param finalFrom unix second from which governance can refuse it no more, and operators certify an optional penalty
 /// @param refused whether governance refused it
 /// @param challenger the sender of the proof
-/// @param bounty the amount still owed to the challenger, in wei
+/// @param bounty 0; in earlier deployments, the amount still owed to the challenger
 struct Conviction {
     address operator;
     bytes32 keyHash;
@@ -75,6 +75,8 @@ interface IChallengeManager {
     event Convicted(
         uint64 indexed conviction, address indexed operator, Fault fault, uint64 slot, address indexed challenger
     );
+    /// @notice The call that convicted, which a contract could keep out of the transaction's data.
+    event ProofLogged(uint64 indexed conviction, bytes proof);
     event PenaltySet(Fault fault, uint64 wad, uint64 from);
     event Refused(uint64 indexed conviction, address indexed operator);
     event BountyPaid(uint64 indexed conviction, address indexed challenger, uint256 amount);
@@ -90,7 +92,9 @@ interface IChallengeManager {
     error MemberUnknown(uint32 setId, uint256 member);
     /// @notice The slot is longer ago than challengeableFor, or before this contract.
     error TooOld(uint64 slot);
-    /// @notice This conviction covers what the operator signed before it or while jailed, unless that costs more.
+    /// @notice The slot has not begun.
+    error TooEarly(uint64 slot);
+    /// @notice This conviction covers the operator's faults of the same kind until 18 days after it, or until its refusal.
     error AlreadyConvicted(uint64 conviction);
     error ConvictionUnknown(uint64 conviction);
     error ConvictionFinal(uint64 conviction);
@@ -141,10 +145,10 @@ interface IChallengeManager {
     ///         signatures until now are forgiven on this chain, but not on L1.
     function refuse(uint64 conviction) external;
 
-    /// @notice Pays the bounty of a final conviction to its challenger. Anybody may call it.
+    /// @notice Always reverts: AvsGovernance pays the bounty when it takes stake.
     function payBounty(uint64 conviction) external;
 
-    /// @notice Withdraws ether that no conviction needs. Only the owner.
+    /// @notice Withdraws ether that was sent here. Only the owner.
     function withdraw(address payable to) external;
 
     /// @notice Number of convictions. They are numbered from 1.
@@ -163,16 +167,16 @@ interface IChallengeManager {
     /// @notice For how many seconds governance can refuse a conviction.
     function refusableFor() external view returns (uint64);
 
-    /// @notice The part of its stake that contradictory signatures cost; 1e18 is all of it.
+    /// @notice The part of its stake that contradictory votes cost; 1e18 is all of it.
     function wad() external view returns (uint64);
 
     /// @notice The part that a fault in a slot costs; 0: it is not punished.
     function penaltyOf(Fault fault, uint64 slot) external view returns (uint64);
 
-    /// @notice The bounty for a challenger, as far as there is ether for it.
+    /// @notice 0: see AvsGovernance.bounty.
     function bounty() external view returns (uint96);
 
-    /// @notice Ether that no conviction needs.
+    /// @notice The contract's balance.
     function free() external view returns (uint256);
     function attestationCenter() external view returns (address);
     function handler() external view returns (address);

@@ -34,7 +34,7 @@ struct JailList {
     address[] controllers;
 }
 
-/// @notice Refuses a rescue, and so proves that it is not needed.
+/// @notice Earlier deployments accept this refusal of a rescue.
 /// @param rescue keccak256(abi.encode(controllers, powers)) of the proposal
 /// @param from unix second from which the rescue could be applied
 struct RescueRefusal {
@@ -61,6 +61,7 @@ interface IInternalTaskHandler {
     event SetCertified(uint32 indexed setId, uint64 l1Block, bytes32 l1BlockHash, uint32 signedBy);
     event JailListCertified(uint64 l1Block, bytes32 l1BlockHash, address[] controllers);
     event RewardsNamed(address rewards);
+    event RescuerNamed(address rescuer);
     event ChallengesNamed(address challenges, uint64 from);
     event RescueProposed(bytes32 indexed rescue, uint64 from, address[] controllers, uint96[] powers);
     event RescueRefused(bytes32 indexed rescue);
@@ -76,6 +77,8 @@ interface IInternalTaskHandler {
     error OnlyRescuer(address caller);
     error OnlyGovernance(address caller);
     error OnlyChallenges(address caller);
+    error NotConvicted(address controller);
+    error OnlySetVoidsRescue();
     error RescueUnknown(bytes32 rescue);
     error SetsOutliveStake();
     error RescueLapsed(uint64 from);
@@ -89,8 +92,8 @@ interface IInternalTaskHandler {
     ///         the stake behind the waiting set has left.
     function replaceSet(NextSet calldata next, Certificate calldata certificate) external returns (uint32 setId);
 
-    /// @notice Jails and releases operators, at once and in all sets. Signed like a set. A convicted operator is not
-    ///         released before a list has named it, that is, before L1 has slashed it.
+    /// @notice Jails and releases operators, at once and in all sets. Signed like a set. It releases no operator
+    ///         while `isConvicted`.
     function setJailed(JailList calldata list, Certificate calldata certificate) external;
 
     /// @notice Passes certified earnings on to the contract that pays them. Signed like a set.
@@ -112,11 +115,18 @@ interface IInternalTaskHandler {
     /// @notice Releases an operator whose conviction was refused, unless L1 bars it. Only the ChallengeManager.
     function acquit(address controller) external;
 
+    /// @notice Ends a conviction, and releases the operator unless L1 bars it. The owner of OBLS at any time; anybody from
+    ///         `convictedUntil` on.
+    function release(address controller) external;
+
+    /// @notice Names the rescuer, and voids the rescue of an earlier one. Only the owner of OBLS.
+    function setRescuer(address rescuer) external;
+
     /// @notice Proposes a set by a message from L1, for the case that too much power is gone for a quorum. It can be
-    ///         applied after rescueDelay, unless a quorum certifies anything in the meantime. Only the rescuer.
+    ///         applied after rescueDelay, unless a quorum commits a set in the meantime. Only the rescuer.
     function proposeRescue(address[] calldata controllers, uint96[] calldata powers) external;
 
-    /// @notice Refuses the proposed rescue. Signed like a set.
+    /// @notice Always reverts: operators refuse a rescue by certifying the next set.
     function refuseRescue(RescueRefusal calldata refusal, Certificate calldata certificate) external;
 
     /// @notice Commits the proposed set after its delay. Anybody may send it.
@@ -130,8 +140,11 @@ interface IInternalTaskHandler {
     /// @notice The ChallengeManager, which may jail operators; zero if there is none.
     function challenges() external view returns (address);
 
-    /// @notice Whether an operator is convicted, and no jail list has named it since.
+    /// @notice Whether an operator was convicted within the last 18 days, and not released.
     function isConvicted(address controller) external view returns (bool);
+
+    /// @notice Unix second at which an operator's last conviction ends; 0 if there is none, or it was released.
+    function convictedUntil(address controller) external view returns (uint256);
 
     /// @notice The address that may propose a rescue: L1's governance as its bridge names it on this chain; zero: none.
     function rescuer() external view returns (address);

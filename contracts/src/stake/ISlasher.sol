@@ -16,12 +16,15 @@ struct Target {
 /// @notice `deliver` accepts two messages: StakerPayments.pay, and AvsGovernance.slash up to `penaltyCap`.
 interface ISlasher is IMessageHandler {
     event DoubleSigningProven(address indexed operator, uint256 indexed chainId, uint64 slot, Fault fault);
+    event TargetAdded(Target target, uint256 from);
 
+    error OnlyGovernance(address caller);
+    error OnlyVotesAreSlashed();
     error TermsInvalid();
     error TargetUnknown(uint256 chainId, address attestationCenter);
     error NoContradiction();
     error SignatureInvalid();
-    /// @notice The key or signer is not the operator's in L1's OBLS.
+    /// @notice The key is not registered in L1's OBLS.
     error OperatorUnknown();
     /// @notice The slot has not begun by L1's clock.
     error TooEarly(uint64 slot);
@@ -42,8 +45,7 @@ interface ISlasher is IMessageHandler {
         SignedVote calldata second
     ) external;
 
-    /// @notice Slashes and bars an operator that signed two proposals for one slot. Anybody.
-    /// @param key its consensus key. The proposals' signer must be its signer in L1's OBLS, now or within 14 days
+    /// @notice Always reverts. Two proposals cannot cause a second execution, so they only jail, on the target chain.
     function slashProposals(
         address attestationCenter,
         bytes calldata key,
@@ -51,13 +53,20 @@ interface ISlasher is IMessageHandler {
         SignedProposal calldata second
     ) external;
 
+    /// @notice Adds a target, for its slots from `notice` on. Only the owner of AvsGovernance.
+    function addTarget(Target calldata target) external;
+
+    /// @notice The unix second from which the slots of a target count, by its index in `targets`.
+    function targetFrom(uint256 index) external view returns (uint256);
+
     /// @notice The part of the allocated stake that double signing costs; 1e18 is all of it.
     function wad() external view returns (uint64);
 
     /// @notice The most that a quorum can take from an operator in 18 days, for dissent or rejected proposals.
     function penaltyCap() external view returns (uint64);
 
-    /// @notice An operator's last loss, and the unix second up to which it covers faults that cost no more.
+    // As in AvsGovernance.
+    function provenUntil(address operator) external view returns (uint64);
     function lastSlashing(address operator) external view returns (uint64 lost, uint64 coveredUntil);
 
     function targets() external view returns (Target[] memory);

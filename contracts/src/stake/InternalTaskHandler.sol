@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 import {IOBLS} from "../interfaces/IOBLS.sol";
+import {IStakeSource} from "../interfaces/IStakeSource.sol";
 import {STAKE_NOTICE, UNBONDING, hasLapsed} from "../Notice.sol";
 import {Certificate} from "../Protocol.sol";
 import {ExecutorVerdicts} from "./ExecutorVerdicts.sol";
@@ -23,17 +24,20 @@ bytes32 constant RESCUE_REFUSAL_TYPEHASH = keccak256("RescueRefusal(bytes32 resc
 /// @title Gives operators the power that their stake on L1 has, without trusting a bridge.
 /// @notice The operators themselves read L1 and sign the resulting set. So each set is certified by the one before
 ///         it, and nobody has a key that could change the powers. This contract has no owner. Its settings name the
-///         rewards contract and the ChallengeManager.
-contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, PerformerRests {
+///         rewards contract, the ChallengeManager and the rescuer.
+contract InternalTaskHandler is IInternalTaskHandler, IStakeSource, ExecutorVerdicts, PerformerRests {
     /// The waiting set follows a withdrawn one. Further replacements could keep the set in force for ever.
     error AlreadyReplaced();
 
     /// @inheritdoc IInternalTaskHandler
     uint64 public constant rescueDelay = 7 days;
 
+    /// @inheritdoc IStakeSource
+    uint64 public constant maxSetLifetime = UNBONDING;
+
     IOBLS private immutable _obls;
     /// @inheritdoc IInternalTaskHandler
-    address public immutable rescuer;
+    address public rescuer;
     /// @inheritdoc IInternalTaskHandler
     address public rewards;
     /// Until `_from` the ChallengeManager is this one.
@@ -41,8 +45,7 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     address private _challenges;
     uint64 private _from;
     /// @inheritdoc IInternalTaskHandler
-    /// @dev Only a list that adds the operator counts.
-    mapping(address controller => bool) public isConvicted;
+    mapping(address controller => uint256) public convictedUntil;
 
     /// One storage slot.
     struct Blocks {
@@ -60,8 +63,6 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     address[] private _jailed;
 
     constructor(IOBLS obls_, address rescuer_) EIP712("Ditto", "1") {
-        // Stake must stay slashable while a set that counted it is accepted: that set settles, then the next one, then
-        // its replacement, and then the grace time passes.
         require(3 * obls_.settleSeconds() + obls_.graceSeconds() < UNBONDING, SetsOutliveStake());
         (_obls, rescuer) = (obls_, rescuer_);
     }
@@ -83,6 +84,8 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
         require(block.timestamp <= next.validUntil, Expired(next.validUntil));
         uint32 signedBy = _checkQuorum(nextSetDigest(next), certificate);
         _blocks.ofSet = next.l1Block;
+        // Only a new set shows that power still follows stake. Members whose stake has left would sign anything else.
+        _voidRescue();
         emit SetCertified(next.setId, next.l1Block, next.l1BlockHash, signedBy);
         return _replace(next.controllers, next.powers);
     }
@@ -96,15 +99,11 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
         _blocks.ofJailList = list.l1Block;
         address[] memory before = _jailed;
         for (uint256 i = 0; i < before.length; ++i) {
-            if (_contains(list.controllers, before[i]) || isConvicted[before[i]]) continue;
+            if (_contains(list.controllers, before[i]) || isConvicted(before[i])) continue;
             _obls.setJailed(before[i], false);
         }
         for (uint256 i = 0; i < list.controllers.length; ++i) {
-            address controller = list.controllers[i];
-            _obls.setJailed(controller, true);
-            // From now on L1 decides when it may come back. An entry from before the conviction may have another
-            // cause, such as an unknown signer, which the operator can remove.
-            if (isConvicted[controller] && !_isListed(controller)) delete isConvicted[controller];
+            _obls.setJailed(list.controllers[i], true);
         }
         // OBLS calls no other contract.
         // slither-disable-next-line reentrancy-no-eth
@@ -122,20 +121,16 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
         IRewards(next.rewards).certify(next.epoch, next.lastBlock, next.root, earned);
     }
 
-    /// Checks that more than two thirds of the power of the set in force signed. A quorum that can sign needs no
-    /// rescue.
+    /// Checks that more than two thirds of the power of the set in force signed.
     function _checkQuorum(bytes32 digest, Certificate calldata certificate)
         internal
+        view
         override(ExecutorVerdicts, PerformerRests)
         returns (uint32 setId)
     {
         setId = setInForce();
         (uint256 signed, uint256 total) = _obls.verify(setId, digest, certificate.signers, certificate.signature);
         require(signed * 3 > total * 2, QuorumNotReached(signed, total));
-        if (_rescue.from != 0) {
-            emit RescueRefused(_rescue.hash);
-            delete _rescue;
-        }
     }
 
     // ---------------------------------------------------------------- the last resort
@@ -148,12 +143,15 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     }
 
     /// @inheritdoc IInternalTaskHandler
-    function refuseRescue(RescueRefusal calldata refusal, Certificate calldata certificate) external {
-        require(
-            refusal.from != 0 && refusal.rescue == _rescue.hash && refusal.from == _rescue.from,
-            RescueUnknown(refusal.rescue)
-        );
-        _checkQuorum(refusalDigest(refusal), certificate);
+    function refuseRescue(RescueRefusal calldata refusal, Certificate calldata certificate) external pure {
+        (refusal, certificate); // The released ABI has their names.
+        revert OnlySetVoidsRescue();
+    }
+
+    function _voidRescue() private {
+        if (_rescue.from == 0) return;
+        emit RescueRefused(_rescue.hash);
+        delete _rescue;
     }
 
     /// @inheritdoc IInternalTaskHandler
@@ -177,13 +175,30 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
 
     /// @inheritdoc IInternalTaskHandler
     function convict(address controller) external onlyChallenges {
-        isConvicted[controller] = true;
+        // As long as L1's bar lasts at least. Until then no jail list releases it, however old that is.
+        convictedUntil[controller] = block.timestamp + STAKE_NOTICE;
         _obls.setJailed(controller, true);
     }
 
     /// @inheritdoc IInternalTaskHandler
     function acquit(address controller) external onlyChallenges {
-        delete isConvicted[controller];
+        _release(controller);
+    }
+
+    /// @inheritdoc IInternalTaskHandler
+    function release(address controller) external {
+        require(convictedUntil[controller] != 0, NotConvicted(controller));
+        if (isConvicted(controller)) _checkGovernance();
+        _release(controller);
+    }
+
+    /// @inheritdoc IInternalTaskHandler
+    function isConvicted(address controller) public view returns (bool) {
+        return block.timestamp < convictedUntil[controller];
+    }
+
+    function _release(address controller) private {
+        delete convictedUntil[controller];
         if (!_isListed(controller)) _obls.setJailed(controller, false);
     }
 
@@ -198,8 +213,19 @@ contract InternalTaskHandler is IInternalTaskHandler, ExecutorVerdicts, Performe
     // ---------------------------------------------------------------- governance
 
     modifier onlyGovernance() {
-        require(msg.sender == Ownable(address(_obls)).owner(), OnlyGovernance(msg.sender));
+        _checkGovernance();
         _;
+    }
+
+    function _checkGovernance() private view {
+        require(msg.sender == Ownable(address(_obls)).owner(), OnlyGovernance(msg.sender));
+    }
+
+    /// @inheritdoc IInternalTaskHandler
+    function setRescuer(address rescuer_) external onlyGovernance {
+        if (rescuer_ != rescuer) _voidRescue();
+        rescuer = rescuer_;
+        emit RescuerNamed(rescuer_);
     }
 
     /// @inheritdoc IInternalTaskHandler

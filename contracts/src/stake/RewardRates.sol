@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-import {Ownable, Ownable2Step} from "@openzeppelin/contracts/access/Ownable2Step.sol";
+import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
+import {Governable} from "../Governable.sol";
 import {IAttestationCenter} from "../interfaces/IAttestationCenter.sol";
 import {IRewards, Rates} from "./IRewards.sol";
 
 /// @title Epochs, and the reward rates of each.
 /// @notice A rate applies from the epoch after the next one on. So operators always know the rates of the running epoch
 ///         and the next one, and a later computation of an epoch's earnings finds the same rates.
-abstract contract RewardRates is IRewards, Ownable2Step {
+abstract contract RewardRates is IRewards, Governable {
     /// One storage slot.
     struct Setting {
         uint32 fromEpoch;

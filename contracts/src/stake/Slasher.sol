@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
 import {Strings} from "@openzeppelin/contracts/utils/Strings.sol";
 import {EIP712} from "@openzeppelin/contracts/utils/cryptography/EIP712.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {IOBLS, Member} from "../interfaces/IOBLS.sol";
-import {STAKE_NOTICE, UNBONDING} from "../Notice.sol";
-import {Certificate, Proposal} from "../Protocol.sol";
+import {UNBONDING} from "../Notice.sol";
+import {Certificate} from "../Protocol.sol";
 import {Contradictions} from "./Contradictions.sol";
 import {IAvsGovernance} from "./IAvsGovernance.sol";
 import {Fault, SignedProposal, SignedVote} from "./IChallengeManager.sol";
@@ -17,17 +18,12 @@ import {IStakerPayments} from "./IStakerPayments.sol";
 import {TargetSignatures} from "./TargetSignatures.sol";
 
 /// @title Slashes on L1, for proofs that it verifies itself.
-/// @notice It has no owner and no settings. Other terms need another Slasher, and AvsGovernance.proposeSlasher waits
-///         until stake could leave. A proof depends on no operator set, no standing and no other chain's state.
+/// @notice Its terms are fixed: other terms need another Slasher. That and a new target wait until stake could leave.
+///         A proof depends on no operator set, no standing and no other chain's state.
 contract Slasher is ISlasher, EIP712 {
     uint64 private constant WHOLE = 1e18;
     /// L1 cannot verify dissent, and an honest operator with a faulty node dissents too: 1%.
     uint64 private constant MAX_PENALTY_CAP = 0.01e18;
-
-    struct Slashing {
-        uint64 lost;
-        uint64 coveredUntil;
-    }
 
     /// @inheritdoc IMessageHandler
     /// @dev The wait of proposeSlasher on Ethereum: 126,000 blocks.
@@ -40,11 +36,9 @@ contract Slasher is ISlasher, EIP712 {
     /// @inheritdoc ISlasher
     uint64 public immutable penaltyCap;
 
-    Target[] private _targets; // written by the constructor only
+    Target[] private _targets;
     /// @inheritdoc ISlasher
-    mapping(address operator => Slashing) public lastSlashing;
-    /// @notice The cover of the last proof, which a later penalty must not erase. The operator stays barred until then.
-    mapping(address operator => uint64) public provenUntil;
+    mapping(uint256 index => uint256) public targetFrom;
     /// @inheritdoc IMessageHandler
     mapping(bytes32 id => bool) public isDelivered;
 
@@ -59,9 +53,22 @@ contract Slasher is ISlasher, EIP712 {
         );
         (_avs, _obls, wad, penaltyCap) = (avs, obls_, wad_, penaltyCap_);
         for (uint256 i = 0; i < targets_.length; ++i) {
-            require(targets_[i].genesis != 0 && targets_[i].slotSeconds != 0, TermsInvalid());
-            _targets.push(targets_[i]);
+            _add(targets_[i]);
         }
+    }
+
+    /// @inheritdoc ISlasher
+    function addTarget(Target calldata target) external {
+        require(msg.sender == Ownable(address(_avs)).owner(), OnlyGovernance(msg.sender));
+        targetFrom[_targets.length] = block.timestamp + notice;
+        emit TargetAdded(target, block.timestamp + notice);
+        _add(target);
+    }
+
+    function _add(Target memory target) private {
+        (bool known,) = _find(target.chainId, target.attestationCenter);
+        require(!known && target.genesis != 0 && target.slotSeconds != 0, TermsInvalid());
+        _targets.push(target);
     }
 
     // ---------------------------------------------------------------- proofs
@@ -80,7 +87,14 @@ contract Slasher is ISlasher, EIP712 {
             TargetSignatures.isSignedBy(domain, first, key) && TargetSignatures.isSignedBy(domain, second, key),
             SignatureInvalid()
         );
-        _slashProven(operator, attestationCenter, first.proposal, Fault.Votes);
+        (uint256 chainId, uint64 slot) = (first.proposal.targetChainId, first.proposal.slot);
+        uint256 start = _slotStart(chainId, attestationCenter, slot);
+        require(start <= block.timestamp, TooEarly(slot));
+        // Later on, the stake at risk may be other people's.
+        require(block.timestamp <= start + UNBONDING, TooOld(slot));
+        emit DoubleSigningProven(operator, chainId, slot, Fault.Votes);
+        string memory evidence = _evidence("double signing ", keccak256(abi.encode(chainId, attestationCenter, slot)));
+        _avs.slashProven(operator, uint64(start), wad, evidence, msg.sender);
     }
 
     /// @inheritdoc ISlasher
@@ -89,18 +103,9 @@ contract Slasher is ISlasher, EIP712 {
         bytes calldata key,
         SignedProposal calldata first,
         SignedProposal calldata second
-    ) external {
-        require(Contradictions.inProposals(first, second), NoContradiction());
-        address operator = _operatorOf(key);
-        bytes32 domain = TargetSignatures.domainOf(first.proposal.targetChainId, attestationCenter);
-        address signer = TargetSignatures.signerOf(domain, first);
-        require(signer != address(0) && signer == TargetSignatures.signerOf(domain, second), SignatureInvalid());
-        require(
-            _obls.controllerOf(signer) == operator
-                || block.timestamp <= _obls.signerReleasedAt(operator, signer) + UNBONDING,
-            OperatorUnknown()
-        );
-        _slashProven(operator, attestationCenter, first.proposal, Fault.Proposals);
+    ) external pure {
+        (attestationCenter, key, first, second); // The released ABI has their names.
+        revert OnlyVotesAreSlashed();
     }
 
     /// A key stays with its operator after it has left.
@@ -109,39 +114,21 @@ contract Slasher is ISlasher, EIP712 {
         require(operator != address(0), OperatorUnknown());
     }
 
-    function _slashProven(address operator, address center, Proposal calldata proposal, Fault fault) private {
-        uint256 start = _slotStart(proposal.targetChainId, center, proposal.slot);
-        require(start <= block.timestamp, TooEarly(proposal.slot));
-        // Later on, the stake at risk may be other people's.
-        require(block.timestamp <= start + UNBONDING, TooOld(proposal.slot));
-        emit DoubleSigningProven(operator, proposal.targetChainId, proposal.slot, fault);
-        bytes32 id = keccak256(abi.encode(proposal.targetChainId, center, proposal.slot));
-        require(start > provenUntil[operator], AlreadySlashed(provenUntil[operator]));
-        provenUntil[operator] = uint64(block.timestamp) + STAKE_NOTICE;
-        _slash(operator, start, wad, "double signing ", id);
+    function _slotStart(uint256 chainId, address center, uint256 slot) private view returns (uint256 start) {
+        (bool known, uint256 index) = _find(chainId, center);
+        require(known, TargetUnknown(chainId, center));
+        start = _targets[index].genesis + slot * _targets[index].slotSeconds;
+        require(start >= targetFrom[index], TargetUnknown(chainId, center));
     }
 
-    function _slotStart(uint256 chainId, address center, uint256 slot) private view returns (uint256) {
-        uint256 count = _targets.length;
-        for (uint256 i = 0; i < count; ++i) {
-            Target storage target = _targets[i];
-            if (target.chainId == chainId && target.attestationCenter == center) {
-                return target.genesis + slot * target.slotSeconds;
-            }
+    function _find(uint256 chainId, address center) private view returns (bool known, uint256 index) {
+        for (uint256 count = _targets.length; index < count; ++index) {
+            if (_targets[index].chainId == chainId && _targets[index].attestationCenter == center) return (true, index);
         }
-        revert TargetUnknown(chainId, center);
     }
 
-    /// Raises the operator's loss for a fault at `time` to `penalty`. A slashing covers all faults until its stakers
-    /// could leave, so a stolen key or a node that keeps signing costs them one penalty.
-    /// @param kind keeps a quorum from using up a proof's evidence, which AvsGovernance accepts once
-    function _slash(address operator, uint256 time, uint64 penalty, string memory kind, bytes32 id) private {
-        Slashing memory last = lastSlashing[operator];
-        uint256 lost = time <= last.coveredUntil ? last.lost : 0;
-        if (lost >= penalty) return;
-        lastSlashing[operator] = Slashing(penalty, uint64(block.timestamp) + STAKE_NOTICE);
-        uint256 ofRemainder = (penalty - lost) * WHOLE / (WHOLE - lost);
-        _avs.slash(operator, ofRemainder, string.concat(kind, Strings.toHexString(uint256(id), 32)));
+    function _evidence(string memory kind, bytes32 id) private pure returns (string memory) {
+        return string.concat(kind, Strings.toHexString(uint256(id), 32));
     }
 
     // ---------------------------------------------------------------- messages of a quorum
@@ -167,7 +154,7 @@ contract Slasher is ISlasher, EIP712 {
             MessageRefused(message.to, selector)
         );
         (address operator, uint256 penalty) = abi.decode(message.data[4:], (address, uint256));
-        _slash(operator, block.timestamp, uint64(Math.min(penalty, penaltyCap)), "penalty ", message.id);
+        _avs.penalize(operator, uint64(Math.min(penalty, penaltyCap)), _evidence("penalty ", message.id));
     }
 
     /// Counts each signer with the lower of its power in the set and its stake now, so stake that has left decides
@@ -202,6 +189,16 @@ contract Slasher is ISlasher, EIP712 {
     function messageDigest(Message calldata message) public view returns (bytes32) {
         return
             _hashTypedDataV4(keccak256(abi.encode(MESSAGE_TYPEHASH, message.id, message.to, keccak256(message.data))));
+    }
+
+    /// @inheritdoc ISlasher
+    function lastSlashing(address operator) external view returns (uint64 lost, uint64 coveredUntil) {
+        return _avs.lastSlashing(operator);
+    }
+
+    /// @inheritdoc ISlasher
+    function provenUntil(address operator) external view returns (uint64) {
+        return _avs.provenUntil(operator);
     }
 
     /// @inheritdoc ISlasher

@@ -4,12 +4,13 @@ pragma solidity 0.8.37;
 import {Arrays} from "@openzeppelin/contracts/utils/Arrays.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {IOBLS, Member} from "../interfaces/IOBLS.sol";
+import {IStakeSource} from "../interfaces/IStakeSource.sol";
 import {IAvsGovernance, Stake} from "./IAvsGovernance.sol";
 import {IStakePowers} from "./IStakePowers.sol";
 
 /// @title Gives operators on L1 the voting power that their stake has there.
 /// @notice It has no owner and no settings. The settling time of OBLS limits how often a set can change.
-contract StakePowers is IStakePowers {
+contract StakePowers is IStakePowers, IStakeSource {
     /// A smaller change, such as a better exchange rate of a staked token, is not worth a set: a tenth.
     uint256 private constant WORTH_A_SET = 10;
     /// Most operators, and most pairs of operator and strategy, that one call reads: about 5M gas at EigenLayer.
@@ -82,6 +83,12 @@ contract StakePowers is IStakePowers {
             if (power != 0) ++empowered;
         }
         return empowered != _obls.operatorCount();
+    }
+
+    /// @inheritdoc IStakeSource
+    /// @dev The Slasher checks the signers' stake itself.
+    function maxSetLifetime() external pure returns (uint64) {
+        return type(uint64).max;
     }
 
     /// @inheritdoc IStakePowers
