@@ -123,6 +123,7 @@ coverage: setup
 released: setup
 	cargo build --workspace --bins
 	tests/released/deployment.py target/debug
+	tests/released/deployment.py target/debug 9e081520
 
 # docs/promises.md. `make test` runs it beside `released`, which leaves the processor idle.
 .PHONY: paths

@@ -205,7 +205,11 @@ impl OperatorConfig {
             network.lay(&mut layers)?;
         }
         layers.presets("standby.submission")?.defaults("stages", &StagesConfig::default())?;
-        let loaded = layers.load_node::<Self>()?;
+        let mut loaded = layers.load_node::<Self>()?;
+        if let Some(stake) = &mut loaded.value.stake {
+            stake.is_announced =
+                matches!(loaded.origins.get("stake.governance"), Some(ditto_core::config::Origin::Contract(_)));
+        }
         loaded.value.check().map_err(|(key, cause)| loaded.refuse(key, cause))?;
         let Self { network: rules, chains, .. } = &loaded.value;
         let pin_lag = chains.get(&rules.target_chain).map_or(0, |chain| chain.pin_lag_seconds);

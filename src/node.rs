@@ -165,7 +165,10 @@ impl Node {
         status.chains(heads.clone());
         let target = chains[&config.network.target_chain].rpc().clone();
         status.follow_balance(target.clone(), stop.clone());
-        crate::observe::governance::follow(target.clone(), contracts, stop.clone());
+        let l1 = config.stake.as_ref().and_then(|stake| {
+            Some((Arc::new(ditto_chain::Rpc::new(stake.chain, &stake.l1(&config.chains)?).ok()?), stake.governance))
+        });
+        crate::observe::governance::follow(target.clone(), contracts, l1, stop.clone());
         let deliveries = Arc::<Deliveries>::default();
         if let Some(listen) = config.authors.listen {
             let (network, first_block) = (config.network.clone(), config.registry_first_block);
@@ -189,7 +192,12 @@ impl Node {
         let workers = Fleet::start(&config, || readiness.check("workers"), stop.clone())?;
         let journal = stores::journal(&config, &keys, &clock)?;
         let journal_failed = journal.failed();
-        let neighbour = neighbour::watch(&keys.consensus, stop.clone()).await;
+        let neighbour = neighbour::watch_in(
+            &keys.consensus.to_bytes(),
+            (config.network.target_chain, contracts.attestation_center),
+            stop.clone(),
+        )
+        .await;
         if let Neighbour::Process(process) = *neighbour.borrow() {
             tracing::error!(
                 process,

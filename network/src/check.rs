@@ -1,8 +1,10 @@
 //! Verifies a deployment: its code, wiring, delays and rights.
 
 use alloy::primitives::Address;
+use ditto_chain::internal::released;
 use ditto_core::doctor::{Finding, Findings};
 use revm::bytecode::opcode::PUSH32;
+use tokio::runtime::Handle;
 
 use crate::bindings::{AttestationCenter, ChallengeManager, OBLS, Safe, Slasher};
 use crate::contracts::{Contract, Kind};
@@ -34,7 +36,9 @@ pub fn run(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Finding
 fn code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     for contract in deployment.all() {
         let Contract { kind, chain, address } = contract;
-        if !matches_template(&planner.fork(chain)?.code(address)?, &kind.artifact().deployed_bytecode) {
+        if kind == Kind::Registry && is_inherited(planner, deployment, contract)? {
+            findings.ok("code", kind.name(), format!("{address} is a release's, and serves the preceding network too"));
+        } else if !matches_template(&planner.fork(chain)?.code(address)?, &kind.artifact().deployed_bytecode) {
             let fix = "run `check` of the release that deployed it; if that fails too, do not use this network";
             findings.fail("code", kind.name(), format!("{address} does not have this release's code"), fix);
         } else if let Some(arguments) = deployment.origin(planner, contract)? {
@@ -43,6 +47,9 @@ fn code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings)
             let detail = format!("{address} has this release's code, but an unknown constructor wrote its storage");
             findings.fail("code", kind.name(), detail, "verify its creation transaction in an explorer");
         }
+    }
+    if let Some(faults) = remaining_faults(planner, deployment)? {
+        findings.warn("code", "release", faults, "found a successor with `init --succeeds`");
     }
     if let Some(chain) = deployment.unreachable_l1 {
         findings.warn(
@@ -53,6 +60,33 @@ fn code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings)
         );
     }
     Ok(())
+}
+
+/// Whether the registry has a release's code, and the network that this one succeeds announces it.
+fn is_inherited(planner: &mut Planner, deployment: &Deployment, registry: Contract) -> Result<bool> {
+    let mut contract = deployment.require(Kind::Module)?;
+    for getter in ["predecessor", "hook", "attestationCenter"] {
+        let Some(address) = read_address(planner, contract, getter)?.filter(|address| !address.is_zero()) else {
+            return Ok(false);
+        };
+        contract.address = address;
+    }
+    let is_shared = Deployment::find(planner, contract.address)?.get(Kind::Registry) == Some(registry);
+    let remote = planner.fork(registry.chain)?.remote();
+    let code =
+        Handle::current().block_on(released(&remote.rpc, "WorkflowRegistry", registry.address, remote.head.hash))?;
+    Ok(is_shared && code.is_some())
+}
+
+fn remaining_faults(planner: &mut Planner, deployment: &Deployment) -> Result<Option<String>> {
+    let (module, center) = (deployment.address(Kind::Module)?, deployment.require(Kind::Center)?);
+    let remote = planner.fork(center.chain)?.remote();
+    Ok(Handle::current().block_on(ditto_core::internal::remaining_faults(
+        &remote.rpc,
+        module,
+        center.address,
+        remote.head.hash,
+    ))?)
 }
 
 /// Compares runtime code with the compiler's template, in which each immutable is a `PUSH32` of zero.
@@ -165,11 +199,17 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         (planner.read(obls, OBLS::settleSecondsCall {})?, planner.read(obls, OBLS::graceSecondsCall {})?);
     let deadline = planner.read(center, AttestationCenter::aggregatorDeadlineCall {})?.into();
     let has_stake = deployment.get(Kind::Handler).is_some();
+    let notice = govern::notice(planner, obls)?;
+    let wait = if deployment.manual_power_source(planner)?.is_some() { notice } else { settle };
+    if notice < ditto_core::internal::NOTICE_SECONDS {
+        let detail = format!("governance can take control of sessions after {}", duration(notice));
+        findings.warn(SECTION, "notice", detail, "keep only test funds here, or watch it with `workflow watch`");
+    }
     match (Timing { announced, deadline, settle, grace, has_stake, conviction }).check() {
         Ok(()) => findings.ok(
             SECTION,
             "delays",
-            format!("new sets wait {}; old ones stay for {}", duration(settle), duration(grace)),
+            format!("new sets wait {}; old ones stay for {}", duration(wait), duration(grace)),
         ),
         Err(error) => findings.fail(SECTION, "delays", error.to_string(), FIX),
     }

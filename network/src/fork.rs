@@ -32,7 +32,7 @@ impl Remote {
         Handle::current().block_on(self.rpc.ask_for(request))
     }
 
-    fn account_field<T: DeserializeOwned>(&self, method: &'static str, address: Address) -> Result<T, RpcError> {
+    pub fn account_field<T: DeserializeOwned>(&self, method: &'static str, address: Address) -> Result<T, RpcError> {
         self.request(Request::new(method, &json!([address, U64::from(self.head.number)])))
     }
 }

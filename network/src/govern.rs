@@ -5,11 +5,12 @@ use alloy::eips::eip7702::constants::EIP7702_DELEGATION_DESIGNATOR;
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, U256, keccak256};
 
-use crate::bindings::{AvsGovernance, Erc20, OBLS, Ownable, StakerPayments};
+use crate::bindings::{AvsGovernance, Erc20, InternalTaskHandler, OBLS, Ownable, StakerPayments};
 use crate::contracts::{Contract, Kind};
 use crate::deployment::Deployment;
 use crate::error::{Error, Result, require};
 use crate::fork::Message;
+use crate::operators;
 use crate::planner::Planner;
 use crate::units::ether;
 
@@ -48,7 +49,7 @@ pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address,
     if is_live && planner.read(obls, OBLS::membersOfCall { setId: id })? == next {
         return Ok(());
     }
-    let (id, delay) = (id + 1, planner.read(obls, OBLS::settleSecondsCall {})?);
+    let (id, delay) = (id + 1, notice(planner, obls)?);
     planner.call_as(source, &format!("commit operator set {id}"), obls, OBLS::commitSetCall {})?;
     planner.delay_last(delay);
     for member in next {
@@ -64,14 +65,24 @@ pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address,
     Ok(())
 }
 
+/// The seconds for which a quorum rule waits, and a set that does not follow stake.
+pub(crate) fn notice(planner: &mut Planner, obls: Contract) -> Result<u64> {
+    planner
+        .try_read(obls, OBLS::noticeSecondsCall {})?
+        .map_or_else(|| planner.read(obls, OBLS::settleSecondsCall {}), Ok)
+}
+
 /// Jails or releases an operator. Where power follows stake, this happens on L1, and operators certify the change.
 pub fn set_jailed(planner: &mut Planner, deployment: &Deployment, controller: Address, jailed: bool) -> Result<()> {
     let obls = deployment.require(Kind::Obls)?;
     let what = format!("{} {controller}", if jailed { "jail" } else { "release" });
     let registered = planner.read(obls, OBLS::operatorOfCall { controller })?;
+    // An operator that has left has its key only in the sets.
+    let members = operators::set_in_force(planner, obls)?.into_iter().chain([registered.member.clone()]);
+    let key = members.filter(|it| it.controller == controller && !it.key.is_empty()).map(|it| it.key).next();
     if let Some(source) = deployment.manual_power_source(planner)? {
         require!(
-            !registered.member.key.is_empty(),
+            key.is_some() || registered.jailed,
             controller.to_string(),
             "it is not a registered controller; `ditto-network operators` lists them"
         );
@@ -82,7 +93,7 @@ pub fn set_jailed(planner: &mut Planner, deployment: &Deployment, controller: Ad
     }
     // The consensus key identifies an operator across chains.
     let avs = deployment.require(Kind::Avs)?;
-    let by_key = OBLS::controllerOfKeyCall { keyHash: keccak256(&registered.member.key) };
+    let by_key = OBLS::controllerOfKeyCall { keyHash: keccak256(key.unwrap_or_default()) };
     let on_l1 = planner.read(deployment.require(Kind::L1Obls)?, by_key)?;
     let operator = if on_l1.is_zero() { controller } else { on_l1 };
     let has_joined = planner.read(avs, AvsGovernance::keyHashOfCall { operator })? != B256::ZERO;
@@ -93,8 +104,22 @@ pub fn set_jailed(planner: &mut Planner, deployment: &Deployment, controller: Ad
     );
     if (planner.read(avs, AvsGovernance::standingOfCall { operator })? == BARRED) != jailed {
         let standing = if jailed { BARRED } else { ADMITTED };
-        planner.call(&what, avs, AvsGovernance::setStandingCall { operator, standing })?;
+        planner.set_announced(&what, avs, AvsGovernance::setStandingCall { operator, standing })?;
         planner.note("the change reaches the target chain once L1 has finalized it and operators have certified it");
+    }
+    let handler = deployment.require(Kind::Handler)?;
+    if !jailed
+        && planner
+            .try_read(handler, InternalTaskHandler::convictedUntilCall { controller })?
+            .is_some_and(|until| !until.is_zero())
+    {
+        let owner = planner.owner(obls)?;
+        planner.call_as(
+            Some(owner),
+            &format!("end the conviction of {controller}"),
+            handler,
+            InternalTaskHandler::releaseCall { controller },
+        )?;
     }
     Ok(())
 }
@@ -153,9 +178,9 @@ pub fn handover(planner: &mut Planner, deployment: &Deployment, to: Address, l1_
         )?;
     }
     if let Some(handler) = deployment.get(Kind::Handler) {
-        let rescuer = planner.read(handler, crate::bindings::InternalTaskHandler::rescuerCall {})?;
+        let rescuer = planner.read(handler, InternalTaskHandler::rescuerCall {})?;
         if !rescuer.is_zero() && rescuer != to {
-            planner.note(format!("`stake.rescuer` is fixed, and stays {rescuer}"));
+            planner.note(format!("`stake.rescuer` is still {rescuer}; name the new governance in the file, and run `apply`. Earlier contracts cannot change it"));
         }
     }
     Ok(())
@@ -175,11 +200,15 @@ pub fn fund(
     payer: Option<Address>,
     wei: U256,
 ) -> Result<()> {
-    let contract = deployment.require(kind)?;
+    let mut contract = deployment.require(kind)?;
+    // Only an earlier release's manager pays bounties itself.
+    if kind == Kind::Challenges && planner.read(contract, crate::bindings::ChallengeManager::bountyCall {})?.is_zero() {
+        contract = deployment.require(Kind::Avs)?;
+    }
     let from = payer.unwrap_or(planner.owner(contract)?);
     let message = Message { from, to: contract.address, value: wei, ..Message::default() };
     planner.transact(
-        &format!("fund {}", kind.name()),
+        &format!("fund {}", contract.kind.name()),
         contract.chain,
         format!("{} to {}", ether(wei), contract.address),
         message,

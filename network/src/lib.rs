@@ -28,8 +28,15 @@ pub mod setup;
 pub mod sources;
 pub mod spec;
 pub mod spec_file;
+mod successor;
 mod timing;
 pub mod units;
+
+/// For this crate's binary. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::successor::{init_successor, preset_of};
+}
 
 pub use contracts::Kind;
 pub use deployment::Deployment;

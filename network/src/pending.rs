@@ -3,21 +3,24 @@
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolCall;
+use ditto_core::internal::{describe_slasher, noticed};
+use ditto_core::onchain_config::Announcement;
 use ditto_protocol::clock::SlotSchedule;
 use serde::Serialize;
+use tokio::runtime::Handle;
 
 use crate::bindings::{
     AttestationCenter, AvsGovernance, ChallengeManager, DISTANT_SLOT, DittoValidatorModule, InternalTaskHandler, OBLS,
-    OPTIONAL_FAULTS, Ownable, ProtocolFees, Rewards,
+    OPTIONAL_FAULTS, Ownable, ProtocolFees, Rewards, Slasher,
 };
 use crate::contracts::{Contract, Kind};
 use crate::deployment::Deployment;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::planner::{Planner, bisect};
 use crate::units::{DAY, ether};
-use crate::{govern, logs};
+use crate::{decode, govern, logs};
 
 /// A proposal lapses this long after it became due.
 pub(crate) const LAPSE: u64 = 7 * DAY;
@@ -55,7 +58,9 @@ impl Pending {
     /// Plans the second call, if it is due.
     pub fn apply(&self, planner: &mut Planner) -> Result<()> {
         let Some(call) = self.apply.clone().filter(|_| self.due) else { return Ok(()) };
-        planner.call_encoded(None, &format!("apply {}", self.name), self.contract, call)
+        // The owner repeats an announced call.
+        let sender = if self.contract.kind == Kind::Avs { Some(planner.owner(self.contract)?) } else { None };
+        planner.call_encoded(sender, &format!("apply {}", self.name), self.contract, call)
     }
 
     pub fn withdraw(&self, planner: &mut Planner, deployment: &Deployment) -> Result<()> {
@@ -79,15 +84,14 @@ pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Pendin
         scan.ownership()?;
         match contract.kind {
             Kind::Obls | Kind::L1Obls => scan.sets()?,
-            Kind::Center => scan.task_definitions().map(|()| scan.scheduled_rules())?,
+            Kind::Center => scan.task_definitions().and_then(|()| scan.announcement())?,
             Kind::Module => scan.hook()?,
-            Kind::Fees => scan.terms()?,
+            Kind::Fees => scan.terms().and_then(|()| scan.vault_fees())?,
             Kind::Handler => scan.handler()?,
             Kind::Rewards => scan.rewards()?,
             Kind::Challenges => scan.challenges()?,
-            Kind::Avs => scan.delayed("slasher", AvsGovernance::slasherCall {}, |slasher_| {
-                AvsGovernance::proposeSlasherCall { slasher_ }
-            })?,
+            Kind::Avs => scan.slasher().and_then(|()| scan.announced_calls())?,
+            Kind::Slasher => scan.targets()?,
             _ => {}
         }
         all.extend(
@@ -190,7 +194,17 @@ impl Scan<'_> {
         Ok(())
     }
 
-    fn scheduled_rules(&mut self) {
+    fn announcement(&mut self) -> Result<()> {
+        let remote = self.planner.fork(self.contract.chain)?.remote();
+        let (rpc, block, center) = (&remote.rpc, remote.head.hash, self.contract.address);
+        let changes = Handle::current().block_on(async {
+            let announcement =
+                Announcement::at(rpc, center, block).await.map_err(|error| Error::invalid("announcement", error))?;
+            Ok::<_, Error>(noticed(rpc, &announcement, block).await?)
+        })?;
+        for change in changes.into_iter().filter(|change| change.kind != "grace") {
+            self.found.push(self.change(change.kind, change.detail, change.from));
+        }
         for (slot, rules) in self.deployment.announced.iter().flat_map(|announced| &announced.changes) {
             let from = self.deployment.slots.start_seconds(*slot);
             if from > self.now {
@@ -199,6 +213,59 @@ impl Scan<'_> {
                 self.found.push(self.change(&format!("changes.{slot}"), detail, from));
             }
         }
+        Ok(())
+    }
+
+    fn slasher(&mut self) -> Result<()> {
+        let (next, delay) = self.planner.eventual(self.contract, &AvsGovernance::slasherCall {})?;
+        if delay > 0 {
+            let keep = AvsGovernance::proposeSlasherCall { slasher_: self.read(AvsGovernance::slasherCall {})? };
+            let remote = self.planner.fork(self.contract.chain)?.remote();
+            let detail = Handle::current().block_on(describe_slasher(&remote.rpc, next, remote.head.hash))?;
+            self.found.push(self.change("slasher", detail, self.now + delay).withdrawn_by(keep));
+        }
+        Ok(())
+    }
+
+    fn announced_calls(&mut self) -> Result<()> {
+        let events = self.recent::<AvsGovernance::CallAnnounced>(OLDEST_PROPOSAL)?;
+        let calls: BTreeMap<_, _> = events.into_iter().map(|event| (keccak256(&event.data), event.data)).collect();
+        for (hash, data) in calls {
+            let from: u64 = self.read(AvsGovernance::announcedFromCall { hash })?.saturating_to();
+            if from != 0 && from + LAPSE > self.now {
+                let change =
+                    self.change(&format!("call.{}", &hash.to_string()[2..10]), decode::call(Kind::Avs, &data), from);
+                let change = Pending { apply: Some(data.into()), lapses: Some(from + LAPSE), ..change };
+                self.found.push(change.withdrawn_by(AvsGovernance::withdrawCallCall { hash }));
+            }
+        }
+        Ok(())
+    }
+
+    fn targets(&mut self) -> Result<()> {
+        for (index, target) in
+            self.planner.try_read(self.contract, Slasher::targetsCall {})?.into_iter().flatten().enumerate()
+        {
+            let from = self.planner.try_read(self.contract, Slasher::targetFromCall { index: U256::from(index) })?;
+            if let Some(from) = from.map(|from| from.saturating_to()).filter(|from| *from > self.now) {
+                self.found.push(self.change(&format!("target.{index}"), format!("{target:?}"), from));
+            }
+        }
+        Ok(())
+    }
+
+    /// The fees of vaults that run without the DittoEntryPoint.
+    fn vault_fees(&mut self) -> Result<()> {
+        self.fee("automation_fee", &ProtocolFees::getAutomationFeesAndTreasuryCall {})?;
+        self.fee("instant_fee", &ProtocolFees::getInstantFeesAndTreasuryCall {})
+    }
+
+    fn fee<C: SolCall<Return: PartialEq + Debug>>(&mut self, name: &str, getter: &C) -> Result<()> {
+        let (value, delay) = self.planner.eventual(self.contract, getter)?;
+        if delay > 0 {
+            self.found.push(self.change(name, format!("{value:?}"), self.now + delay));
+        }
+        Ok(())
     }
 
     fn hook(&mut self) -> Result<()> {
@@ -228,7 +295,7 @@ impl Scan<'_> {
         if !rescue.rescue.is_zero() {
             self.found.push(self.change(
                 "rescue",
-                format!("{}; only a quorum can refuse it", rescue.rescue),
+                format!("{}; operators void it with a new set", rescue.rescue),
                 rescue.from,
             ));
         }

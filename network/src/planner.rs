@@ -4,11 +4,12 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolCall;
 use ditto_tx::sender::Payer;
 use revm::context::result::ExecutionResult;
 
+use crate::bindings::AvsGovernance::announcedFromCall;
 use crate::bindings::Ownable;
 use crate::contracts::Contract;
 use crate::decode;
@@ -173,6 +174,28 @@ impl Planner {
             return Ok(());
         }
         self.call_as(Some(sender), &format!("set `{key}`"), contract, setter)
+    }
+
+    /// Plans a call that AvsGovernance only announces at first. Returns whether it has taken effect.
+    pub(crate) fn set_announced(&mut self, what: &str, avs: Contract, call: impl SolCall) -> Result<bool> {
+        let question = announcedFromCall { hash: keccak256(call.abi_encode()) };
+        let now = self.head(avs.chain)?.timestamp;
+        let from = |planner: &mut Self| {
+            Ok::<u64, Error>(planner.try_read(avs, question.clone())?.unwrap_or_default().saturating_to())
+        };
+        if from(self)? <= now {
+            self.call(what, avs, call)?;
+            let delay = from(self)?.saturating_sub(now);
+            self.delay_last(delay);
+        }
+        let from = from(self)?;
+        if from != 0 {
+            self.note(format!(
+                "to {what}, repeat this command or run `pending --apply` in the week after {}",
+                date(from)
+            ));
+        }
+        Ok(from == 0)
     }
 
     /// Plans a setter that may take effect later, unless the getter has the wanted value or is going to have it.

@@ -30,6 +30,8 @@ tables! {
         pub p2p: P2p,
         #[serde(default, skip_serializing_if = "Changes::is_empty")]
         pub changes: Changes,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub predecessor: Option<Predecessor>,
         pub sets: Sets,
         pub task_definitions: BTreeMap<u16, TaskDefinition>,
         pub gas_terms: Option<GasTerms>,
@@ -38,6 +40,12 @@ tables! {
         pub rewards: Option<Rewards>,
         pub challenges: Option<Challenges>,
         pub stakers: Option<Stakers>,
+    }
+
+    /// The network whose registry and executions this one continues.
+    pub struct Predecessor {
+        pub attestation_center: Address,
+        pub registry: Address,
     }
 
     pub struct Chain {
@@ -158,6 +166,9 @@ impl Spec {
     #[must_use]
     pub fn layout(&self) -> Layout {
         let l1_chain = self.stake.as_ref().map(|stake| stake.chain);
-        Layout::new(self.founder, &self.network.name, self.network.target_chain, l1_chain)
+        let layout = Layout::new(self.founder, &self.network.name, self.network.target_chain, l1_chain);
+        self.predecessor
+            .as_ref()
+            .map_or(layout, |predecessor| layout.around(crate::contracts::Kind::Registry, predecessor.registry))
     }
 }

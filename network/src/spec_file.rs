@@ -5,11 +5,14 @@ use std::path::Path;
 use alloy::primitives::Address;
 use ditto_core::config::Layers;
 use ditto_core::config::presets::Preset;
+use ditto_core::internal::{NOTICE_SECONDS, needs_notice};
 use ditto_core::onchain_config::{NOTICE_SLOTS, change_settings};
 use ditto_protocol::network::Change;
 use serde_json::Value;
 
 use crate::announcement;
+use crate::bindings::OBLS;
+use crate::contracts::Kind;
 use crate::error::{Error, Result, require};
 use crate::planner::Planner;
 use crate::spec::Spec;
@@ -45,7 +48,7 @@ pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
     Ok(text)
 }
 
-fn template(founding: &Founding, first_block: u64, genesis: u64) -> String {
+pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> String {
     let preset = founding.preset;
     let minimum_tip = preset.submission.iter().find(|(key, _)| *key == "min_priority_fee_wei");
     let tip = 2 * minimum_tip.map_or(GWEI, |(_, wei)| *wei);
@@ -199,12 +202,6 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
         "--after",
         "nodes need {NOTICE_SLOTS} slots of notice, {least} seconds; add the time until `apply` is mined"
     );
-    let time = planner.head(spec.network.target_chain)?.timestamp + u64::from(notice);
-    let mut slot = slots.slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default() + 1;
-    // TOML allows each table once.
-    while spec.changes.contains_key(&slot) {
-        slot += 1;
-    }
     let mut layers = Layers::new();
     let full_key = |key: &str| match key.trim_start_matches("network.") {
         "pin_lag_seconds" => format!("chains.{}.pin_lag_seconds", spec.network.target_chain),
@@ -212,7 +209,18 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     };
     layers.overrides(&rules.iter().map(|(key, value)| (full_key(key), value.clone())).collect::<Vec<_>>())?;
     rules.iter().try_for_each(|(key, value)| check_checksums(key, &value.as_str().into()))?;
-    let change = change_settings(&layers.load::<Change>()?.value).join("\n");
+    let (change, rules) = (layers.load::<Change>()?.value, announcement::render(&spec)?.1.network);
+    let time = planner.head(spec.network.target_chain)?.timestamp + u64::from(notice);
+    let slot_after = |time: u64| slots.slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default() + 1;
+    let waits =
+        planner.try_read(spec.layout().contract(Kind::Obls), OBLS::settleSecondsCall {})?.unwrap_or_default() != 0;
+    let mut slot =
+        slot_after(time + if waits && needs_notice(&rules, slot_after(time), &change) { NOTICE_SECONDS } else { 0 });
+    // TOML allows each table once.
+    while spec.changes.contains_key(&slot) {
+        slot += 1;
+    }
+    let change = change_settings(&change).join("\n");
     let start = slots.start_seconds(slot);
     let text = format!(
         "{}\n\n# From {}. Keep it afterwards.\n[changes.{slot}]\n{change}\n",

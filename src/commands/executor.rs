@@ -183,7 +183,8 @@ pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactiv
             tokio::spawn(stop.clone().run_until_cancelled_owned(remote.clone().monitor(&readiness)));
         }
         let alone = readiness.check("alone");
-        let neighbour = neighbour::watch_for(&shared_secret(&signer).await, stop.clone()).await;
+        let neighbour =
+            neighbour::watch_in(&shared_secret(&signer).await, (target.chain, target.entry_point), stop.clone()).await;
         tokio::spawn(report_doppelganger(neighbour, alone.clone(), stop.clone()));
         let directory = settings.state_dir.map(|directory| directory.join("executor"));
         let checks = (readiness.check("executor"), alone);

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::Address;
-use ditto_chain::{ChainConfig, RpcUrl};
+use alloy::primitives::{Address, B256};
+use ditto_chain::{ChainConfig, Rpc, RpcError, RpcUrl};
 use ditto_protocol::clock::SlotSchedule;
 use serde::{Deserialize, Serialize};
 
@@ -34,9 +34,21 @@ pub struct StakeConfig {
     /// transaction, and gets the bounty.
     #[serde(default)]
     pub challenge: bool,
+    /// Whether `governance` comes from the announcement. Then it must have a release's code.
+    #[serde(skip)]
+    pub is_announced: bool,
 }
 
 impl StakeConfig {
+    /// Refuses an announced AvsGovernance that has no release's code.
+    pub(crate) async fn check_announced(l1: &Rpc, governance: Address, block: B256) -> Result<(), RpcError> {
+        let cause = format!(
+            "the announced AvsGovernance {governance} has no release's code; to trust it, set `stake.governance`"
+        );
+        let code = ditto_chain::internal::released(l1, "AvsGovernance", governance, block).await?;
+        code.map(drop).ok_or(RpcError::Shape { chain: l1.chain(), cause })
+    }
+
     fn ethereum() -> u64 {
         1
     }

@@ -96,6 +96,9 @@ impl L1 {
         })?;
         let rpc = Arc::new(Rpc::new(chain, &endpoints)?);
         rpc.check_chain_ids().await.context("`stake.rpc`")?;
+        if config.stake.as_ref().is_none_or(|stake| stake.is_announced) {
+            crate::config::StakeConfig::check_announced(&rpc, governance, Block::latest(&rpc).await?.hash).await?;
+        }
         let obls = announced.l1_obls.filter(|_| announced.avs_governance == Some(governance));
         Self::find(rpc, governance, obls).await.map(Some)
     }

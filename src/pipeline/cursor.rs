@@ -50,6 +50,12 @@ impl Cursor {
         Self(positions.into_iter().collect())
     }
 
+    /// This cursor, but nowhere behind another.
+    pub(crate) fn not_before(mut self, other: &Self) -> Self {
+        self.0.iter_mut().for_each(|(chain, position)| *position = other.on(*chain).unwrap_or_default().max(*position));
+        self
+    }
+
     pub(crate) fn on(&self, chain_id: u64) -> Option<Position> {
         self.0.iter().find(|(chain, _)| *chain == chain_id).map(|(_, position)| *position)
     }

@@ -100,6 +100,14 @@ impl SlotContext {
         seed(self.slot, workflow, self.pins_hash)
     }
 
+    /// The `pins` of this slot's proposals.
+    pub(crate) fn signed_pins(&self, target_chain: u64) -> B256 {
+        match self.edition.rules().checked_pins {
+            true => ditto_protocol::internal::checked_pins(&self.pins, self.pins_hash, target_chain),
+            false => self.pins_hash,
+        }
+    }
+
     /// Whose turns and allowances a workflow uses: its account's, until its paymaster has consented.
     pub(crate) fn payer(&self, workflow: &Workflow) -> Payer {
         match workflow.payer(self.edition) {

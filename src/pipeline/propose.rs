@@ -233,7 +233,7 @@ impl Propose {
             taskDefinitionId: self.network.task_definition,
             performer: self.signer.address(),
             aggregator: self.network.at(context.slot).aggregator,
-            pins: context.pins_hash,
+            pins: context.signed_pins(self.network.target_chain),
             tasks: hash_batches(&batch_hashes),
             targetChainId: U256::from(self.domain.chain_id),
         };

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Runs today's binaries on contracts of release eb6ccadc: `deployment.py BIN_DIR`.
+"""Runs today's binaries on a release's contracts: `deployment.py BIN_DIR [RELEASE]`, by default eb6ccadc.
 
 Two operators and an aggregator make a workflow's three payments, across a restart without their index. An executor runs a vault.
+Then the account moves to a successor of that network, as in docs/upgrading.md, while its workflows run.
 """
 
 import json
@@ -16,10 +17,17 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 FOUNDRY = ROOT / "node_modules/@foundry-rs"
-CODE = json.loads((ROOT / "tests/released/eb6ccadc/bytecode.json").read_text())
+RELEASE = sys.argv[2] if len(sys.argv) > 2 else "eb6ccadc"
+# A later release's file has only the contracts that matter here.
+CODE = {
+    name: code
+    for release in ("eb6ccadc", RELEASE)
+    for name, code in json.loads((ROOT / f"tests/released/{release}/bytecode.json").read_text()).items()
+}
 CREATE2 = json.loads((ROOT / "abi/EntryPoint.json").read_text())["create2"]
 ENTRY_POINT = CREATE2["address"]
-ZERO, GOVERNANCE, PAYEE = ("0x" + byte * 20 for byte in ("00", "60", "77"))
+ZERO, GOVERNANCE, PAYEE, EMPLOYEE, CUSTOMER = ("0x" + byte * 20 for byte in ("00", "60", "77", "78", "79"))
+SALARIES = 8
 SLOT_SECONDS = 2
 PATIENCE_SECONDS = 180
 
@@ -60,7 +68,7 @@ class Network:
             assert time.monotonic() < end, f"timed out: {what}"
             assert all(process.poll() is None for process in self.processes.values()), f"a process exited before: {what}"
             time.sleep(0.5)
-        print(f"ok      eb6ccadc {what}", flush=True)
+        print(f"ok      {RELEASE} {what}", flush=True)
 
     def cast(self, *arguments: object) -> str:
         return self.run(FOUNDRY / "cast-linux-amd64/bin/cast", *arguments)
@@ -170,8 +178,8 @@ def register(net: Network, name: str, obls: str, entry_point: str) -> None:
     net.run("ditto-operator", "set-signer", "--contract-addr", entry_point, "--address", signer, *sending)
 
 
-def publish(net: Network) -> str:
-    """Publishes three transfers of one token unit, with the default limits. Returns the token."""
+def publish(net: Network) -> tuple[str, str]:
+    """Publishes three transfers of one token unit, with the default limits. Returns the token and the account."""
     factory = net.deploy("DittoAccountFactory", "address", ENTRY_POINT)
     net.key("owner.key")
     signing = ("--key", "owner.key", "--json")
@@ -196,7 +204,72 @@ def publish(net: Network) -> str:
         {heading}{chains}
     """)
     assert json.loads(net.run("ditto-operator", "workflow", "publish", "pay", *signing))["permits"]["limited_by_chain"]
-    return token
+    return token, account
+
+
+def publish_more(net: Network, token: str) -> None:
+    """Publishes a salary with a count, and a refund of one token unit for each event."""
+    text = (net.directory / "pay/workflow.toml").read_text()
+    salary = text.replace('"pay"', '"salary"').replace("count = 3", f"count = {SALARIES}").replace(PAYEE, EMPLOYEE)
+    signature = "Transfer(address indexed from, address indexed to, uint256 value)"
+    event = f'event = {{ signature = "{signature}", contractAddress = "{token}", chainId = 31337, filter.to = "{GOVERNANCE}" }}'
+    lines = text.replace('"pay"', '"refund"').replace("every = 2", event).splitlines()
+    refund = "\n".join(line for line in lines if not line.strip().startswith(("count", "steps")))
+    script = f"""
+        import {{ encodeFunctionData, parseAbi }} from "viem";
+        const abi = parseAbi(["function transfer(address, uint256)"]);
+        const data = (count: number) => encodeFunctionData({{ abi, args: ["{CUSTOMER}", BigInt(count)] }});
+        export default {{ run: ({{ events }}) => [{{ to: "{token}", data: data(events.length) }}] }};
+    """
+    for name, manifest in (("salary", salary), ("refund", refund)):
+        (net.directory / name).mkdir()
+        (net.directory / name / "workflow.toml").write_text(manifest)
+        if name == "refund":
+            (net.directory / name / "workflow.ts").write_text(script)
+        net.run("ditto-operator", "workflow", "publish", name, "--key", "owner.key", "--yes")
+
+
+def found_successor(net: Network, operators: tuple[str, ...]) -> None:
+    """Starts a second network beside the first, with the same operators' keys. Later commands go to it."""
+    bootstrap, old = free_port(), net.variables.pop("DITTO_CONTRACT_ADDR")
+    keys = ("--founder", net.key("founder.key"), "--aggregator", net.key("next.submitter"))
+    net.run("ditto-network", "init", "--succeeds", old, "--name", "next", "--bootstrap", f"/ip4/127.0.0.1/tcp/{bootstrap}", *keys)
+    file = net.directory / "network.toml"
+    file.write_text(file.read_text().partition("# The DittoEntryPoint")[0])
+    sending = ("--key", "founder.key", "--yes")
+    net.run("ditto-network", "apply", *sending)
+    net.variables["DITTO_CONTRACT_ADDR"] = net.run("ditto-network", "address")
+    for name in operators:
+        net.configure(f"next.{name}", free_port(), f'keys.signer.file = "{name}.signer"\nkeys.consensus.file = "{name}.consensus"')
+        config = ("--config", f"next.{name}.toml")
+        net.run("ditto-operator", "register", *config, "--keystore", f"{name}.controller", "--send", "--yes")
+        net.run("ditto-operator", "journal", *config, "init")
+    net.run("ditto-network", "power", *(f"{net.key(f'{name}.controller')}=100" for name in operators), *sending)
+    net.run("ditto-network", "check")
+    net.configure("next.aggregator", bootstrap, 'keys.submitter.file = "next.submitter"')
+    net.start("next.aggregator", "ditto-aggregator", "run", "--config", "next.aggregator.toml")
+    for name in operators:
+        net.start(f"next.{name}", "ditto-operator", "run", "--config", f"next.{name}.toml")
+
+
+def move(net: Network, operators: tuple[str, ...], token: str, account: str) -> None:
+    def paid(payee: str) -> int:
+        return int(net.cast("call", token, "balanceOf(address)(uint256)", payee))
+
+    def emit() -> None:
+        net.send(token, "mint(address,uint256)", GOVERNANCE, 1)
+
+    found_successor(net, operators)
+    publish_more(net, token)
+    emit()
+    net.wait_for("it runs beside its successor", lambda: paid(CUSTOMER) == 1 and paid(EMPLOYEE) > 0)
+    emit()
+    net.run("ditto-operator", "workflow", "account", "prepare", "--account", account, "--key", "owner.key", "--yes")
+    assert paid(EMPLOYEE) < SALARIES, "the salaries ended before the move"
+    emit()
+    net.wait_for("its workflows continue in the successor", lambda: paid(CUSTOMER) >= 3 and paid(EMPLOYEE) >= SALARIES)
+    time.sleep(6 * SLOT_SECONDS)
+    assert [paid(payee) for payee in (PAYEE, EMPLOYEE, CUSTOMER)] == [3, SALARIES, 3], "a run was repeated"
 
 
 def serve(net: Network) -> None:
@@ -207,7 +280,7 @@ def serve(net: Network) -> None:
     for name in operators:
         register(net, name, obls, entry_point)
     net.send(obls, "commitSet()")
-    token = publish(net)
+    token, account = publish(net)
     net.cast("rpc", "evm_setIntervalMining", 1)
     net.start("aggregator", "ditto-aggregator", "run", "--config", "aggregator.toml")
     for name in operators:
@@ -225,6 +298,8 @@ def serve(net: Network) -> None:
     net.wait_for("a vault runs", lambda: net.cast("balance", PAYEE) == "5")
     time.sleep(4 * SLOT_SECONDS)
     assert paid() == 3, "more payments than `count`"
+    assert "an earlier release's" in net.run("ditto-operator", "workflow", "status", 1)
+    move(net, operators, token, account)
     print(net.run("ditto-operator", "workflow", "status", 1))
     net.run("ditto-operator", "workflow", "cancel", 1, "--key", "owner.key", "--yes")
 

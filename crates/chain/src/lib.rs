@@ -34,6 +34,7 @@ mod mock_transport;
 mod outcomes;
 mod priority_queues;
 mod refused;
+mod released_code;
 mod request;
 mod rpc;
 mod rules;
@@ -65,6 +66,12 @@ pub use sets::{SetError, SetReader, TakesOver};
 pub use stall::Stall;
 pub use storage_price::StoragePrice;
 pub use url::{RpcUrl, list as urls};
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::released_code::released;
+}
 
 // Released names.
 #[doc(hidden)]

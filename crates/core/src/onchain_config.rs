@@ -3,12 +3,16 @@
 //!
 //! The AttestationCenter itself uses the other contracts' addresses, the genesis time and the slots' length, so
 //! these are certain. Its governance announced the rest there: the network's name, its aggregator, the registry,
-//! rules that differ from the defaults, and the bootstrap addresses.
+//! rules that differ from the defaults, and the bootstrap addresses. Governance is not trusted with these: a registry
+//! must have a release's code, and some values apply only after a [notice](guarded).
 
 mod extensions;
 mod flags;
 mod follow;
+pub(crate) mod guarded;
 mod last_good;
+mod notice;
+pub(crate) mod pending;
 mod validation;
 
 use alloy::primitives::{Address, B256, U64};
@@ -20,13 +24,19 @@ use self::extensions::Extensions;
 pub use self::extensions::{Addresses, change_settings, extension_lines};
 pub use self::flags::{ContractFlags, parse_with_contract};
 pub use self::follow::Follower;
+use self::guarded::{Rules, is_guarded};
+use self::notice::{NODE_SEARCH, Notice, QUICK_SEARCH};
 pub use self::validation::{Announced, NOTICE_SLOTS, check_rules, validate};
 use crate::config::{ConfigError, Difference, Layers};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::internal::released;
 use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
-use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::network::{Later, NetworkConfig};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::{Changes, Later, NetworkConfig};
+
+const NO_HISTORY: &str = "the announcement is less than seven days old, and the endpoint does not return the one before it, \
+                          whose fees and registry apply until then; use an endpoint that keeps older logs";
 
 /// Why a network's settings cannot be read from its contract.
 #[derive(Debug, thiserror::Error)]
@@ -58,11 +68,15 @@ pub struct Announcement {
     /// The target chain's EIP-155 id.
     pub chain: u64,
     contract: Address,
+    obls: Address,
     facts: Vec<(String, Value)>,
     schedule: SlotSchedule,
     /// The text in force; `None` if the stored one is broken, and no earlier one was found.
     text: Option<String>,
     broken: Option<String>,
+    notice: Option<Notice>,
+    /// The announced registry in force, if it does not have a release's code.
+    foreign_registry: Option<Address>,
 }
 
 #[derive(Deserialize)]
@@ -76,6 +90,10 @@ impl Announcement {
     /// # Errors
     /// Names the flag to correct.
     pub async fn read(node: &RpcUrl, contract: Address) -> Result<Self, AnnouncementError> {
+        Self::latest(node, contract, NODE_SEARCH).await
+    }
+
+    async fn latest(node: &RpcUrl, contract: Address, requests: usize) -> Result<Self, AnnouncementError> {
         let table = ChainConfig::new(vec![node.clone()]);
         let client = |chain| {
             Rpc::new(chain, &table).map_err(|error| match error {
@@ -90,7 +108,7 @@ impl Announcement {
         let latest = Request::new("eth_getBlockByNumber", &json!(["latest", false]));
         let rpc = client(chain)?;
         let Block { hash } = rpc.ask_for(latest).await.map_err(unanswered)?;
-        Self::at(&rpc, contract, hash).await
+        Self::stored(&rpc, contract, hash).await?.in_force(&rpc, hash, requests).await.map_err(unanswered)
     }
 
     /// Reads the announcement at a block. The last good text replaces a broken one.
@@ -98,7 +116,21 @@ impl Announcement {
     /// # Errors
     /// When the endpoint does not answer, or the address has another contract.
     pub async fn at(rpc: &Rpc, contract: Address, block: B256) -> Result<Self, AnnouncementError> {
-        Self::stored(rpc, contract, block).await?.or_last_good(rpc, block).await.map_err(unanswered)
+        Self::stored(rpc, contract, block).await?.in_force(rpc, block, QUICK_SEARCH).await.map_err(unanswered)
+    }
+
+    /// Adds what follows from earlier texts, with at most `requests` requests for each, and checks the registry's code.
+    async fn in_force(self, rpc: &Rpc, block: B256, requests: usize) -> Result<Self, RpcError> {
+        let mut announcement = self.or_last_good(rpc, block).await?;
+        let notice = announcement.find_notice(rpc, block, requests).await?;
+        // Only a node needs the earlier text to be safe.
+        announcement.notice = notice.filter(|notice| notice.settled.is_some() || requests == NODE_SEARCH);
+        let registry = announcement.announced().ok().and_then(|layers| layers.address(&announcement.registry_key()));
+        if let Some(registry) = registry {
+            let is_foreign = released(rpc, "WorkflowRegistry", registry, block).await?.is_none();
+            announcement.foreign_registry = is_foreign.then_some(registry);
+        }
+        Ok(announcement)
     }
 
     /// Reads the contract's state without checking the text.
@@ -126,7 +158,8 @@ impl Announcement {
             (of_chain("entry_point"), json!(entry_point)),
         ];
         let schedule = SlotSchedule { genesis_seconds: genesis, slot_seconds: slot_seconds.into() };
-        Ok(Self { chain, contract, facts, schedule, text: Some(text), broken: None })
+        let (text, broken, notice, foreign_registry) = (Some(text), None, None, None);
+        Ok(Self { chain, contract, obls, facts, schedule, text, broken, notice, foreign_registry })
     }
 
     /// The text in force.
@@ -146,21 +179,78 @@ impl Announcement {
         self.broken.as_deref()
     }
 
+    /// The announced addresses. Those on L1 change only after the notice.
     #[must_use]
     pub fn addresses(&self) -> Addresses {
-        self.extensions().addresses
+        let Addresses { l1_chain, avs_governance, l1_obls, .. } = self.extensions(self.guarded_text()).addresses;
+        Addresses { l1_chain, avs_governance, l1_obls, ..self.extensions(self.text()).addresses }
     }
 
-    fn extensions(&self) -> Extensions {
-        // The text in force has been parsed before.
-        Extensions::read(self.contract, self.text()).unwrap_or_default()
+    fn extensions(&self, text: &str) -> Extensions {
+        // These texts have been parsed before.
+        Extensions::read(self.contract, text).unwrap_or_default()
+    }
+
+    fn settled(&self) -> Option<&str> {
+        self.notice.as_ref()?.settled.as_deref()
+    }
+
+    /// The text whose guarded values apply. The first one needs no notice.
+    fn guarded_text(&self) -> &str {
+        self.settled().filter(|text| !text.is_empty()).unwrap_or(self.text())
+    }
+
+    fn lacks_history(&self) -> bool {
+        self.notice.is_some() && self.settled().is_none()
+    }
+
+    fn registry_key(&self) -> String {
+        format!("chains.{}.contracts.registry", self.chain)
+    }
+
+    fn slot_at(&self, seconds: u64) -> Slot {
+        self.schedule.slot_at_ms(seconds.saturating_mul(1_000)).unwrap_or_default()
+    }
+
+    /// The announced values that apply.
+    fn announced(&self) -> Result<Layers, ConfigError> {
+        let (mut layers, mut current, mut settled) = (Layers::new(), Layers::new(), Layers::new());
+        // An edition that has begun stays.
+        for (edition, from) in (2..).zip(self.notice.iter().flat_map(|notice| notice.editions)) {
+            from.iter().try_for_each(|from| {
+                layers.suggest(self.contract, &format!("network.edition_{edition}_from"), json!(from))
+            })?;
+        }
+        current.announced(self.contract, self.text())?;
+        // A chain that is new to the network has no earlier lag.
+        let is_replaced = |key: &str| is_guarded(key, self.chain) && !key.ends_with(".pin_lag_seconds");
+        current.drop_announced(is_replaced);
+        settled.announced(self.contract, self.guarded_text())?.drop_announced(|key| !is_guarded(key, self.chain));
+        layers.suggest_all(self.contract, &settled)?.suggest_all(self.contract, &current)?;
+        layers.drop_announced(|key| self.foreign_registry.is_some() && key == self.registry_key());
+        Ok(layers)
+    }
+
+    /// The editions and changes for a node with these rules.
+    fn rules_for(&self, network: &NetworkConfig) -> Result<(Later, Changes), ConfigError> {
+        let (applied, changes) = (self.announced()?, self.extensions(self.text()).changes);
+        let Some(notice) = &self.notice else { return Ok((applied.later(), changes)) };
+        let mut current = Layers::new();
+        current.announced(self.contract, self.text())?;
+        let Later { edition_2_pre_verification_gas, edition_2_priority_fee_wei, .. } = current.later();
+        let later = Later { edition_2_pre_verification_gas, edition_2_priority_fee_wei, ..applied.later() };
+        // Without an earlier text, the node's own rules are the limit.
+        let is_known = self.settled().is_some_and(|text| !text.is_empty());
+        let own = Later { edition_2_pre_verification_gas: None, edition_2_priority_fee_wei: None, ..later };
+        let old = self.extensions(self.settled().unwrap_or_default()).changes;
+        let settled = Rules::new(network, if is_known { applied.later() } else { own }, old);
+        Ok((later, Rules::new(network, later, changes).within(&settled, self.slot_at(notice.ends) + 1)))
     }
 
     /// Makes the announced editions and changes apply to all clones of `network`. Without a good text, they keep what
     /// they have.
     pub fn adopt(&self, network: &NetworkConfig) {
-        let (Some(_), Ok(later)) = (&self.text, self.later()) else { return };
-        let changes = self.extensions().changes;
+        let (Some(_), Ok((later, changes))) = (&self.text, self.rules_for(network)) else { return };
         let lines = extension_lines(&Addresses::default(), &changes);
         if network.adopted.replace(later) {
             tracing::info!(rules = %json!(later), "adopted the announced rules of the network");
@@ -173,7 +263,7 @@ impl Announcement {
     /// The network's settings without any other source.
     fn layers(&self) -> Result<Layers, ConfigError> {
         let mut layers = Layers::new();
-        layers.certain(self.contract, self.facts.iter().cloned())?.announced(self.contract, self.text())?;
+        layers.certain(self.contract, self.facts.iter().cloned())?.suggest_all(self.contract, &self.announced()?)?;
         Ok(layers)
     }
 
@@ -217,8 +307,20 @@ impl Announcement {
     /// When the announcement is not a valid configuration, or contains a node-specific value.
     pub fn lay(&self, layers: &mut Layers) -> Result<(), ConfigError> {
         let broken = || ConfigError::Announcement(self.broken.clone().unwrap_or_default());
-        let text = self.text.as_ref().ok_or_else(broken)?;
-        layers.certain(self.contract, self.facts.iter().cloned())?.announced(self.contract, text)?;
+        self.text.as_ref().ok_or_else(broken)?;
+        if !layers.has(&self.registry_key()) {
+            if let Some(registry) = self.foreign_registry {
+                return Err(ConfigError::Announcement(format!(
+                    "the announced registry {registry} does not have the code of any release, so it could publish workflows \
+                     for other people's accounts. Ask governance; to trust it anyway, set `{}`",
+                    self.registry_key()
+                )));
+            }
+            if self.lacks_history() {
+                return Err(ConfigError::Announcement(NO_HISTORY.to_owned()));
+            }
+        }
+        layers.certain(self.contract, self.facts.iter().cloned())?.suggest_all(self.contract, &self.announced()?)?;
         // An operator opts into following stake by giving L1's endpoints.
         if let Addresses { avs_governance: Some(governance), l1_chain: Some(chain), .. } = self.addresses()
             && layers.has("stake")
@@ -298,7 +400,18 @@ mod tests {
         ];
         let text = "[network]\nname = 'ditto'\nfallback_delay_ms = 750\n[p2p]\nbootstrap = ['/ip4/192.0.2.1/tcp/1']\n";
         let schedule = SlotSchedule { genesis_seconds: 1_700_000_000, slot_seconds: 2 };
-        Announcement { chain: 31_337, contract: CENTER, facts, schedule, text: Some(text.to_owned()), broken: None }
+        let (text, broken, notice, foreign_registry) = (Some(text.to_owned()), None, None, None);
+        Announcement {
+            chain: 31_337,
+            contract: CENTER,
+            obls: OBLS,
+            facts,
+            schedule,
+            text,
+            broken,
+            notice,
+            foreign_registry,
+        }
     }
 
     fn network(more: Value) -> NetworkConfig {

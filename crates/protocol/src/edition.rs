@@ -13,7 +13,7 @@ pub enum Edition {
     Two,
     /// An edit keeps the runs that are owed, and a script can discard events.
     Three,
-    /// Operations record a cursor in their workflow's events.
+    /// Operations record a cursor in their workflow's events, and the contract checks a proposal's pin.
     Four,
 }
 
@@ -63,6 +63,10 @@ pub struct Rules {
     pub staggered_retries: bool,
     /// A run gets the events after its version's start and after the cursor that the last success recorded.
     pub cursors: bool,
+    /// A proposal names the target chain's pin, which the AttestationCenter checks.
+    pub checked_pins: bool,
+    /// A workflow's triggers can wait for finality.
+    pub finality: bool,
 }
 
 impl Edition {
@@ -74,7 +78,7 @@ impl Edition {
     /// The rules of this edition.
     #[must_use]
     pub fn rules(self) -> Rules {
-        let (second, third) = (self >= Self::Two, self >= Self::Three);
+        let (second, third, fourth) = (self >= Self::Two, self >= Self::Three, self >= Self::Four);
         Rules {
             one_in_flight: second,
             empty_run_is_final: second,
@@ -96,7 +100,9 @@ impl Edition {
             feeds: third,
             fair_order: third,
             staggered_retries: third,
-            cursors: self >= Self::Four,
+            cursors: fourth,
+            checked_pins: fourth,
+            finality: fourth,
         }
     }
 }

@@ -46,11 +46,18 @@ pub mod paymaster;
 pub mod proposal;
 pub mod quorum;
 mod signers;
+mod target_pin;
 pub mod task;
 pub mod terms;
 pub mod userop;
 pub mod verdict;
 pub mod wire;
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::target_pin::checked_pins;
+}
 
 /// The types of addresses, hashes and numbers.
 pub use alloy_core::primitives;

@@ -12,6 +12,7 @@ use crate::consent::{Proposal, SigningDomain};
 use crate::edition::Edition;
 use crate::signers::has_signed;
 pub use crate::signers::recover;
+use crate::target_pin::checked_pins;
 use crate::task::{Task, TaskHashes};
 
 /// Most tasks in a batch: the AttestationCenter keeps one bit per task in one word.
@@ -136,7 +137,9 @@ impl ProposedBatch {
     /// Whether nodes of this edition can decode it. They would penalise a peer that forwards another batch.
     #[must_use]
     pub fn is_known_in(&self, edition: Edition) -> bool {
-        edition.rules().feeds || self.tasks.iter().all(|task| task.inputs.is_empty())
+        let rules = edition.rules();
+        (rules.feeds || self.tasks.iter().all(|task| task.inputs.is_empty()))
+            && (rules.checked_pins || self.proposal.pins == hash_pins(&self.pins))
     }
 
     /// Checks everything that needs no further knowledge: counts, hashes, chain and signature. Cheap checks come
@@ -167,7 +170,8 @@ impl ProposedBatch {
         if hash_batches(&self.batch_hashes) != self.proposal.tasks {
             return Err(Malformed::TasksHash);
         }
-        if hash_pins(&self.pins) != self.proposal.pins {
+        let pins = hash_pins(&self.pins);
+        if pins != self.proposal.pins && checked_pins(&self.pins, pins, domain.chain_id) != self.proposal.pins {
             return Err(Malformed::PinsHash);
         }
         let tasks: Vec<TaskHashes> = self.tasks.iter().map(|task| domain.hashes(task)).collect();

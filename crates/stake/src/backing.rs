@@ -2,20 +2,17 @@
 //!
 //! - Stake counts with the lower of its amounts in two consecutive blocks.
 //! - A waiting set that loses much of its stake is replaced before it takes effect.
-//! - An operator whose signer L1 does not know could propose twice for free. It joins no set, and is jailed in those
-//!   that have this signer.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Rpc, RpcError};
-use futures::future::try_join_all;
 
 use crate::plan::{members, set_of};
 use crate::reads::known;
 use crate::target::seats;
-use crate::{ChainState, L1Block, L1Signers, L1State, Message, Seat, follows, plan};
+use crate::{ChainState, L1Block, L1State, Message, Seat, follows, plan};
 
 /// A waiting set is replaced once it has lost one in this many of its power. A replacement waits anew and raises no
 /// power.
@@ -26,8 +23,6 @@ const LOSS_TO_REPLACE: u128 = 10;
 pub struct Backing<'a> {
     chain: &'a ChainState,
     valid_until: u64,
-    /// The members of the accepted sets, and of a waiting one.
-    sets: Vec<Vec<Seat>>,
     /// The members of a waiting set that a message can still replace.
     replaceable: Option<Vec<Seat>>,
 }
@@ -45,17 +40,9 @@ impl<'a> Backing<'a> {
         valid_until: u64,
     ) -> Result<Self, RpcError> {
         let counts_from = |id: u32| async move { target.call(obls, &OBLS::countsFromCall { setId: id }, block).await };
-        let (mut sets, mut replaceable) = (vec![chain.members.clone()], None);
-        let mut previous = chain.in_force.saturating_sub(1);
-        while previous > 0 && counts_from(previous).await? == u64::MAX {
-            previous -= 1;
-        }
-        if target.call(obls, &OBLS::isAcceptedCall { setId: previous }, block).await? {
-            sets.push(seats(target, obls, previous, block).await?);
-        }
+        let mut replaceable = None;
         if chain.waits {
             let id = chain.next_set.saturating_sub(1);
-            sets.push(seats(target, obls, id, block).await?);
             // Deployments without this function cannot replace a set either.
             let probe = OBLS::signerReleasedAtCall { controller: Address::ZERO, signer: Address::ZERO };
             // The contract refuses to replace a set that follows a withdrawn one.
@@ -64,24 +51,20 @@ impl<'a> Backing<'a> {
                 && counts_from(id).await? > valid_until
                 && known(target.call(obls, &probe, block).await)?.is_some()
             {
-                replaceable = sets.last().cloned();
+                replaceable = Some(seats(target, obls, id, block).await?);
             }
         }
-        Ok(Self { chain, valid_until, sets, replaceable })
+        Ok(Self { chain, valid_until, replaceable })
     }
 
-    /// The part of L1's state that gives power on this chain. Operators that are to be jailed appear as barred.
+    /// The part of L1's state that gives power on this chain.
     ///
     /// # Errors
     /// When L1 does not answer.
     pub async fn at_risk(&self, l1: &Rpc, governance: Address, state: &L1State) -> Result<L1State, RpcError> {
         let mut state = state.clone();
-        if let Some(signers) = L1Signers::find(l1, governance, state.block).await? {
-            let unknown = self.unknown_signers(&signers).await?;
-            self.exclude(&mut state, &unknown);
-        }
         // Reading stake is expensive, and matters only for a new set.
-        if !self.chain.waits && !follows(&state, self.chain) {
+        if !self.chain.waits && (!follows(&state, self.chain) || self.chain.rescue.is_some()) {
             let parent = L1Block::read(l1, state.block.number.saturating_sub(1)).await?;
             let before = L1State::read(l1, governance, parent).await?.stakes;
             let before: BTreeMap<_, _> = before.iter().map(|stake| (stake.key, stake.power)).collect();
@@ -98,49 +81,6 @@ impl<'a> Backing<'a> {
         let mut messages = plan(l1, self.chain, self.valid_until);
         messages.extend(self.replacement(l1));
         messages
-    }
-
-    /// An operator's signers in the sets.
-    fn signers_of(&self, controller: Address) -> BTreeSet<Address> {
-        self.sets.iter().flatten().filter(|seat| seat.controller == controller).map(|seat| seat.signer).collect()
-    }
-
-    /// The keys of operators with a signer that L1 does not know. A member's new signer matters only once a set has it, so
-    /// changing it on this chain first does not cost the seat.
-    async fn unknown_signers(&self, l1: &L1Signers<'_>) -> Result<BTreeSet<B256>, RpcError> {
-        let mut checks = Vec::new();
-        for (&key, registration) in &self.chain.registrations {
-            let mut signers = self.signers_of(registration.controller);
-            if signers.is_empty() && registration.active {
-                signers.insert(registration.signer);
-            }
-            for signer in signers {
-                checks.push(async move { l1.knows(key, signer).await.map(|is_known| (!is_known).then_some(key)) });
-            }
-        }
-        Ok(try_join_all(checks).await?.into_iter().flatten().collect())
-    }
-
-    /// Keeps these operators out, or bars them as long as every set keeps a quorum that can release them.
-    fn exclude(&self, l1: &mut L1State, unknown: &BTreeSet<B256>) {
-        let registrations = &self.chain.registrations;
-        // The jail list would end a conviction's jailing along with its own.
-        let out = registrations.iter().filter(|(key, registration)| {
-            l1.barred.contains(key) || (registration.jailed && !self.chain.jailed.contains(&registration.controller))
-        });
-        let mut out: BTreeSet<Address> = out.map(|(_, registration)| registration.controller).collect();
-        for (key, registration) in registrations.iter().filter(|(key, _)| unknown.contains(*key)) {
-            let controller = registration.controller;
-            let keeps_quorum = |set: &Vec<Seat>| {
-                let jailed = set.iter().filter(|seat| seat.controller == controller || out.contains(&seat.controller));
-                3 * power(jailed) < power(set)
-            };
-            if self.signers_of(controller).is_empty() {
-                l1.stakes.iter_mut().filter(|stake| stake.key == *key).for_each(|stake| stake.power = 0);
-            } else if self.sets.iter().all(keeps_quorum) && out.insert(controller) {
-                l1.barred.push(*key);
-            }
-        }
     }
 
     fn replacement(&self, l1: &L1State) -> Option<Message> {

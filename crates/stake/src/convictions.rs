@@ -246,7 +246,7 @@ pub enum ProofStatus {
     Slashes,
     /// It may slash later: for example, L1's clock is behind, or EigenLayer is paused.
     Blocked,
-    /// The fault is punished already, too old, or not attributable on L1.
+    /// The fault is punished already, too old, or not one that L1 punishes.
     Spent,
     /// The network's slasher takes no proofs.
     Unsupported,
@@ -263,7 +263,12 @@ pub async fn proof_status(l1: &Rpc, slasher: Address, call: &[u8], block: B256) 
     match l1.ask(Request::call(slasher, call, block)).await {
         Ok(_) => Ok(ProofStatus::Slashes),
         Err(RpcError::Reverted(reason)) => Ok(match Refusal::abi_decode(&reason) {
-            Ok(Refusal::AlreadySlashed(_) | Refusal::TooOld(_) | Refusal::OperatorUnknown(_)) => ProofStatus::Spent,
+            Ok(
+                Refusal::AlreadySlashed(_)
+                | Refusal::TooOld(_)
+                | Refusal::OperatorUnknown(_)
+                | Refusal::OnlyVotesAreSlashed(_),
+            ) => ProofStatus::Spent,
             _ => ProofStatus::Blocked,
         }),
         Err(error) => Err(error),

@@ -40,13 +40,12 @@ pub use l1::{L1State, Stake};
 pub use message::{Domain, Message};
 pub use plan::{follows, plan};
 pub use round::{Certified, RemoteMessages, Round};
-pub use signers::L1Signers;
 pub use target::{ChainState, Registration, Rescue, Seat};
 pub use vote::{Vote, VoteError};
 
 // Released names.
 #[doc(hidden)]
-pub use round::RemoteMessages as Elsewhere;
+pub use {round::RemoteMessages as Elsewhere, signers::L1Signers};
 
 use ditto_chain::{RpcError, SetError};
 

@@ -31,7 +31,7 @@ pub struct Domain {
 /// A message to the contract of a [`Domain`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Message {
-    /// Refuses a rescue: the network is live, and needs no replacement set.
+    /// Refuses a rescue in earlier deployments. Operators no longer sign it: they answer with a new set.
     Refuse(RescueRefusal),
     /// The jailed operators; takes effect immediately.
     Jail(JailList),

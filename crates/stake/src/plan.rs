@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use alloy::primitives::Address;
 use alloy::primitives::aliases::U96;
 
-use crate::bindings::handler::InternalTaskHandler::{JailList, NextSet, RescueRefusal};
+use crate::bindings::handler::InternalTaskHandler::{JailList, NextSet};
 use crate::{ChainState, L1State, Message, Seat};
 
 /// The messages that follow from the states of L1 and of a target chain, most urgent first; none when powers and jail
@@ -15,10 +15,9 @@ use crate::{ChainState, L1State, Message, Seat};
 /// All operators must pass the same `valid_until`, the last Unix second at which the target chain takes the messages.
 #[must_use]
 pub fn plan(l1: &L1State, chain: &ChainState, valid_until: u64) -> Vec<Message> {
-    let refusal = chain.rescue.map(|rescue| RescueRefusal { rescue: rescue.hash, from: rescue.from });
     let jail = jail_list(l1, chain, valid_until);
     let set = next_set(l1, chain, valid_until);
-    refusal.map(Message::Refuse).into_iter().chain(jail.map(Message::Jail)).chain(set.map(Message::Set)).collect()
+    jail.map(Message::Jail).into_iter().chain(set.map(Message::Set)).collect()
 }
 
 /// Whether the powers in force are those that L1's stakes give. While a newer set settles, they are not.
@@ -40,7 +39,8 @@ fn jail_list(l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<JailL
 }
 
 fn next_set(l1: &L1State, chain: &ChainState, valid_until: u64) -> Option<NextSet> {
-    if chain.waits || follows(l1, chain) {
+    // A fresh set voids a rescue, even with the same members.
+    if chain.waits || (follows(l1, chain) && chain.rescue.is_none()) {
         return None;
     }
     set_of(&members(l1, chain), l1, chain, valid_until)

@@ -15,8 +15,8 @@ use ditto_protocol::proposal::recover;
 use ditto_protocol::task::Share;
 
 use crate::bindings::challenges::ChallengeManager::{
-    CertifiedVote, ChallengeManagerCalls as Challenge, Convicted, Conviction, Proposal, SignedProposal, SignedVote,
-    UserOpConsent, UserOpRejection, challengeDissentCall, challengeProposalsCall, challengeRejectedCall,
+    CertifiedVote, ChallengeManagerCalls as Challenge, Convicted, Conviction, ProofLogged, Proposal, SignedProposal,
+    SignedVote, UserOpConsent, UserOpRejection, challengeDissentCall, challengeProposalsCall, challengeRejectedCall,
     challengeVotesCall,
 };
 use crate::bindings::slasher::Slasher::{slashProposalsCall, slashVotesCall};
@@ -69,7 +69,7 @@ pub struct ProofReader {
 }
 
 impl ProofReader {
-    /// The fault that the conviction's transaction proves; `None` if it holds no valid proof against that operator.
+    /// The fault that the conviction's event or transaction proves; `None` if it holds no valid proof against that operator.
     ///
     /// # Errors
     /// When the conviction's block is not final, or there is no answer.
@@ -83,11 +83,16 @@ impl ProofReader {
         let rpc = self.chain.rpc();
         let before = finalized_at(rpc, conviction.convictedAt.saturating_sub(1)).await?;
         let last = finalized_at(rpc, conviction.convictedAt).await?;
-        let topics = vec![vec![Convicted::SIGNATURE_HASH], vec![U256::from(number).into()]];
+        let topics =
+            vec![vec![Convicted::SIGNATURE_HASH, ProofLogged::SIGNATURE_HASH], vec![U256::from(number).into()]];
         let filter = LogFilter { address: vec![manager], topics, from: before.number, to: last.number };
         let logs = self.chain.logs(BlockNumHash { number: last.number, hash: last.hash }, &filter).await?;
-        let Some(log) = logs.first() else { return Ok(None) };
-        let input = Transaction::read(&self.chain, log.transaction_hash).await?.input;
+        let Some(log) = logs.last() else { return Ok(None) };
+        let input = match ProofLogged::decode_raw_log(log.topics.iter().copied(), &log.data) {
+            Ok(logged) => logged.proof,
+            // Earlier deployments do not log it.
+            Err(_) => Transaction::read(&self.chain, log.transaction_hash).await?.input,
+        };
         let is_challenge = |at: &usize| SELECTORS.iter().any(|selector| input[*at..].starts_with(selector));
         let starts: Vec<usize> = (0..input.len()).filter(is_challenge).take(MAX_CANDIDATES).collect();
         for at in starts {

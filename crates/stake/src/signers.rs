@@ -1,4 +1,5 @@
-//! The delegated signers whose proposals L1's `Slasher` attributes to an operator.
+//! The delegated signers whose proposals the `Slasher` of release `9e081520` attributes to an operator. Only released
+//! callers use this.
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::bindings::obls::OBLS::{controllerOfCall, controllerOfKeyCall, signerReleasedAtCall};

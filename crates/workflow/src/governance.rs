@@ -6,6 +6,9 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::nextHookCall;
 use ditto_chain::{ContractsConfig, Rpc, RpcError};
 
+/// Seconds for which a proposed quorum rule stays applicable. Earlier contracts do not show that it was applied.
+const LAPSE: u64 = 7 * 86_400;
+
 /// Governance's state at a block.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Pending {
@@ -57,7 +60,9 @@ impl Pending {
         Ok(Self {
             hook,
             set,
-            quorum: quorum.map(|from| from.saturating_to()).filter(|from| *from > now),
+            quorum: quorum
+                .map(|from| from.saturating_to())
+                .filter(|from: &u64| *from != 0 && from.saturating_add(LAPSE) > now),
             notice: notice.filter(|notice| notice.from > now).map(Into::into),
             power_source: rpc.call(obls, &OBLS::powerSourceCall {}, block).await?,
         })

@@ -27,5 +27,6 @@ pub mod watching;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::registry::published::finality;
     pub use crate::registry::takeover::{events_start, takeover_of_events};
 }

@@ -67,7 +67,8 @@ pub enum Command {
         /// Such as aggregator=0x…, validity_slots=4 or chains.1.pin_lag_seconds=20
         #[arg(value_name = "RULE=VALUE", required = true, value_parser = key_value)]
         rules: Vec<(String, String)>,
-        /// Seconds until the change. Allow for collecting a Safe's signatures
+        /// Seconds until the change. Allow for collecting a Safe's signatures. Seven days are added for higher fees, and for
+        /// another chain's pin lag
         #[arg(long, value_name = "SECONDS", default_value_t = 86_400)]
         after: u32,
     },
@@ -129,8 +130,8 @@ pub struct Delivery {
 #[derive(Args)]
 pub struct Init {
     /// The target chain: ethereum, base, arbitrum, polygon or holesky
-    #[arg(long, value_parser = preset)]
-    pub preset: Preset,
+    #[arg(long, value_parser = preset, required_unless_present = "succeeds")]
+    pub preset: Option<Preset>,
     /// The network's name
     #[arg(long, default_value = "ditto")]
     pub name: String,
@@ -143,6 +144,9 @@ pub struct Init {
     /// Where nodes find each other, such as /dns4/aggregator.example/tcp/9100. Repeatable
     #[arg(long, value_name = "MULTIADDR")]
     pub bootstrap: Vec<String>,
+    /// The AttestationCenter of a network whose accounts will move to this one, with their workflows
+    #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
+    pub succeeds: Option<Address>,
 }
 
 #[derive(Args)]

@@ -110,11 +110,18 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
 }
 
 async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<()> {
-    let args::Init { preset, name, founder, aggregator, bootstrap } = arguments;
+    let args::Init { preset, name, founder, aggregator, bootstrap, succeeds } = arguments;
     let path = common.file().display();
     ensure!(!common.file().exists(), "{path} exists already; name another `--file`");
-    let founding = Founding { preset, name, founder, aggregator, bootstrap };
-    let text = common.read(move |planner| spec_file::init(planner, &founding)).await?;
+    let text = common.read(move |planner| {
+        let preset = preset.unwrap_or_else(|| ditto_network::internal::preset_of(planner));
+        let founding = Founding { preset, name, founder, aggregator, bootstrap };
+        match succeeds {
+            Some(center) => ditto_network::internal::init_successor(planner, &founding, center),
+            None => spec_file::init(planner, &founding),
+        }
+    });
+    let text = text.await?;
     let written = std::fs::File::create_new(common.file()).and_then(|mut file| file.write_all(text.as_bytes()));
     written.map_err(|error| anyhow!("cannot write {path}: {error}"))?;
     common.print(

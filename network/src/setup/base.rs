@@ -19,7 +19,9 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     }
     let (owner, grace) = (setup.governance(Kind::Obls)?, u64::from(spec.sets.grace_seconds));
     let obls = setup.deploy(Kind::Obls, (owner, grace).abi_encode_params(), &[])?;
-    setup.deploy(Kind::Registry, Vec::new(), &[])?;
+    if spec.predecessor.is_none() {
+        setup.deploy(Kind::Registry, Vec::new(), &[])?;
+    }
     setup.deploy(Kind::Module, at.hook.abi_encode(), &[])?;
     setup.deploy(Kind::Hook, (ENTRY_POINT, at.attestation_center, at.validator_module).abi_encode_params(), &[])?;
     let (genesis, slot) = (spec.network.genesis_seconds, spec.network.slot_seconds);
@@ -34,6 +36,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     )?;
 
     let planner = &mut *setup.planner;
+    crate::successor::plan(planner, spec)?;
     let owner = planner.owner(obls)?;
     // On a running network, a power source of zero is a deliberate freeze.
     if planner.read(obls, OBLS::powerSourceCall {})?.is_zero() && planner.read(obls, OBLS::currentSetIdCall {})? == 0 {
@@ -102,11 +105,7 @@ fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Resul
     let mut delay = from.saturating_sub(now);
     if !planner.attempt(Address::ZERO, center, &apply, delay)?.result.is_success() {
         planner.call(&format!("set {key}"), center, AttestationCenter::setTaskDefinitionCall { id, definition })?;
-        delay = if wanted.active {
-            planner.read(setup.layout.contract(Kind::Obls), OBLS::settleSecondsCall {})?
-        } else {
-            0
-        };
+        delay = if wanted.active { crate::govern::notice(planner, setup.layout.contract(Kind::Obls))? } else { 0 };
         planner.delay_last(delay);
     }
     if delay > 0 && !is_current {

@@ -59,7 +59,6 @@ pub fn challenges(setup: &mut Setup) -> Result<()> {
             ("challengeableFor", "challenges.challengeable_seconds"),
             ("refusableFor", "challenges.refusable_seconds"),
             ("wad", "challenges.slash_bps"),
-            ("bounty", "challenges.bounty_wei"),
         ],
     )?;
 
@@ -76,7 +75,10 @@ pub fn challenges(setup: &mut Setup) -> Result<()> {
             planner.delay_last(from.map_or(0, |from| from.saturating_sub(now)));
         }
     }
-    if spec.bounty_wei > 0 && planner.read(manager, ChallengeManager::freeCall {})?.is_zero() {
+    // An earlier release's manager pays the bounty itself.
+    if !planner.read(manager, ChallengeManager::bountyCall {})?.is_zero()
+        && planner.read(manager, ChallengeManager::freeCall {})?.is_zero()
+    {
         planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
     }
     let (owner, setter) =

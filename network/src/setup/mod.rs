@@ -62,7 +62,7 @@ pub fn power(planner: &mut Planner, spec: &Spec, powers: &[(Address, U96)]) -> R
     if !is_first && planner.read(obls, OBLS::settleSecondsCall {})? != 0 {
         return govern::power(planner, &deployment, powers);
     }
-    // The first set turns an unset time into a day, and lowering that would take a day.
+    // The first set turns an unset time into a day, and lowering that would take a week.
     if is_first && u64::from(spec.sets.settle_seconds) < DAY {
         planner.call(
             "allow `sets.settle_seconds` below a day",

@@ -1,12 +1,12 @@
 //! Stake on L1, and the switch from governance to stake as the source of voting power.
 
-use alloy::primitives::aliases::U88;
+use alloy::primitives::aliases::{U88, U96};
 use alloy::primitives::{U256, keccak256};
 use alloy::sol_types::SolValue;
 
 use super::deploy::Setup;
 use super::incentives::wad;
-use crate::bindings::{AvsGovernance, OBLS, StakePowers};
+use crate::bindings::{AvsGovernance, InternalTaskHandler, OBLS, StakePowers};
 use crate::contracts::Kind;
 use crate::error::{Result, require};
 use crate::operators;
@@ -58,21 +58,39 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     ];
     let slasher = setup.deploy(Kind::Slasher, arguments.abi_encode_params(), &fixed)?.address;
     let arguments = (setup.layout.address(Kind::Obls), stake.rescuer).abi_encode_params();
-    setup.deploy(Kind::Handler, arguments, &[("rescuer", "stake.rescuer")])?;
+    setup.deploy(Kind::Handler, arguments, &[])?;
 
     let planner = &mut *setup.planner;
-    planner.set("stake", avs, AvsGovernance::setTermsCall { terms_: terms })?;
+    if planner.read(avs, AvsGovernance::termsCall {})? != terms {
+        planner.set_announced("set `stake`", avs, AvsGovernance::setTermsCall { terms_: terms })?;
+    }
+    let handler = setup.layout.contract(Kind::Handler);
+    if planner.read(handler, InternalTaskHandler::rescuerCall {})? != stake.rescuer {
+        let owner = planner.owner(setup.layout.contract(Kind::Obls))?;
+        planner.call_as(
+            Some(owner),
+            "set `stake.rescuer`",
+            handler,
+            InternalTaskHandler::setRescuerCall { rescuer_: stake.rescuer },
+        )?;
+    }
     let weights = planner.read(avs, AvsGovernance::weightsCall {})?;
     let set_weight = |planner: &mut Planner, strategy, per_token| {
         if weights.iter().any(|weight| weight.strategy == strategy && weight.perToken == per_token) {
-            return Ok(());
+            return Ok(true);
         }
-        planner.call("set `stake.weights`", avs, AvsGovernance::setWeightCall { strategy, perToken: per_token })
+        planner.set_announced(
+            "set `stake.weights`",
+            avs,
+            AvsGovernance::setWeightCall { strategy, perToken: per_token },
+        )
     };
     for strategy in
         weights.iter().map(|weight| weight.strategy).filter(|strategy| !stake.weights.contains_key(strategy))
     {
-        set_weight(planner, strategy, U88::ZERO)?;
+        if !set_weight(planner, strategy, U88::ZERO)? {
+            continue;
+        }
         let (owner, remove) = (planner.owner(avs)?, AvsGovernance::removeStrategyCall { strategy });
         if planner.attempt(owner, avs, &remove, 0)?.result.is_success() {
             planner.call("remove from `stake.weights`", avs, remove)?;
@@ -82,6 +100,15 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     }
     for (&strategy, &per_token) in &stake.weights {
         set_weight(planner, strategy, per_token)?;
+    }
+    if planner.try_read(avs, AvsGovernance::bountyCall {})?.is_some() {
+        let amount = U96::from(challenges.bounty_wei);
+        planner.set("challenges.bounty_wei", avs, AvsGovernance::setBountyCall { amount })?;
+        if !amount.is_zero()
+            && planner.fork(avs.chain)?.remote().account_field::<U256>("eth_getBalance", avs.address)?.is_zero()
+        {
+            planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
+        }
     }
     let (owner, seconds) = (planner.owner(obls)?, u64::from(stake.settle_seconds));
     let setter = OBLS::setSettleSecondsCall { settleSeconds_: seconds };

@@ -28,6 +28,8 @@ fn a_safe_takes_over_and_governs() {
     founder.send(&format!("handover --to {} --safe-file accept.json", safe.address));
     assert!(founder.pending().contains(&"NetworkDeployer.owner".to_owned()));
     safe.execute(founder.path("accept.json"));
+    assert_eq!(founder.pending(), ["AttestationCenter.power_source"]);
+    chain.skip_days(7);
     let report = founder.run("check");
     assert!(report["warnings"] == 0 && report.to_string().contains("1-of-1 Safe"), "{report:#}");
     founder.refused(&format!("jail {bob} --key founder.json --yes"), "`--safe-file`");
@@ -37,7 +39,7 @@ fn a_safe_takes_over_and_governs() {
 
     founder.edit("max_attesters = 0", "max_attesters = 16");
     founder.edit("fixed_gas = 80000", "fixed_gas = 90000");
-    assert_eq!(column(&by_safe("apply")["steps"], "delay_seconds"), ["86400", "604800"]);
+    assert_eq!(column(&by_safe("apply")["steps"], "delay_seconds"), ["604800", "604800"]);
     founder.assert_converged();
     by_safe("pending --withdraw AttestationCenter.task_definition.1");
     assert_eq!(founder.pending(), ["ProtocolFees.terms"]);
@@ -49,8 +51,10 @@ fn a_safe_takes_over_and_governs() {
     assert_eq!(founder.pending(), ["ProtocolFees.terms"]);
     founder.edit("max_attesters = 0", "max_attesters = 16");
     by_safe("apply");
-    chain.skip_days(1);
-    by_safe(&format!("power {alice}=99"));
+    chain.skip_days(7);
+    founder.edit("fixed_gas = 90000", "fixed_gas = 95000");
+    by_safe("call ProtocolFees.setExecutionTerms (10000000000000,95000,500,8000,2000000000)");
+    assert_eq!(column(&by_safe(&format!("power {alice}=99"))["steps"], "delay_seconds"), ["0", "604800"]);
     assert_eq!(
         column(&by_safe("pending --apply --withdraw")["steps"], "what"),
         ["apply AttestationCenter.task_definition.1", "withdraw OBLS.set", "withdraw ProtocolFees.terms"]

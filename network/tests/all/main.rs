@@ -7,5 +7,6 @@ mod founder;
 mod founding;
 mod governing;
 mod guide;
+mod notice;
 mod safe;
 mod stake;

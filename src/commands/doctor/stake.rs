@@ -2,12 +2,15 @@
 
 use alloy::primitives::{Address, B256, U64};
 use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::internal::released;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
+use ditto_core::internal::{describe_slasher, noticed_on_l1};
+use ditto_stake::bindings::governance::AvsGovernance::slasherCall;
 use ditto_stake::bindings::handler::InternalTaskHandler::{isConvictedCall, oblsCall};
 use ditto_stake::convictions::{Conviction, challenges, convictions};
-use ditto_stake::{L1Block, L1Signers, L1State};
+use ditto_stake::{L1Block, L1State};
 use serde_json::json;
 
 use crate::commands::leaving::clock;
@@ -23,9 +26,7 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Opt
     if let Some((rpc, l1)) = l1(findings, config, stake).await {
         let latest = async { L1State::read(&rpc, stake.governance, L1Block::latest(&rpc).await?).await }.await;
         registration(findings, &l1, latest.as_ref().unwrap_or(&l1), keys);
-        if let Some(keys) = keys {
-            signer(findings, &rpc, stake.governance, &l1, keys).await;
-        }
+        governance(findings, &rpc, stake.governance, &l1).await;
     }
     if let Some((rpc, handler, block)) = power_source(findings, config, heads).await {
         let own = keys.map(|keys| own_key(&keys.consensus.public()));
@@ -147,20 +148,27 @@ fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: O
     }
 }
 
-/// Whether L1 knows a registered operator's signer, in networks where that matters.
-async fn signer(findings: &mut Findings, rpc: &Rpc, governance: Address, l1: &L1State, keys: &NodeKeys) {
-    let (what, key, signer) = ("signer on L1", own_key(&keys.consensus.public()), keys.signer.address());
-    let is_known = match L1Signers::find(rpc, governance, l1.block).await {
-        Ok(Some(signers)) if l1.stakes.iter().any(|stake| stake.key == key) => signers.knows(key, signer).await,
-        Ok(_) => return,
-        Err(error) => Err(error),
+/// Whether the slasher in force and a proposed one need proofs, and what else governance has announced on L1.
+async fn governance(findings: &mut Findings, rpc: &Rpc, governance: Address, l1: &L1State) {
+    const FIX: &str = "Ask the network's governance. To leave in time, run `ditto-operator stake leave`.";
+    let read = async {
+        let slasher = rpc.call(governance, &slasherCall {}, l1.block.hash).await?;
+        let is_known = slasher.is_zero() || released(rpc, "Slasher", slasher, l1.block.hash).await?.is_some();
+        Ok::<_, RpcError>((
+            is_known,
+            describe_slasher(rpc, slasher, l1.block.hash).await?,
+            noticed_on_l1(rpc, governance).await?,
+        ))
     };
-    match is_known {
-        Ok(true) => findings.ok(SECTION, what, signer.to_string()),
-        Ok(false) => {
-            let fix =
-                "Run `ditto-operator stake register`, and use one signer on all chains. Until then it gives no power.";
-            findings.fail(SECTION, what, format!("{signer} is not this operator's signer there"), fix);
+    let what = "slasher";
+    match read.await {
+        Ok((is_known, detail, changes)) => {
+            if is_known {
+                findings.ok(SECTION, what, detail)
+            } else {
+                findings.warn(SECTION, what, detail, FIX)
+            }
+            changes.into_iter().for_each(|change| findings.warn(SECTION, "announced", change.detail, FIX));
         }
         Err(error) => findings.skip(SECTION, what, error.to_string()),
     }

@@ -15,6 +15,8 @@ use super::report::Convicted;
 
 /// Most slashings that are certified in a round. The next ones follow when L1 has finalized these.
 const AT_ONCE: usize = 4;
+/// `Fault.Votes` in the contract.
+const VOTES: u8 = 0;
 
 /// Follows the convictions of the target chain until L1 has slashed.
 pub struct Convictions {
@@ -82,12 +84,21 @@ impl Convictions {
             let mut closed = if known == manager { from } else { 1 };
             for (number, conviction) in convictions(&self.target, manager, closed, block).await? {
                 let mut progress = Progress::of(&conviction, over_by);
-                if progress == Progress::Final && slashings.calls.len() + slashings.proofs.len() < AT_ONCE {
-                    match self.step(manager, number, &conviction, block, l1.block).await? {
-                        Step::Send(proof) => slashings.proofs.push(*proof),
-                        Step::Sign(call) => slashings.calls.push(call),
-                        Step::Wait => {}
-                        Step::Done => progress = Progress::Over,
+                let is_final = progress == Progress::Final;
+                // L1 knows no veto against contradictory votes.
+                if (is_final || conviction.fault == VOTES) && slashings.calls.len() + slashings.proofs.len() >= AT_ONCE
+                {
+                    progress = Progress::Final;
+                } else if is_final || conviction.fault == VOTES {
+                    match self.step(manager, number, &conviction, block, l1.block).await {
+                        Ok(Step::Send(proof)) => {
+                            slashings.proofs.push(*proof);
+                            progress = Progress::Final;
+                        }
+                        Ok(Step::Sign(call)) if is_final => slashings.calls.push(call),
+                        Ok(Step::Done) if is_final => progress = Progress::Over,
+                        Err(error) if is_final => return Err(error),
+                        Ok(_) | Err(_) => {}
                     }
                 }
                 // The block with a refusal may be replaced until the conviction would be final.
@@ -110,7 +121,7 @@ impl Convictions {
         block: B256,
         l1: L1Block,
     ) -> Result<Step, ReadError> {
-        if l1.timestamp > conviction.convictedAt.saturating_add(PROOF_LIFETIME) {
+        if conviction.wad == 0 || l1.timestamp > conviction.convictedAt.saturating_add(PROOF_LIFETIME) {
             return Ok(Step::Done);
         }
         let Some(contracts) = L1Contracts::find(&self.l1, self.governance, l1).await? else { return Ok(Step::Wait) };

@@ -98,6 +98,9 @@ impl Reader {
     async fn read(&self, round: u64) -> Result<Planned, Abstention> {
         let time = self.clock.schedule().start_seconds(round);
         let block = finalized_at(&self.l1, time.saturating_sub(self.config.lag_seconds)).await?;
+        if self.config.is_announced {
+            StakeConfig::check_announced(&self.l1, self.config.governance, block.hash).await?;
+        }
         let l1 = L1State::read(&self.l1, self.config.governance, block).await.map_err(ReadError::from)?;
 
         let patience = Duration::from_secs(self.config.round_seconds) / 2;
@@ -118,9 +121,6 @@ impl Reader {
         let at_risk = backing.at_risk(&self.l1, self.config.governance, &l1).await.map_err(ReadError::from)?;
 
         let own = own_key(&self.key);
-        if at_risk.barred.contains(&own) && !l1.barred.contains(&own) {
-            tracing::warn!("jailed until L1 knows this operator's signer: run `ditto-operator stake register`");
-        }
         self.report.read(Reading {
             l1_block: block.number,
             power: l1.stakes.iter().find(|stake| stake.key == own).map(|stake| stake.power),

@@ -11,7 +11,7 @@ use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixListener as StdListener, UnixStream as StdStream};
 use std::time::Duration;
 
-use alloy::primitives::{B256, Keccak256};
+use alloy::primitives::{Address, B256, Keccak256};
 use ditto_protocol::bls::SecretKey;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{UnixListener, UnixStream};
@@ -41,6 +41,15 @@ pub enum Neighbour {
 /// Watches for another process with this consensus key until `stop`. Returns after the first check.
 pub async fn watch(key: &SecretKey, stop: CancellationToken) -> watch::Receiver<Neighbour> {
     watch_for(&key.to_bytes(), stop).await
+}
+
+/// The same among the processes that serve one contract on one chain. Signatures for others cannot conflict.
+pub(crate) async fn watch_in(
+    key: &[u8],
+    (chain, contract): (u64, Address),
+    stop: CancellationToken,
+) -> watch::Receiver<Neighbour> {
+    watch_for(&[key, &chain.to_be_bytes(), contract.as_slice()].concat(), stop).await
 }
 
 /// The same, for any key.

@@ -349,7 +349,7 @@ impl Judge {
             self.answer(token, Acceptance::Ignore);
             return "too_early";
         }
-        if proposal.pins != context.pins_hash {
+        if proposal.pins != context.signed_pins(self.network.target_chain) {
             tracing::warn!(performer = %proposal.performer, "the proposal was simulated at other blocks than ours");
             self.answer(token, Acceptance::Ignore);
             return "wrong_pin";

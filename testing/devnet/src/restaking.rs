@@ -280,6 +280,7 @@ impl Restaking {
             lag_seconds: 3,
             step_seconds: 2,
             challenge: true,
+            is_announced: false,
         }
     }
 }

@@ -79,6 +79,8 @@ pub struct Version {
     pub count: u64,
     pub interval: u64,
     pub late_hours: u64,
+    /// The age that a block needs before its triggers see it.
+    pub finality: u64,
     pub valid_after: u64,
     pub valid_until: u64,
 }
@@ -165,9 +167,9 @@ impl History {
         self.slot_from(time + self.pin_lag)
     }
 
-    /// The blocks of a chain that a slot sees.
-    pub(crate) fn blocks(&self, chain: u64, slot: u64) -> impl Iterator<Item = &Block> {
-        self.chains.get(&chain).into_iter().flatten().take_while(move |block| block.time <= self.pin_time(slot))
+    /// The blocks of a chain that a slot sees, and that have this age at its pin.
+    pub(crate) fn blocks(&self, chain: u64, slot: u64, age: u64) -> impl Iterator<Item = &Block> {
+        self.chains.get(&chain).into_iter().flatten().take_while(move |block| block.time + age <= self.pin_time(slot))
     }
 
     /// A schedule's last due time up to a slot.

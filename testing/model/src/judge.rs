@@ -93,11 +93,12 @@ impl History {
         self.none_is_lost(workflow, &ledger, from..u64::MAX, patience)
     }
 
-    /// Records a success. On each chain, the cursor moves to the first event that it left, or else to the pin.
+    /// Records a success. On each chain, the cursor moves to the first event that it left, or else past all that it saw.
     fn settle(&self, ledger: &mut Ledger, execution: &Execution, run: &Run) {
         let left: Vec<_> = run.events.iter().filter(|event| !execution.events.contains(&event.id)).collect();
         for &chain in self.chains.keys() {
-            let seen = self.blocks(chain, execution.slot).map(|block| block.events.len()).sum();
+            let seen: usize = self.blocks(chain, execution.slot, run.finality).map(|block| block.events.len()).sum();
+            let seen = seen.max(ledger.cursor.get(&chain).copied().unwrap_or(0));
             ledger.cursor.insert(chain, left.iter().find(|event| event.chain == chain).map_or(seen, |it| it.position));
         }
         ledger.backlog = left.first().map(|_| (self.pin_time(execution.slot), execution.id));

@@ -74,6 +74,7 @@ pub(crate) struct Run {
     pub is_scheduled: bool,
     pub events: Vec<Waiting>,
     pub rearms: bool,
+    pub finality: u64,
 }
 
 /// A published version, with what it has inherited.
@@ -129,28 +130,29 @@ impl History {
             require(ledger.served < Some(due), Reason::Served)?;
         }
 
-        let condition = version.condition;
-        let value_of = |chain| self.blocks(chain, slot).last().map_or(0, |block| block.value);
-        let holds = condition.is_none_or(|condition| value_of(condition.chain) >= condition.at_least);
+        let Version { condition, finality, .. } = *version;
+        let value_of = |chain, age| self.blocks(chain, slot, age).last().map_or(0, |block| block.value);
+        let holds = [0, finality].map(|age| condition.is_none_or(|of| value_of(of.chain, age) >= of.at_least));
         let rearms = ledger.is_disarmed && condition.is_some_and(|condition| condition.once_per_crossing);
         let grace = if version.schedule.is_some() { SCHEDULED_GRACE } else { GRACE };
-        let unexpired = events_since.max((self.pin_time(slot) - version.late_hours * HOUR - grace) / 60 * 60);
+        let unexpired =
+            events_since.max((self.pin_time(slot) - version.late_hours * HOUR - grace - finality) / 60 * 60);
         // A backlog expires with its last success, and not event by event.
         let backlog_of = ledger.backlog.filter(|(time, _)| *time > unexpired).map(|(_, id)| id);
         let events = self.waiting(version, if backlog_of.is_some() { events_since } else { unexpired }, ledger, slot);
         if rearms {
-            require(!holds, Reason::Disarmed)?;
+            require(holds == [false; 2], Reason::Disarmed)?;
         } else {
-            require(holds, Reason::ConditionFalse)?;
+            require(holds == [true; 2], Reason::ConditionFalse)?;
             require(ledger.paid_for.is_none_or(|last| time >= last + version.interval), Reason::Interval)?;
             require(version.events_fire(&events, backlog_of == Some(id)), Reason::NoEvents)?;
         }
         require(!is_paused, Reason::Paused)?;
         require(is_funded, Reason::Unfunded)?;
         if version.schedule.is_none() && backlog_of.is_none() {
-            due = events.iter().map(|event| self.first_showing(event.time)).max().unwrap_or(due);
+            due = events.iter().map(|event| self.first_showing(event.time + finality)).max().unwrap_or(due);
         }
-        Ok(Run { id, due, time, is_scheduled: version.schedule.is_some(), events, rearms })
+        Ok(Run { id, due, time, is_scheduled: version.schedule.is_some(), events, rearms, finality })
     }
 
     /// A new version starts at its publication, unless it replaces one that is running.
@@ -172,7 +174,8 @@ impl History {
                 let common = last.filter(|last| last_before == Some(*last) && *last >= old.first_due);
                 let inherited = if before == after { Some(old.first_due) } else { common };
                 // Due times that passed while the count was used up were never owed.
-                let has_ended = old.version.count != 0 && workflow.payments_at(prepared) >= old.version.count;
+                let paid = workflow.executions.iter().filter(|one| one.effect == Effect::Paid && one.time <= prepared);
+                let has_ended = old.version.count != 0 && paid.count() as u64 >= old.version.count;
                 first_due = inherited.filter(|_| !has_ended).unwrap_or(first_due);
             }
         }
@@ -184,7 +187,8 @@ impl History {
     fn waiting(&self, version: &Version, since: u64, ledger: &Ledger, slot: u64) -> Vec<Waiting> {
         let mut waiting = Vec::new();
         for &chain in self.chains.keys() {
-            let all = self.blocks(chain, slot).flat_map(|block| block.events.iter().map(|event| (block.time, event)));
+            let blocks = self.blocks(chain, slot, version.finality);
+            let all = blocks.flat_map(|block| block.events.iter().map(|event| (block.time, event)));
             for (position, (time, event)) in all.enumerate().skip(ledger.cursor.get(&chain).copied().unwrap_or(0)) {
                 if time > since && version.filters.iter().any(|of| of.matches(chain, event.topic)) {
                     waiting.push(Waiting { id: event.id, chain, topic: event.topic, position, time });
@@ -209,11 +213,5 @@ impl Version {
     /// The scheduled time in a slot with this start. A slot may begin before its scheduled minute.
     fn time_of(&self, start: u64) -> u64 {
         if matches!(self.schedule, Some(Schedule::Daily { .. })) { start.next_multiple_of(60) } else { start }
-    }
-}
-
-impl Workflow {
-    fn payments_at(&self, time: u64) -> u64 {
-        self.executions.iter().filter(|one| one.effect == Effect::Paid && one.time <= time).count() as u64
     }
 }

@@ -4,7 +4,7 @@ use std::fmt;
 
 use ditto_model::{Condition, Filter, Schedule, Version};
 
-use crate::chain::{SELECTIVE, SOURCE, SPONSORS, TARGET};
+use crate::chain::{FINALITY, SELECTIVE, SOURCE, SPONSORS, TARGET};
 use crate::os::BEGINNING;
 use crate::random::Random;
 use crate::workflows::{LEAST, Script, Spec, ZONES};
@@ -198,6 +198,11 @@ impl Teller<'_> {
         }
         version.keeps_state = self.random.happens(250);
         self.limits(&mut version, second);
+        // Drawn from the other values, so that it changes no other part of a seed's story.
+        let draw = crate::random::mix(second.cast_unsigned() ^ (kind << 32) ^ (version.late_hours << 40));
+        if self.stage.has_cursors && self.stage.begins < 0 && !version.follows_feed && draw.is_multiple_of(4) {
+            version.finality = FINALITY + draw / 4 % 6;
+        }
         version
     }
 
@@ -276,6 +281,7 @@ fn describe(Spec { version, paymaster, script, .. }: &Spec) -> Vec<String> {
     let numbers =
         [("count", version.count), ("interval", version.interval), ("valid_after", after), ("valid_until", until)];
     parts.extend(numbers.iter().filter(|(_, number)| *number != 0).map(|(name, number)| format!("{name} {number}")));
+    parts.extend((version.finality != 0).then(|| format!("finality_seconds {}", version.finality)));
     parts.push(format!("late_hours {}, script {script:?}", version.late_hours));
     parts
 }

@@ -63,8 +63,7 @@ impl World {
         for workflow in &history.workflows {
             match history.judge(workflow, &patience) {
                 Ok(()) => {}
-                // No contract can stop a transaction that was sent before the reorganisation.
-                Err(Violation::ReplacedPin { slot }) => {
+                Err(Violation::ReplacedPin { slot }) if self.is_unchecked(slot) => {
                     self.checker.note(format_args!("workflow {} is judged up to slot {slot}", workflow.name));
                 }
                 Err(violation) => {
@@ -74,6 +73,20 @@ impl World {
             }
         }
         first.unwrap_or_default()
+    }
+
+    /// Whether a slot's batches can rest on a replaced block that the contract does not check: in earlier contracts and
+    /// editions, or on another chain.
+    fn is_unchecked(&self, slot: Slot) -> bool {
+        let terms = &self.chain.terms;
+        let mut pins =
+            self.checker.batches.values().filter(|batch| batch.proposal.slot == slot).flat_map(|batch| &batch.pins);
+        !terms.logs_cursors
+            || !terms.network.edition(slot).rules().checked_pins
+            || self
+                .source
+                .as_ref()
+                .is_some_and(|source| pins.any(|pin| pin.chain_id == SOURCE && pin.hash != source.pin(slot).hash))
     }
 
     fn chains(&self) -> impl Iterator<Item = (u64, &Chain)> {

@@ -121,6 +121,7 @@ impl Spec {
         let options = Options {
             any_event: version.any_event,
             late_hours: version.late_hours,
+            finality_seconds: u16::try_from(version.finality).ok().and_then(std::num::NonZero::new),
             state: version.keeps_state,
             paymaster: self.paymaster.map(paymaster),
             crossing: crossing.map(|(trigger, _)| Box::new(CrossingOption { trigger, rearm_at: None })),

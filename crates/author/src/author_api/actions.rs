@@ -16,9 +16,10 @@ use serde_json::{Value, json};
 use crate::workflow::owners::{self, getOwnersCall, optional};
 use crate::workflow::publish::operation::{self, call_from};
 use crate::workflow::publish::wallet::{Maker, Wallet, getThresholdCall};
+use crate::workflow::revision;
 use crate::workflow::watch::network::Network;
+use crate::workflow::watch::published;
 use crate::workflow::watch::session::{NEVER, Opening};
-use crate::workflow::watch::{pause, published};
 
 /// An operation's gas is rounded up to this, so that its hash stays the same while the owner signs.
 const GAS_STEP: u64 = 250_000;
@@ -83,6 +84,8 @@ pub(super) enum Step {
 /// The wallet's next step.
 pub(super) async fn next(network: &Network, request: &Request) -> anyhow::Result<Step> {
     let (account, module) = (request.account, network.contracts.validator_module);
+    // The wallet sends it now, under its nonce, so an earlier module's guard is left out.
+    let last = |mut calls: Vec<Call>| calls.pop().map(|call| call.data);
     let data = match request.workflow {
         None if request.action != Action::Revoke => return Ok(refused("`workflow` is missing: name its number.")),
         None => {
@@ -99,10 +102,10 @@ pub(super) async fn next(network: &Network, request: &Request) -> anyhow::Result
                     Some(revokeSessionCall { sessionKey: session.sessionKey }.abi_encode())
                 }
                 (Action::Resume, Some(session), Some(Opening::Paused(_))) => {
-                    Some(pause::opened(network, session, 0).data)
+                    last(revision::start_at(network, (account, session), 0).await?)
                 }
-                (Action::Pause, Some(session), Some(Opening::Open(end))) => {
-                    Some(pause::opened(network, session, end.unwrap_or(NEVER)).data)
+                (Action::Pause, Some(session), Some(Opening::Open(_))) => {
+                    last(revision::restrict(network, (account, session), (NEVER, 0)).await?)
                 }
                 _ => None,
             }

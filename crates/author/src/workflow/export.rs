@@ -54,7 +54,7 @@ impl SigningFlags {
         std::fs::remove_file(path).with_context(|| format!("cannot remove the outdated {}", path.display()))
     }
 
-    /// Writes the transactions, which `from` must send in this order. They stay valid, so they can be kept for an emergency.
+    /// Writes the transactions, which `from` must send in this order. Those of `pause` and `revoke` can be kept for an emergency.
     pub(crate) fn write(&self, chain: u64, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
         self.write_as(chain, Origin { from, ..Origin::default() }, calls, quiet)
     }

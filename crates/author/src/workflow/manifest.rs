@@ -66,6 +66,9 @@ pub struct Manifest {
     /// Whether one of the event triggers is enough. Default: all triggers must be due.
     #[serde(default)]
     pub any_event: bool,
+    /// Its events and conditions count only in finalized blocks that are at least this many seconds old.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finality_seconds: Option<std::num::NonZero<u16>>,
     /// Whether runs can save a value that later runs read as `ctx.state`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub state: bool,

@@ -45,6 +45,7 @@ mod repeated;
 pub mod replay;
 pub mod report;
 mod returned;
+pub(crate) mod revision;
 pub mod run;
 mod sample;
 pub mod scaffold;

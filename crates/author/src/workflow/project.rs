@@ -173,7 +173,7 @@ fn plain(text: &str) -> String {
 /// Adds advice to an error in the manifest, for the most common mistakes.
 fn advised(error: &str) -> String {
     /// Top-level keys, which must precede the first table in TOML.
-    const TOP: [&str; 12] = [
+    const TOP: [&str; 13] = [
         "state",
         "count",
         "interval",
@@ -181,6 +181,7 @@ fn advised(error: &str) -> String {
         "valid_until",
         "overlap",
         "any_event",
+        "finality_seconds",
         "late_hours",
         "earlier",
         "account",

@@ -309,6 +309,12 @@ pub(super) fn crossing_option(manifest: &Manifest) -> Result<Option<CrossingOpti
 /// Refuses state, crossings and calendars on a network whose operators would never run them.
 pub(super) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(), ManifestError> {
     let rules = edition.rules();
+    if manifest.finality_seconds.is_some() && !rules.finality {
+        return Err(ManifestError::new(
+            "finality_seconds",
+            "it needs the fourth edition, which this network does not follow yet",
+        ));
+    }
     let is_calendar = |one: &PublishedTrigger| matches!(Trigger::parse(one.kind, &one.data), Ok(Trigger::Calendar(_)));
     let (key, what, instead) = if manifest.state && !rules.third_sdk {
         ("state", "state between runs", "keep the value in a contract")
@@ -376,7 +382,15 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
         let problem = "with `state` or `once_per_crossing`, each run must see the result of the last one: remove it";
         return Err(ManifestError::new("overlap", problem));
     }
-    let options_wanted = options::Options { state, crossing: crossing.map(Box::new), ..options_wanted };
+    let finality_seconds = manifest.finality_seconds;
+    if overlap && finality_seconds.is_some() {
+        return Err(ManifestError::new(
+            "finality_seconds",
+            "it cannot be combined with `overlap`: leave one of them out",
+        ));
+    }
+    let options_wanted =
+        options::Options { state, crossing: crossing.map(Box::new), finality_seconds, ..options_wanted };
     let with_name = options::Options { name: manifest.name.clone(), ..options_wanted.clone() };
     // Leaves the name out if there is no room for it.
     if let Some(written) = with_name.write(&args).filter(|written| named && written.len() <= MAX_ARGS) {

@@ -30,7 +30,11 @@ pub(super) async fn in_words(
     let next = due::next(manifest, &published, now, 2);
     let is_rare = matches!(next.as_deref(), Some([first, second]) if second.0 - first.0 > WATCH_SLOTS);
     let has_events = triggers.iter().any(|trigger| matches!(trigger, Trigger::Event(_)));
-    if triggers.iter().any(Trigger::reads_a_chain) {
+    if let Some(seconds) = manifest.finality_seconds {
+        lines.push(format!(
+            "its triggers wait {seconds} seconds, and until their blocks are finalized; this run did not"
+        ));
+    } else if triggers.iter().any(Trigger::reads_a_chain) {
         lines.push("it sleeps until its triggers fire; operators record no runs meanwhile".to_owned());
     }
     if is_rare {

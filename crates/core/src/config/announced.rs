@@ -83,6 +83,16 @@ impl Layers {
         self.under(key, value, &Origin::Contract(contract))
     }
 
+    /// Adds all values of another source in that way.
+    pub(crate) fn suggest_all(&mut self, contract: Address, other: &Self) -> Result<&mut Self, ConfigError> {
+        other.values().try_for_each(|(key, value)| self.suggest(contract, key, value.clone()))?;
+        Ok(self)
+    }
+
+    pub(crate) fn address(&self, key: &str) -> Option<Address> {
+        self.get(key)?.as_str()?.parse().ok()
+    }
+
     /// Removes announced values for which a program has no use, and the tables that this leaves empty.
     pub fn drop_announced(&mut self, unused: impl Fn(&str) -> bool) {
         self.origins.retain(|key, origin| {

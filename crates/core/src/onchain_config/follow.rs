@@ -10,8 +10,9 @@ use ditto_runtime::health::Check;
 use tokio_util::sync::CancellationToken;
 
 use super::extensions::Extensions;
+use super::notice::NODE_SEARCH;
 use super::validation::NOTICE_SLOTS;
-use super::{Announcement, AnnouncementError};
+use super::{Announcement, AnnouncementError, NO_HISTORY};
 
 /// Pause after an endpoint did not answer.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
@@ -66,7 +67,9 @@ impl Follower {
         match Announcement::stored(&self.rpc, self.contract, head.hash).await {
             Ok(stored) if last.as_ref() == Some(&stored) => {}
             Ok(stored) => {
-                let Ok(announcement) = stored.clone().or_last_good(&self.rpc, head.hash).await else { return false };
+                let Ok(announcement) = stored.clone().in_force(&self.rpc, head.hash, NODE_SEARCH).await else {
+                    return false;
+                };
                 self.adopt(&announcement);
                 on_change(Ok(&announcement));
                 *last = Some(stored);
@@ -82,6 +85,7 @@ impl Follower {
         let unknown = Extensions::unknown(announcement.text()).join(", ");
         match announcement.broken() {
             Some(problem) => self.check.warn(problem),
+            None if announcement.lacks_history() => self.check.warn(NO_HISTORY),
             None if unknown.is_empty() => self.check.ready(),
             None => self.check.warn(format!("this release does not know the announced {unknown}; upgrade soon")),
         }

@@ -2,26 +2,20 @@
 //! new nodes and commands all use the same text.
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{B256, U64};
+use alloy::primitives::B256;
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::Announced;
-use ditto_chain::{Anchor, LogFilter, Request, Rpc, RpcError};
-use serde::Deserialize;
-use serde_json::json;
+use ditto_chain::{LogFilter, Rpc, RpcError};
 
 use super::Announcement;
+use super::notice::Block;
 use super::validation::{Parsed, parse};
 
 /// Requests of the search behind a broken text: four years of Ethereum at an endpoint that allows 2,000 blocks each.
 const LONG_SEARCH: usize = 5_000;
 /// Requests behind an incomplete text. That is normal in a network whose nodes all have files, so it must be cheap.
 const SHORT_SEARCH: usize = 8;
-
-#[derive(Deserialize)]
-struct Block {
-    number: U64,
-}
 
 impl Announcement {
     pub(super) async fn or_last_good(mut self, rpc: &Rpc, hash: B256) -> Result<Self, RpcError> {
@@ -31,8 +25,7 @@ impl Announcement {
             Ok(Parsed { missing: Some(error), .. }) => (error, true),
             Err(error) => (error, false),
         };
-        let block = Request::new("eth_getBlockByHash", &json!([hash, false])).anchored(Anchor::Hash(hash));
-        let anchor = BlockNumHash { number: rpc.ask_for::<Block>(block).await?.number.to(), hash };
+        let anchor = BlockNumHash { number: Block::of(rpc, hash).await?.number.to(), hash };
         let topics = vec![vec![Announced::SIGNATURE_HASH]];
         let filter = LogFilter { address: vec![self.contract], topics, from: 0, to: anchor.number };
         let mut incomplete = None;

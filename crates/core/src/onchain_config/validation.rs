@@ -51,7 +51,7 @@ struct SharedConfig {
 
 /// A text that a node can load if its own file adds the missing keys.
 pub(super) struct Parsed {
-    announced: Announced,
+    pub announced: Announced,
     /// The first key without a default that the text omits.
     pub missing: Option<ConfigError>,
     lints: Vec<Lint>,

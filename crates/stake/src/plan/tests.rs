@@ -90,7 +90,7 @@ fn apply(chain: &ChainState, messages: &[Message]) -> ChainState {
     let mut after = chain.clone();
     for message in messages {
         match message {
-            Message::Refuse(_) => after.rescue = None,
+            Message::Refuse(_) => unreachable!("operators answer a rescue with a set"),
             Message::Jail(list) => {
                 for registration in after.registrations.values_mut() {
                     let listed = list.controllers.contains(&registration.controller);
@@ -112,6 +112,7 @@ fn apply(chain: &ChainState, messages: &[Message]) -> ChainState {
                     })
                     .collect();
                 (after.next_set, after.last_blocks.0) = (next.setId + 1, next.l1Block);
+                after.rescue = None;
             }
             // These do not follow from L1's stakes.
             Message::Rewards(_)
@@ -208,9 +209,10 @@ fn another_signer_needs_another_set() {
 }
 
 #[test]
-fn a_live_network_refuses_a_rescue() {
+fn a_live_network_voids_a_rescue_with_a_set() {
     let (l1, mut chain) = states(&[plain(1)], 9, true);
     chain.rescue = Some(Rescue { hash: B256::repeat_byte(3), from: 77 });
-    let refusal = RescueRefusal { rescue: B256::repeat_byte(3), from: 77 };
-    assert_eq!(plan(&l1, &chain, VALID_UNTIL), [Message::Refuse(refusal)]);
+    let messages = plan(&l1, &chain, VALID_UNTIL);
+    assert!(matches!(&messages[..], [Message::Set(set)] if set.controllers.len() == 1), "{messages:?}");
+    assert_eq!(plan(&l1, &apply(&chain, &messages), VALID_UNTIL), []);
 }

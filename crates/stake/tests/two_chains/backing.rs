@@ -1,8 +1,7 @@
-//! Power needs stake that stays, and a signer for which L1 can slash.
+//! Power needs stake that stays.
 
 use alloy::primitives::Address;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_stake::bindings::handler::InternalTaskHandler;
 
 use crate::network::{Network, OWNER, Release};
 
@@ -17,14 +16,6 @@ async fn settled(release: Release) -> Network {
     network.settle().await;
     network.target.send(OWNER, network.obls, OBLS::setSettleSecondsCall { settleSeconds_: DAY }).await;
     network
-}
-
-fn new_signer(operator: usize) -> OBLS::setSignerCall {
-    OBLS::setSignerCall { signer: Address::repeat_byte(0x40 + operator as u8) }
-}
-
-async fn jailed(network: &Network) -> Vec<Address> {
-    network.target.read(network.handler, InternalTaskHandler::jailedCall {}).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -60,40 +51,5 @@ async fn stake_that_leaves_while_its_set_waits_never_counts() {
         network.settle().await;
         assert_eq!(network.round(ALL).await, 1);
         assert_eq!(network.powers().await, [100, 500, 100, 100]);
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_signer_that_l1_does_not_know_has_no_power() {
-    let mut network = settled(Release::Current).await;
-    network.join(5, 100).await;
-    network.target.send(network.operators[4].controller, network.obls, new_signer(4)).await;
-    assert_eq!(network.round(ALL).await, 0, "it does not join");
-
-    let member = &network.operators[0];
-    network.target.send(member.controller, network.obls, new_signer(0)).await;
-    assert_eq!(network.round(ALL).await, 1, "the set with the new signer");
-    assert_eq!(network.round(ALL).await, 1);
-    assert_eq!(jailed(&network).await, [member.controller]);
-    assert_eq!(network.round(ALL).await, 0);
-
-    network.l1.send(member.account, network.keys, new_signer(0)).await;
-    assert_eq!(network.round(ALL).await, 1);
-    assert!(jailed(&network).await.is_empty(), "L1 knows the new signer, and still the old one");
-    assert_eq!(network.powers().await, [100, 100, 100, 100, 0]);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn unknown_signers_never_cost_the_quorum() {
-    for (release, expected) in [(Release::Current, 1), (Release::Eb6ccadc, 0)] {
-        let network = settled(release).await;
-        for (index, operator) in network.operators.iter().enumerate() {
-            network.l1.send(operator.account, network.keys, new_signer(index)).await;
-        }
-        assert_eq!(network.round(ALL).await, 0, "replaced signers count for twelve days");
-        network.l1.pass(13 * DAY).await;
-        network.round(ALL).await;
-        assert_eq!(network.round(ALL).await, 0);
-        assert_eq!(jailed(&network).await.len(), expected);
     }
 }

@@ -12,7 +12,7 @@ pub mod due_slots;
 mod feeds;
 pub mod options;
 mod probe;
-mod published;
+pub(crate) mod published;
 mod running;
 mod store;
 mod sync;

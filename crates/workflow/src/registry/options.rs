@@ -4,6 +4,7 @@
 //! see: `{"amount": "5", "$ditto": {"late_hours": 48}}`. The first edition does not change the arguments.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZero;
 
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
 use ditto_protocol::task::WorkflowId;
@@ -63,6 +64,9 @@ pub struct Options {
     /// The feeds that must have a new value for it to be due.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", deserialize_with = "not_empty")]
     pub feed_triggers: BTreeSet<String>,
+    /// Its events and conditions count only in finalized blocks of at least this age. Needs the fourth edition.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
+    pub finality_seconds: Option<NonZero<u16>>,
 }
 
 /// The Unix times from which a new version's triggers count, in place of its publication.
@@ -131,6 +135,7 @@ impl Default for Options {
             name,
             feeds: BTreeMap::new(),
             feed_triggers: BTreeSet::new(),
+            finality_seconds: None,
         }
     }
 }
@@ -155,6 +160,9 @@ impl Options {
         }
         if options.overlap && (options.state || options.crossing.is_some()) {
             return Err(OptionsError::Shape("`state` and `crossing` cannot be combined with `overlap`".to_owned()));
+        }
+        if options.overlap && options.finality_seconds.is_some() {
+            return Err(OptionsError::Shape("`finality_seconds` cannot be combined with `overlap`".to_owned()));
         }
         // A paymaster that cannot be encoded would not be the same for all operators.
         if options.paymaster.as_ref().is_some_and(|one| Paymaster::decode(&one.encode()).is_none()) {
@@ -228,6 +236,7 @@ mod tests {
             name: "rent".into(),
             feeds: [("nav".into(), Source::Signer(Address::repeat_byte(8)))].into(),
             feed_triggers: ["nav".into()].into(),
+            finality_seconds: NonZero::new(900),
         };
         let args = options.write(r#"{"amount":"5"}"#).unwrap();
         assert_eq!(Options::read(&args).unwrap(), options);
@@ -259,6 +268,8 @@ mod tests {
             (r#"{"state":false}"#, "leave out"),
             (r#"{"crossing":null}"#, "leave out"),
             (r#"{"state":true,"overlap":true}"#, "cannot be combined"),
+            (r#"{"finality_seconds":900,"overlap":true}"#, "cannot be combined"),
+            (r#"{"finality_seconds":0}"#, "nonzero"),
             (r#"{"takes_over":null}"#, "invalid type"),
             (r#"{"takes_over":{},"overlap":true}"#, "cannot be combined"),
         ] {

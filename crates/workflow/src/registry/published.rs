@@ -67,6 +67,17 @@ pub struct Publication {
     pub has_discards: bool,
 }
 
+/// The age in seconds that a block needs before the workflow's triggers see it; 0 without the option.
+#[must_use]
+pub fn finality(workflow: &Workflow) -> u64 {
+    workflow
+        .options
+        .as_ref()
+        .ok()
+        .and_then(|options| options.finality_seconds)
+        .map_or(0, |seconds| seconds.get().into())
+}
+
 impl Workflow {
     /// A workflow without triggers or owner, as a starting point for tests.
     #[doc(hidden)]
@@ -125,6 +136,9 @@ impl Workflow {
         let knows_options = (rules.third_sdk || !self.keeps_state())
             && (rules.crossings || !self.has_crossing())
             && (rules.feeds || !self.uses_feeds());
+        if !rules.finality && finality(self) != 0 {
+            return false;
+        }
         // The first edition ignores all options.
         (rules.calendars || self.calendar().is_none()) && (knows_options || !rules.one_in_flight)
     }

@@ -71,6 +71,7 @@ async fn an_operator_that_cannot_read_a_round_reports_why() {
         lag_seconds: 900,
         step_seconds: 10,
         challenge: false,
+        is_announced: false,
     };
     let slots = config.schedule();
     let reader = Reader {

@@ -15,6 +15,7 @@ mod earlier;
 mod events;
 mod executions;
 mod feeds;
+mod finality;
 mod logs;
 mod order;
 mod overlap;
@@ -239,7 +240,14 @@ impl Occurrences {
     }
 
     /// Whether a condition holds for an occurrence of a slot: at that slot's pin, and still at the present one's.
-    async fn holds(&self, condition: &Condition, at: u8, slot: Slot, context: &SlotContext) -> Result<Fired, Unknown> {
+    /// The first of these is `age` seconds earlier.
+    async fn holds(
+        &self,
+        condition: &Condition,
+        at: u8,
+        (slot, age): (Slot, u64),
+        context: &SlotContext,
+    ) -> Result<Fired, Unknown> {
         // A chain that no operator reads never triggers anything, for all operators alike.
         let Some(pin) = pin_of(context, condition.chain_id) else { return Ok(None) };
         let read = Read::Call { to: condition.target, data: condition.data.clone() };
@@ -250,10 +258,10 @@ impl Occurrences {
         if !condition.holds(&now) {
             return Ok(None);
         }
-        let (block, bytes) = if slot == context.slot {
+        let (block, bytes) = if slot == context.slot && age == 0 {
             (pin, now)
         } else {
-            let time = self.pin_times(condition.chain_id).at(slot);
+            let time = self.pin_times(condition.chain_id).at(slot).saturating_sub(age);
             let Some(block) = self.blocks.at(pin, time).await? else { return Ok(None) };
             (block, returned(self.reads.at(block, read).await)?)
         };

@@ -104,7 +104,7 @@ impl Occurrences {
         });
         let conditions = workflow
             .conditions()
-            .map(|(at, condition)| async move { self.holds(condition, at, span.last, context).await });
+            .map(|(at, condition)| async move { self.holds(condition, at, (span.last, 0), context).await });
         let (events, conditions) =
             tokio::join!(futures::future::join_all(events), futures::future::join_all(conditions));
         all(events.into_iter().chain(conditions))

@@ -9,7 +9,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall};
 use ditto_chain::{LogEntry, LogFilter, OutcomeDecoder};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
@@ -162,7 +162,8 @@ impl Occurrences {
             return Ok(success);
         }
         let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
-        let read = |log: &LogEntry| self.outcome_in(log, occurrence);
+        let modules = [Some(self.module), self.executions.predecessor(context).await?];
+        let read = |log: &LogEntry| modules.iter().flatten().find_map(|module| outcome_in(*module, log, occurrence));
         let success = self.find_log(occurrence, (self.entry_point, topics), read, context).await?;
         self.outcomes.insert(occurrence, (success, context.slot));
         Ok(success)
@@ -173,6 +174,20 @@ impl Occurrences {
         let mut versions = workflow.predecessors.iter().copied().chain([workflow.publication()]);
         self.network.edition(execution.slot).rules().cursors
             && versions.any(|version| version.id == execution.workflow && version.has_events && !version.overlap)
+    }
+
+    /// Whether an execution belongs to the network that this one succeeds, whose cursors are not read.
+    pub(super) async fn is_inherited(
+        &self,
+        workflow: &Workflow,
+        execution: Occurrence,
+        share: Share,
+        context: &SlotContext,
+    ) -> Result<bool, Unknown> {
+        let Some(module) = self.executions.predecessor(context).await? else { return Ok(false) };
+        let number = (U256::from(execution.workflow) << 64) | U256::from(share.code(execution.slot));
+        let call = isSpentCall { account: workflow.account, sessionNonce: number };
+        self.node.call(module, &call, context.head.hash, None).await.map_err(|_| Unknown)
     }
 
     /// The cursor of such an execution.
@@ -226,13 +241,13 @@ impl Occurrences {
             Unknown
         })
     }
+}
 
-    /// The result in a log for an occurrence's operation. The first one in the workflow's lane belongs to it,
-    /// because the next operation in that lane is decided only when this one is visible.
-    fn outcome_in(&self, log: &LogEntry, occurrence: Occurrence) -> Option<bool> {
-        let outcome = OutcomeDecoder::default().decode(&log.topics, &log.data)?;
-        let key: U256 = outcome.nonce >> 64;
-        let is_in = |lane| nonce_keys(self.module, lane).contains(&key);
-        (is_in(occurrence.workflow_lane()) || is_in(occurrence.lane())).then_some(outcome.failure.is_none())
-    }
+/// The result in a log for an occurrence's operation. The first one in the workflow's lane belongs to it,
+/// because the next operation in that lane is decided only when this one is visible.
+fn outcome_in(module: Address, log: &LogEntry, occurrence: Occurrence) -> Option<bool> {
+    let outcome = OutcomeDecoder::default().decode(&log.topics, &log.data)?;
+    let key: U256 = outcome.nonce >> 64;
+    let is_in = |lane| nonce_keys(module, lane).contains(&key);
+    (is_in(occurrence.workflow_lane()) || is_in(occurrence.lane())).then_some(outcome.failure.is_none())
 }

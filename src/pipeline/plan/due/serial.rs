@@ -21,6 +21,7 @@ use crate::pipeline::ending::NotDue;
 use crate::pipeline::hints::Hint;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Events, SlotContext};
+use ditto_workflow::internal::finality;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::triggers::Span;
@@ -131,6 +132,7 @@ impl Occurrences {
             match (workflow.is_armed(past.success, past.whole), self.returned(workflow, context).await?) {
                 (true, None) => {}
                 (false, Some(evidence)) => {
+                    self.require_final(workflow, &evidence, &[]).await?;
                     return Ok(Candidate {
                         events: Events { rearms: true, ..Events::default() },
                         ..check.candidate(Ok(evidence))
@@ -148,21 +150,22 @@ impl Occurrences {
         let (seen, events) = self.waiting(workflow, &past, context).await?.ok_or(NotDue::NoEvents)?;
         // Leftover events are old and need not wait.
         let is_of_events = !(workflow.is_scheduled() || events.part || events.follows_backlog);
-        let due_slot = if is_of_events { self.emitted(&events, context).await? } else { due_slot };
+        let due_slot = if is_of_events { self.emitted(&events, finality(workflow), context).await? } else { due_slot };
         if !self.is_attempted(workflow, due_slot, slot) {
             let is_over = is_of_events && self.in_flight.is_over(workflow.id, due_slot);
             return Err(if is_over { NotDue::EventsIgnored } else { NotDue::BetweenAttempts }.into());
         }
         let held = self.conditions(workflow, context).await?.ok_or(NotDue::Idle)?;
         let evidence = all([Ok(Some(seen)), Ok(Some(held))].into_iter())?.unwrap_or_default();
+        self.require_final(workflow, &evidence, &events.logs).await?;
         Ok(Candidate { due_slot, events, ..check.candidate(Ok(evidence)) })
     }
 
     /// The result of a workflow's conditions at the slot's pins.
     async fn conditions(&self, workflow: &Workflow, context: &SlotContext) -> Result<Fired, Stop> {
-        let conditions = workflow
-            .conditions()
-            .map(|(at, condition)| async move { self.holds(condition, at, context.slot, context).await });
+        let conditions = workflow.conditions().map(|(at, condition)| async move {
+            self.holds(condition, at, (context.slot, finality(workflow)), context).await
+        });
         all(futures::future::join_all(conditions).await.into_iter()).map_err(|Unknown| Stop::Condition)
     }
 
@@ -170,17 +173,19 @@ impl Occurrences {
     async fn returned(&self, workflow: &Workflow, context: &SlotContext) -> Result<Fired, Stop> {
         let Some(crossing) = workflow.crossing() else { return Ok(None) };
         // Boxed, so that the checks of other workflows stay small.
-        let holds = Box::pin(self.holds(&crossing.rearm, crossing.trigger, context.slot, context));
+        let holds =
+            Box::pin(self.holds(&crossing.rearm, crossing.trigger, (context.slot, finality(workflow)), context));
         holds.await.map_err(|Unknown| Stop::Condition)
     }
 
-    /// The slot whose window contains the last of these events; without any, the present slot.
-    async fn emitted(&self, events: &Events, context: &SlotContext) -> Result<Slot, Unknown> {
+    /// The slot whose window contains the last of these events; without any, the present slot. They count `age`
+    /// seconds late.
+    async fn emitted(&self, events: &Events, age: u64, context: &SlotContext) -> Result<Slot, Unknown> {
         let mut last = None;
         for pin in &context.pins {
             let Some(log) = events.logs.iter().rev().find(|log| log.chain_id == pin.chain_id) else { continue };
             let time = self.blocks.time(*pin, log.block_number).await?;
-            let slot = self.pin_times(pin.chain_id).first_showing(time);
+            let slot = self.pin_times(pin.chain_id).first_showing(time + age);
             last = last.max(Some(slot));
         }
         Ok(last.unwrap_or(context.slot).min(context.slot))

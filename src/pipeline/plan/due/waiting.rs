@@ -15,7 +15,7 @@ use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::{Event, Read, next_run};
-use ditto_workflow::internal::events_start;
+use ditto_workflow::internal::{events_start, finality};
 use ditto_workflow::registry::Workflow;
 
 use super::past::Past;
@@ -46,6 +46,8 @@ impl Occurrences {
         // Boxed, so that the checks of other workflows stay small.
         let events = match self.has_cursors(context).await? {
             true => Box::pin(self.after_cursor(workflow, past, context)).await?,
+            // Without a cursor, a run would count the younger events as handled.
+            false if finality(workflow) != 0 => return Ok(None),
             false => Box::pin(self.next_part(workflow, past, context)).await?,
         };
         let mut evidence = Vec::new();
@@ -82,7 +84,9 @@ impl Occurrences {
             past.handled.filter(|_| workflow.events().any(|(_, event)| seen(event.chain_id) > start(event.chain_id)));
         let follows_backlog = last.is_some_and(|(_, share)| share.leaves_events());
         let cursor = match last {
-            Some((last, _)) if self.has_cursor(workflow, last) => {
+            Some((last, share))
+                if self.has_cursor(workflow, last) && !self.is_inherited(workflow, last, share, context).await? =>
+            {
                 self.cursor_of(last, workflow.account, context).await?
             }
             Some(_) if follows_backlog => self.cursor_after_parts(workflow, past, context).await?,
@@ -93,16 +97,23 @@ impl Occurrences {
             let Some(position) = cursor.on(pin.chain_id) else {
                 return self.position_after(pin, start(pin.chain_id).max(seen(pin.chain_id))).await;
             };
-            // A backlog expires with its last success. Only a later `valid_after` can have passed the cursor.
+            // A backlog expires with its last success. Only a later `valid_after` can have passed the cursor, which lies
+            // behind the pin if that version waited for finality.
             let before = position.block.saturating_sub(1).min(pin.number);
             let handled = if follows_backlog { self.blocks.time(pin, before).await? } else { seen(pin.chain_id) };
-            Ok(if handled > began { position } else { position.max(self.position_after(pin, began).await?) })
+            Ok(if handled > began + u64::from(u16::MAX) {
+                position
+            } else {
+                position.max(self.position_after(pin, began).await?)
+            })
         };
         // This version's triggers have all fired for its own backlog. An edit may have added one.
         let has_fired = follows_backlog && last.is_some_and(|(last, _)| last.workflow == workflow.id);
         let logs = self.logs(workflow, from, 1, has_fired, context).await?;
         let (run, rest) = next_run(&logs);
-        let (more, cursor) = (!rest.is_empty(), Cursor::before(rest, workflow, &context.pins).encode());
+        let next = Cursor::before(rest, workflow, &self.horizons(workflow, context).await?);
+        let (more, cursor) =
+            (!rest.is_empty(), if finality(workflow) == 0 { next } else { next.not_before(cursor) }.encode());
         Ok(Events { logs: run.into(), more, part: more, follows_backlog, cursor, ..Events::default() })
     }
 
@@ -110,7 +121,7 @@ impl Occurrences {
     pub(super) fn expired(&self, workflow: &Workflow, chain: u64, slot: Slot) -> u64 {
         let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
         let grace = if workflow.is_scheduled() { SCHEDULED_GRACE_SECONDS } else { GRACE_SECONDS };
-        let time = self.pin_times(chain).at(slot).saturating_sub(late + grace);
+        let time = self.pin_times(chain).at(slot).saturating_sub(late + grace + finality(workflow));
         time / EXPIRY_STEP_SECONDS * EXPIRY_STEP_SECONDS
     }
 
@@ -119,7 +130,7 @@ impl Occurrences {
         Ok(Position::after(self.blocks.at(pin, time).await?.map_or(0, |block| block.number)))
     }
 
-    /// The matching logs from a position on each chain up to the pins, by chain, block and index: all of them, or more
+    /// The matching logs from a position on each chain up to its horizon, by chain, block and index: all of them, or more
     /// than `runs` can get. None if a trigger has none, unless one trigger suffices.
     pub(super) async fn logs<F: Future<Output = Result<Position, Unknown>>>(
         &self,
@@ -129,11 +140,14 @@ impl Occurrences {
         one_suffices: bool,
         context: &SlotContext,
     ) -> Result<Vec<Event>, Unknown> {
-        let from = &from;
+        let (from, horizons) = (&from, &self.horizons(workflow, context).await?);
         let triggers = workflow.events().map(|(at, event)| async move {
             let (pin, index) = pin_of(context, event.chain_id).zip(self.events.get(&event.chain_id)).ok_or(Unknown)?;
             let logs = index.since(workflow, (at, event), (from(pin).await?, pin), runs).await;
-            logs.map_err(|error| self.without_logs(&error))
+            let mut logs = logs.map_err(|error| self.without_logs(&error))?;
+            let last = horizons.iter().find(|horizon| horizon.chain_id == pin.chain_id).map(|horizon| horizon.number);
+            logs.retain(|log| Some(log.block_number) <= last);
+            Ok(logs)
         });
         let waiting = futures::future::try_join_all(triggers).await?;
         let one_suffices = one_suffices || workflow.options.as_ref().is_ok_and(|options| options.any_event);

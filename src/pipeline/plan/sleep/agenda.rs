@@ -17,6 +17,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::internal::finality;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::watching::WATCH_SLOTS;
 
@@ -129,7 +130,8 @@ impl Agenda {
         // A follower runs as a copy with its curator's code, which may change.
         let Some(entry) = self.entries.get_mut(&workflow.id) else { return };
         let is_own = Arc::ptr_eq(&entry.workflow, workflow);
-        let may_sleep = is_of_last && is_own && now.rules.is_continuous(workflow);
+        // Waiting for finality ends with no change that would wake it.
+        let may_sleep = is_of_last && is_own && now.rules.is_continuous(workflow) && finality(workflow) == 0;
         let is_soon = || now.rules.next_check(workflow, now.slot).is_some_and(|next| next <= now.slot + WATCH_SLOTS);
         match hint {
             Hint::NoEvents if now.rules.follows_events(workflow) => {

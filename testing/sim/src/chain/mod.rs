@@ -31,6 +31,8 @@ pub use state::{Executed, State};
 pub use submit::{Certificate, REVERTS};
 pub use watched::{BELL, GAUGE, SELECTIVE, SPONSOR, SPONSORS, rings};
 
+/// The age in seconds from which an endpoint reports a block as finalized.
+pub const FINALITY: u64 = 4;
 /// The chain on which workflows execute.
 pub const TARGET: u64 = 31_337;
 /// Another chain, which workflows can only read.
@@ -62,7 +64,7 @@ pub struct Terms {
     pub seats: u16,
     /// Seconds between a slot's start and the latest time of the block at which operators read the chain.
     pub pin_lag: u64,
-    /// Whether the module is new enough to log cursors.
+    /// Whether the contracts are new enough to log cursors and to check pins.
     pub logs_cursors: bool,
 }
 

@@ -92,7 +92,7 @@ impl Chain {
     pub(super) fn submit(
         &mut self,
         state: &mut State,
-        (_, time): (u64, u64),
+        (number, time): (u64, u64),
         from: Address,
         data: &[u8],
     ) -> Result<Written, Bytes> {
@@ -111,6 +111,13 @@ impl Chain {
         };
         let domain = self.terms.domain;
         let digest = domain.proposal_digest(&proposal);
+        if self.terms.logs_cursors && header.pins.starts_with(b"pin1") {
+            let pin = U256::from_be_slice(&header.pins[4..9]);
+            let block = self.blocks.get(pin.to::<usize>()).filter(|block| block.number < number);
+            if block.is_none_or(|block| block.hash[..15] != header.pins[9..24]) {
+                return Err(revert(Center::PinNotOnChain { number: pin }.abi_encode()));
+            }
+        }
         let unknown = || revert(Center::SetNotAccepted { setId: header.setId }.abi_encode());
         let set = state.set(header.setId).filter(|_| state.accepts(header.setId, time, self.terms.grace));
         let set = set.ok_or_else(unknown)?;

@@ -6,6 +6,7 @@ mod modules;
 mod prepare;
 mod safe;
 mod send;
+mod sessions;
 
 use clap::Subcommand;
 
@@ -17,7 +18,8 @@ pub use send::SendOptions;
 pub enum AccountCommand {
     /// Create a smart account with the network's validator module, or show the one that exists
     New(NewOptions),
-    /// Prepare a wallet that you have: a plain one (EIP-7702), a Safe, a Kernel 3 or a Nexus
+    /// Prepare a wallet that you have: a plain one (EIP-7702), a Safe, a Kernel 3 or a Nexus. In a network that succeeds
+    /// another one, this also moves the account's sessions
     Prepare(PrepareOptions),
     /// Send the account's ether or tokens to an address
     Send(SendOptions),

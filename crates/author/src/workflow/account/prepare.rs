@@ -15,9 +15,11 @@ use serde_json::json;
 use super::delegation::{self, Delegation};
 use super::modules::{install, is_installed};
 use super::safe;
+use super::sessions::Move;
 use crate::workflow::export::Origin;
 use crate::workflow::publish::owner;
 use crate::workflow::publish::wallet::{Maker, Wallet};
+use crate::workflow::units::counted;
 use crate::workflow::watch::network::Network;
 use crate::workflow::watch::stop::{self, OwnerFlags};
 use crate::workflow::watch::withdraw::recipient;
@@ -44,6 +46,10 @@ pub(super) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
     let account = options.account.or(network.account).context("name the wallet with `--account ADDRESS`")?;
     let wallet = Wallet::of(rpc, account, block.hash).await?;
     let supported = wallet.check(contracts.entry_point, block.rules.edition);
+    if let Some(sessions) = Move::plan(&network, account).await? {
+        supported?;
+        return move_here(&network, options, (account, &wallet), sessions).await;
+    }
     if wallet.maker == Maker::Safe {
         supported?;
         let (steps, warnings) = safe::plan(&network, account, options.adapter, options.replace).await?;
@@ -65,10 +71,33 @@ pub(super) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
     if wallet.delegate == Some(delegation::delegate(contracts.entry_point)?.0) {
         return for_plain_wallet(&network, flags, account, &wallet).await;
     }
-    let data =
-        install(contracts.validator_module, if wallet.maker == Maker::Kernel { of_kernel() } else { Bytes::new() });
-    let call = Call { to: account.into(), value: [0; 32], data };
-    stop::send(&network, flags, account, "install the DittoValidatorModule", vec![call], &next(account)).await
+    let calls = vec![installation(&network, account, &wallet)];
+    stop::send(&network, flags, account, "install the DittoValidatorModule", calls, &next(account)).await
+}
+
+fn installation(network: &Network, account: Address, wallet: &Wallet) -> Call {
+    let data = if wallet.maker == Maker::Kernel { of_kernel() } else { Bytes::new() };
+    Call { to: account.into(), value: [0; 32], data: install(network.contracts.validator_module, data) }
+}
+
+async fn move_here(
+    network: &Network,
+    options: &PrepareOptions,
+    (account, wallet): (Address, &Wallet),
+    sessions: Move,
+) -> anyhow::Result<()> {
+    let mut calls = vec![sessions.guard];
+    if wallet.maker == Maker::Safe {
+        let (steps, _) = safe::plan(network, account, options.adapter, options.replace).await?;
+        calls.extend(steps.into_iter().map(|step| Call { to: step.to.into(), value: [0; 32], data: step.data.into() }));
+    } else if !is_installed(network, account).await? {
+        calls.push(installation(network, account, wallet));
+    }
+    calls.extend(sessions.calls);
+    let what = format!("move {} from the earlier network", counted(sessions.sessions, "session"));
+    let next =
+        "Its workflows continue here. In each workflow.toml, replace the table of contracts with this network's.";
+    stop::send(network, &options.flags, account, &what, calls, next).await
 }
 
 /// Kernel's installation data: no hook, no data for validator and hook, and the function that the validator may use.

@@ -33,7 +33,7 @@ fn begin(session: &Session, now: u64, until: u64) -> u64 {
 }
 
 /// The account's call to its module, and its purpose; `None` if the session is already as wanted, with its end at
-/// `until`. Enabling a session again keeps its limits, so the caller revokes it first if it [`loses_limits`].
+/// `until`. Enabling a session again keeps its limits, so the caller removes them first if it [`loses_limits`].
 pub(crate) fn opening(
     limits: Option<&Limits>,
     found: &OnChain,

@@ -97,7 +97,7 @@ pub(crate) async fn takeover(
     Ok((takeover, warning.or_else(|| dropped("the new version cannot take them over").filter(|_| !takes_events))))
 }
 
-async fn logs_cursors(network: &Network) -> bool {
+pub(super) async fn logs_cursors(network: &Network) -> bool {
     network.rpc.call(network.contracts.validator_module, &recordsCursorsCall {}, network.block.hash).await.is_ok()
 }
 

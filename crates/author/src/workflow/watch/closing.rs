@@ -3,10 +3,9 @@
 //! An operation that is in flight needs the session, so the session ends some minutes later instead of at once. It
 //! stays open while another workflow of the account uses it.
 
-use alloy::primitives::Uint;
-use alloy::sol_types::{SolCall, SolEvent};
+use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{Session, enableSessionCall, revokeSessionCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeSessionCall;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 
@@ -18,6 +17,7 @@ use super::recent;
 use super::session::Opening;
 use super::state::State;
 use crate::workflow::decoder::Decoder;
+use crate::workflow::revision;
 use crate::workflow::units::date;
 
 /// Seconds that the owner may take to confirm, and the transaction to be mined.
@@ -34,7 +34,7 @@ pub enum Closing {
     Used(Vec<WorkflowId>),
     /// It is unknown whether other workflows use it.
     Unknown(String),
-    /// The account's call that ends it at this time, in Unix seconds; `None`: at once.
+    /// The account's call that ends it at this time, in Unix seconds; `None`: at once. On an earlier module it needs a guard.
     Ends(Call, Option<u64>),
 }
 
@@ -56,17 +56,18 @@ impl Closing {
         let paused = matches!(Opening::of(session, now), Opening::Paused(_));
         let cancelled_long_ago =
             found.cancelled && recent::event(network, WorkflowCancelled::SIGNATURE_HASH, found.id).await.is_none();
-        let (data, end) = if paused || cancelled_long_ago {
-            (revokeSessionCall { sessionKey: session.sessionKey }.abi_encode(), None)
-        } else {
-            let end = now + SENDING + network.under_way_seconds().unwrap_or(IN_FLIGHT_SECONDS);
-            if !Opening::of(session, now).outlasts(end) {
-                return Self::Closed;
-            }
-            let session = Session { validUntil: Uint::from(end), ..session.clone() };
-            (enableSessionCall { session }.abi_encode(), Some(end))
-        };
-        Self::Ends(Call { to: network.contracts.validator_module.into(), value: [0; 32], data }, end)
+        if paused || cancelled_long_ago {
+            let revoke = revokeSessionCall { sessionKey: session.sessionKey };
+            return Self::Ends(revision::call(network.contracts.validator_module, &revoke), None);
+        }
+        let end = now + SENDING + network.under_way_seconds().unwrap_or(IN_FLIGHT_SECONDS);
+        if !Opening::of(session, now).outlasts(end) {
+            return Self::Closed;
+        }
+        match revision::restrict(network, (found.workflow.account, session), (0, end)).await {
+            Ok(mut calls) => calls.pop().map_or(Self::Closed, |call| Self::Ends(call, Some(end))),
+            Err(error) => Self::Unknown(error.to_string()),
+        }
     }
 
     /// The message to print afterwards.

@@ -11,7 +11,6 @@ use clap::Args;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{ChainConfig, ContractsConfig, Request, Rpc, RpcUrl};
 use ditto_core::config::{Layers, rules};
-use ditto_core::onchain_config::Announcement;
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Edition;
 use serde::{Deserialize, Serialize};
@@ -214,7 +213,7 @@ impl NetworkFlags {
 /// The network's settings from its own contract.
 async fn announced(node: &str, contract: Address) -> anyhow::Result<(Layers, String)> {
     let url = RpcUrl::from(node);
-    let announcement = Announcement::read(&url, contract).await?;
+    let announcement = ditto_core::internal::read_quickly(&url, contract).await?;
     let mut layers = Layers::new();
     announcement.lay(&mut layers)?;
     let shown = if url.redacted() == node { node } else { "$DITTO_NODE_URL" };

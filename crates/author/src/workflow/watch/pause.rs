@@ -4,12 +4,10 @@
 //! is lost: earlier executions still count, and the limits stay.
 
 use alloy::primitives::Uint;
-use alloy::sol_types::SolCall;
 use anyhow::bail;
 use chrono::DateTime;
 use clap::Args;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{Session, enableSessionCall};
-use ditto_sandbox::Call;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 
 use super::chosen::Chosen;
 use super::closing::sharing;
@@ -17,6 +15,7 @@ use super::network::Network;
 use super::published::{self, Found};
 use super::session::{NEVER, Opening};
 use super::stop::{OwnerFlags, nothing, send};
+use crate::workflow::revision;
 use crate::workflow::units::date;
 
 /// Options of `workflow pause`.
@@ -67,10 +66,11 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
         Some(until) => until,
         None => NEVER,
     };
-    // A session ends after it begins.
+    // A pause up to the session's end has no time of its own.
     let end = session.validUntil.to::<u64>();
-    let begin = if end == 0 { begin } else { begin.min(end) };
-    if session.validAfter.to::<u64>() == begin {
+    let [current, begin] =
+        [session.validAfter.to(), begin].map(|time| if (1..=time).contains(&end) { NEVER } else { time });
+    if current == begin {
         return nothing(flags, &format!("workflow {id} is paused already"), found.workflow.account);
     }
     let what = format!("pause workflow {id}{}", with_others(&network, &found).await);
@@ -84,7 +84,12 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
         false => "runs that were missed within `late_hours` before that are then made up for by one run",
     };
     let next = format!("From this block on, nothing executes for it. {goes_on}; {missed}.");
-    send(&network, flags, found.workflow.account, &what, vec![opened(&network, session, begin)], &next).await
+    let account = found.workflow.account;
+    let calls = match begin < current {
+        true => revision::start_at(&network, (account, session), begin).await?,
+        false => revision::restrict(&network, (account, session), (begin, 0)).await?,
+    };
+    send(&network, flags, account, &what, calls, &next).await
 }
 
 /// Resumes a workflow.
@@ -102,7 +107,8 @@ pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
     }
     let what = format!("resume workflow {id}{}", with_others(&network, &found).await);
     let next = format!("It runs when it is due. `ditto-operator workflow status {id}{}` shows when.", network.flags);
-    send(&network, flags, found.workflow.account, &what, vec![opened(&network, session, 0)], &next).await
+    let calls = revision::start_at(&network, (found.workflow.account, session), 0).await?;
+    send(&network, flags, found.workflow.account, &what, calls, &next).await
 }
 
 fn session(found: &Found) -> anyhow::Result<&Session> {
@@ -113,13 +119,6 @@ fn session(found: &Found) -> anyhow::Result<&Session> {
         Some(session) => Ok(session),
         None => bail!("the account has no session for workflow {}, so nothing executes for it", found.id),
     }
-}
-
-/// The same session with another start. Its limits stay the same.
-pub(crate) fn opened(network: &Network, session: &Session, begin: u64) -> Call {
-    let session = Session { validAfter: Uint::from(begin), ..session.clone() };
-    let data = enableSessionCall { session }.abi_encode();
-    Call { to: network.contracts.validator_module.into(), value: [0; 32], data }
 }
 
 /// Names the other workflows that the session's pause concerns.

@@ -193,6 +193,7 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     }
     status.warnings.extend(index::pruning_warning(&network).await);
     status.warnings.extend(governance::read(&network).await.iter().flat_map(governance::describe));
+    status.warnings.extend(governance::faults(&network).await);
     // A workflow that has finished is in a good state.
     let good = (status.hindrances.is_empty() && status.missed.is_none()) || status.state == State::Done;
     if options.json {

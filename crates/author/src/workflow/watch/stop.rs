@@ -24,10 +24,11 @@ use super::{published, scheduled, withdraw};
 use crate::workflow::amount::Amount;
 use crate::workflow::decoder::Decoder;
 use crate::workflow::export::{self, SigningFlags};
+use crate::workflow::owners::optional;
 use crate::workflow::publish::wallet::{Maker, Wallet};
 use crate::workflow::publish::{confirmed, operation, owner, plan};
-use crate::workflow::repeated;
 use crate::workflow::units::{counted, grouped};
+use crate::workflow::{repeated, revision};
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_tx::Fees;
 use ditto_tx::sender::{REPLACEMENT_NOTE, Sender};
@@ -108,7 +109,11 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
             (format!("cancel workflow {id}{with}"), next)
         }
     };
-    send(&network, flags, account, &what, cancels.into_iter().chain(closes).collect(), &next).await
+    let key = found.workflow.sessionKey;
+    // Otherwise an older file could still open the session. On an earlier module, closing writes the whole session.
+    let needs_guard = closes.is_none() || revision::of(&network, account, key).await?.is_none();
+    let guard = if needs_guard { revision::guard(&network, account, key).await? } else { Vec::new() };
+    send(&network, flags, account, &what, guard.into_iter().chain(cancels).chain(closes).collect(), &next).await
 }
 
 /// Ends all sessions of an account, and with them everything that Ditto may do for it.
@@ -157,11 +162,14 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         return Ok(());
     }
     let what = format!("revoke {}", counted(keys.len(), "session"));
-    let revoked = |key: Address| {
-        let data = DittoValidatorModule::revokeSessionCall { sessionKey: key }.abi_encode();
-        Call { to: module.into(), value: [0; 32], data }
-    };
-    let calls = keys.into_iter().map(revoked).collect();
+    // A file that executes later then ends the sessions of that time. The first release's module lacks this function.
+    let all = revision::call(module, &DittoValidatorModule::revokeAllSessionsCall {});
+    let trial = operation::call_from(&network.rpc, account, module, &all.data.clone().into(), network.block.hash).await;
+    let revoked = |key| revision::call(module, &DittoValidatorModule::revokeSessionCall { sessionKey: key });
+    let mut calls = if optional(trial)?.is_some() { vec![all] } else { keys.into_iter().map(revoked).collect() };
+    if revision::of(&network, account, Address::ZERO).await?.is_none() {
+        calls.push(revision::supersede(&network, Address::ZERO));
+    }
     let next = format!(
         "From this block on operators execute no published workflow for the account. `workflow publish` opens a workflow's session \
          again.{remains} What the account scheduled at a DittoEntryPoint goes on, until it calls `cancel` there. \
@@ -208,10 +216,14 @@ pub(crate) async fn pay(
     flags: &OwnerFlags,
     account: Address,
     what: &str,
-    calls: Vec<Call>,
+    mut calls: Vec<Call>,
     next: &str,
     again: bool,
 ) -> anyhow::Result<()> {
+    // An operation has the account's nonce, but a wallet may execute a file or printed calls twice.
+    if flags.signing.file().is_some() || flags.dry_run {
+        calls = [revision::once(network, account, &operation::call_data(&calls)).await?, calls].concat();
+    }
     send_and_report(network, flags, account, what, calls, next, Extras { fields: &[], once: !again }).await
 }
 

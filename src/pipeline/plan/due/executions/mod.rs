@@ -2,7 +2,8 @@
 //!
 //! Those of serial workflows come from the chain's events, which one [`Follower`] reads for all workflows. Logs may be
 //! missing, so a record is used only if it ends at the lane's nonce in the EntryPoint. Otherwise, and for operations outside
-//! a workflow's lane, the module's [`Bitmap`] gives the same result, at a cost that grows with the workflow's age.
+//! a workflow's lane, the module's [`Bitmap`] gives the same result, at a cost that grows with the workflow's age. It also
+//! has the executions in the network that this one succeeds.
 
 mod bitmap;
 mod cursors;
@@ -15,16 +16,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::U256;
+use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::EntryPoint::getNonceCall;
-use ditto_chain::{Batcher, ContractsConfig};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::predecessorCall;
+use ditto_chain::{Batcher, ContractsConfig, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Region;
 use ditto_protocol::userop::{nonce_keys, nonce_slot};
 use ditto_runtime::store::Writer;
 use ditto_workflow::registry::{Publication, Workflow};
-use tokio::sync::watch;
+use tokio::sync::{OnceCell, watch};
 use tokio_util::task::AbortOnDropHandle;
 
 use super::Unknown;
@@ -59,6 +61,7 @@ pub(super) struct Executions {
     index: watch::Sender<Index>,
     pins: watch::Sender<BlockNumHash>,
     failures: Arc<Failures>,
+    predecessor: OnceCell<Option<Address>>,
     _follower: AbortOnDropHandle<()>,
 }
 
@@ -86,7 +89,18 @@ impl Executions {
             failures: failures.clone(),
         };
         let _follower = AbortOnDropHandle::new(tokio::spawn(follower.run(followed)));
-        Self { bitmap, cursors, network, node, contracts, index, pins, failures, _follower }
+        Self {
+            bitmap,
+            cursors,
+            network,
+            node,
+            contracts,
+            index,
+            pins,
+            failures,
+            predecessor: OnceCell::new(),
+            _follower,
+        }
     }
 
     /// Lets the index continue up to a slot's pin.
@@ -103,6 +117,23 @@ impl Executions {
             .then_some(last.slot)
     }
 
+    /// The module of the network that this one succeeds. It cannot change once the network is announced.
+    pub(super) async fn predecessor(&self, context: &SlotContext) -> Result<Option<Address>, Unknown> {
+        let read = async || match self
+            .node
+            .call_at_node(self.contracts.validator_module, &predecessorCall {}, context.head.hash)
+            .await
+        {
+            Ok(module) => Ok(Some(module).filter(|module| !module.is_zero())),
+            Err(RpcError::Reverted(_)) => Ok(None),
+            Err(error) => {
+                self.failures.explain("cannot read the module's predecessor", &error);
+                Err(Unknown)
+            }
+        };
+        self.predecessor.get_or_try_init(read).await.copied()
+    }
+
     /// A publication's executions at the slot's pin.
     pub(super) async fn of(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
         let is_serial_in = |slot| self.network.edition(slot).rules().one_in_flight;
@@ -113,7 +144,12 @@ impl Executions {
         if publication.overlap || publication.id >= LANES || !stays_in_lane {
             return self.scan(publication, context).await;
         }
-        let next = self.sequence(publication, context).await?;
+        if let Some(module) = self.predecessor(context).await?
+            && (!was_always_serial || self.sequence(module, publication, context).await? != 0)
+        {
+            return self.scan(publication, context).await;
+        }
+        let next = self.sequence(self.contracts.validator_module, publication, context).await?;
         if next == 0 && was_always_serial {
             return Ok(Executed::default());
         }
@@ -139,10 +175,10 @@ impl Executions {
         Ok(executed)
     }
 
-    /// The number of operations in a publication's lane.
-    async fn sequence(&self, publication: Publication, context: &SlotContext) -> Result<u64, Unknown> {
+    /// The number of operations in a publication's lane of a module.
+    async fn sequence(&self, module: Address, publication: Publication, context: &SlotContext) -> Result<u64, Unknown> {
         // An account may change its layout.
-        let keys = nonce_keys(self.contracts.validator_module, publication.id as u32);
+        let keys = nonce_keys(module, publication.id as u32);
         let (sender, entry_point, block) = (publication.account, self.contracts.entry_point, context.head.hash);
         let ask = |key: U256| async move {
             self.node.call_at_node(entry_point, &getNonceCall { sender, key: key.wrapping_to() }, block).await

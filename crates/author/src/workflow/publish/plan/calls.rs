@@ -4,7 +4,7 @@ use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeSessionCall;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{removeLimitsCall, revokeSessionCall};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
@@ -15,8 +15,8 @@ use crate::workflow::limits::numbering;
 use crate::workflow::publication::{self, Beside};
 use crate::workflow::publish::onchain::Earlier;
 use crate::workflow::publish::{gas, operation, room, session, succession};
-use crate::workflow::state;
 use crate::workflow::watch::network::Network;
+use crate::workflow::{revision, state};
 
 impl Plan {
     /// The call for `--reset-state`. Without the flag, warns about the state that a new version inherits.
@@ -56,7 +56,10 @@ impl Plan {
             parts.push(format!("remove the unused session {key}"));
         }
         if session::loses_limits(self.enforced.limits(), found) {
-            calls.push(revoke(wanted.session_key));
+            let has_revisions = revision::of(network, wanted.account, wanted.session_key).await?.is_some();
+            let remove = revision::call(module, &removeLimitsCall { sessionKey: wanted.session_key });
+            // An earlier module forgets limits with their session.
+            calls.push(if has_revisions { remove } else { revoke(wanted.session_key) });
         }
         // Earlier versions that stay need the session, too.
         let stay = found.earlier.iter().filter(|_| keep_earlier).map(|earlier| &earlier.workflow);
@@ -74,6 +77,10 @@ impl Plan {
 
     pub(super) async fn operation(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
         let Inputs { network: Network { rpc, contracts, .. }, found, known, .. } = inputs;
+        anyhow::ensure!(
+            inputs.manifest.finality_seconds.is_none() || succession::logs_cursors(inputs.network).await,
+            "`finality_seconds`: this network's module is from an earlier release, and cannot record which events still wait"
+        );
         let (mut calls, mut parts) = self.session(inputs).await?;
         let (wanted, keep_earlier) = (&self.wanted, inputs.options.keep_earlier);
         // Only a new version ends a suspension, or changes the SDK.
@@ -128,6 +135,8 @@ impl Plan {
         if calls.is_empty() {
             return Ok(());
         }
+        let calls =
+            [revision::guard(inputs.network, self.wanted.account, self.wanted.session_key).await?, calls].concat();
         let what = format!("have the account {}", parts.join(", "));
         let data = operation::call_data(&calls);
         // The registry accepts a workflow only if it has the code. Until then the gas can only be estimated.

@@ -1,0 +1,152 @@
+//! The announced values that decide what accounts pay and whom they trust. A change to them needs [`NOTICE_SECONDS`].
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::{Change, Changes, Later, NetworkConfig};
+use serde_json::{Value, json};
+
+use super::extensions::Addresses;
+use super::validation::Announced;
+
+/// As `NOTICE` in the contracts.
+pub const NOTICE_SECONDS: u64 = 7 * 86_400;
+
+/// Whether a key of the configuration needs notice on a network with this target chain.
+pub(super) fn is_guarded(key: &str, target: u64) -> bool {
+    match key.split('.').collect::<Vec<_>>()[..] {
+        ["network", rule] => {
+            matches!(rule.trim_start_matches("edition_2_"), "pre_verification_gas" | "priority_fee_wei")
+        }
+        ["chains", _, "contracts", "registry"] => true,
+        // The target chain's lag has narrow bounds. Another chain's could show workflows a very old price.
+        ["chains", chain, "pin_lag_seconds"] => chain != target.to_string(),
+        _ => false,
+    }
+}
+
+/// The part of a text that needs notice, for comparing texts. Editions belong to it, because they could be withdrawn.
+pub(super) fn of(announced: &Announced) -> Value {
+    let (network, Addresses { l1_chain, avs_governance, .. }) = (&announced.network, announced.addresses);
+    let mut lags = announced.pin_lags.clone();
+    lags.remove(&network.target_chain);
+    let changes = announced.changes.iter().map(|(slot, change)| (slot, guarded_part(change, network.target_chain)));
+    let changes: BTreeMap<_, _> = changes.filter(|(_, change)| *change != Change::default()).collect();
+    let charges = (network.pre_verification_gas, network.priority_fee_wei);
+    json!([announced.registry, l1_chain, avs_governance, charges, network.later(), lags, changes])
+}
+
+fn guarded_part(change: &Change, target: u64) -> Change {
+    let Change { pre_verification_gas, priority_fee_wei, mut chains, .. } = change.clone();
+    chains.remove(&target);
+    Change { pre_verification_gas, priority_fee_wei, chains, ..Change::default() }
+}
+
+/// The `preVerificationGas` and the tip of a slot's operations.
+pub(super) fn charges(network: &NetworkConfig, slot: Slot) -> (u64, u64) {
+    let terms = network.at(slot).terms(network.edition(slot));
+    (terms.pre_verification_gas, terms.priority_fee_wei)
+}
+
+/// Whether a change in this slot would need notice.
+#[must_use]
+pub fn needs_notice(network: &NetworkConfig, slot: Slot, change: &Change) -> bool {
+    let (change, (gas, tip)) = (guarded_part(change, network.target_chain), charges(network, slot));
+    change.pre_verification_gas > Some(gas) || change.priority_fee_wei > Some(tip) || !change.chains.is_empty()
+}
+
+/// A node's rules under one text.
+#[derive(Debug)]
+pub(super) struct Rules {
+    network: NetworkConfig,
+    changes: Changes,
+}
+
+impl Rules {
+    pub(super) fn new(own: &NetworkConfig, later: Later, changes: Changes) -> Self {
+        let network = NetworkConfig { adopted: Default::default(), ..own.clone() };
+        network.adopted.replace(later);
+        network.adopt_changes(changes.clone());
+        Self { network, changes }
+    }
+
+    /// These changes, but before slot `end` with no higher charges than `settled` has, and with its lags of other chains.
+    pub(super) fn within(&self, settled: &Self, end: Slot) -> Changes {
+        let (target, mut changes) = (self.network.target_chain, self.changes.clone());
+        let editions = [self.network.later().edition_2_from, settled.network.later().edition_2_from];
+        let slots = self.changes.keys().chain(settled.changes.keys()).copied().chain(editions.into_iter().flatten());
+        let slots: BTreeSet<Slot> = slots.chain([0]).filter(|slot| *slot < end).collect();
+        let lower = |slot| {
+            let (new, old) = (charges(&self.network, slot), charges(&settled.network, slot));
+            if slot < end { (new.0.min(old.0), new.1.min(old.1)) } else { new }
+        };
+        if slots.iter().any(|slot| lower(*slot) != charges(&self.network, *slot)) {
+            for slot in slots.iter().copied().chain([end]).chain(editions[0]) {
+                let (change, (gas, tip)) = (changes.entry(slot).or_default(), lower(slot));
+                (change.pre_verification_gas, change.priority_fee_wei) = (Some(gas), Some(tip));
+            }
+        }
+        let lags = |rules: &Self, slot| rules.changes.get(slot).map(|change| guarded_part(change, target).chains);
+        if slots.iter().any(|slot| lags(self, slot).unwrap_or_default() != lags(settled, slot).unwrap_or_default()) {
+            let mut last = BTreeMap::new();
+            for slot in &slots {
+                last.extend(lags(self, slot).unwrap_or_default());
+                let chains = &mut changes.entry(*slot).or_default().chains;
+                chains.retain(|chain, _| *chain == target);
+                chains.extend(lags(settled, slot).unwrap_or_default());
+            }
+            let chains = &mut changes.entry(end).or_default().chains;
+            last.append(chains);
+            *chains = last;
+        }
+        changes
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ditto_protocol::network::ChainChange;
+    use proptest::prelude::*;
+
+    use super::*;
+
+    const END: Slot = 20;
+
+    fn own() -> NetworkConfig {
+        crate::config::rules(1, "#: network.edition_2_from = 7").unwrap()
+    }
+
+    fn rules() -> impl Strategy<Value = Rules> {
+        let amount = || prop::option::of(0..200_000_u64);
+        let change = (amount(), amount(), prop::option::of(1..9_u64)).prop_map(|(gas, tip, lag)| Change {
+            pre_verification_gas: gas,
+            priority_fee_wei: tip.map(|tip| tip * 100),
+            chains: lag.map(|pin_lag_seconds| (2, ChainChange { pin_lag_seconds })).into_iter().collect(),
+            ..Change::default()
+        });
+        (prop::collection::btree_map(0..2 * END, change, 0..4), amount()).prop_map(|(changes, gas)| {
+            Rules::new(&own(), Later { edition_2_pre_verification_gas: gas, ..Later::default() }, changes)
+        })
+    }
+
+    proptest! {
+        #[test]
+        fn charges_fall_at_once_and_rise_only_after_the_notice(new in rules(), settled in rules()) {
+            let adopted = NetworkConfig { adopted: Default::default(), ..own() };
+            adopted.adopted.replace(new.network.later());
+            adopted.adopt_changes(new.within(&settled, END));
+            let lag = |network: &NetworkConfig, slot| network.pin_times(2, 0).announced_lag(slot);
+            for slot in 0..3 * END {
+                let (wanted, old) = (charges(&new.network, slot), charges(&settled.network, slot));
+                if slot < END {
+                    prop_assert_eq!(charges(&adopted, slot), (wanted.0.min(old.0), wanted.1.min(old.1)));
+                    prop_assert_eq!(lag(&adopted, slot), lag(&settled.network, slot));
+                } else {
+                    prop_assert_eq!(charges(&adopted, slot), wanted);
+                    prop_assert!([0, lag(&adopted, slot)].contains(&lag(&new.network, slot)));
+                }
+            }
+            prop_assert_eq!(new.within(&new, END), new.changes);
+        }
+    }
+}

@@ -1,0 +1,184 @@
+//! Describes the changes that have a running notice, for `pending`, `workflow watch` and the operators' alert.
+
+use alloy::primitives::{Address, B256};
+use ditto_chain::bindings::attestation_center::AttestationCenter::announcedAtCall;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::revisionOfCall;
+use ditto_chain::internal::released;
+use ditto_chain::{Rpc, RpcError, RpcUrl};
+
+use super::guarded::charges;
+use super::notice::{Block, QUICK_SEARCH, optional};
+use super::validation::parse;
+use super::{Announcement, AnnouncementError};
+
+alloy::sol! {
+    function obls() external view returns (address);
+    function noticeEnds() external view returns (uint256);
+    function nextSlasher() external view returns (address next, uint256 fromBlock);
+}
+
+/// The values of [`Noticed::kind`].
+pub const NOTICED_KINDS: [&str; 8] =
+    ["registry", "fees", "pin_lag", "stake", "grace", "power_source", "stake_terms", "slasher"];
+/// Ethereum's, on which a slasher waits for a number of blocks.
+const L1_BLOCK_SECONDS: u64 = 12;
+
+/// A change that is not in force yet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Noticed {
+    pub kind: &'static str,
+    pub detail: String,
+    /// The Unix time from which it can apply.
+    pub from: u64,
+}
+
+/// As [`Announcement::read`], for commands that sign no votes: they search earlier texts only briefly.
+///
+/// # Errors
+/// Names the flag to correct.
+pub async fn read_quickly(node: &RpcUrl, contract: Address) -> Result<Announcement, AnnouncementError> {
+    Announcement::latest(node, contract, QUICK_SEARCH).await
+}
+
+/// The changes in a network's announcement and in its OBLS, at a block.
+///
+/// # Errors
+/// When the endpoint does not answer.
+pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Result<Vec<Noticed>, RpcError> {
+    let now: u64 = Block::of(rpc, block).await?.timestamp.to();
+    let mut all = announcement.noticed(now);
+    if let Some(grace) = optional(rpc, announcement.obls, OBLS::nextGraceSecondsCall {}, block).await? {
+        let detail = format!("a replaced operator set stays accepted for {} seconds", grace.next);
+        all.push(Noticed { kind: "grace", detail, from: grace.from });
+    }
+    if let Some(from) = optional(rpc, announcement.obls, OBLS::powerSourceNoticeEndsCall {}, block).await? {
+        let source = rpc.call(announcement.obls, &OBLS::powerSourceCall {}, block).await?;
+        all.push(Noticed { kind: "power_source", detail: format!("{source} chooses the operator sets"), from });
+    }
+    all.retain(|change| change.from > now);
+    Ok(all)
+}
+
+/// The changes in an AvsGovernance, at L1's latest block.
+///
+/// # Errors
+/// When the endpoint does not answer.
+pub async fn noticed_on_l1(l1: &Rpc, governance: Address) -> Result<Vec<Noticed>, RpcError> {
+    let head: alloy::rpc::types::Header = l1.ask_for(ditto_chain::Request::latest_block()).await?;
+    let mut all = Vec::new();
+    let from = optional(l1, governance, noticeEndsCall {}, head.hash).await?.unwrap_or_default().saturating_to::<u64>();
+    // An announced call can be made for another week.
+    if from != 0 && from + super::guarded::NOTICE_SECONDS > head.timestamp {
+        let detail =
+            "other terms, weights or members decide voting power (`ditto-network pending` shows them)".to_owned();
+        all.push(Noticed { kind: "stake_terms", detail, from });
+    }
+    // These calls need no notice once L1's sets do not wait.
+    if let Some(obls) = optional(l1, governance, oblsCall {}, head.hash).await?
+        && let Some(settle) = optional(l1, obls, OBLS::nextSettleSecondsCall {}, head.hash).await?
+        && settle.next == 0
+        && settle.from > head.timestamp
+    {
+        all.push(Noticed {
+            kind: "stake_terms",
+            detail: "the terms of stake change without notice".to_owned(),
+            from: settle.from,
+        });
+    }
+    let next = optional(l1, governance, nextSlasherCall {}, head.hash).await?;
+    if let Some(next) = next.filter(|next| next.fromBlock > head.number) {
+        let blocks = next.fromBlock.saturating_to::<u64>() - head.number;
+        let detail = describe_slasher(l1, next.next, head.hash).await?;
+        all.push(Noticed {
+            kind: "slasher",
+            detail,
+            from: head.timestamp.saturating_add(blocks.saturating_mul(L1_BLOCK_SECONDS)),
+        });
+    }
+    Ok(all)
+}
+
+/// Says whether a slasher needs proofs.
+///
+/// # Errors
+/// When the endpoint does not answer.
+pub async fn describe_slasher(l1: &Rpc, slasher: Address, block: B256) -> Result<String, RpcError> {
+    Ok(match released(l1, "Slasher", slasher, block).await? {
+        _ if slasher.is_zero() => "nobody slashes".to_owned(),
+        Some(_) => format!("{slasher} slashes, which has the code of a release's Slasher"),
+        None => format!("{slasher} slashes, which is NOT a release's Slasher, and may take all stake without a proof"),
+    })
+}
+
+/// The faults that the contracts of an earlier release have.
+///
+/// # Errors
+/// When the endpoint does not answer.
+pub async fn remaining_faults(
+    rpc: &Rpc,
+    module: Address,
+    center: Address,
+    block: B256,
+) -> Result<Option<String>, RpcError> {
+    let probe = revisionOfCall { account: Address::ZERO, sessionKey: Address::ZERO };
+    let mut faults = Vec::new();
+    if optional(rpc, module, probe, block).await?.is_none() {
+        faults.push("revoking a session removes its limits, and a file of an earlier release can reopen it");
+    }
+    if optional(rpc, center, announcedAtCall {}, block).await?.is_none() {
+        faults
+            .push("a batch can execute after a reorganisation, and a new quorum needs less than seven days of notice");
+    }
+    let text = format!("the contracts are an earlier release's: {} (docs/upgrading.md)", faults.join("; "));
+    Ok((!faults.is_empty()).then_some(text))
+}
+
+impl Announcement {
+    fn noticed(&self, now: u64) -> Vec<Noticed> {
+        let parse = |text: &str| parse(self.contract, text, self.chain, self.schedule).ok();
+        let Some(current) = parse(self.text()).map(|parsed| parsed.announced) else { return Vec::new() };
+        let mut all = Vec::new();
+        let settled = self.settled().and_then(parse).filter(|parsed| parsed.missing.is_none());
+        if let Some((old, notice)) = settled.as_ref().map(|parsed| &parsed.announced).zip(self.notice.as_ref()) {
+            let mut add = |kind, detail| all.push(Noticed { kind, detail, from: notice.ends });
+            if current.registry != old.registry {
+                add("registry", format!("workflows come from the registry {}", current.registry));
+            }
+            let stake = |of: &super::Announced| of.addresses.l1_chain.zip(of.addresses.avs_governance);
+            if let Some((chain, governance)) = stake(&current).filter(|new| Some(*new) != stake(old)) {
+                add("stake", format!("voting power follows {governance} on chain {chain}"));
+            }
+            let last_lag = |of: &super::Announced, chain| {
+                of.pin_lags.get(&chain).map(|lag| of.network.pin_times(chain, *lag).announced_lag(u64::MAX))
+            };
+            for chain in old.pin_lags.keys().copied().filter(|chain| *chain != self.chain) {
+                if let Some(lag) = last_lag(&current, chain).filter(|lag| Some(*lag) != last_lag(old, chain)) {
+                    add("pin_lag", format!("workflows read chain {chain} as it was {lag} seconds earlier"));
+                }
+            }
+        }
+        // A node that starts after the notice also has the new founding values.
+        let before = settled.map_or_else(|| current.network.clone(), |parsed| parsed.announced.network);
+        let adopted = ditto_protocol::network::NetworkConfig { adopted: Default::default(), ..before };
+        let (later, changes) = self.rules_for(&adopted).unwrap_or_default();
+        adopted.adopted.replace(later);
+        adopted.adopt_changes(changes.clone());
+        let (slot, end) = (self.slot_at(now), self.notice.as_ref().map_or(0, |notice| self.slot_at(notice.ends) + 1));
+        let today = charges(&adopted, slot);
+        let rise = changes.keys().copied().chain([end]).filter(|later| *later > slot).filter_map(|later| {
+            let (gas, tip) = charges(if later < end { &adopted } else { &current.network }, later);
+            (gas > today.0 || tip > today.1).then_some((later, gas, tip))
+        });
+        let rises: std::collections::BTreeMap<_, _> = rise.map(|(slot, gas, tip)| (slot, (gas, tip))).collect();
+        all.extend(rises.into_iter().map(|(slot, (gas, tip))| Noticed {
+            kind: "fees",
+            detail: format!(
+                "operations pay {gas} extra gas and a tip of {tip} wei, instead of {} and {}",
+                today.0, today.1
+            ),
+            from: self.schedule.start_seconds(slot),
+        }));
+        all
+    }
+}

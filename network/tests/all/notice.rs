@@ -1,0 +1,136 @@
+//! What nodes take from an announcement that governance has changed.
+
+use alloy::primitives::Address;
+use ditto_chain::RpcUrl;
+use ditto_chain::bindings::attestation_center::AttestationCenter::{announceCall, announcementCall};
+use ditto_core::config::Layers;
+use ditto_core::onchain_config::Announcement;
+use ditto_protocol::network::{Edition, NetworkConfig};
+use serde_json::{Value, json};
+
+use crate::founder::{Founder, REPOSITORY, column};
+
+struct Network {
+    founder: Founder,
+    center: Address,
+    text: String,
+}
+
+/// What a node without a file uses if it starts now.
+#[derive(Debug, PartialEq)]
+struct Used {
+    registry: Address,
+    tip: u64,
+    edition: Edition,
+}
+
+impl Network {
+    fn found() -> Self {
+        let founder = Founder::new(1);
+        founder.init("ethereum", founder.address);
+        founder.send("apply");
+        founder.send(&format!("power {}=1", founder.register(1)));
+        let center = founder.contract("AttestationCenter");
+        Self { text: founder.chain.read(center, announcementCall {}), center, founder }
+    }
+
+    fn announce(&self, text: &str) {
+        self.founder.chain.send(self.founder.address, self.center, announceCall { text: text.to_owned() });
+    }
+
+    fn with_registry(&self, registry: Address) -> String {
+        let old = self.founder.contract("WorkflowRegistry").to_string().to_lowercase();
+        assert!(self.text.contains(&old));
+        self.text.replace(&old, &registry.to_string())
+    }
+
+    fn used(&self) -> Result<Used, String> {
+        let chain = &self.founder.chain;
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let announcement =
+            runtime.block_on(Announcement::read(&RpcUrl::from(chain.url.as_str()), self.center)).unwrap();
+        let mut layers = Layers::new();
+        announcement.lay(&mut layers).map_err(|error| error.to_string())?;
+        let config: Value = layers.load().unwrap().value;
+        let network: NetworkConfig = serde_json::from_value(config["network"].clone()).unwrap();
+        announcement.adopt(&network);
+        let head: Value = chain.request("eth_getBlockByNumber", json!(["latest", false]));
+        let now = u64::from_str_radix(&head["timestamp"].as_str().unwrap()[2..], 16).unwrap();
+        let slot = network.schedule().slot_at_ms(now * 1_000).unwrap();
+        let registry = serde_json::from_value(config["chains"]["1"]["contracts"]["registry"].clone()).unwrap();
+        let edition = network.edition(slot);
+        Ok(Used { registry, tip: network.at(slot).terms(edition).priority_fee_wei, edition })
+    }
+}
+
+#[test]
+fn a_registry_a_fee_and_an_older_edition_wait_seven_days() {
+    let network = Network::found();
+    let (chain, before) = (&network.founder.chain, network.used().unwrap());
+    // Its code is genuine, but a constructor could have written its storage.
+    let registry = chain.deploy(format!("{REPOSITORY}/abi/WorkflowRegistry.json"), &[]);
+    let hostile = network.with_registry(registry).replace("#: network.edition_4_from = 0\n", "")
+        + "#: changes.0.priority_fee_wei = 45000000000\n";
+    let is_reported = |name: &str| network.founder.pending().contains(&format!("AttestationCenter.{name}"));
+
+    // Neither a text that stood briefly, nor one that nodes skip, starts the notice.
+    for text in [&hostile, &network.text, "[network]\nname = 'incomplete'"] {
+        network.announce(text);
+    }
+    chain.skip_days(8);
+    network.announce(&hostile);
+    for days in [0, 3, 3] {
+        chain.skip_days(days);
+        assert_eq!(network.used().unwrap(), before);
+        assert!(is_reported("registry") && is_reported("fees"));
+        // Other changes do not interrupt it.
+        network.announce(&format!("{hostile}#: changes.{}.ranks = 2\n", 1_000_000 + days));
+    }
+    chain.skip_days(1);
+    assert_eq!(network.used().unwrap(), Used { registry, tip: 45_000_000_000, edition: Edition::Three });
+    assert!(!is_reported("registry") && !is_reported("fees"));
+
+    network.announce(&hostile.replace("45000000000", "7"));
+    assert_eq!(network.used().unwrap().tip, 7, "a lower fee needs no notice");
+}
+
+#[test]
+fn a_registry_with_other_code_is_never_used() {
+    let network = Network::found();
+    let before = network.used().unwrap();
+    network.announce(&network.with_registry(network.founder.contract("Curators")));
+    assert_eq!(network.used().unwrap(), before);
+    network.founder.chain.skip_days(7);
+    assert!(network.used().unwrap_err().contains("does not have the code of any release"));
+}
+
+#[test]
+fn a_scheduled_fee_is_reported_until_it_applies() {
+    let Network { founder, .. } = Network::found();
+    let [lower, higher] = [1, 45_000_000_000_u64].map(|tip| founder.run(&format!("schedule priority_fee_wei={tip}")));
+    assert!(higher["from"].as_u64().unwrap() - lower["from"].as_u64().unwrap() >= 7 * 86_400);
+    founder.send("apply");
+    founder.send(&format!("call ProtocolFees.setTreasury {}", founder.address));
+    for (days, is_pending) in [(0, true), (6, true), (2, false)] {
+        founder.chain.skip_days(days);
+        let pending = founder.run("pending");
+        let fee = pending.as_array().unwrap().iter().find(|change| change["name"] == "AttestationCenter.fees");
+        assert_eq!(fee.map(|fee| &fee["from"]), is_pending.then_some(&higher["from"]));
+        assert_eq!(column(&pending, "name").contains(&"ProtocolFees.automation_fee".to_owned()), is_pending);
+    }
+}
+
+#[test]
+fn the_contracts_tests_try_every_power_in_the_manuals_table() {
+    let read = |path: &str| std::fs::read_to_string(format!("{REPOSITORY}/{path}")).unwrap();
+    let (manual, tests) = (read("docs/contracts.md"), read("contracts/test/Powers.t.sol"));
+    let rows = manual.lines().skip_while(|line| !line.starts_with("| Contract | Call |"));
+    let (mut contract, mut listed) = ("", std::collections::BTreeSet::new());
+    for row in rows.take_while(|line| line.starts_with('|')) {
+        let mut cells = row.split('|').skip(1).map(|cell| cell.split('`').skip(1).step_by(2));
+        contract = cells.next().unwrap().next().unwrap_or(contract);
+        listed.extend(cells.next().unwrap().map(|call| format!("{contract}_{call}")));
+    }
+    let tried = tests.split("function test_").skip(1).map(|rest| rest.split('(').next().unwrap().to_owned());
+    assert_eq!(listed, tried.filter(|name| !name.ends_with("_renounceOwnership")).collect());
+}
