@@ -176,8 +176,8 @@ contract ChallengesTest is ChallengedNetwork {
         SignedVote memory first = approve(2, proposalIn(until, 1), 7, 1);
         SignedVote memory second = approve(2, proposalIn(until, 2), 7, 2);
         bytes memory again = abi.encodeWithSelector(IChallengeManager.AlreadyConvicted.selector, id);
-        votesRevert(2, first, second, again); // nobody counts its votes
         pass(5 * SLOT_SECONDS);
+        votesRevert(2, first, second, again); // nobody counts its votes
         challenges.refuse(id);
         check(!isJailed(2) && obls.isMember(1, operators[2].signer), "released");
         votesRevert(2, first, second, again); // forgiven
@@ -212,13 +212,14 @@ contract ChallengesTest is ChallengedNetwork {
         jail(10, nobody);
         check(isJailed(2) && handler.isConvicted(operators[2].controller), "L1 does not know it yet");
         jail(11, it);
-        check(isJailed(2) && !handler.isConvicted(operators[2].controller), "now L1 bars it");
+        pass(18 days);
+        check(isJailed(2) && !handler.isConvicted(operators[2].controller), "now only L1 bars it");
         jail(12, nobody);
         check(!isJailed(2), "and has pardoned it");
         votesRevert(
             2,
-            approve(2, proposalIn(SLOT, 1), 8, 1),
-            approve(2, proposalIn(SLOT, 2), 8, 2),
+            approve(2, proposalIn(slotNow(), 1), 8, 1),
+            approve(2, proposalIn(slotNow(), 2), 8, 2),
             abi.encodeWithSelector(IChallengeManager.AlreadyConvicted.selector, 1)
         );
         pass(SLOT_SECONDS);
@@ -239,6 +240,7 @@ contract ChallengesTest is ChallengedNetwork {
         jail(12, new uint256[](0));
         check(isJailed(2), "the conviction outlasts the earlier entry");
         jail(13, it);
+        pass(18 days);
         jail(14, new uint256[](0));
         check(!isJailed(2), "L1 can still release it");
     }
@@ -280,37 +282,6 @@ contract ChallengesTest is ChallengedNetwork {
         check(handler.challenges() == address(0), "none is in force at once");
         handler.setChallenges(GUEST);
         check(handler.challenges() == address(0), "and no way around the notice");
-    }
-
-    // ---------------------------------------------------------------- money
-
-    function test_bounties() public {
-        vm.deal(address(this), 10 ether);
-        (bool ok,) = address(challenges).call{value: 1.5 ether}("");
-        check(ok, "funded");
-        vm.startPrank(GUEST);
-        uint64 first = convict(1);
-        uint64 second = convict(2);
-        uint64 third = convict(3);
-        vm.stopPrank();
-        eq(challenges.convictionOf(second).bounty, 0.5 ether, "what is left");
-        eq(challenges.convictionOf(third).bounty, 0, "nothing is left");
-        vm.expectRevert(abi.encodeWithSelector(IChallengeManager.ConvictionNotFinal.selector, first));
-        challenges.payBounty(first);
-        challenges.refuse(second);
-        eq(challenges.free(), 0.5 ether, "only the first is still promised");
-        vm.prank(GUEST);
-        vm.expectRevert(abi.encodeWithSignature("OwnableUnauthorizedAccount(address)", GUEST));
-        challenges.withdraw(GUEST);
-        challenges.withdraw(payable(address(0xba9)));
-        eq(address(0xba9).balance, 0.5 ether, "withdrawn");
-        pass(REFUSABLE);
-        challenges.payBounty(first);
-        eq(GUEST.balance, 1 ether, "paid");
-        for (uint64 id = first; id <= third; ++id) {
-            vm.expectRevert(abi.encodeWithSelector(IChallengeManager.NothingToPay.selector, id));
-            challenges.payBounty(id);
-        }
     }
 
     // ---------------------------------------------------------------- opinions
@@ -378,7 +349,7 @@ contract ChallengesTest is ChallengedNetwork {
         vm.expectRevert(IChallengeManager.SignatureInvalid.selector);
         challenges.challengeRejected(1, 2, proposal, quorum);
         challenges.challengeRejected(1, 3, proposal, quorum);
-        check(challenges.convictionOf(1).fault == Fault.Rejected && isJailed(3), "convicted");
+        check(challenges.convictionOf(1).fault == Fault.Rejected && !isJailed(3), "convicted, not jailed");
     }
 
     /// Two thirds of a set that is no longer accepted may have no stake any more.

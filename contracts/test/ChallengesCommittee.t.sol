@@ -31,7 +31,7 @@ contract ChallengesCommitteeTest is ChallengedNetwork {
         TaskDefinition memory definition = TaskDefinition(2, 3, 1, 3, 0, active, SEATS, 0);
         center.setTaskDefinition(id, definition);
         if (!active) return;
-        pass(SETTLE);
+        pass(obls.noticeSeconds());
         center.applyTaskDefinition(id, definition);
     }
 
@@ -59,7 +59,7 @@ contract ChallengesCommitteeTest is ChallengedNetwork {
         dissentReverts(own, quorumOf(common, others), abi.encodeWithSelector(IOBLS.SignersNotEntitled.selector, 5, 4));
         challenges.challengeDissent(1, uint16(seated[5]), own, quorumOf(common, firstSeats(5)));
         print(string.concat("a challenge by 5 of 6 seats: ", vm.toString(uint256(vm.lastCallGas().gasTotalUsed))));
-        check(isJailed(seated[5]), "convicted");
+        check(challenges.convictionOf(1).fault == Fault.Dissent && !isJailed(seated[5]), "convicted, not jailed");
     }
 
     function test_a_committee_rejects_a_proposal() public {
@@ -69,7 +69,7 @@ contract ChallengesCommitteeTest is ChallengedNetwork {
         vm.expectRevert(abi.encodeWithSelector(IChallengeManager.QuorumNotReached.selector, 4, 6));
         challenges.challengeRejected(1, uint16(unseated), proposal, quorum);
         challenges.challengeRejected(1, uint16(unseated), proposal, quorumOf(common, firstSeats(5)));
-        check(isJailed(unseated), "convicted");
+        check(challenges.convictionOf(1).fault == Fault.Rejected && !isJailed(unseated), "convicted, not jailed");
     }
 
     /// Nobody may choose a definition whose committee suits it.
@@ -93,7 +93,7 @@ contract ChallengesCommitteeTest is ChallengedNetwork {
         obls.setPowerSource(address(handler));
         TaskDefinition memory definition = TaskDefinition(2, 3, 1, 3, 0, true, 256, 0);
         center.setTaskDefinition(TASK, definition);
-        pass(SETTLE);
+        pass(obls.noticeSeconds());
         center.applyTaskDefinition(TASK, definition);
         slot = slotNow();
         uint16[] memory owners = obls.committeeOf(setId, Electorate(slot, TASK, 256, 0));

@@ -45,6 +45,8 @@ contract ChallengesInvariantTest is ChallengedNetwork {
     bytes[] proposals;
     uint256 steps;
     uint256 convictions;
+    /// A pardon covers only faults of its own kind.
+    mapping(bytes4 challenge => uint256) forgivenUntil;
 
     function setUp() public {
         deployChallenged(OPERATORS);
@@ -247,8 +249,7 @@ contract ChallengesInvariantTest is ChallengedNetwork {
 
     /// A proof must convict, and nothing else may. Governance pardons, so that there is a next time.
     function attempt(bytes memory call, uint256 accused, uint64 slot, bool proven) internal {
-        uint64 id = challenges.lastConvictionOf(operators[accused].controller);
-        bool covered = id != 0 && center.slotStart(slot) <= challenges.convictionOf(id).convictedAt;
+        bool covered = center.slotStart(slot) <= forgivenUntil[bytes4(call)];
         (bool ok,) = address(challenges).call(call);
         check(ok == (proven && !covered), ok ? "convicted without a proof" : "a proof was refused");
         if (!ok) return;
@@ -256,6 +257,7 @@ contract ChallengesInvariantTest is ChallengedNetwork {
         ++convictions;
         check(isJailed(accused), "jailed");
         challenges.refuse(challenges.convictionCount());
+        forgivenUntil[bytes4(call)] = block.timestamp;
         pass(SLOT_SECONDS);
     }
 }

@@ -23,7 +23,7 @@ abstract contract ChallengedNetwork is StakedNetwork {
     function deployChallenged(uint256 size) internal {
         deployStaked(size);
         challenges = IChallengeManager(
-            vm.deployCode(
+            deployArtifact(
                 "ChallengeManager.sol:ChallengeManager",
                 abi.encode(address(this), center, handler, CHALLENGEABLE, REFUSABLE, WAD, BOUNTY)
             )

@@ -157,6 +157,7 @@ contract GovernanceTest is Restaking {
         eq(avs.barred()[0].keyHash, avs.keyHashOf(ALICE), "still by its key");
         vm.roll(block.number + LEAVING + 1);
         joinReverts(ALICE, abi.encodeWithSelector(IAvsGovernance.NotAdmitted.selector, ALICE));
+        vm.warp(avs.provenUntil(ALICE) + 1);
         avs.setStanding(ALICE, Standing.None);
         eq(avs.barred().length, 0, "pardoned");
     }

@@ -315,7 +315,7 @@ contract GuardsTest is Network {
         eq(attempt(ops[0]).length, 0, "valid until a quarter past midnight");
     }
 
-    function test_limits_stay_until_the_session_ends() public {
+    function test_limits_stay_until_they_are_removed() public {
         uint256 first = module.enabledAt(accounts[0], SESSION_KEY);
         vm.warp(block.timestamp + 5);
         limit();
@@ -335,6 +335,9 @@ contract GuardsTest is Network {
         vm.expectRevert(IDittoValidatorModule.LimitsInvalid.selector);
         module.enableSessionWithLimits(Session(SESSION_KEY, 0, 0, 0), none);
         vm.stopPrank();
+        refused(transfer(address(0xbad), 1), IDittoValidatorModule.CallOutOfLimits.selector, "after a revocation");
+        vm.prank(accounts[0]);
+        module.removeLimits(SESSION_KEY);
         eq(module.limitsOf(accounts[0], SESSION_KEY).rules.length, 0, "gone");
         eq(module.enabledAt(accounts[0], SESSION_KEY), first + 5, "the session begins again");
         goes(transfer(address(0xbad), 1), "like a session without limits");

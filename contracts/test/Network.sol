@@ -7,6 +7,7 @@ import {IOBLS} from "../src/interfaces/IOBLS.sol";
 import {IDittoHook} from "../src/interfaces/IDittoHook.sol";
 import {IDittoValidatorModule, Session} from "../src/interfaces/IDittoValidatorModule.sol";
 import "../src/Protocol.sol";
+import {Artifacts} from "./Artifacts.sol";
 import {deployCanonicalEntryPoint} from "./CanonicalEntryPoint.sol";
 import {Signing} from "./Signing.sol";
 import "./Vm.sol";
@@ -42,7 +43,7 @@ interface IMischief {
 
 /// A target chain with its contracts, operators and accounts, and functions that make certificates as operators do.
 /// Contracts are deployed from their artifacts, so tests compile against interfaces only.
-abstract contract Network {
+abstract contract Network is Artifacts {
     address constant ENTRY_POINT = 0x0000000071727De22E5E9d8BAf0edAc6f37da032;
     uint64 constant GENESIS = 1_700_000_000;
     uint32 constant SLOT_SECONDS = 2;
@@ -81,11 +82,12 @@ abstract contract Network {
 
     /// Deploys everything with `size` operators of power 100 each and set 1 committed.
     function deployNetwork(uint256 size) internal {
-        vm.warp(GENESIS + uint256(SLOT) * SLOT_SECONDS);
+        // An hour early, because some tests use slots before SLOT.
+        vm.warp(GENESIS + uint256(SLOT) * SLOT_SECONDS - 1 hours);
         vm.prevrandao(keccak256("randomness"));
         deployCanonicalEntryPoint();
 
-        obls = IOBLS(vm.deployCode("OBLS.sol:OBLS", abi.encode(address(this), GRACE)));
+        obls = IOBLS(deployArtifact("OBLS.sol:OBLS", abi.encode(address(this), GRACE)));
         obls.setPowerSource(address(this));
         obls.setSettleSeconds(0);
         uint64 nonce = vm.getNonce(address(this));
@@ -95,7 +97,7 @@ abstract contract Network {
             IDittoValidatorModule(vm.deployCode("DittoValidatorModule.sol:DittoValidatorModule", abi.encode(hookAt)));
         hook = IDittoHook(vm.deployCode("DittoHook.sol:DittoHook", abi.encode(ENTRY_POINT, centerAt, module)));
         center = IAttestationCenter(
-            vm.deployCode(
+            deployArtifact(
                 "AttestationCenter.sol:AttestationCenter",
                 abi.encode(address(this), obls, hook, ENTRY_POINT, GENESIS, SLOT_SECONDS, AGGREGATOR_DEADLINE)
             )
@@ -107,8 +109,6 @@ abstract contract Network {
         for (uint256 i = 0; i < size; ++i) {
             addOperator(i, 100);
         }
-        // An hour earlier, because some tests use slots before this one.
-        vm.warp(block.timestamp - 1 hours);
         obls.commitSet();
         vm.warp(block.timestamp + 1 hours);
     }

@@ -84,7 +84,7 @@ contract ReplayTest is Network {
     }
 
     function test_task_definitions_are_exclusive() public {
-        uint32[4][8] memory bad = [
+        uint32[4][10] memory bad = [
             [uint32(1), 3, 1, 3], // 1/3 + 1/3 < 1: two groups could decide differently
             [uint32(3), 3, 1, 3], // approval could never be reached
             [uint32(2), 3, 0, 3], // nobody rejects
@@ -92,16 +92,18 @@ contract ReplayTest is Network {
             [uint32(0), 0, 1, 3],
             [uint32(2), 3, 1, 0],
             [uint32(665), 1000, 1, 3],
+            [uint32(1), 2, 1, 2], // after jailing, three of eight could approve
+            [uint32(659), 1000, 1, 2],
             [uint32(1), 3, 2, 3] // the fractions taken for each other: a third and a bit would approve
         ];
         for (uint256 i = 0; i < bad.length; ++i) {
             vm.expectRevert(IAttestationCenter.TaskDefinitionInvalid.selector);
             center.setTaskDefinition(2, TaskDefinition(bad[i][0], bad[i][1], bad[i][2], bad[i][3], 0, true, 0, 0));
         }
-        center.setTaskDefinition(2, TaskDefinition(1, 2, 1, 2, 0, true, 0, 0));
+        center.setTaskDefinition(2, TaskDefinition(66, 100, 34, 100, 0, true, 0, 0));
         vm.prank(address(1));
         vm.expectRevert();
-        center.setTaskDefinition(2, TaskDefinition(1, 2, 1, 2, 0, true, 0, 0));
+        center.setTaskDefinition(2, TaskDefinition(66, 100, 34, 100, 0, true, 0, 0));
     }
 
     // ---------------------------------------------------------------- replay

@@ -42,34 +42,34 @@ contract RescueTest is StakedNetwork {
         applyReverts(abi.encodeWithSelector(IInternalTaskHandler.RescueLapsed.selector, from));
     }
 
-    function test_a_living_network_refuses() public {
-        RescueRefusal memory refusal = RescueRefusal(id, from);
-        bytes32 digest = handler.refusalDigest(refusal);
-        Certificate memory certificate = certifyNow(digest, firstOf(2));
-        vm.expectRevert(abi.encodeWithSelector(IInternalTaskHandler.QuorumNotReached.selector, 200, 400));
-        handler.refuseRescue(refusal, certificate);
-        certificate = certifyNow(digest, firstOf(3));
-        handler.refuseRescue(refusal, certificate);
+    function test_a_new_set_voids_the_rescue() public {
+        commit(nextSet(four(100, 100, 100, 100), 10), firstOf(3));
         pass(7 days);
         applyReverts(abi.encodeWithSelector(IInternalTaskHandler.RescueUnknown.selector, id));
-
-        // The refusal is for this proposal, not for the same one later.
-        vm.prank(RESCUER);
-        handler.proposeRescue(next.controllers, next.powers);
-        vm.expectRevert(abi.encodeWithSelector(IInternalTaskHandler.RescueUnknown.selector, id));
-        handler.refuseRescue(refusal, certificate);
     }
 
-    function test_any_certified_message_refuses_the_rescue() public {
-        uint256 state = vm.snapshotState();
-        commit(nextSet(four(100, 100, 100, 100), 10), firstOf(3));
-        (, uint64 pending) = handler.pendingRescue();
-        eq(pending, 0, "a set");
-        vm.revertToState(state);
+    /// Members whose stake has left would sign these.
+    function test_other_certificates_do_not_void_the_rescue() public {
+        RescueRefusal memory refusal = RescueRefusal(id, from);
+        Certificate memory certificate = certifyNow(handler.refusalDigest(refusal), firstOf(4));
+        vm.expectRevert(IInternalTaskHandler.OnlySetVoidsRescue.selector);
+        handler.refuseRescue(refusal, certificate);
         JailList memory list = jailList(11, 0);
-        handler.setJailed(list, certifyNow(handler.jailListDigest(list), firstOf(3)));
-        (, pending) = handler.pendingRescue();
-        eq(pending, 0, "a jail list");
+        handler.setJailed(list, certifyNow(handler.jailListDigest(list), firstOf(4)));
+        pass(7 days);
+        handler.applyRescue(next.controllers, next.powers);
+    }
+
+    function test_another_rescuer_voids_the_rescue() public {
+        handler.setRescuer(RESCUER);
+        (, uint64 pending) = handler.pendingRescue();
+        eq(pending, from, "naming the same one changes nothing");
+        handler.setRescuer(address(this));
+        pass(7 days);
+        applyReverts(abi.encodeWithSelector(IInternalTaskHandler.RescueUnknown.selector, id));
+        vm.prank(RESCUER);
+        vm.expectRevert(abi.encodeWithSelector(IInternalTaskHandler.OnlyRescuer.selector, RESCUER));
+        handler.proposeRescue(next.controllers, next.powers);
     }
 
     function test_only_the_announced_rescue_applies() public {

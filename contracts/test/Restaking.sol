@@ -5,6 +5,7 @@ import {IOBLS} from "../src/interfaces/IOBLS.sol";
 import {SignatureWithSaltAndExpiry} from "../src/interfaces/IRestaking.sol";
 import {OperatorSet} from "../src/stake/EigenLayer.sol";
 import {IAvsGovernance, Stake, Standing, Terms} from "../src/stake/IAvsGovernance.sol";
+import {Artifacts} from "./Artifacts.sol";
 import {Signing} from "./Signing.sol";
 import "./Vm.sol";
 
@@ -57,7 +58,7 @@ interface IDevnetStake {
 
 /// L1 with stand-ins for EigenLayer, two strategies (a token of 18 decimals, and one of 6), and the AVS. This contract
 /// is governance. Contracts are deployed from their artifacts, so tests compile against interfaces only.
-abstract contract Restaking {
+abstract contract Restaking is Artifacts {
     // EigenLayer's delays on Ethereum, in blocks: 14 days, for which stake can still be slashed, and 17.5.
     uint32 constant LEAVING = 100_800;
     uint32 constant SLASHER_WAITS = 126_000;
@@ -84,9 +85,9 @@ abstract contract Restaking {
         );
         IDevnetStake(address(delegation)).setAllocationManager(address(allocations));
         directory = vm.deployCode("DevnetAVSDirectory.sol:DevnetAVSDirectory", abi.encode(delegation));
-        keys = IOBLS(vm.deployCode("OBLS.sol:OBLS", abi.encode(address(this), 600)));
+        keys = IOBLS(deployArtifact("OBLS.sol:OBLS", abi.encode(address(this), 600)));
         avs = IAvsGovernance(
-            vm.deployCode(
+            deployArtifact(
                 "AvsGovernance.sol:AvsGovernance",
                 abi.encode(address(this), allocations, delegation, directory, keys, "ipfs://ditto", address(0), terms)
             )

@@ -332,12 +332,12 @@ contract RewardsTest is StakedNetwork {
 
         // Where committees attest, pay follows their seats.
         obls.setSettleSeconds(0);
-        pass(SETTLE);
+        pass(obls.noticeSeconds());
         center.setTaskDefinition(TASK, TaskDefinition(2, 3, 1, 3, 0, true, 16, 0));
         rewards.setRates(TASK, Rates(5, 0, 0), 0);
-        (,, uint16 seats) = rewards.ratesOf(TASK, 6);
+        (,, uint16 seats) = rewards.ratesOf(TASK, 13);
         eq(seats, 0, "before");
-        (,, seats) = rewards.ratesOf(TASK, 7);
+        (,, seats) = rewards.ratesOf(TASK, 14);
         eq(seats, 16, "after");
     }
 

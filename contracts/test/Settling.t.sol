@@ -6,12 +6,13 @@ import "./Network.sol";
 /// The immediate powers of the power source's and governance's keys, and the notice that owners of accounts
 /// get.
 contract SettlingTest is Network {
-    uint64 constant SETTLE = 1 days;
+    /// The wait of a key's sets and of governance's changes, where `settleSeconds` is shorter.
+    uint64 constant NOTICE = 7 days;
 
     function setUp() public {
         deployNetwork(4);
         addAccounts(2);
-        obls.setSettleSeconds(SETTLE);
+        obls.setSettleSeconds(1 days);
     }
 
     function pass(uint256 seconds_) internal {
@@ -33,7 +34,7 @@ contract SettlingTest is Network {
         list[0] = i;
     }
 
-    /// A stolen key of the power source: the thief's set comes into force a day later, and governance can withdraw
+    /// A stolen key of the power source: the thief's set comes into force a week later, and governance can withdraw
     /// it until then.
     function test_an_attackers_set_waits_and_can_be_withdrawn() public {
         for (uint256 i = 0; i < 4; ++i) {
@@ -41,13 +42,13 @@ contract SettlingTest is Network {
         }
         addOperator(4, 1_000);
         uint32 id = obls.commitSet();
-        check(obls.countsFrom(id) == block.timestamp + SETTLE && obls.currentSetId() == 2, "waits");
+        check(obls.countsFrom(id) == block.timestamp + NOTICE && obls.currentSetId() == 2, "waits");
         Submission memory s = submissionUnder(id, only(4));
         s.certificate.signers = hex"01";
         submitReverts(s, abi.encodeWithSelector(IAttestationCenter.SetNotAccepted.selector, id));
-        vm.expectRevert(abi.encodeWithSelector(IOBLS.SetNotSettled.selector, id, block.timestamp + SETTLE));
+        vm.expectRevert(abi.encodeWithSelector(IOBLS.SetNotSettled.selector, id, block.timestamp + NOTICE));
         obls.commitSet();
-        pass(SETTLE - 1);
+        pass(NOTICE - 1);
         check(!obls.isAccepted(id) && obls.isAccepted(1), "one second too early");
         uint256 state = vm.snapshotState();
         pass(1);
@@ -60,7 +61,7 @@ contract SettlingTest is Network {
         vm.expectRevert();
         obls.withdrawSet();
         obls.withdrawSet();
-        pass(SETTLE + GRACE);
+        pass(NOTICE + GRACE);
         check(!obls.isAccepted(id) && obls.isAccepted(1), "the set never settles, and the old one stays");
         eq(obls.countsFrom(id), type(uint64).max, "never");
         submit(submissionUnder(1, firstOf(4)));
@@ -69,7 +70,7 @@ contract SettlingTest is Network {
         // The next set replaces the one in force.
         uint32 next = obls.commitSet();
         eq(next, 3, "set ids are not used again");
-        pass(SETTLE);
+        pass(NOTICE);
         check(obls.isAccepted(3) && !obls.isAccepted(2) && obls.isAccepted(1), "set 3 follows set 1");
         pass(GRACE + 1);
         check(obls.isAccepted(3) && !obls.isAccepted(2) && !obls.isAccepted(1), "the grace time of set 1 is over");
@@ -90,14 +91,14 @@ contract SettlingTest is Network {
     /// Governance's key cannot shorten the wait of a set that is committed now.
     function test_a_shorter_wait_waits() public {
         obls.setSettleSeconds(0);
-        eq(obls.settleSeconds(), SETTLE, "still");
+        eq(obls.settleSeconds(), 1 days, "still");
         (uint64 next, uint64 from) = obls.nextSettleSeconds();
-        check(next == 0 && from == block.timestamp + SETTLE, "owners can see it");
+        check(next == 0 && from == block.timestamp + NOTICE, "owners can see it");
         uint32 id = obls.commitSet();
         check(!obls.isAccepted(id), "the set waits as before");
         obls.setSettleSeconds(0);
-        pass(SETTLE - 1);
-        eq(obls.settleSeconds(), SETTLE, "still");
+        pass(NOTICE - 1);
+        eq(obls.settleSeconds(), 1 days, "still");
         pass(1);
         eq(obls.settleSeconds(), 0, "now");
         check(obls.isAccepted(obls.commitSet()), "the set is accepted at once, as on a new devnet");
@@ -110,13 +111,13 @@ contract SettlingTest is Network {
     /// A longer grace time makes the previous set accepted again, with the powers that its members had then.
     function test_a_longer_grace_time_waits_like_a_set() public {
         uint32 id = obls.commitSet();
-        pass(SETTLE + GRACE + 1);
+        pass(NOTICE + GRACE + 1);
         check(obls.isAccepted(id) && !obls.isAccepted(1), "the first set is out of office");
         vm.expectRevert(abi.encodeWithSelector(IOBLS.GraceTooLong.selector, 14 days + 1));
         obls.setGraceSeconds(14 days + 1);
         obls.setGraceSeconds(14 days);
         check(!obls.isAccepted(1) && obls.graceSeconds() == GRACE, "owners of accounts can still leave");
-        pass(SETTLE - 1);
+        pass(NOTICE - 1);
         check(!obls.isAccepted(1), "a second too early");
         pass(1);
         check(obls.isAccepted(1) && obls.graceSeconds() == 14 days, "as announced");
@@ -139,7 +140,7 @@ contract SettlingTest is Network {
         obls.setJailed(operators[3].controller, true);
         eq(obls.jailedOf(1)[0], 8, "the current set");
         eq(obls.jailedOf(id)[0], 8, "waiting");
-        pass(SETTLE);
+        pass(NOTICE);
         uint32 next = obls.commitSet(); // of three
         obls.setJailed(operators[2].controller, true);
         check(obls.jailedOf(1)[0] == 12 && obls.jailedOf(id)[0] == 12 && obls.jailedOf(next)[0] == 4, "all three sets");
@@ -159,7 +160,7 @@ contract SettlingTest is Network {
             } else if (kind == 4) {
                 obls.setSettleSeconds(uint64(wait * 1 hours));
             } else {
-                pass(wait * wait * 400);
+                pass(wait * wait * 2_800);
             }
             uint256 accepted;
             uint32 last = obls.currentSetId();
@@ -175,7 +176,7 @@ contract SettlingTest is Network {
     /// For any powers and any jailed operators, an approval takes more than four ninths of the whole set's power.
     function testFuzz_jailing(uint96[4] memory powers, uint8 jailed, uint8 signing) public {
         obls.setSettleSeconds(0);
-        pass(SETTLE);
+        pass(NOTICE);
         uint256 total;
         for (uint256 i = 0; i < 4; ++i) {
             powers[i] = powers[i] % 1e24 + 1;
@@ -205,10 +206,10 @@ contract SettlingTest is Network {
 
     /// With one seat per committee, a small operator could find a slot in which the seat is its own.
     function test_an_easier_rule_waits_as_long_as_a_set() public {
-        TaskDefinition memory easy = TaskDefinition(1, 2, 1, 2, 0, true, 1, 0);
+        TaskDefinition memory easy = TaskDefinition(2, 3, 1, 3, 0, true, 1, 0);
         center.setTaskDefinition(TASK, easy);
         eq(center.taskDefinition(TASK).maxAttesters, 0, "the old rule applies");
-        uint256 from = block.timestamp + SETTLE;
+        uint256 from = block.timestamp + NOTICE;
         eq(center.definitionNoticeEnds(), from, "owners can see it");
         vm.warp(from - 1);
         vm.expectRevert(abi.encodeWithSelector(IAttestationCenter.TaskDefinitionNotDue.selector, TASK, from));
@@ -223,7 +224,7 @@ contract SettlingTest is Network {
         vm.revertToState(state);
         vm.warp(from);
         vm.expectRevert(abi.encodeWithSelector(IAttestationCenter.TaskDefinitionNotDue.selector, TASK, from));
-        center.applyTaskDefinition(TASK, TaskDefinition(1, 2, 1, 2, 0, true, 2, 0)); // another one
+        center.applyTaskDefinition(TASK, TaskDefinition(2, 3, 1, 3, 0, true, 2, 0)); // another one
         // Users who joined since the announcement may not know of it.
         vm.warp(from + 7 days);
         vm.expectRevert(abi.encodeWithSelector(IAttestationCenter.TaskDefinitionNotDue.selector, TASK, from));

@@ -22,18 +22,19 @@ contract SlasherTest is TwoChains {
     }
 
     function test_a_proof_slashes_without_a_quorum() public {
-        (bytes memory votes, bytes memory proposals) = (twoVotes(0, 0, SLOT), twoProposals(1, 1, SLOT));
+        bytes memory votes = twoVotes(0, 0, SLOT);
         vm.chainId(1);
         expect(votes, 0, "votes");
         print(string.concat("slashVotes: ", vm.toString(vm.lastCallGas().gasTotalUsed)));
-        expect(proposals, 0, "proposals");
-        check(stakeOf(0) == STAKE / 2 && stakeOf(1) == STAKE / 2 && avs.barred().length == 2, "slashed and barred");
+        check(stakeOf(0) == STAKE / 2 && avs.barred().length == 1, "slashed and barred");
     }
 
     function test_wrong_proofs() public {
         expect(twoVotes(0, 1, SLOT), ISlasher.SignatureInvalid.selector, "another operator's votes");
-        expect(twoProposals(0, 1, SLOT), ISlasher.OperatorUnknown.selector, "another operator's proposals");
         SignedVote memory vote = approve(0, proposalIn(SLOT, 1), 7, 1);
+        SignedVote memory other = approve(0, proposalIn(SLOT, 2), 7, 2);
+        bytes memory noKey = abi.encodeCall(ISlasher.slashVotes, (address(center), "", vote, other));
+        expect(noKey, ISlasher.OperatorUnknown.selector, "an unknown key");
         bytes4 none = ISlasher.NoContradiction.selector;
         expect(votesCall(0, vote, approve(0, proposalIn(SLOT, 2), 7, 1)), none, "one operation");
         expect(votesCall(0, vote, approve(0, proposalIn(SLOT - 1, 2), 7, 2)), none, "two slots");
@@ -45,21 +46,6 @@ contract SlasherTest is TwoChains {
         vm.chainId(31337);
         elapse(14 days + 1);
         expect(twoVotes(0, 0, SLOT), ISlasher.TooOld.selector, "an old slot");
-    }
-
-    function test_an_honest_proposal_proves_nothing() public {
-        SignedProposal memory own = propose(operators[0].signerKey, proposalIn(SLOT, 1));
-        SignedProposal[3] memory others = [
-            own,
-            propose(operators[0].signerKey, proposalIn(SLOT - 1, 2)),
-            propose(operators[1].signerKey, proposalIn(SLOT, 2))
-        ];
-        for (uint256 i = 0; i < others.length; ++i) {
-            bytes4 refusal = i < 2 ? ISlasher.NoContradiction.selector : ISlasher.SignatureInvalid.selector;
-            expect(abi.encodeCall(ISlasher.slashProposals, (address(center), keyOf(0), own, others[i])), refusal, "no proof");
-        }
-        bytes memory noKey = abi.encodeCall(ISlasher.slashProposals, (address(center), "", own, others[2]));
-        expect(noKey, ISlasher.OperatorUnknown.selector, "an unknown key");
     }
 
     function test_a_rejection_in_the_same_vote_hides_no_approval() public {
@@ -80,7 +66,7 @@ contract SlasherTest is TwoChains {
     function test_stakers_can_leave_before_a_second_slashing() public {
         expect(twoVotes(0, 0, SLOT), 0, "the first");
         elapse(18 days);
-        expect(twoProposals(0, 0, slotNow()), ISlasher.AlreadySlashed.selector, "covered");
+        expect(twoVotes(0, 0, slotNow()), ISlasher.AlreadySlashed.selector, "covered");
         elapse(SLOT_SECONDS);
         expect(twoVotes(0, 0, slotNow()), 0, "a new fault");
         eq(stakeOf(0), STAKE / 4, "twice");
@@ -106,15 +92,12 @@ contract SlasherTest is TwoChains {
         expect(covered, ISlasher.AlreadySlashed.selector, "still covered");
     }
 
-    function test_a_replaced_signer_is_liable_for_14_days() public {
-        vm.prank(onL1(0));
-        keys.setSigner(address(1));
+    function test_a_deregistered_key_stays_liable() public {
         vm.prank(onL1(1));
         keys.deregister();
         elapse(14 days);
-        expect(twoProposals(1, 1, slotNow()), 0, "still liable");
-        elapse(1);
-        expect(twoProposals(0, 0, slotNow()), ISlasher.OperatorUnknown.selector, "no longer");
+        expect(twoVotes(1, 1, SLOT), 0, "still liable");
+        eq(stakeOf(1), STAKE / 2, "slashed");
     }
 
     function test_a_quorum_takes_at_most_the_cap_and_voids_no_proof() public {
@@ -164,7 +147,10 @@ contract SlasherTest is TwoChains {
         refused("Slasher", abi.encode(avs, keys, slasher.targets(), WAD, CAP + 1), ISlasher.TermsInvalid.selector);
         bytes memory arguments = abi.encode(this, center, handler, 10 days, 3 days, WAD, 0);
         refused("ChallengeManager", arguments, IChallengeManager.PeriodsTooLong.selector);
+        obls.setPowerSource(address(this));
         obls.setSettleSeconds(5 days);
+        vm.expectRevert(IOBLS.SetsOutliveStake.selector);
+        obls.setPowerSource(address(handler));
         refused("InternalTaskHandler", abi.encode(obls, RESCUER), IInternalTaskHandler.SetsOutliveStake.selector);
     }
 

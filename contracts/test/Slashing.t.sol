@@ -235,6 +235,14 @@ contract SlashingTest is Restaking {
         message.data = abi.encodeCall(avs.slash, (DAVE, WHOLE / 2, "0x02"));
         message.id = bytes32(uint256(2));
         messages.deliver(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)));
+        eq(sharesOf(DAVE, ether_), 25 ether, "covered");
+        vm.warp(avs.provenUntil(DAVE) + 1);
+        message = slashing(3, DAVE);
+        messages.deliver(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)));
+        eq(sharesOf(DAVE, ether_), 25 ether, "the same evidence after the cover");
+        message.data = abi.encodeCall(avs.slash, (DAVE, WHOLE / 2, "0x03"));
+        message.id = bytes32(uint256(4));
+        messages.deliver(message, 1, certify(message, 1, list(ALICE, BOB, CAROL)));
         eq(sharesOf(DAVE, ether_), 12.5 ether, "another conviction");
     }
 
@@ -252,6 +260,9 @@ contract SlashingTest is Restaking {
     /// to leave.
     function test_stake_can_leave_before_a_set_that_governance_wanted() public {
         avs.setStanding(ALICE, Standing.Barred);
+        avs.setStanding(BOB, Standing.Barred);
+        avs.setStanding(CAROL, Standing.Barred);
+        vm.warp(block.timestamp + SETTLE);
         avs.setStanding(BOB, Standing.Barred);
         avs.setStanding(CAROL, Standing.Barred);
         eq(powers.sync(), 2, "the next set");
@@ -337,6 +348,8 @@ contract SlashingTest is Restaking {
         address[3] memory held;
         for (uint256 i = 2; i < 13; ++i) {
             avs.setWeight(held[i % 3] = strategyOf(18), GWEI);
+            vm.warp(block.timestamp + SETTLE);
+            avs.setWeight(held[i % 3], GWEI);
         }
         for (uint256 i = 4; i < 128; ++i) {
             address operator = address(uint160(0xe0000 + i));

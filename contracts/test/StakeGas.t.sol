@@ -23,6 +23,7 @@ contract StakeGasTest is StakedNetwork {
             addOperator(i, 0);
         }
         obls.setPowerSource(address(handler));
+        pass(obls.noticeSeconds());
         return to;
     }
 

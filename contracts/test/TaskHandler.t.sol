@@ -17,7 +17,7 @@ abstract contract StakedNetwork is Network {
     function deployStaked(uint256 size) internal {
         deployNetwork(size);
         handler = IInternalTaskHandler(
-            vm.deployCode("InternalTaskHandler.sol:InternalTaskHandler", abi.encode(obls, RESCUER))
+            deployArtifact("InternalTaskHandler.sol:InternalTaskHandler", abi.encode(obls, RESCUER))
         );
         obls.setPowerSource(address(handler));
         obls.setSettleSeconds(SETTLE);

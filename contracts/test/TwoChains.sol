@@ -41,7 +41,7 @@ abstract contract TwoChains is ChallengedNetwork, Restaking {
     function slasherWith(uint64 penaltyCap) internal returns (address) {
         Target[] memory targets = new Target[](1);
         targets[0] = Target(uint64(block.chainid), address(center), GENESIS, SLOT_SECONDS);
-        return vm.deployCode("Slasher.sol:Slasher", abi.encode(avs, keys, targets, WAD, penaltyCap));
+        return deployArtifact("Slasher.sol:Slasher", abi.encode(avs, keys, targets, WAD, penaltyCap));
     }
 
     function onL1(uint256 operator) internal pure returns (address) {

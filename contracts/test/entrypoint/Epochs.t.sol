@@ -208,6 +208,15 @@ contract EpochsTest is Setting {
         }
     }
 
+    /// An OP Stack chain repeats a RANDAO value of L1 that everybody knows.
+    function test_on_the_op_stack_the_hash_decides() public {
+        add(2);
+        vm.etch(0x4200000000000000000000000000000000000015, hex"00");
+        bytes memory header = arrange(keccak256("known"));
+        dep.beginEpoch(header);
+        eq(dep.nextEpoch().seed, keccak256(abi.encode(keccak256(header), uint32(1))), "the hash");
+    }
+
     function test_stake() public {
         add(2);
         address second = address(0x57a8);
