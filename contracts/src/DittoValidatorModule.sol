@@ -120,8 +120,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         external
         returns (uint256 validationData)
     {
-        require(msg.sender == userOp.sender, OnlySender(msg.sender, userOp.sender));
-        bytes calldata data = userOp.signature;
+        if (msg.sender != userOp.sender) revert OnlySender(msg.sender, userOp.sender);
+        (bytes calldata callData, bytes calldata data) = _bytesOf(userOp);
         require(data.length == 64, SignatureLength(data.length));
 
         address sessionKey;
@@ -143,12 +143,12 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
 
         uint256 approval = _approvalOf(userOpHash, sessionKey, sessionNonce, validAfter, validUntil);
         if (approval == 0) return SIG_VALIDATION_FAILED;
-        _checkTargets(userOp.callData, approval);
-        if (packed >> 160 & 0xff != 0) _checkTargetsOfSafe(userOp.callData);
+        _checkTargets(callData, approval);
+        if (packed >> 160 & 0xff != 0) _checkTargetsOfSafe(callData);
         if (packed >> 104 & 0xff != 0) validUntil = _spend(sessionKey, userOp, validAfter, validUntil);
 
-        require(_spent.add(msg.sender, sessionNonce), OccurrenceAlreadySpent(msg.sender, sessionNonce));
-        _recordCursor(userOp.callData, sessionNonce);
+        if (!_spent.add(msg.sender, sessionNonce)) revert OccurrenceAlreadySpent(msg.sender, sessionNonce);
+        _recordCursor(callData, sessionNonce);
 
         if (uint96(packed) != 0) {
             (uint256 grantAfter, uint256 grantUntil) = (uint48(packed), uint48(packed >> 48));
@@ -157,6 +157,22 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
             if (grantAfter > validAfter) validAfter = grantAfter;
         }
         return (validAfter << 208) | (validUntil << 160);
+    }
+
+    /// Without the compiler's bounds checks: the caller validates its own operation, which the EntryPoint has hashed.
+    function _bytesOf(PackedUserOperation calldata userOp)
+        private
+        pure
+        returns (bytes calldata callData, bytes calldata signature)
+    {
+        assembly ("memory-safe") {
+            let at := add(userOp, calldataload(add(userOp, 0x60)))
+            callData.offset := add(at, 0x20)
+            callData.length := calldataload(at)
+            at := add(userOp, calldataload(add(userOp, 0x100)))
+            signature.offset := add(at, 0x20)
+            signature.length := calldataload(at)
+        }
     }
 
     /// A log costs half as much as storage, and a cursor matters for no longer than the logs that it points to.
@@ -220,7 +236,7 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
                 or(iszero(shl(96, xor(target, approval))), iszero(shl(160, xor(target, shr(160, approval)))))
             )
         }
-        require(!refused && !isModule(target), TargetRefused(target));
+        if (refused || isModule(target)) revert TargetRefused(target);
     }
 
     /// Whether the caller is a Safe: it answers isModuleEnabled, or it is Safe's proxy, which answers masterCopy
@@ -259,7 +275,8 @@ contract DittoValidatorModule is HookPointer, IERC7579Validator {
         returns (uint256 until)
     {
         until = validUntil;
-        CallReader.Call[] memory calls = CallReader.read(userOp.callData);
+        (bytes calldata callData,) = _bytesOf(userOp);
+        CallReader.Call[] memory calls = CallReader.read(callData);
         Limits memory limits = abi.decode(CodeStore.read(_limits[sessionKey][msg.sender]), (Limits));
         uint256[] memory amounts = SessionLimits.amountsOf(limits, calls);
         SessionLimits.addFee(limits, userOp, amounts);

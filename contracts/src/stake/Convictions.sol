@@ -15,6 +15,8 @@ abstract contract Convictions is IChallengeManager, Governable {
     uint64 private constant WHOLE = 1e18;
     /// Leaves two days to reach L1 before stake can have left.
     uint256 private constant MAX_PERIODS = UNBONDING - 2 days;
+    /// Votes within this time convict once, which bounds the convictions that relayers read.
+    uint256 private constant ONE_ACCIDENT = 1 hours;
 
     /// @param from unix second; earlier slots cost nothing
     struct Penalty {
@@ -24,9 +26,11 @@ abstract contract Convictions is IChallengeManager, Governable {
 
     /// @param last an operator's last conviction for one kind of fault
     /// @param coveredUntil such faults in slots up to this unix second are punished or forgiven
+    /// @param jailedAt the time of the first conviction under this cover; 0 after a refusal
     struct Record {
         uint64 last;
         uint64 coveredUntil;
+        uint64 jailedAt;
     }
 
     IAttestationCenter internal immutable _center;
@@ -77,8 +81,15 @@ abstract contract Convictions is IChallengeManager, Governable {
         require(penalty != 0 || _jails(fault), NotPunished(fault, slot));
         address operator = accused.controller;
         Record storage record = _records[operator][fault];
-        require(record.last == 0 || start > record.coveredUntil, AlreadyConvicted(record.last));
         uint64 now_ = uint64(block.timestamp);
+        if (start > record.coveredUntil || (start > record.jailedAt && _isReleased(operator, fault))) {
+            record.jailedAt = now_;
+        } else {
+            // L1 refuses slots under an earlier slashing or before a target's notice. A proof for such a slot must not
+            // hide a later one from the operators that relay it.
+            bool isLater = start >= _center.slotStart(_known(record.last).slot) + ONE_ACCIDENT;
+            require(fault == Fault.Votes && isLater && start <= record.jailedAt, AlreadyConvicted(record.last));
+        }
         bytes32 keyHash = keccak256(accused.key);
         _convictions.push(
             Conviction(operator, keyHash, fault, slot, penalty, now_, now_ + refusableFor, false, msg.sender, 0)
@@ -90,6 +101,11 @@ abstract contract Convictions is IChallengeManager, Governable {
         emit Convicted(conviction, operator, fault, slot, msg.sender);
         emit ProofLogged(conviction, msg.data);
         if (_jails(fault)) _handler.convict(operator);
+    }
+
+    /// Whether governance has ended the jailing before its cover.
+    function _isReleased(address operator, Fault fault) private view returns (bool) {
+        return _jails(fault) && block.timestamp < _records[operator][fault].coveredUntil && !_handler.isConvicted(operator);
     }
 
     /// An honest operator with a faulty node commits the other faults too.
@@ -104,7 +120,8 @@ abstract contract Convictions is IChallengeManager, Governable {
         refused.refused = true;
         (address operator, Fault fault) = (refused.operator, refused.fault);
         emit Refused(conviction, operator);
-        _records[operator][fault].coveredUntil = uint64(block.timestamp);
+        Record storage record = _records[operator][fault];
+        (record.coveredUntil, record.jailedAt) = (uint64(block.timestamp), 0);
         Fault other = fault == Fault.Votes ? Fault.Proposals : Fault.Votes;
         if (_jails(fault) && _records[operator][other].coveredUntil <= block.timestamp) _handler.acquit(operator);
     }
