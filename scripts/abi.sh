@@ -113,7 +113,7 @@ for (const [name, artifact] of artifacts) write(`abi/${name}.json`, JSON.stringi
 
 // The code that an announcement may name. The compiler leaves a PUSH32 of zero for each use of an immutable.
 const known = fs.readFileSync(path.join(folder, "code.txt"), "utf8").split("\n").filter((line) => line && !line.startsWith("next "));
-for (const name of ["WorkflowRegistry", "DittoAccountFactory", "DittoAccount", "AvsGovernance", "Slasher"]) {
+for (const name of ["WorkflowRegistry", "DittoAccountFactory", "DittoAccount", "AvsGovernance", "Slasher", "InternalTaskHandler", "ChallengeManager"]) {
   const code = artifacts.get(name).deployedBytecode;
   const immutables = [...code.matchAll(/7f0{64}/g)].filter(({ index }) => index % 2 === 0).map(({ index }) => index / 2);
   known.push(["next", name, keccak256(code), ...immutables].join(" "));

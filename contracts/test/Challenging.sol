@@ -22,6 +22,9 @@ abstract contract ChallengedNetwork is StakedNetwork {
 
     function deployChallenged(uint256 size) internal {
         deployStaked(size);
+    }
+
+    function beforeAppointment() internal override {
         challenges = IChallengeManager(
             deployArtifact(
                 "ChallengeManager.sol:ChallengeManager",

@@ -62,4 +62,46 @@ contract CoverTest is TwoChains {
         elapse(1 days);
         check(challenge(slotNow()) != 0, "votes while jailed are covered");
     }
+
+    function test_the_logged_proof_is_canonical() public {
+        SignedVote memory first = approve(5, proposalIn(slotNow(), 1), 7, 1);
+        bytes memory proof =
+            abi.encodeCall(challenges.challengeVotes, (1, 5, first, approve(5, proposalIn(slotNow(), 2), 7, 2)));
+        bytes memory odd = bytes.concat(proof);
+        uint256 field = abi.encode(first.proposal).length + 32;
+        // The second vote's `rejected` points back to the first one's.
+        assembly {
+            let one := add(add(odd, 36), mload(add(odd, 100)))
+            let other := add(add(odd, 36), mload(add(odd, 132)))
+            mstore(add(other, field), sub(add(one, mload(add(one, field))), other))
+        }
+        vm.recordLogs();
+        eq(attempt(address(challenges), odd), 0, "convicted");
+        eq(keccak256(vm.getRecordedLogs()[1].data), keccak256(abi.encode(proof)), "ProofLogged");
+    }
+
+    function test_a_slasher_with_another_genesis_takes_nothing_for_a_known_proof() public {
+        bytes memory proof = twoVotes(5, 5, slotNow());
+        eq(attempt(address(slasher), proof), 0, "slashed");
+        Target[] memory targets = new Target[](1);
+        targets[0] = Target(uint64(block.chainid), address(center), GENESIS + 19 days, SLOT_SECONDS);
+        address next = vm.deployCode("Slasher.sol:Slasher", abi.encode(avs, keys, targets, WAD, 0));
+        avs.proposeSlasher(next);
+        elapse(20 days);
+        eq(attempt(next, proof), IAvsGovernance.AlreadySlashed.selector, "again");
+    }
+
+    function test_without_a_minimum_power_there_is_no_bounty() public {
+        Terms memory terms = openTerms();
+        terms.minimumPower = 0;
+        avs.setTerms(terms);
+        elapse(7 days);
+        avs.setTerms(terms);
+        avs.setBounty(1 ether);
+        vm.deal(address(avs), 1 ether);
+        bytes memory proof = twoVotes(5, 5, slotNow());
+        vm.prank(address(0xbeef));
+        (bool slashed,) = address(slasher).call(proof);
+        check(slashed && address(avs).balance == 1 ether, "only the stake is taken");
+    }
 }

@@ -14,11 +14,14 @@ abstract contract StakedNetwork is Network {
 
     IInternalTaskHandler handler;
 
+    function beforeAppointment() internal virtual {}
+
     function deployStaked(uint256 size) internal {
         deployNetwork(size);
         handler = IInternalTaskHandler(
             deployArtifact("InternalTaskHandler.sol:InternalTaskHandler", abi.encode(obls, RESCUER))
         );
+        beforeAppointment();
         obls.setPowerSource(address(handler));
         obls.setSettleSeconds(SETTLE);
     }
@@ -117,10 +120,10 @@ contract TaskHandlerTest is StakedNetwork {
     /// Stake was delegated while none could be slashed.
     function test_a_challenge_manager_that_comes_late_has_to_wait() public {
         uint256 state = vm.snapshotState();
+        obls.setPowerSource(address(this));
         handler.setChallenges(address(0xc4));
-        eq(handler.challenges(), address(0xc4), "with the network, it is in force at once");
+        eq(handler.challenges(), address(0xc4), "before the handler's appointment, it is in force at once");
         vm.revertToState(state);
-        commit(nextSet(four(100, 100, 100, 100), 10), firstOf(4));
         handler.setChallenges(address(0xc4));
         pass(18 days - 1);
         eq(handler.challenges(), address(0), "delegators can still leave");

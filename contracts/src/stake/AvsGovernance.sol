@@ -267,9 +267,11 @@ contract AvsGovernance is IAvsGovernance, StakeWeights, Slashings, AnnouncedCall
         external
         onlySlasher
     {
+        require(_isNew(operator, evidence), AlreadySlashed(provenUntil[operator]));
         _setStanding(operator, Standing.Barred);
         uint256 taken = _take(operator, _raiseProvenLoss(operator, time, wad), evidence);
         // In full only for as much as the smallest operator loses. Otherwise a rest of stake could earn it.
+        if (_terms.minimumPower == 0) return;
         uint256 full = Math.max(uint256(_terms.minimumPower) * wad / ALL, 1);
         uint256 amount = Math.min(bounty * Math.min(taken, full) / full, address(this).balance);
         if (amount == 0) return;

@@ -47,7 +47,8 @@ contract ChallengeManager is Convictions {
         (Member memory accused, bytes memory alone) = _memberOf(setId, member);
         _checkVote(setId, alone, first);
         _checkVote(setId, alone, second);
-        return _convict(accused, Fault.Votes, first.proposal.slot);
+        bytes memory proof = abi.encodeCall(this.challengeVotes, (setId, member, first, second));
+        return _convict(accused, Fault.Votes, first.proposal.slot, proof);
     }
 
     /// @inheritdoc IChallengeManager
@@ -60,7 +61,8 @@ contract ChallengeManager is Convictions {
         require(Contradictions.inProposals(first, second), NoContradiction());
         Member memory accused = _performerOf(setId, member, first);
         _checkProposal(accused.signer, second);
-        return _convict(accused, Fault.Proposals, first.proposal.slot);
+        bytes memory proof = abi.encodeCall(this.challengeProposals, (setId, member, first, second));
+        return _convict(accused, Fault.Proposals, first.proposal.slot, proof);
     }
 
     /// @inheritdoc IChallengeManager
@@ -80,7 +82,8 @@ contract ChallengeManager is Convictions {
         (Member memory accused, bytes memory alone) = _memberOf(setId, member);
         _checkVote(setId, alone, vote);
         _checkQuorum(quorum);
-        return _convict(accused, Fault.Dissent, vote.proposal.slot);
+        bytes memory proof = abi.encodeCall(this.challengeDissent, (setId, member, vote, quorum));
+        return _convict(accused, Fault.Dissent, vote.proposal.slot, proof);
     }
 
     /// @inheritdoc IChallengeManager
@@ -97,7 +100,8 @@ contract ChallengeManager is Convictions {
         );
         Member memory accused = _performerOf(setId, member, proposal);
         _checkQuorum(quorum);
-        return _convict(accused, Fault.Rejected, proposal.proposal.slot);
+        bytes memory proof = abi.encodeCall(this.challengeRejected, (setId, member, proposal, quorum));
+        return _convict(accused, Fault.Rejected, proposal.proposal.slot, proof);
     }
 
     // ---------------------------------------------------------------- signatures

@@ -72,7 +72,11 @@ abstract contract Convictions is IChallengeManager, Governable {
     }
 
     /// Call this only with a proof.
-    function _convict(Member memory accused, Fault fault, uint64 slot) internal returns (uint64 conviction) {
+    /// @param proof the call, encoded again: Solidity accepts calldata that other decoders refuse
+    function _convict(Member memory accused, Fault fault, uint64 slot, bytes memory proof)
+        internal
+        returns (uint64 conviction)
+    {
         uint256 start = _center.slotStart(slot);
         // L1 refuses a future slot, so its conviction would cost nothing.
         require(start <= block.timestamp, TooEarly(slot));
@@ -99,7 +103,7 @@ abstract contract Convictions is IChallengeManager, Governable {
         (record.last, record.coveredUntil) = (conviction, now_ + STAKE_NOTICE);
         lastConvictionOf[operator] = conviction;
         emit Convicted(conviction, operator, fault, slot, msg.sender);
-        emit ProofLogged(conviction, msg.data);
+        emit ProofLogged(conviction, proof);
         if (_jails(fault)) _handler.convict(operator);
     }
 

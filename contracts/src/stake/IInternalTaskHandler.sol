@@ -140,6 +140,9 @@ interface IInternalTaskHandler {
     /// @notice The ChallengeManager, which may jail operators; zero if there is none.
     function challenges() external view returns (address);
 
+    /// @notice The ChallengeManager that was named last, and the unix second from which it is in force.
+    function nextChallenges() external view returns (address next, uint64 from);
+
     /// @notice Whether an operator was convicted within the last 18 days, and not released.
     function isConvicted(address controller) external view returns (bool);
 

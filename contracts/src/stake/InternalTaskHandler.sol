@@ -237,8 +237,9 @@ contract InternalTaskHandler is IInternalTaskHandler, IStakeSource, ExecutorVerd
     /// @inheritdoc IInternalTaskHandler
     function setChallenges(address challenges_) external onlyGovernance {
         uint64 from = uint64(block.timestamp);
-        // The first one is set before the sets follow stake.
-        if (challenges_ != address(0) && (_from != 0 || _blocks.ofSet != 0)) from += STAKE_NOTICE;
+        // A manager can choose the set by jailing. The first one shares the notice of this contract's appointment.
+        bool isAppointed = _obls.powerSource() == address(this) && _obls.noticeSeconds() != 0;
+        if (challenges_ != address(0) && (_from != 0 || _blocks.ofSet != 0 || isAppointed)) from += STAKE_NOTICE;
         _formerChallenges = challenges();
         _challenges = challenges_;
         _from = from;
@@ -248,6 +249,11 @@ contract InternalTaskHandler is IInternalTaskHandler, IStakeSource, ExecutorVerd
     /// @inheritdoc IInternalTaskHandler
     function challenges() public view returns (address) {
         return block.timestamp < _from ? _formerChallenges : _challenges;
+    }
+
+    /// @inheritdoc IInternalTaskHandler
+    function nextChallenges() external view returns (address next, uint64 from) {
+        return (_challenges, _from);
     }
 
     // ---------------------------------------------------------------- writing powers

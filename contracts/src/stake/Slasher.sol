@@ -51,6 +51,8 @@ contract Slasher is ISlasher, EIP712 {
             penaltyCap_ <= MAX_PENALTY_CAP && penaltyCap_ < wad_ && wad_ <= WHOLE && targets_.length != 0,
             TermsInvalid()
         );
+        // Reverts for an earlier release's AvsGovernance, with which no proof would slash.
+        avs.provenUntil(address(0));
         (_avs, _obls, wad, penaltyCap) = (avs, obls_, wad_, penaltyCap_);
         for (uint256 i = 0; i < targets_.length; ++i) {
             _add(targets_[i]);
