@@ -179,7 +179,7 @@ impl AggregatorConfig {
         layers.overrides(set)?;
         layers.environment(ENV_PREFIX, std::env::vars_os())?;
         if let Some(announcement) = announcement {
-            announcement.lay(&mut layers)?;
+            ditto_core::internal::with_any_registry(announcement).lay(&mut layers)?;
             // The aggregator reads neither the registry nor other chains.
             let target = format!("chains.{}.", announcement.chain);
             layers.drop_announced(|key| {

@@ -14,7 +14,7 @@ use crate::layout::ENTRY_POINT;
 use crate::planner::Planner;
 use crate::timing::Timing;
 use crate::units::{date, duration};
-use crate::{decode, govern, operators, pending};
+use crate::{decode, govern, operators, pending, quorum};
 
 const DISTRUST: &str = "do not use this network until its governance has explained this";
 
@@ -151,6 +151,9 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         "announcement",
         format!("network {:?} in slot {slot}, with the aggregator {aggregator}", network.name),
     );
+    if let Some(obstacle) = ditto_protocol::internal::Chain::of(center.chain).and_then(|chain| chain.obstacle) {
+        findings.fail(SECTION, "target chain", obstacle, "found the network on another chain");
+    }
     if network.later().edition_4_from.is_none() {
         findings.warn(SECTION, "edition", "`network.edition_4_from` is not announced", FIX);
     }
@@ -178,7 +181,8 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         let fix = "make sure that you trust this quorum too";
         findings.warn(SECTION, format!("task definition {id}"), format!("is also active: {other:?}"), fix);
     }
-    match operators::set_in_force(planner, obls)?.len() {
+    let members = operators::set_in_force(planner, obls)?;
+    match members.len() {
         0 => {
             findings.warn(
                 SECTION,
@@ -190,6 +194,13 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         }
         size => findings.ok(SECTION, "operators", format!("{size} are in the set")),
     }
+    let weaknesses = quorum::weaknesses(planner, (obls, &members), &rule, announced.p2p.whitelist.as_deref())?;
+    for quorum::Weakness { is_fatal, detail, fix } in weaknesses.into_iter().filter(|_| rule.active) {
+        match is_fatal {
+            true => findings.fail(SECTION, "voters", detail, fix),
+            false => findings.warn(SECTION, "voters", detail, fix),
+        }
+    }
     let mut conviction = None;
     if let Some(manager) = deployment.get(Kind::Challenges) {
         let challengeable = planner.read(manager, ChallengeManager::challengeableForCall {})?;
@@ -200,6 +211,16 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
     let deadline = planner.read(center, AttestationCenter::aggregatorDeadlineCall {})?.into();
     let has_stake = deployment.get(Kind::Handler).is_some();
     let notice = govern::notice(planner, obls)?;
+    if let Some(l1) = deployment.get(Kind::L1Obls).filter(|_| notice != 0)
+        && govern::notice(planner, l1)? == 0
+    {
+        findings.warn(
+            SECTION,
+            "stake",
+            "its terms and weights can change without notice",
+            "set `stake.settle_seconds`",
+        );
+    }
     let wait = if deployment.manual_power_source(planner)?.is_some() { notice } else { settle };
     if notice < ditto_core::internal::NOTICE_SECONDS {
         let detail = format!("governance can take control of sessions after {}", duration(notice));

@@ -59,6 +59,8 @@ pub(crate) struct Header {
     pub timestamp: u64,
     #[serde(default, with = "alloy::serde::quantity")]
     pub base_fee_per_gas: u128,
+    /// Since Amsterdam (EIP-7928).
+    pub block_access_list_hash: Option<B256>,
 }
 
 impl Header {

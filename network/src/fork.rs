@@ -9,8 +9,10 @@ use revm::bytecode::Bytecode;
 use revm::context::result::{EVMError, ExecutionResult};
 use revm::context::{Context, TxEnv};
 use revm::database::CacheDB;
+use revm::handler::MainnetContext;
+use revm::primitives::hardfork::SpecId;
 use revm::state::{AccountInfo, EvmState};
-use revm::{Database, DatabaseCommit, DatabaseRef, ExecuteEvm, MainBuilder, MainContext};
+use revm::{Database, DatabaseCommit, DatabaseRef, ExecuteEvm, MainBuilder};
 use serde::de::DeserializeOwned;
 use serde_json::json;
 use tokio::runtime::Handle;
@@ -20,6 +22,8 @@ use crate::error::{Error, Result};
 
 /// Only contracts on Ethereum count delays in blocks.
 const BLOCK_SECONDS: u64 = 12;
+/// Ethereum's limit before Glamsterdam, which only raises it.
+const BLOCK_GAS: u64 = 60_000_000;
 
 /// A chain's state at one block.
 pub struct Remote {
@@ -127,7 +131,12 @@ impl Fork {
         if balance < message.value {
             return Err(Error::Funds { sender: message.from, chain, balance, needed: message.value });
         }
-        let mut context = Context::mainnet().with_db(&mut self.db);
+        // Under EIP-8037, gas beyond the cap pays for storage and code.
+        let (spec, gas_limit) = match head.block_access_list_hash {
+            Some(_) => (SpecId::AMSTERDAM, BLOCK_GAS),
+            None => (SpecId::OSAKA, TRANSACTION_GAS),
+        };
+        let mut context: MainnetContext<_> = Context::new(&mut self.db, spec);
         context.cfg.chain_id = chain;
         context.cfg.disable_nonce_check = true;
         context.cfg.disable_eip3607 = true;
@@ -138,7 +147,7 @@ impl Fork {
             kind: TxKind::Call(message.to),
             value: message.value,
             data: message.data.clone(),
-            gas_limit: TRANSACTION_GAS,
+            gas_limit,
             chain_id: Some(chain),
             ..TxEnv::default()
         };

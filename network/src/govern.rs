@@ -10,9 +10,9 @@ use crate::contracts::{Contract, Kind};
 use crate::deployment::Deployment;
 use crate::error::{Error, Result, require};
 use crate::fork::Message;
-use crate::operators;
 use crate::planner::Planner;
 use crate::units::ether;
+use crate::{operators, quorum};
 
 /// Values of AvsGovernance's `Standing`.
 const ADMITTED: u8 = 1;
@@ -62,7 +62,7 @@ pub fn power(planner: &mut Planner, deployment: &Deployment, powers: &[(Address,
             .map_or_else(|| format!("{} blocks", network.set_settles_blocks), crate::units::duration);
         planner.note(format!("nodes use a set no sooner than {wait} after its commit"));
     }
-    Ok(())
+    quorum::note_announced(planner, deployment)
 }
 
 /// The seconds for which a quorum rule waits, and a set that does not follow stake.
@@ -89,7 +89,7 @@ pub fn set_jailed(planner: &mut Planner, deployment: &Deployment, controller: Ad
         if registered.jailed != jailed {
             planner.call_as(Some(source), &what, obls, OBLS::setJailedCall { controller, jailed })?;
         }
-        return Ok(());
+        return quorum::note_announced(planner, deployment);
     }
     // The consensus key identifies an operator across chains.
     let avs = deployment.require(Kind::Avs)?;
@@ -203,7 +203,8 @@ pub fn fund(
     let mut contract = deployment.require(kind)?;
     // Only an earlier release's manager pays bounties itself.
     if kind == Kind::Challenges && planner.read(contract, crate::bindings::ChallengeManager::bountyCall {})?.is_zero() {
-        contract = deployment.require(Kind::Avs)?;
+        deployment.require_l1()?;
+        contract = deployment.get(Kind::Avs).unwrap_or(contract);
     }
     let from = payer.unwrap_or(planner.owner(contract)?);
     let message = Message { from, to: contract.address, value: wei, ..Message::default() };

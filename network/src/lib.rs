@@ -22,6 +22,7 @@ pub mod operators;
 pub mod pending;
 mod plan;
 mod planner;
+mod quorum;
 pub mod safe_files;
 mod send;
 pub mod setup;

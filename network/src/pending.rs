@@ -202,7 +202,7 @@ impl Scan<'_> {
                 Announcement::at(rpc, center, block).await.map_err(|error| Error::invalid("announcement", error))?;
             Ok::<_, Error>(noticed(rpc, &announcement, block).await?)
         })?;
-        for change in changes.into_iter().filter(|change| change.kind != "grace") {
+        for change in changes.into_iter().filter(|change| !["grace", "rescue", "challenges"].contains(&change.kind)) {
             self.found.push(self.change(change.kind, change.detail, change.from));
         }
         for (slot, rules) in self.deployment.announced.iter().flat_map(|announced| &announced.changes) {

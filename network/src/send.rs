@@ -97,7 +97,7 @@ impl Wallet {
 
 /// The fork's gas, and a fifth for refunds and for the gas that calls withhold.
 fn gas_limit(step: &Step) -> u64 {
-    (step.gas + step.gas / 5).min(TRANSACTION_GAS)
+    (step.gas + step.gas / 5).min(TRANSACTION_GAS.max(step.gas))
 }
 
 /// Asks the node, because a chain may price gas differently from the fork.

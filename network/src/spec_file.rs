@@ -25,6 +25,9 @@ const GWEI: u64 = 1_000_000_000;
 /// Governance can raise the vaults' fees to this multiple of their first values.
 const CEILING_FACTOR: u64 = 20;
 
+/// A tip that grows by more than this is probably mistyped.
+const UNUSUAL_FACTOR: u64 = 100;
+
 /// The choices that a new file needs.
 pub struct Founding {
     pub preset: Preset,
@@ -42,6 +45,7 @@ pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
         "--preset",
         "{name} is chain {chain}, but `--node-url` is on chain {found}; change one of them"
     );
+    check_target(chain, "--preset")?;
     let head = planner.head(chain)?;
     let text = template(founding, head.number, head.timestamp);
     parse(Path::new("the new file"), &text)?;
@@ -61,8 +65,8 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         ("deadline", (3 * preset.slot_seconds).div_ceil(2)),
         ("set_settles_blocks", preset.set_settles_blocks),
         ("pin_lag", preset.pin_lag_seconds),
-        // Twice the nodes' settling time, in case the chain misses blocks.
-        ("grace", 2 * preset.set_settles_blocks * preset.block_ms / 1_000),
+        // Twice the nodes' settling time, in case the chain misses blocks, and at least a minute.
+        ("grace", (2 * preset.set_settles_blocks * preset.block_ms / 1_000).max(60)),
         ("vault_slot_blocks", VAULT_SLOT_MS.div_ceil(preset.block_ms)),
         ("tip", tip),
         ("tip_ceiling", CEILING_FACTOR * tip),
@@ -220,6 +224,13 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     while spec.changes.contains_key(&slot) {
         slot += 1;
     }
+    let tip = rules.terms(rules.edition(slot)).priority_fee_wei.max(GWEI);
+    if change.priority_fee_wei.is_some_and(|new| new / UNUSUAL_FACTOR > tip) {
+        planner.note("`priority_fee_wei` is in wei, and this tip exceeds most sessions' fee limits");
+    }
+    if change.fallback_delay_ms.is_some_and(|delay| delay / 1_000 >= slots.slot_seconds) {
+        planner.note("`fallback_delay_ms` is not shorter than a slot, so no rank replaces a silent performer");
+    }
     let change = change_settings(&change).join("\n");
     let start = slots.start_seconds(slot);
     let text = format!(
@@ -230,6 +241,13 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     announcement::check_replaces(planner, &parse(path, &text)?)?;
     std::fs::write(path, text).map_err(Error::file(path))?;
     Ok((slot, start))
+}
+
+/// Refuses a chain on which the contracts do not work.
+pub(crate) fn check_target(chain: u64, key: &str) -> Result<()> {
+    let obstacle = ditto_protocol::internal::Chain::of(chain).and_then(|chain| chain.obstacle);
+    require!(obstacle.is_none(), key, "chain {chain} cannot be a target: {}", obstacle.unwrap_or_default());
+    Ok(())
 }
 
 /// Checks that the node is on the file's target chain.
@@ -247,6 +265,7 @@ pub fn check_chain(planner: &Planner, spec: &Spec) -> Result<()> {
 mod tests {
     #![allow(clippy::unwrap_used, clippy::expect_used)]
     use ditto_core::config::presets::PRESETS;
+    use ditto_protocol::internal::CHAINS;
 
     use super::*;
 
@@ -263,7 +282,7 @@ mod tests {
 
     #[test]
     fn every_preset_announces_the_newest_edition() {
-        for preset in PRESETS {
+        for preset in CHAINS.map(|chain| Preset::named(chain.name).unwrap()) {
             let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
             assert_eq!((announced.network.later().edition_4_from, announced.first_block), (Some(0), Some(7)));
             assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());

@@ -66,6 +66,14 @@ pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Resul
     })
 }
 
+/// Only the contracts of earlier releases pay a bounty on the target chain.
+fn reward(bounty: U256) -> String {
+    if bounty.is_zero() {
+        return "Send contradictory votes with `--l1` first: L1 pays any bounty to the first sender.".to_owned();
+    }
+    format!("When the conviction is final, the same command has its challenger paid {} ether.", format_ether(bounty))
+}
+
 async fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Arc<Rpc>, ContractsConfig)> {
     let target = config.network.target_chain;
     let contracts = config.contracts().context("the target chain names no contracts")?;
@@ -182,11 +190,10 @@ impl ChallengeClient {
             println!("{slot:>10}  {fault:<9}  {operator:<42}  {}\n{:12}{DIM}{why}{DIM:#}", record.file, "");
         }
         if records.iter().any(|(_, _, (state, _))| *state == "convicts") {
-            let ether = format_ether(bounty);
             println!(
-                "\nNext: `ditto-operator challenge FILE` shows the transaction, `--send` sends it. It takes no bond. When the"
+                "\nNext: `ditto-operator challenge FILE` shows the transaction, `--send` sends it. It takes no bond."
             );
-            println!("conviction is final, its challenger gets {ether} ether.");
+            println!("{}", reward(bounty));
         }
         Ok(())
     }
@@ -200,13 +207,11 @@ impl ChallengeClient {
         let operator = record.evidence.map_or(Address::ZERO, |evidence| evidence.operator);
         match answer {
             Answer::Convicts(data) => {
-                let ether = format_ether(self.bounty().await?);
                 let call = Call {
-                    what: &format!("prove that {operator} contradicted itself; {ether} ether when this is final"),
+                    what: &format!("prove that {operator} contradicted itself"),
                     name: "ChallengeManager.challenge",
                     data,
-                    next: "Next: the operator is jailed. Unless governance refuses the conviction, the same command has you\n\
-                           paid when it is final, and the operators have its stake slashed on L1.",
+                    next: &format!("Next: the operator is jailed. {}", reward(self.bounty().await?)),
                 };
                 carry_out(flags, &self.view, &signer, call).await
             }
@@ -216,7 +221,11 @@ impl ChallengeClient {
                     json!({ "conviction": conviction, "final_from": known.finalFrom, "refused": known.refused });
                 let is_final = known.finalFrom <= self.view.time();
                 if known.bounty.is_zero() || !is_final || known.challenger != signer.address {
-                    return already(flags, &format!("{operator} is convicted ({conviction})"), &report);
+                    return already(
+                        flags,
+                        &format!("{operator} is convicted ({conviction}); `--l1` shows whether L1 would slash it"),
+                        &report,
+                    );
                 }
                 let ether = format_ether(U256::from(known.bounty));
                 let call = Call {

@@ -121,7 +121,9 @@ fn packaged_examples_name_every_rule_and_are_complete_with_each_preset() {
 #[test]
 fn the_page_lists_exactly_the_existing_presets() {
     let page = include_str!("../../docs/configuration.md");
-    for Preset { name, chain, slot_seconds, pin_lag_seconds, poll_ms, set_settles_blocks, confirmations, .. } in PRESETS
+    let presets = ditto_protocol::internal::CHAINS.iter().filter_map(|chain| Preset::named(chain.name));
+    for Preset { name, chain, slot_seconds, pin_lag_seconds, poll_ms, set_settles_blocks, confirmations, .. } in
+        presets.clone()
     {
         let row = page.lines().find(|line| line.starts_with(&format!("| `{name}` | {chain} | "))).unwrap_or_default();
         let values =
@@ -129,7 +131,7 @@ fn the_page_lists_exactly_the_existing_presets() {
         assert!(row.ends_with(&values), "{name}: {row:?} does not end with {values:?}");
     }
     let rows = page.lines().filter(|line| line.starts_with("| `") && line.matches('|').count() == 8);
-    assert_eq!(rows.count(), PRESETS.len(), "the page lists a preset that no longer exists");
+    assert_eq!(rows.count(), presets.count(), "the page lists a preset that no longer exists");
 }
 
 #[test]

@@ -21,8 +21,6 @@ use super::{Anchor, LogFilter, Request};
 
 /// Cache capacity, about 2 MB: several times the number of tracked heads.
 const CAPACITY: usize = 1_024;
-/// Chains whose blooms cover all logs: Ethereum, Base and test chains. Polygon's omit system logs.
-const NAME_LOGS: [u64; 4] = [1, 8_453, 17_000, 31_337];
 
 /// A block's header.
 #[derive(Debug)]
@@ -59,7 +57,8 @@ impl CachedHeader {
         let mut fields: BTreeMap<&str, &RawValue> = serde_json::from_str(json.get()).ok()?;
         fields.retain(|name, _| !matches!(*name, "transactions" | "withdrawals" | "uncles"));
         // A fork may abolish the filter (EIP-7668): then it is empty in all blocks, and not only in those without logs.
-        let is_exact = NAME_LOGS.contains(&chain) && (inner.gas_used == 0 || !inner.logs_bloom.is_zero());
+        let has_full_blooms = ditto_protocol::internal::Chain::of(chain).is_some_and(|chain| chain.has_full_blooms);
+        let is_exact = has_full_blooms && (inner.gas_used == 0 || !inner.logs_bloom.is_zero());
         let (number, parent, state_root) = (inner.number, inner.parent_hash, inner.state_root);
         let json = to_raw_value(&fields).ok()?;
         let (access_list_hash, bloom) = (inner.block_access_list_hash, inner.logs_bloom);

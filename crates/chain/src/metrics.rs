@@ -56,6 +56,7 @@ pub fn describe() {
         "ditto_evm_compared_total",
         "Calls that ran both in this process and at the node, by chain and result (same, different). After a different one, the node runs all."
     );
+    describe_counter!("ditto_evm_proofs_refused_total", "Proofs of state that an endpoint did not serve, by chain.");
     describe_gauge!(
         "ditto_evm_unknown_rules",
         "1 while a chain runs calls by rules that this release does not know, as after a fork: the node runs all of them then."

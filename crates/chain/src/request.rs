@@ -18,10 +18,6 @@ pub type Answer = Result<Box<RawValue>, RpcError>;
 
 /// Most characters that are kept of an endpoint's error text.
 const TEXT: usize = 200;
-/// JSON-RPC code of a revert with data, since geth 1.9.15.
-const REVERTED: i64 = 3;
-/// Code of Nethermind and OpenEthereum for any failed execution.
-const VM_ERROR: i64 = -32_015;
 /// JSON-RPC code of "pruned history unavailable" (EIP-4444).
 const PRUNED: i64 = 4_444;
 /// How clients report a block that they do not have.
@@ -33,27 +29,31 @@ const UNKNOWN_BLOCK: [&str; 6] = [
     "resource not found",
     "beyond current head",
 ];
-/// How geth and similar clients describe an exceptional halt, except for lack of gas.
-const HALTS: [&str; 6] = [
-    "invalid opcode",
-    "invalid jump destination",
-    "stack underflow",
-    "stack limit reached",
-    "write protection",
-    "return data out of bounds",
+/// What clients put before the reason of a failed execution: Nethermind, ethrex and Besu. Their codes prove nothing, because
+/// they also use them for failures of the node.
+const PREFACES: [&str; 3] = [
+    "vm execution error",
+    "execution halted: reason=",
+    "transaction processing could not be completed due to an exception",
 ];
-/// The beginning of Besu's message for any halt; the reason follows in brackets. Releases before 2024 always said
-/// "Internal error", but they can no longer follow any chain.
-const BESU_HALTED: &str = "transaction processing could not be completed due to an exception (";
-/// Besu's reasons for a halt other than for lack of gas.
-const BESU_HALTS: [&str; 7] = [
-    "invalid opcode",
-    "bad instruction",
-    "bad jump destination",
-    "stack underflow",
-    "out of stack",
-    "illegal state change",
-    "out of bounds",
+/// The first letters of their reasons, and of geth's and Erigon's, for an exceptional halt other than lack of gas.
+const HALTS: [&str; 16] = [
+    "invalidopcode",
+    "badinstruction",
+    "invalidjump",
+    "badjumpdestination",
+    "stackunderflow",
+    "stackoverflow",
+    "stacklimitreached",
+    "outofstack",
+    "writeprotection",
+    "illegalstatechange",
+    "staticcallviolation",
+    "opcodenotallowedinstaticcontext",
+    "returndataoutofbounds",
+    "offsetoutofbounds",
+    "outofbounds",
+    "accessviolation",
 ];
 
 /// The block that an answer depends on.
@@ -204,28 +204,26 @@ fn cut(text: &str) -> String {
 /// The revert data, if the error says that the execution failed because of the chain's state. Lack of gas does not
 /// count, because clients may give a call less gas than requested.
 pub(super) fn reverted(error: &ErrorPayload) -> Option<Bytes> {
-    let data = || -> Option<Bytes> {
-        let text: String = serde_json::from_str(error.data.as_ref()?.get()).ok()?;
-        text.trim_start_matches("Reverted ").parse().ok()
-    };
     if let Some(data) = error.as_revert_data() {
         return Some(data);
     }
     let message = error.message.to_lowercase();
-    if error.code == REVERTED || message.starts_with("execution reverted") {
-        return Some(data().unwrap_or_default());
+    let data = error.data.as_ref().and_then(|data| serde_json::from_str::<String>(data.get()).ok()).unwrap_or_default();
+    let bytes = || data.trim_start_matches("Reverted ").parse::<Bytes>().unwrap_or_default();
+    // reth and anvil name revm's reason.
+    if let Some(reason) = message.strip_prefix("evm error") {
+        return (!["gas", "oog", "fatal", "database"].iter().any(|word| reason.contains(word))).then(Bytes::new);
     }
-    if message.contains("gas") || message.contains("oog") {
-        return None;
-    }
-    if error.code == VM_ERROR {
-        return Some(data().unwrap_or_default());
-    }
-    let halted = match message.strip_prefix(BESU_HALTED) {
-        Some(reason) => BESU_HALTS.iter().any(|halt| reason.starts_with(halt)),
-        None => message.starts_with("evm error") || HALTS.iter().any(|halt| message.starts_with(halt)),
+    let letters = |text: &str| text.to_lowercase().replace(|letter: char| !letter.is_ascii_lowercase(), "");
+    let reason = match PREFACES.iter().find_map(|preface| message.strip_prefix(preface)).map(letters) {
+        Some(rest) if rest.is_empty() && data.starts_with("0x") => return Some(bytes()),
+        Some(rest) if rest.is_empty() => letters(&data),
+        rest => rest.unwrap_or_else(|| letters(&message)),
     };
-    halted.then(Bytes::new)
+    if reason.starts_with("executionreverted") || reason.starts_with("revert") {
+        return Some(bytes());
+    }
+    HALTS.iter().any(|halt| reason.starts_with(halt)).then(Bytes::new)
 }
 
 /// Whether an error's text says "out of gas", as geth and Besu do, or "OutOfGas" or "MemoryOOG", as anvil does.
@@ -278,6 +276,11 @@ mod tests {
             (json!({ "code": -32000, "message": "stack underflow (0 <=> 1)" }), &Bytes::new()),
             (json!({ "code": -32003, "message": "EVM error: InvalidFEOpcode" }), &Bytes::new()),
             (json!({ "code": -32015, "message": "VM execution error: BadInstruction" }), &Bytes::new()),
+            (json!({ "code": -32015, "message": "VM execution error.", "data": "revert" }), &Bytes::new()),
+            (json!({ "code": -32015, "message": "VM execution error", "data": "0xabcd" }), &data),
+            (json!({ "code": -32015, "message": "VM execution error.", "data": "StackUnderflow" }), &Bytes::new()),
+            (json!({ "code": -32003, "message": "stack underflow" }), &Bytes::new()),
+            (json!({ "code": 3, "message": "execution halted: reason=Invalid Opcode, gas_used=9" }), &Bytes::new()),
             (besu("Invalid opcode: 0xfe"), &Bytes::new()),
             (besu("Bad jump destination"), &Bytes::new()),
             (besu("Stack underflow"), &Bytes::new()),
@@ -292,6 +295,15 @@ mod tests {
             (-32000, "out of gas"),
             (-32003, "EVM error: OutOfGas(Basic)"),
             (-32015, "VM execution error: OutOfGas"),
+            // ethrex.
+            (3, "execution halted: reason=Out Of Gas, gas_used=9"),
+            (-32015, "Vm execution error: DB error: state root missing"),
+            // Nethermind.
+            (-32015, "VM execution error."),
+            (-32002, "No state available for block 0x12 (9)"),
+            // Erigon, and anvil on a fork.
+            (-32000, "old data not available due to pruning"),
+            (-32603, "EVM error FatalExternalError"),
             (-32000, "header not found"),
             (-32001, "resource not found"),
             (-32000, "missing trie node"),

@@ -4,6 +4,7 @@
 //! and of whether it succeeded. A fork that changes a price, or brings an instruction or a precompile, gives another hash.
 
 use alloy_core::primitives::{Address, B256, Bytes, KECCAK256_EMPTY, U256};
+use ditto_protocol::internal::{BASE_ID, Chain};
 use revm::bytecode::opcode::{
     ADD, ADDRESS, BLOBBASEFEE, CALL, CALLDATALOAD, CALLER, DUP1, DUP2, DUP6, EQ, GAS, GT, ISZERO, JUMP, JUMPDEST,
     JUMPI, KECCAK256, LT, MSTORE, MUL, OR, POP, PUSH0, PUSH1, PUSH2, PUSH3, PUSH32, RETURN, SHL, SSTORE, STATICCALL,
@@ -25,8 +26,8 @@ const FOR_PRECOMPILE: [u8; 3] = [0x01, 0x86, 0xa0];
 const NEW_SLOT: [u8; 2] = 22_108_u16.to_be_bytes();
 /// Precompiles are looked for up to this address, and at 0x100. Base's node may run other accounts between them itself, and calls of
 /// those go to the node anyway.
-const fn last(chain: u64) -> u8 {
-    if chain == 8_453 { 0x11 } else { 0xff }
+fn last(chain: u64) -> u8 {
+    if Chain::of(chain).is_some_and(|chain| chain.mainnet == BASE_ID) { 0x11 } else { 0xff }
 }
 
 /// The probe's code for a chain, to be placed at an unused address without a balance. A call of it needs some 7 million gas.

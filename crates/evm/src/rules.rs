@@ -1,14 +1,10 @@
 //! A chain's EVM rules at a block, and the differences between its nodes in `eth_call`.
 
+use ditto_protocol::internal::{BASE_ID, Chain};
 use revm::primitives::hardfork::SpecId;
 
 use crate::{Block, Elsewhere};
 
-/// The first second of Osaka on Ethereum (EIP-7607).
-const ETHEREUM_OSAKA: u64 = 1_764_798_551;
-/// The first second of Azul on Base, which has Osaka's rules: <https://specs.base.org/upgrades/azul/overview>. Beryl,
-/// Cobalt and Denim changed contracts and precompiles of the chain, no rules.
-const BASE_AZUL: u64 = 1_779_991_200;
 /// Gas of a call that names none: the default limit of geth and reth.
 const USUAL_GAS: u64 = 50_000_000;
 
@@ -36,16 +32,14 @@ pub(crate) enum Nodes {
 }
 
 impl Rules {
-    /// The rules of Ethereum or Base at a block.
+    /// The rules of Ethereum, Base or their test networks at a block.
     ///
     /// # Errors
     /// For other chains, and for blocks with older or later rules.
     pub fn of(chain: u64, block: &Block) -> Result<Self, Elsewhere> {
-        let (nodes, since) = match chain {
-            1 => (Nodes::Ethereum, ETHEREUM_OSAKA),
-            8453 => (Nodes::Base, BASE_AZUL),
-            _ => return Err(Elsewhere::Chain),
-        };
+        let known = Chain::of(chain).ok_or(Elsewhere::Chain)?;
+        let since = known.osaka_from.ok_or(Elsewhere::Chain)?;
+        let nodes = if known.mainnet == BASE_ID { Nodes::Base } else { Nodes::Ethereum };
         // Base may adopt Amsterdam's header without all of its rules.
         if (block.is_later && nodes == Nodes::Base) || block.timestamp < since {
             return Err(Elsewhere::Fork);
@@ -108,6 +102,9 @@ impl Fork {
 mod tests {
     use super::*;
 
+    const ETHEREUM_OSAKA: u64 = 1_764_798_551;
+    const BASE_AZUL: u64 = 1_779_991_200;
+
     #[test]
     fn only_known_rules_are_used() {
         let at = |timestamp| Block { timestamp, ..Block::default() };
@@ -117,6 +114,8 @@ mod tests {
         let later = Block { is_later: true, ..at(BASE_AZUL) };
         assert_eq!(Rules::of(1, &later).map(Rules::spec), Ok(SpecId::AMSTERDAM));
         assert_eq!(Rules::of(8453, &later), Err(Elsewhere::Fork));
+        assert_eq!(Rules::of(11_155_111, &later).map(Rules::spec), Ok(SpecId::AMSTERDAM));
+        assert_eq!(Rules::of(84_532, &later), Err(Elsewhere::Fork));
         assert_eq!(Rules::of(42_161, &at(BASE_AZUL)), Err(Elsewhere::Chain));
         assert_eq!((Fork::named("Prague"), Fork::named("London")), (Some(Fork::Prague), None));
     }

@@ -32,6 +32,7 @@
 //! ```
 
 pub mod bls;
+mod chains;
 pub mod clock;
 pub mod committee;
 pub mod consent;
@@ -56,7 +57,8 @@ pub mod wire;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::target_pin::checked_pins;
+    pub use crate::chains::{BASE_ID, CHAINS, Chain};
+    pub use crate::proposal::checked_pins;
 }
 
 /// The types of addresses, hashes and numbers.

@@ -12,7 +12,6 @@ use crate::consent::{Proposal, SigningDomain};
 use crate::edition::Edition;
 use crate::signers::has_signed;
 pub use crate::signers::recover;
-use crate::target_pin::checked_pins;
 use crate::task::{Task, TaskHashes};
 
 /// Most tasks in a batch: the AttestationCenter keeps one bit per task in one word.
@@ -184,4 +183,11 @@ impl ProposedBatch {
         }
         Ok((id, tasks))
     }
+}
+/// The pins' `hash` in the form that the AttestationCenter checks. Without a pin of the target chain, the hash itself.
+#[doc(hidden)]
+#[must_use]
+pub fn checked_pins(pins: &[Pin], hash: B256, target_chain: u64) -> B256 {
+    let target = pins.iter().find(|pin| pin.chain_id == target_chain);
+    target.map_or(hash, |pin| crate::target_pin::pack(pin.number, pin.hash, hash))
 }

@@ -12,7 +12,12 @@ use alloy_core::primitives::{Address, Bytes, U256, address};
 use alloy_core::sol;
 use alloy_core::sol_types::SolCall;
 
+use crate::chains::Chain;
+pub use crate::chains::DataPrice;
 use crate::network::{Edition, NetworkConfig};
+
+/// The default from the second edition on. Daily budgets take the module up to 192,000 gas.
+const VERIFICATION_GAS: u64 = 200_000;
 
 sol! {
     /// The predeployed contract of chains on the OP stack.
@@ -70,10 +75,10 @@ impl NetworkConfig {
         if !edition.rules().chain_terms {
             return first;
         }
-        let (usual, later) = (usual(self.target_chain), self.later());
+        let (usual, later) = (Chain::for_terms(self.target_chain, edition), self.later());
         let raised = |announced: Option<u64>, usual: u64, first: u64| announced.unwrap_or(usual.max(first));
         Terms {
-            verification_gas: raised(later.edition_2_verification_gas, usual.verification_gas, first.verification_gas),
+            verification_gas: raised(later.edition_2_verification_gas, VERIFICATION_GAS, first.verification_gas),
             pre_verification_gas: raised(
                 later.edition_2_pre_verification_gas,
                 usual.pre_verification_gas,
@@ -85,29 +90,6 @@ impl NetworkConfig {
     }
 }
 
-/// The defaults for a chain's operations. They are fixed for the second edition: after a network has switched to it,
-/// only an announcement changes them.
-fn usual(chain: u64) -> Terms {
-    // Daily budgets take the module up to 192,000 gas. Five operations pay for a certificate of up to 128 operators.
-    let usual =
-        Terms { verification_gas: 200_000, pre_verification_gas: 80_000, priority_fee_wei: 1_000_000, data_wei: 0 };
-    match chain {
-        1 | 17_000 => Terms { priority_fee_wei: 10_000_000, ..usual },
-        // Nodes take no tip below 25 gwei (PIP-35), and a pairing costs nearly three times as much (PIP-88).
-        137 => Terms { pre_verification_gas: 140_000, priority_fee_wei: 30_000_000_000, ..usual },
-        _ => usual,
-    }
-}
-
-/// The contract that reports a rollup's data fee.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DataPrice {
-    /// `GasPriceOracle` of the OP stack, since Fjord.
-    OpStack,
-    /// `ArbGasInfo`.
-    Arbitrum,
-}
-
 impl DataPrice {
     /// The number of bytes in the request to the OP stack, so large that its fixed addition for each transaction does
     /// not matter.
@@ -116,11 +98,7 @@ impl DataPrice {
     /// The contract on this chain; `None` if data has no separate fee.
     #[must_use]
     pub fn of(chain: u64) -> Option<Self> {
-        match chain {
-            8_453 => Some(Self::OpStack),
-            42_161 => Some(Self::Arbitrum),
-            _ => None,
-        }
+        Chain::of(chain)?.data_price
     }
 
     /// The call that reads the fee.

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, U256};
 use clap::{Args, Parser, Subcommand};
-use ditto_core::config::presets::{PRESETS, Preset};
+use ditto_core::config::presets::Preset;
 use ditto_network::units::{parse_address, parse_amount};
+use ditto_protocol::internal::CHAINS;
 
 #[derive(Parser)]
 #[command(name = "ditto-network", version, about)]
@@ -45,7 +46,7 @@ pub enum Command {
     Plan(Prerequisites),
     /// Send these transactions. It is safe to interrupt and repeat this
     Apply(Sending<Prerequisites>),
-    /// Verify a deployment's code, wiring and delays, and list who holds each right
+    /// Verify a deployment's code, wiring and delays, and list who holds each right. With `--file`, a difference from it fails
     Check,
     /// Print a contract's address, which is known before its deployment
     Address {
@@ -129,7 +130,7 @@ pub struct Delivery {
 
 #[derive(Args)]
 pub struct Init {
-    /// The target chain: ethereum, base, arbitrum, polygon or holesky
+    /// The target chain: ethereum, base, polygon, sepolia, base-sepolia or anvil
     #[arg(long, value_parser = preset, required_unless_present = "succeeds")]
     pub preset: Option<Preset>,
     /// The network's name
@@ -230,7 +231,8 @@ pub struct Call {
 }
 
 fn preset(name: &str) -> Result<Preset, String> {
-    Preset::named(name).ok_or_else(|| format!("use one of {}", PRESETS.map(|preset| preset.name).join(", ")))
+    let targets: Vec<_> = CHAINS.iter().filter(|chain| chain.obstacle.is_none()).map(|chain| chain.name).collect();
+    Preset::named(name).ok_or_else(|| format!("use one of {}", targets.join(", ")))
 }
 
 fn key_value(text: &str) -> Result<(String, String), String> {

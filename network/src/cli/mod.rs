@@ -32,7 +32,9 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
         }
         Command::Apply(Sending { arguments, delivery }) => apply(&common, arguments, &delivery).await?,
         Command::Check => {
-            if !ditto_core::doctor::show(&common.inspect(check::run).await?, common.json) {
+            let mut findings = common.inspect(check::run).await?;
+            findings.extend(common.drift().await?);
+            if !ditto_core::doctor::show(&findings, common.json) {
                 return Ok(ExitCode::FAILURE);
             }
         }

@@ -6,8 +6,9 @@ use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, anyhow, bail, ensure};
 use ditto_chain::RpcUrl;
+use ditto_core::doctor::{Finding, Findings};
 use ditto_core::keystore::{KeyKind, SecretSource};
-use ditto_network::{Deployment, Endpoints, Kind, Planner, Result, Spec, Wallet, safe_files, spec_file};
+use ditto_network::{Deployment, Endpoints, Kind, Planner, Result, Spec, Wallet, safe_files, setup, spec_file};
 use serde_json::{Value, json};
 
 use super::args::{Common, Delivery};
@@ -63,6 +64,25 @@ impl Common {
     ) -> anyhow::Result<T> {
         let find = self.finder();
         self.read(|planner| find(planner).and_then(|deployment| read(planner, &deployment))).await
+    }
+
+    /// Compares the chain with the file, if one describes this network. Only a file that the user has named makes a
+    /// difference a failure.
+    pub async fn drift(&self) -> anyhow::Result<Vec<Finding>> {
+        let (mut findings, name) = (Findings::default(), self.file().display().to_string());
+        let Ok(spec) = self.spec() else { return Ok(Vec::new()) };
+        let plan = move |planner: &mut Planner| setup::plan(planner, &spec, std::path::Path::new(""));
+        let detail = match Planner::run(&self.connect().await?, plan).await {
+            Ok(((), plan)) => plan.steps.iter().map(|step| step.what.as_str()).collect::<Vec<_>>().join("; "),
+            Err(error) => error.to_string(),
+        };
+        let (differs, fix) = (format!("it differs from the chain: {detail}"), "see `ditto-network plan`");
+        match (detail.is_empty(), &self.file) {
+            (true, _) => findings.ok("file", name, "it matches the chain"),
+            (false, Some(_)) => findings.fail("file", name, differs, fix),
+            (false, None) => findings.warn("file", name, differs, fix),
+        }
+        Ok(findings.list())
     }
 
     pub async fn govern(

@@ -72,9 +72,8 @@ pub fn settling(setup: &mut Setup) -> Result<()> {
     planner.set_delayed(owner, "sets.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)
 }
 
-fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Result<()> {
-    let (planner, center) = (&mut *setup.planner, setup.layout.contract(Kind::Center));
-    let definition = AttestationCenter::TaskDefinition {
+pub(super) fn definition(wanted: &TaskDefinition) -> AttestationCenter::TaskDefinition {
+    AttestationCenter::TaskDefinition {
         approveNumerator: wanted.approve[0],
         approveDenominator: wanted.approve[1],
         rejectNumerator: wanted.reject[0],
@@ -83,7 +82,12 @@ fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Resul
         active: wanted.active,
         maxAttesters: wanted.max_attesters,
         minimumAttesterPower: wanted.minimum_attester_power,
-    };
+    }
+}
+
+fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Result<()> {
+    let (planner, center) = (&mut *setup.planner, setup.layout.contract(Kind::Center));
+    let definition = definition(wanted);
     if let Some(warning) = crate::spec::small_committee(wanted.max_attesters).filter(|_| wanted.active) {
         planner.note(format!("`task_definitions.{id}`: {warning}"));
     }
@@ -107,6 +111,9 @@ fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Resul
         planner.call(&format!("set {key}"), center, AttestationCenter::setTaskDefinitionCall { id, definition })?;
         delay = if wanted.active { crate::govern::notice(planner, setup.layout.contract(Kind::Obls))? } else { 0 };
         planner.delay_last(delay);
+        if !wanted.active {
+            planner.note(format!("{key} stops at once; a restart needs notice, and `apply` before and after it"));
+        }
     }
     if delay > 0 && !is_current {
         planner.note(format!("{key} needs another `apply` in the week after {}", date(now + delay)));

@@ -21,7 +21,7 @@ use crate::error::{Result, require};
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::units::DAY;
-use crate::{announcement, govern, spec_file};
+use crate::{announcement, govern, quorum, spec_file};
 use deploy::Setup;
 
 /// Plans everything that is missing. `entry_point` is the EntryPoint's artifact, read only if the chain lacks it.
@@ -34,8 +34,11 @@ pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()
             "network.slot_seconds",
             "it cannot change; restore {seconds}"
         ),
-        None => planner
-            .note("this founds a new network; to change an existing one, restore its `founder` and `network.name`"),
+        None => {
+            spec_file::check_target(spec.network.target_chain, "network.target_chain")?;
+            planner
+                .note("this founds a new network; to change an existing one, restore its `founder` and `network.name`");
+        }
     }
     spec_file::validate(spec)?;
     prerequisites::check(planner, spec)?;
@@ -49,7 +52,11 @@ pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()
     incentives::stakers(setup)?;
     stake::activate(setup)?;
     // Last, so that nodes never see the address of a missing contract.
-    announcement::plan(planner, spec)
+    announcement::plan(planner, spec)?;
+    let Some(rule) = spec.task_definitions.get(&spec.network.task_definition).map(base::definition) else {
+        return Ok(());
+    };
+    quorum::note(planner, spec.layout().contract(Kind::Obls), &rule, spec.p2p.whitelist.as_deref())
 }
 
 /// As [`govern::power`]. With the first operator set, also plans the settling time that later sets wait for.

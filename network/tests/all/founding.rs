@@ -67,13 +67,15 @@ fn a_safe_founds_a_network_whose_sources_compile_to_its_code() {
     succeed(founder.command("sources --from").arg(format!("{REPOSITORY}/contracts")));
     let index = read_json(founder.path("sources/contracts.json"));
     assert_eq!(index.as_array().unwrap().len(), 13);
-    // One small contract for each of the compiler's two pipelines.
-    for name in ["NetworkDeployer", "Curators"] {
+    // Through the IR, solc's output can depend on unrelated files in its input, so each contract needs the check.
+    for identifier in column(&index, "contractIdentifier") {
+        let (path, name) = identifier.split_once(':').unwrap();
         let input = std::fs::File::open(founder.path(&format!("sources/{name}.json"))).unwrap();
-        let output = succeed(Command::new(format!("{REPOSITORY}/scripts/solc")).arg("--standard-json").stdin(input));
-        let compiled = &serde_json::from_str::<Value>(&output).unwrap()["contracts"][format!("src/{name}.sol")][name];
-        let code: String = founder.chain.request("eth_getCode", json!([founder.contract(name), "latest"]));
-        assert_eq!(compiled["evm"]["deployedBytecode"]["object"], code[2..]);
+        let output =
+            succeed(Command::new(format!("{REPOSITORY}/scripts/solc-fast")).arg("--standard-json").stdin(input));
+        let compiled = &serde_json::from_str::<Value>(&output).unwrap()["contracts"][path][name];
+        let deployed = read_json(format!("{REPOSITORY}/abi/{name}.json"));
+        assert!(compiled["evm"]["bytecode"]["object"] == deployed["bytecode"].as_str().unwrap()[2..], "{name}");
         assert!(compiled["metadata"].as_str().unwrap().contains(index[0]["compilerVersion"].as_str().unwrap()));
     }
 }
@@ -107,12 +109,43 @@ fn check_finds_what_differs_and_apply_repairs_it() {
     founder.refused(&check, "`sets.grace_seconds`");
     founder.chain.send(founder.address, center, AttestationCenter::announceCall { text: "typo = 1".into() });
     founder.refused(&check, "typo");
-    assert_eq!(column(&founder.send("apply")["steps"], "delay_seconds"), ["86400", "0"]);
-    founder.chain.skip_days(1);
+    assert_eq!(column(&founder.send("apply")["steps"], "delay_seconds"), ["604800", "0"]);
+    founder.chain.skip_days(7);
     founder.run(&check);
 
     let mut code = founder.chain.request::<Bytes>("eth_getCode", json!([registry, "latest"])).to_vec();
     code[100] ^= 1;
     founder.chain.control("anvil_setCode", json!([registry, Bytes::from(code)]));
     founder.refused(&format!("{check} --json"), &format!("{registry} does not have this release's code"));
+}
+
+#[test]
+fn test_networks_are_founded_and_arbitrum_is_refused() {
+    for (chain, preset) in [(11_155_111, "sepolia"), (84_532, "base-sepolia"), (31_337, "anvil")] {
+        let founder = Founder::new(chain);
+        founder.init(preset, founder.address);
+        assert!(!column(&founder.run("plan")["steps"], "what").is_empty());
+    }
+    let founder = Founder::new(42_161);
+    founder.refused(
+        &format!("init --founder {0} --aggregator {0} --preset arbitrum", founder.address),
+        "cannot be a target",
+    );
+}
+
+#[test]
+fn check_fails_if_no_quorum_can_form_or_the_named_file_differs() {
+    let founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    founder.send("apply");
+    let planned = founder.send(&format!("power {}=100", founder.register(1)));
+    assert!(planned["notes"].to_string().contains("can approve alone"), "{planned:#}");
+    founder.run("check --file network.toml");
+    founder.edit("minimum_power = 0", "minimum_power = 1000");
+    founder.refused("check --file network.toml", "differs from the chain");
+    founder.run("check");
+    assert!(founder.send("apply")["notes"].to_string().contains("nothing can execute"));
+    founder.chain.skip_days(7);
+    founder.send("apply");
+    founder.refused("check", "approval needs a power of 1000");
 }

@@ -31,7 +31,12 @@ fn a_safe_takes_over_and_governs() {
     assert_eq!(founder.pending(), ["AttestationCenter.power_source"]);
     chain.skip_days(7);
     let report = founder.run("check");
-    assert!(report["warnings"] == 0 && report.to_string().contains("1-of-1 Safe"), "{report:#}");
+    assert!(
+        report["warnings"] == 1
+            && report.to_string().contains("can halt")
+            && report.to_string().contains("1-of-1 Safe"),
+        "{report:#}"
+    );
     founder.refused(&format!("jail {bob} --key founder.json --yes"), "`--safe-file`");
     by_safe(&format!("jail {bob}"));
     assert_eq!(column(&founder.run("operators"), "state"), ["active", "jailed"]);

@@ -12,11 +12,12 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::{Electorate, Eligibility};
 use ditto_protocol::election::performers;
+use ditto_protocol::internal::Chain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::quorum::TaskRule;
-use ditto_protocol::terms::{DataPrice, Terms};
+use ditto_protocol::terms::Terms;
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::reads::ReadCache;
 use ditto_workflow::slot::Chains;
@@ -162,7 +163,7 @@ impl Opener {
     async fn terms(&self, slot: Slot, head: &Head) -> Result<Terms, RpcError> {
         let edition = self.network.edition(slot);
         let terms = self.network.at(slot).terms(edition);
-        let Some(price) = DataPrice::of(self.network.target_chain).filter(|_| edition.rules().chain_terms) else {
+        let Some(price) = Chain::for_terms(self.network.target_chain, edition).data_price else {
             return Ok(terms);
         };
         let node = self.chains[&self.network.target_chain].rpc();

@@ -7,9 +7,10 @@ use ditto_chain::{ChainConfig, Request, Rpc, RpcError, StoragePrice, at};
 use ditto_core::config;
 use ditto_core::onchain_config::Announcement;
 use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::internal::Chain;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::paymaster::Paymaster;
-use ditto_protocol::terms::{DataPrice, Terms};
+use ditto_protocol::terms::Terms;
 use ditto_protocol::userop::UserOperation;
 use ditto_workflow::dry_run::with_margin;
 use ditto_workflow::operation::{Draft, Prices};
@@ -175,7 +176,7 @@ impl Rules {
 
     /// Adds a rollup's data fee at this block, if it can be read.
     pub async fn with_data_fee(mut self, rpc: &Rpc, block: B256) -> Self {
-        if let Some(price) = DataPrice::of(rpc.chain()).filter(|_| self.edition.rules().chain_terms) {
+        if let Some(price) = Chain::for_terms(rpc.chain(), self.edition).data_price {
             let (to, data) = price.question();
             let answer: Result<Bytes, RpcError> = rpc.ask_for(Request::call(to, &data, block)).await;
             self.terms.data_wei = answer.ok().and_then(|answer| price.read(&answer)).unwrap_or_default();

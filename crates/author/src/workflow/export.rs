@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::SolError;
 use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;
@@ -12,11 +13,18 @@ use ditto_tx::safe::Batch;
 use ditto_tx::sender::Intent;
 use serde_json::{Value, json};
 
+use super::decoder::Decoder;
 use super::owners;
 use super::publish::operation;
 use super::publish::wallet::Wallet;
+use super::rehearsal::{self, SentCall};
 use super::units::counted;
 use super::watch::network::Network;
+
+alloy::sol! {
+    /// Of a module registry (ERC-7484).
+    error InsufficientAttestations();
+}
 
 /// The alternatives to a raw key.
 #[derive(Args, Clone, Debug, Default)]
@@ -55,8 +63,8 @@ impl SigningFlags {
     }
 
     /// Writes the transactions, which `from` must send in this order. Those of `pause` and `revoke` can be kept for an emergency.
-    pub(crate) fn write(&self, chain: u64, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
-        self.write_as(chain, Origin { from, ..Origin::default() }, calls, quiet)
+    pub(crate) async fn write(&self, rpc: &Rpc, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
+        self.write_as(rpc, Origin { from, ..Origin::default() }, calls, quiet).await
     }
 
     /// As [`Self::write`], with nonces, for transactions whose repetition would publish or pay twice.
@@ -68,12 +76,21 @@ impl SigningFlags {
         quiet: bool,
     ) -> anyhow::Result<()> {
         let nonce = if self.unsigned.is_some() { next_nonce(rpc, from).await? } else { None };
-        self.write_as(rpc.chain(), Origin { from, nonce, delegate: None }, calls, quiet)
+        self.write_as(rpc, Origin { from, nonce, delegate: None }, calls, quiet).await
     }
 
-    pub(crate) fn write_as(&self, chain: u64, origin: Origin, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
+    pub(crate) async fn write_as(
+        &self,
+        rpc: &Rpc,
+        origin: Origin,
+        calls: &[Intent],
+        quiet: bool,
+    ) -> anyhow::Result<()> {
         let Some(path) = self.file() else { return Ok(()) };
-        let from = origin.from;
+        let (chain, from) = (rpc.chain(), origin.from);
+        if self.safe_file.is_some() {
+            simulate(rpc, from, calls).await.with_context(|| format!("{} was not written", path.display()))?;
+        }
         let written = match self.safe_file {
             Some(_) => Batch { chain, safe: from, name: "Ditto workflow", calls }.write(path).map_err(Into::into),
             None => write_unsigned(path, chain, origin, calls),
@@ -117,6 +134,31 @@ pub(crate) async fn account_calls(
         data: call.data.clone().into(),
     });
     Ok((account, intents.collect()))
+}
+
+/// Runs the calls in order, as the Safe, so that its owners sign nothing that reverts.
+async fn simulate(rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Result<()> {
+    let head: alloy::rpc::types::Header = rpc.ask_for(Request::latest_block()).await?;
+    let sent = |call: &Intent| SentCall {
+        from,
+        call: Call { to: call.to.into(), value: call.value.to_be_bytes(), data: call.data.to_vec() },
+    };
+    let sent: Vec<_> = calls.iter().map(sent).collect();
+    let results = rehearsal::simulate(rpc, head.hash, head.timestamp + 1, &sent).await.unwrap_or_else(|error| {
+        anstream::eprintln!("warning: the file's transactions were not simulated: {error}");
+        Vec::new()
+    });
+    let Some((call, result)) = calls.iter().zip(results).find(|(_, result)| !result.works()) else { return Ok(()) };
+    let reason = result.reason();
+    let reason = if reason.starts_with(&InsufficientAttestations::SELECTOR) {
+        format!(
+            "the Safe's module registry has no attestation of this module. Get one from its attesters, change the \
+             registry with the adapter's `setRegistry`, or use `workflow account new --owner {from}`"
+        )
+    } else {
+        Decoder::standard().revert(&reason)
+    };
+    anyhow::bail!("{}: it would revert: {reason}", call.what)
 }
 
 /// The sender's next nonce, unless it is a contract. A pending transaction is not counted: it may be an earlier copy.

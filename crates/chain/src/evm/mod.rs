@@ -490,6 +490,7 @@ impl Evm {
         let Some(endpoint) = source.endpoints.get(endpoint) else { return };
         let answer = source.ask(endpoint, &[claim.request(block)]).await.and_then(|results| results.into_iter().next());
         let Some(proof) = answer.and_then(|answer| serde_json::from_str::<Proof>(answer.get()).ok()) else {
+            metrics::counter!("ditto_evm_proofs_refused_total", "chain" => self.chain.to_string()).increment(1);
             self.proof_at.store(pin + UNPROVED, Ordering::Relaxed);
             return;
         };

@@ -5,11 +5,9 @@
 //! Ditto's contracts stay required. `slot_seconds`, `set_settles_blocks` and the pin's lag are also rules of the
 //! network; if the announcement has other values, set them in the file.
 //!
-//! Block times and finality come from the chains' own documentation, read in December 2026; docs/chains.md
-//! names each source. When a chain changes its block time, values counted in blocks change their meaning; `doctor`
-//! checks for that. The depths of reorganisations are observed ones; they only decide when an outcome counts as
-//! final for us, and delay no execution.
+//! Without a preset, the values that are no rules of the network apply to each configured chain.
 
+use ditto_protocol::internal::{CHAINS, Chain};
 use serde_json::{Value, json};
 
 use super::{ConfigError, Layers, Origin};
@@ -43,88 +41,35 @@ pub struct Preset {
     pub submission: &'static [(&'static str, u64)],
 }
 
-pub const PRESETS: [Preset; 5] = [
-    // Blocks every 12 s; final after two epochs, 64 to 96 blocks. Single late blocks are replaced several times a
-    // day, two in a row once in months (ethresear.ch, 16333).
+/// The presets of the first release. [`Preset::named`] knows more.
+pub const PRESETS: [Preset; 5] =
+    [preset(&CHAINS[0]), preset(&CHAINS[1]), preset(&CHAINS[2]), preset(&CHAINS[3]), preset(&CHAINS[4])];
+
+const fn preset(chain: &Chain) -> Preset {
     Preset {
-        name: "ethereum",
-        chain: 1,
-        block_ms: 12_000,
-        final_seconds: 1_152,
-        slot_seconds: 12,
-        pin_lag_seconds: 16,
-        poll_ms: 1_000,
-        set_settles_blocks: 128,
-        confirmations: 2,
-        // A single operation pays half of its certificate's cost, which is significant here.
-        submission: &[("worth_percent", 60)],
-    },
-    // Blocks every 0.2 s, with timestamps in whole seconds; final when the Ethereum block with the batch is, after
-    // about 20 minutes: half an hour here. One sequencer makes the blocks: after a failover, the last few seconds
-    // may be lost.
-    Preset {
-        name: "base",
-        chain: 8_453,
-        block_ms: 200,
-        final_seconds: 1_200,
-        slot_seconds: 2,
-        pin_lag_seconds: 3,
-        poll_ms: 250,
-        set_settles_blocks: 9_000,
-        confirmations: 20,
-        submission: &[],
-    },
-    // Blocks every 0.25 s, with timestamps in whole seconds; final as on Base. Also one sequencer: two seconds.
-    Preset {
-        name: "arbitrum",
-        chain: 42_161,
-        block_ms: 250,
-        final_seconds: 1_200,
-        slot_seconds: 2,
-        pin_lag_seconds: 2,
-        poll_ms: 250,
-        set_settles_blocks: 7_200,
-        confirmations: 8,
-        submission: &[],
-    },
-    // Blocks every 1.5 s; final by milestones within seconds, or else by checkpoints of about 512 blocks (PIP-11).
-    Preset {
-        name: "polygon",
-        chain: 137,
-        block_ms: 1_500,
-        final_seconds: 768,
-        slot_seconds: 2,
-        pin_lag_seconds: 4,
-        poll_ms: 250,
-        set_settles_blocks: 600,
-        confirmations: 4,
-        // Nodes refuse tips below 25 gwei (PIP-35). The base fee was 30 to 280 gwei in 2026, and POL is cheap.
-        submission: &[("max_fee_wei", 5_000_000_000_000), ("min_priority_fee_wei", 30_000_000_000)],
-    },
-    // The Ethereum testnet with the public DittoEntryPoint; Ethereum's developers abandoned it in September 2025.
-    Preset {
-        name: "holesky",
-        chain: 17_000,
-        block_ms: 12_000,
-        final_seconds: 1_152,
-        slot_seconds: 12,
-        pin_lag_seconds: 16,
-        poll_ms: 1_000,
-        set_settles_blocks: 128,
-        confirmations: 2,
-        submission: &[],
-    },
-];
+        name: chain.name,
+        chain: chain.id,
+        block_ms: chain.block_ms,
+        final_seconds: chain.final_seconds,
+        slot_seconds: chain.slot_seconds,
+        pin_lag_seconds: chain.pin_lag_seconds,
+        poll_ms: chain.poll_ms,
+        set_settles_blocks: chain.set_settles_blocks,
+        confirmations: chain.confirmations,
+        submission: chain.submission,
+    }
+}
 
 impl Preset {
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
-        PRESETS.into_iter().find(|preset| preset.name == name)
+        CHAINS.iter().find(|chain| chain.name == name).map(preset)
     }
 
+    /// The preset of a public chain.
     #[must_use]
     pub fn of(chain: u64) -> Option<Self> {
-        PRESETS.into_iter().find(|preset| preset.chain == chain)
+        Chain::of(chain).filter(|chain| !chain.is_local()).map(preset)
     }
 
     /// This preset's value of a rule that all nodes share.
@@ -136,16 +81,23 @@ impl Preset {
         }
     }
 
-    /// The preset's values by dotted key. On the target chain they include the submission table named here; other
-    /// chains are read-only.
+    /// The values that a node chooses alone, by dotted key. The target chain's include this submission table.
+    fn own_values(&self, target: Option<&str>) -> Vec<(String, Value)> {
+        let mut values = vec![(format!("chains.{}.poll_ms", self.chain), json!(self.poll_ms))];
+        if let Some(submission) = target {
+            let all = self.submission.iter().copied().chain([("confirmations", self.confirmations)]);
+            values.extend(all.map(|(key, value)| (format!("{submission}.{key}"), json!(value))));
+        }
+        values
+    }
+
+    /// All values. Chains other than the target are read-only.
     fn values(&self, target: Option<&str>) -> Vec<(String, Value)> {
         let chain = |key: &str| format!("chains.{}.{key}", self.chain);
-        let mut values =
-            vec![(chain("pin_lag_seconds"), json!(self.pin_lag_seconds)), (chain("poll_ms"), json!(self.poll_ms))];
-        if let Some(submission) = target {
-            values.extend(self.submission.iter().map(|(key, value)| (format!("{submission}.{key}"), json!(value))));
+        let mut values = self.own_values(target);
+        values.push((chain("pin_lag_seconds"), json!(self.pin_lag_seconds)));
+        if target.is_some() {
             values.extend([
-                (format!("{submission}.confirmations"), json!(self.confirmations)),
                 ("network.target_chain".to_owned(), json!(self.chain)),
                 ("network.slot_seconds".to_owned(), json!(self.slot_seconds)),
                 ("network.set_settles_blocks".to_owned(), json!(self.set_settles_blocks)),
@@ -163,7 +115,22 @@ impl Layers {
     /// # Errors
     /// When there is no such preset.
     pub fn presets(&mut self, submission: &str) -> Result<&mut Self, ConfigError> {
-        let Some(chosen) = self.tree.remove("preset") else { return Ok(self) };
+        if let Some(chosen) = self.tree.remove("preset") {
+            self.named_presets(chosen, submission)?;
+        }
+        // Variables and flags may give a number as text.
+        let target = self.tree.get("network").and_then(|network| network.get("target_chain"));
+        let target = target.and_then(|id| id.as_u64().or_else(|| id.as_str()?.parse().ok()));
+        let ids = self.tree.get("chains").and_then(Value::as_object).into_iter().flat_map(serde_json::Map::keys);
+        for preset in ids.filter_map(|id| Preset::of(id.parse().ok()?)).collect::<Vec<_>>() {
+            for (key, value) in preset.own_values((target == Some(preset.chain)).then_some(submission)) {
+                self.under(&key, value, &Origin::Preset(preset.name))?;
+            }
+        }
+        Ok(self)
+    }
+
+    fn named_presets(&mut self, chosen: Value, submission: &str) -> Result<(), ConfigError> {
         let origin = self.origins.remove("preset").unwrap_or(Origin::Default);
         self.ambiguous.remove("preset");
         let names = match chosen {
@@ -176,10 +143,10 @@ impl Layers {
                 origin: origin.clone(),
                 cause: cause.into(),
             };
-            let all = || PRESETS.map(|preset| preset.name).join(", ");
+            let all = || CHAINS.map(|chain| chain.name).join(", ");
             let name = name.as_str().ok_or_else(|| wrong(format!("write a name, or a list of names: {}", all())))?;
             let preset = Preset::named(name).ok_or_else(|| {
-                let near = super::distance::nearest(name, PRESETS.map(|preset| preset.name));
+                let near = super::distance::nearest(name, CHAINS.map(|chain| chain.name));
                 let near = near.map(|near| format!("; did you mean `{near}`?")).unwrap_or_default();
                 wrong(format!("there is no preset {:?}{near}; there are: {}", super::redacted(name), all()))
             })?;
@@ -187,7 +154,7 @@ impl Layers {
                 self.under(&key, value, &Origin::Preset(preset.name))?;
             }
         }
-        Ok(self)
+        Ok(())
     }
 }
 

@@ -341,6 +341,10 @@ fn a_preset_has_the_lowest_priority_and_is_named_as_the_origin() {
         );
         assert!(preset.slot_seconds * 1_000 >= preset.block_ms, "{}: every slot has at least one block", preset.name);
     }
+    let unnamed =
+        preset("network.target_chain = 11155111\nchains.11155111.a = 0\nchains.137.a = 0", &[]).unwrap().value;
+    assert_eq!(unnamed.submission, [("confirmations".into(), 2), ("worth_percent".into(), 60)].into());
+    assert_eq!((unnamed.network.len(), unnamed.chains[&137].len()), (1, 2), "no rule of the network changes");
     let message = preset("preset = 'bse'", &[]).unwrap_err().to_string();
     assert!(
         message.contains("did you mean `base`") && message.contains("line 1") && message.contains("holesky"),

@@ -31,11 +31,6 @@ const UNUSED_ADDRESS: Address = address!("d1770000000000000000000000000000000000
 /// Returns the number 42: PUSH1 42, PUSH1 0, MSTORE, PUSH1 32, PUSH1 0, RETURN.
 const ANSWERS_42: Bytes = bytes!("602a60005260206000f3");
 
-/// Arbitrum's chains (One, Nova, Sepolia). There a contract's `block.number` is Ethereum's. OBLS records with it
-/// when a set froze, and operators compare that with the chain's own numbers (docs.arbitrum.io, "Block gas limit,
-/// numbers and time").
-const ARBITRUM: [u64; 3] = [42_161, 42_170, 421_614];
-
 /// The checked fields of a block.
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -60,9 +55,7 @@ struct Node {
 /// Checks each endpoint separately. `target`: the chain on which operations execute.
 pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (Heads, StalledChains) {
     let (mut heads, mut still) = (Heads::new(), StalledChains::new());
-    if ARBITRUM.contains(&target) {
-        let detail =
-            "contracts see Ethereum's block numbers there, and OBLS' sets would take over at once, with a known seed";
+    if let Some(detail) = ditto_protocol::internal::Chain::of(target).and_then(|chain| chain.obstacle) {
         let fix = "Choose another target chain: today's contracts do not work on this one. Reading it works.";
         findings.fail(SECTION, format!("target chain {target}"), detail, fix);
     }
@@ -264,12 +257,14 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
 async fn own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, calls: CallsAt) {
     let is_configured = calls == CallsAt::Auto;
     let chain = rpc.chain();
-    match rpc.own_calls(head.hash).await {
+    // Operators ask at the pin, and some nodes prove only their head.
+    let parent = rpc.ask_for::<Block>(Request::block(head.number.saturating_sub(1))).await;
+    match rpc.own_calls(parent.map_or(head.hash, |parent| parent.hash)).await {
         Ok(OwnCalls::Run { proofs }) => match proofs {
             Err(error) if is_configured => {
                 let detail = format!("it does not prove the state on which calls run here (eth_getProof): {error}");
                 let fix = "It works, but a false state is found later: only by comparing some answers. A node with eth_getProof for its \
-                           latest blocks is better.";
+                           latest blocks is better; reth needs `--rpc.eth-proof-window`.";
                 findings.warn(SECTION, what, detail, fix);
             }
             proofs => {

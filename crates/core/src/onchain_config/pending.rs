@@ -1,26 +1,32 @@
 //! Describes the changes that have a running notice, for `pending`, `workflow watch` and the operators' alert.
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, Bytes};
+use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::announcedAtCall;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revisionOfCall;
 use ditto_chain::internal::released;
-use ditto_chain::{Rpc, RpcError, RpcUrl};
+use ditto_chain::{Request, Rpc, RpcError, RpcUrl};
 
-use super::guarded::charges;
+use super::guarded::{NOTICE_SECONDS, charges};
 use super::notice::{Block, QUICK_SEARCH, optional};
 use super::validation::parse;
 use super::{Announcement, AnnouncementError};
 
 alloy::sol! {
     function obls() external view returns (address);
+    function maxSetLifetime() external view returns (uint64);
+    function pendingRescue() external view returns (bytes32 rescue, uint64 from);
+    function challenges() external view returns (address);
+    function nextChallenges() external view returns (address next, uint64 from);
     function noticeEnds() external view returns (uint256);
     function nextSlasher() external view returns (address next, uint256 fromBlock);
 }
 
 /// The values of [`Noticed::kind`].
-pub const NOTICED_KINDS: [&str; 8] =
-    ["registry", "fees", "pin_lag", "stake", "grace", "power_source", "stake_terms", "slasher"];
+pub const NOTICED_KINDS: [&str; 10] =
+    ["registry", "fees", "pin_lag", "stake", "grace", "power_source", "rescue", "challenges", "stake_terms", "slasher"];
+const FOREIGN_MANAGER: &str = ", which is NOT this network's ChallengeManager, and may choose the set";
 /// Ethereum's, on which a slasher waits for a number of blocks.
 const L1_BLOCK_SECONDS: u64 = 12;
 
@@ -41,6 +47,12 @@ pub async fn read_quickly(node: &RpcUrl, contract: Address) -> Result<Announceme
     Announcement::latest(node, contract, QUICK_SEARCH).await
 }
 
+/// The announcement for a program that never reads the registry, and so need not trust it.
+#[must_use]
+pub fn with_any_registry(announcement: &Announcement) -> Announcement {
+    Announcement { foreign_registry: None, ..announcement.clone() }
+}
+
 /// The changes in a network's announcement and in its OBLS, at a block.
 ///
 /// # Errors
@@ -52,12 +64,73 @@ pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Res
         let detail = format!("a replaced operator set stays accepted for {} seconds", grace.next);
         all.push(Noticed { kind: "grace", detail, from: grace.from });
     }
+    let contracts = (announcement.contract, announcement.obls);
+    let source = optional(rpc, announcement.obls, OBLS::powerSourceCall {}, block).await?.unwrap_or_default();
     if let Some(from) = optional(rpc, announcement.obls, OBLS::powerSourceNoticeEndsCall {}, block).await? {
-        let source = rpc.call(announcement.obls, &OBLS::powerSourceCall {}, block).await?;
-        all.push(Noticed { kind: "power_source", detail: format!("{source} chooses the operator sets"), from });
+        let doubt = doubt(rpc, contracts, source, block).await?.map(|doubt| format!("; {doubt}")).unwrap_or_default();
+        all.push(Noticed { kind: "power_source", detail: format!("{source} chooses the operator sets{doubt}"), from });
+    }
+    if let Some(next) = of_source(rpc, source, nextChallengesCall {}, block).await?.filter(|next| next.from > now) {
+        let doubt = if is_manager(rpc, contracts, (source, next.next), block).await? { "" } else { FOREIGN_MANAGER };
+        all.push(Noticed {
+            kind: "challenges",
+            detail: format!("{} jails operators{doubt}", next.next),
+            from: next.from,
+        });
     }
     all.retain(|change| change.from > now);
+    // Anybody can apply a rescue for another week.
+    let rescue = of_source(rpc, source, pendingRescueCall {}, block).await?;
+    if let Some(rescue) = rescue.filter(|it| it.from != 0 && it.from.saturating_add(NOTICE_SECONDS) > now) {
+        let detail = "L1's governance replaces the operator set, unless operators certify a new one".to_owned();
+        all.push(Noticed { kind: "rescue", detail, from: rescue.from });
+    }
     Ok(all)
+}
+
+/// A power source may be a key, or any contract.
+async fn of_source<C: SolCall>(
+    rpc: &Rpc,
+    source: Address,
+    call: C,
+    block: B256,
+) -> Result<Option<C::Return>, RpcError> {
+    match rpc.ask_for::<Bytes>(Request::call(source, &call.abi_encode(), block)).await {
+        Err(RpcError::Reverted(_)) => Ok(None),
+        answer => Ok(C::abi_decode_returns(&answer?).ok()),
+    }
+}
+
+/// Why a power source that claims to follow stake could choose any set.
+async fn doubt(
+    rpc: &Rpc,
+    contracts: (Address, Address),
+    source: Address,
+    block: B256,
+) -> Result<Option<String>, RpcError> {
+    if of_source(rpc, source, maxSetLifetimeCall {}, block).await?.unwrap_or_default() == 0 {
+        return Ok(None);
+    }
+    if released(rpc, "InternalTaskHandler", source, block).await?.is_none() {
+        return Ok(Some("the power source is NOT a release's handler, and its sets do not wait seven days".to_owned()));
+    }
+    let manager = of_source(rpc, source, challengesCall {}, block).await?.unwrap_or_default();
+    let is_known = is_manager(rpc, contracts, (source, manager), block).await?;
+    Ok((!is_known).then(|| format!("{manager} jails operators{FOREIGN_MANAGER}")))
+}
+
+/// Whether it is none, or a release's ChallengeManager that asks only this network's contracts.
+async fn is_manager(
+    rpc: &Rpc,
+    (center, obls): (Address, Address),
+    (handler, manager): (Address, Address),
+    block: B256,
+) -> Result<bool, RpcError> {
+    // Its other immutables are periods and amounts.
+    let is_own =
+        |word: &B256| word[..20] == [0; 20] || [center, obls, handler].map(|own| own.into_word()).contains(word);
+    let immutables = released(rpc, "ChallengeManager", manager, block).await?;
+    Ok(manager.is_zero() || immutables.is_some_and(|words| words.iter().all(is_own)))
 }
 
 /// The changes in an AvsGovernance, at L1's latest block.
@@ -65,11 +138,11 @@ pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Res
 /// # Errors
 /// When the endpoint does not answer.
 pub async fn noticed_on_l1(l1: &Rpc, governance: Address) -> Result<Vec<Noticed>, RpcError> {
-    let head: alloy::rpc::types::Header = l1.ask_for(ditto_chain::Request::latest_block()).await?;
+    let head: alloy::rpc::types::Header = l1.ask_for(Request::latest_block()).await?;
     let mut all = Vec::new();
     let from = optional(l1, governance, noticeEndsCall {}, head.hash).await?.unwrap_or_default().saturating_to::<u64>();
     // An announced call can be made for another week.
-    if from != 0 && from + super::guarded::NOTICE_SECONDS > head.timestamp {
+    if from != 0 && from + NOTICE_SECONDS > head.timestamp {
         let detail =
             "other terms, weights or members decide voting power (`ditto-network pending` shows them)".to_owned();
         all.push(Noticed { kind: "stake_terms", detail, from });
@@ -111,7 +184,7 @@ pub async fn describe_slasher(l1: &Rpc, slasher: Address, block: B256) -> Result
     })
 }
 
-/// The faults that the contracts of an earlier release have.
+/// The faults that the contracts of an earlier release have, or a foreign power source.
 ///
 /// # Errors
 /// When the endpoint does not answer.
@@ -131,7 +204,11 @@ pub async fn remaining_faults(
             .push("a batch can execute after a reorganisation, and a new quorum needs less than seven days of notice");
     }
     let text = format!("the contracts are an earlier release's: {} (docs/upgrading.md)", faults.join("; "));
-    Ok((!faults.is_empty()).then_some(text))
+    if !faults.is_empty() {
+        return Ok(Some(text));
+    }
+    let obls = rpc.call(center, &oblsCall {}, block).await?;
+    doubt(rpc, (center, obls), rpc.call(obls, &OBLS::powerSourceCall {}, block).await?, block).await
 }
 
 impl Announcement {

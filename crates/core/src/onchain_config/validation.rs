@@ -227,6 +227,10 @@ impl Announced {
         }
         let mut fixed = self.changes.range(..earliest).chain(previous.changes.range(..earliest));
         match fixed.find(|(slot, _)| self.changes.get(slot) != previous.changes.get(slot)) {
+            Some((slot, _)) if !previous.changes.contains_key(slot) => Err(refuse(
+                format!("changes.{slot}"),
+                format!("{too_early}: remove this table, and `schedule` it again"),
+            )),
             Some((slot, _)) => Err(refuse(format!("changes.{slot}"), too_early)),
             None => Ok(()),
         }

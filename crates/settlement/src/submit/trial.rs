@@ -68,7 +68,12 @@ impl Submit {
         let approved = approved_bits(certified);
         let (mut best, mut longer): (Option<(U256, Trial)>, bool) = (None, false);
         for _ in 0..=MORE_GAS {
-            let Some(outcome) = self.probe(certified, data, gas).await? else { return self.plain(data, gas).await };
+            let outcome = match (self.probe(certified, data, gas).await, best) {
+                (Ok(Some(outcome)), _) => outcome,
+                (_, Some((_, trial))) => return Ok(trial),
+                (Ok(None), None) => return self.plain(data, gas).await,
+                (Err(error), None) => return Err(error),
+            };
             if !outcome.ok {
                 // The cost of verification depends on the chain: pairings cost nearly three times as much on
                 // Polygon.
@@ -152,29 +157,12 @@ impl Submit {
         data: &Bytes,
         gas: u64,
     ) -> Result<Option<SubmitProbe::Outcome>, SubmitError> {
-        let given = gas.saturating_sub(call::intrinsic_gas(data));
-        let id = certified.batch.id;
-        let call = SubmitProbe::probeCall {
-            center: self.contracts.attestation_center,
-            proposal: id.proposal,
-            index: id.index,
-            gasGiven: U256::from(given),
-            submission: data.clone(),
-        };
-        // Without a fee, endpoints set the base fee to zero, and operations would seem to pay nothing.
-        let base = self.heads.latest().map_or(0, |head| head.base_fee);
-        let fee = U256::from(base.saturating_mul(8).saturating_add(1_000_000_000));
-        let submitter = self.account.address();
         let around = AROUND.saturating_add(2 * call::intrinsic_gas(data)).saturating_add(gas / 32);
-        let asked = json!([
-            {
-                "from": CALLER, "to": submitter, "data": Bytes::from(call.abi_encode()),
-                "gas": U64::from(gas.saturating_add(around)), "maxFeePerGas": fee, "maxPriorityFeePerGas": "0x0",
-            },
-            "latest",
-            { submitter.to_string(): { "code": SubmitProbe::DEPLOYED_BYTECODE }, CALLER.to_string(): { "balance": PLENTY } },
-        ]);
-        let answer: Result<Bytes, RpcError> = self.rpc.ask_for(Request::new("eth_call", &asked)).await;
+        let mut answer = self.ask_probe(certified, data, (gas, around)).await;
+        // Under EIP-8037, geth hides a call's gas beyond the cap from `gasleft()`. What works with less gas works with more.
+        if matches!(answer, Err(RpcError::Reverted(_))) && gas.saturating_add(around) > call::GAS_CAP {
+            answer = self.ask_probe(certified, data, (call::GAS_CAP.saturating_sub(around), around)).await;
+        }
         match answer {
             Ok(returned) if returned.is_empty() => Ok(None),
             Ok(returned) => match SubmitProbe::probeCall::abi_decode_returns(&returned) {
@@ -191,6 +179,37 @@ impl Submit {
             }
             Err(error) => Err(error.into()),
         }
+    }
+
+    /// `around` is the probe's own gas.
+    async fn ask_probe(
+        &self,
+        certified: &Certified,
+        data: &Bytes,
+        (gas, around): (u64, u64),
+    ) -> Result<Bytes, RpcError> {
+        let given = gas.saturating_sub(call::intrinsic_gas(data));
+        let id = certified.batch.id;
+        let call = SubmitProbe::probeCall {
+            center: self.contracts.attestation_center,
+            proposal: id.proposal,
+            index: id.index,
+            gasGiven: U256::from(given),
+            submission: data.clone(),
+        };
+        // Without a fee, endpoints set the base fee to zero, and operations would seem to pay nothing.
+        let base = self.heads.latest().map_or(0, |head| head.base_fee);
+        let fee = U256::from(base.saturating_mul(8).saturating_add(1_000_000_000));
+        let submitter = self.account.address();
+        let asked = json!([
+            {
+                "from": CALLER, "to": submitter, "data": Bytes::from(call.abi_encode()),
+                "gas": U64::from(gas.saturating_add(around)), "maxFeePerGas": fee, "maxPriorityFeePerGas": "0x0",
+            },
+            "latest",
+            { submitter.to_string(): { "code": SubmitProbe::DEPLOYED_BYTECODE }, CALLER.to_string(): { "balance": PLENTY } },
+        ]);
+        self.rpc.ask_for(Request::new("eth_call", &asked)).await
     }
 
     /// Makes the call alone, for endpoints without state overrides. It shows reverts, but not submissions that

@@ -210,7 +210,7 @@ fn another_signer_needs_another_set() {
 
 #[test]
 fn a_live_network_voids_a_rescue_with_a_set() {
-    let (l1, mut chain) = states(&[plain(1)], 9, true);
+    let (l1, mut chain) = states(&[plain(1)], 9, false);
     chain.rescue = Some(Rescue { hash: B256::repeat_byte(3), from: 77 });
     let messages = plan(&l1, &chain, VALID_UNTIL);
     assert!(matches!(&messages[..], [Message::Set(set)] if set.controllers.len() == 1), "{messages:?}");

@@ -23,6 +23,8 @@ use crate::network::{Network, OWNER, Release};
 
 /// Seconds for which governance can refuse a conviction.
 const REFUSABLE: u64 = 1_000;
+/// Earlier ones are too old for the new contract.
+const SLOT: u64 = 100;
 const GUILTY: usize = 2;
 
 struct Fixture {
@@ -36,6 +38,9 @@ impl Fixture {
     async fn start(release: Release) -> Self {
         let network = Network::of(release).await;
         let target = &network.target;
+        let manager = target.next_address(OWNER, 4).await;
+        target.send(OWNER, network.handler, setChallengesCall { challenges_: manager }).await;
+        futures::join!(target.pass(18 * 86_400), network.l1.pass(18 * 86_400));
         // Hook, module and AttestationCenter refer to each other.
         let entry_point = Address::repeat_byte(0xe4);
         let hook = target.next_address(OWNER, 0).await;
@@ -62,11 +67,11 @@ impl Fixture {
         );
         let wad = 100_000_000_000_000_000u64;
         let arguments = (OWNER, center, network.handler, 10_000u64, REFUSABLE, wad, U96::ZERO).abi_encode_params();
-        let manager =
-            target.create(OWNER, &release.code("ChallengeManager", &ChallengeManager::BYTECODE), arguments).await;
-        target.send(OWNER, network.handler, setChallengesCall { challenges_: manager }).await;
+        let code = release.code("ChallengeManager", &ChallengeManager::BYTECODE);
+        assert_eq!(target.create(OWNER, &code, arguments).await, manager);
 
         network.unite_on_l1(release, center, now).await;
+        target.pass(2 * SLOT).await;
         let proofs = ProofReader {
             chain: Batcher::start(target.rpc.clone(), 10),
             obls: network.obls,
@@ -79,8 +84,7 @@ impl Fixture {
     /// A vote that approves this operation for the occurrence 5.
     async fn vote(&self, secret: &SecretKey, operation: u8) -> SignedVote {
         let proposal = Proposal {
-            // Earlier ones are too old for the new contract.
-            slot: 100,
+            slot: SLOT,
             setId: 1,
             taskDefinitionId: 0,
             performer: Address::ZERO,
@@ -194,7 +198,7 @@ async fn a_quorum_takes_at_most_the_cap() {
     let fixture = Fixture::start(Release::Current).await;
     let (conviction, _) = fixture.convict().await;
     fixture.deliver(fixture.step(&conviction, &VerifiedFault::Disagreement).await).await;
-    fixture.assert_slashed_to(99).await;
+    assert_eq!(fixture.network.stake_of(fixture.network.operators[GUILTY].account).await, 99);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -210,14 +214,16 @@ async fn a_released_deployment_slashes_by_quorum() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_released_deployment_can_adopt_the_slasher() {
-    let fixture = Fixture::start(Release::Eb6ccadc).await;
-    fixture.network.unite_on_l1(Release::Current, fixture.center, fixture.proofs.schedule.genesis_seconds).await;
-    fixture.network.l1.pass(2_000).await;
-    let (conviction, fault) = fixture.convict().await;
-    let Step::Send(proof) = fixture.step(&conviction, &fault).await else { panic!("no proof") };
-    assert!(fixture.network.send_on_l1(&proof).await);
-    fixture.assert_slashed_to(90).await;
+async fn proofs_are_relayed_to_the_slasher_of_9e081520() {
+    for release in [Release::Eb6ccadc, Release::R9e081520] {
+        let fixture = Fixture::start(release).await;
+        fixture.network.unite_on_l1(Release::R9e081520, fixture.center, fixture.proofs.schedule.genesis_seconds).await;
+        fixture.network.l1.pass(2_000).await;
+        let (conviction, fault) = fixture.convict().await;
+        let Step::Send(proof) = fixture.step(&conviction, &fault).await else { panic!("no proof") };
+        assert!(fixture.network.send_on_l1(&proof).await);
+        fixture.assert_slashed_to(90).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

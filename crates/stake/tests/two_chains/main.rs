@@ -73,6 +73,7 @@ async fn a_slashed_operator_is_jailed_at_once() {
     assert_eq!(network.round(&[0, 1, 3]).await, 1, "the next set goes without it");
     assert_eq!(network.powers().await, [100, 100, 0, 100]);
 
+    network.l1.pass(19 * 86_400).await;
     let pardon = AvsGovernance::setStandingCall { operator: guilty.account, standing: 0 };
     network.l1.send(OWNER, network.governance, pardon).await;
     assert_eq!(network.round(&[0, 1, 3]).await, 1);

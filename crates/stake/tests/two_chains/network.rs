@@ -65,11 +65,21 @@ pub struct Operator {
 pub enum Release {
     Current,
     Eb6ccadc,
+    R9e081520,
 }
 
 impl Release {
     pub fn code(self, contract: &str, current: &Bytes) -> Bytes {
-        if self == Self::Current { current.clone() } else { ditto_testing::released::bytecode(contract) }
+        match self {
+            Self::Current => current.clone(),
+            Self::Eb6ccadc => ditto_testing::released::bytecode(contract),
+            Self::R9e081520 => {
+                let all = include_str!("../../../../tests/released/9e081520/bytecode.json");
+                let name = contract.replace("MessageHandler", "Slasher");
+                let code = serde_json::from_str::<serde_json::Value>(all).unwrap()[name].take();
+                serde_json::from_value::<Option<Bytes>>(code).unwrap().unwrap_or_else(|| current.clone())
+            }
+        }
     }
 }
 
@@ -121,7 +131,7 @@ impl Network {
         let obls =
             target.create(OWNER, &release.code("OBLS", &OBLS::BYTECODE), (OWNER, 600u64).abi_encode_params()).await;
         target.send(OWNER, obls, OBLS::setPowerSourceCall { powerSource_: OWNER }).await;
-        target.send(OWNER, obls, OBLS::setSettleSecondsCall { settleSeconds_: SETTLES }).await;
+        target.send(OWNER, obls, OBLS::setSettleSecondsCall { settleSeconds_: 0 }).await;
         let handler = target
             .create(
                 OWNER,
@@ -143,6 +153,7 @@ impl Network {
         network.settle().await;
         // From here on, no key can assign power.
         network.target.send(OWNER, obls, OBLS::setPowerSourceCall { powerSource_: handler }).await;
+        network.target.send(OWNER, obls, OBLS::setSettleSecondsCall { settleSeconds_: SETTLES }).await;
         network
     }
 
@@ -160,7 +171,9 @@ impl Network {
         l1.send(OWNER, keys, OBLS::setSettleSecondsCall { settleSeconds_: 1 }).await;
         let targets = vec![(self.target.chain, center, genesis, 2u32)];
         let arguments = match release {
-            Release::Current => (self.governance, keys, targets, WHOLE / 10, WHOLE / 100).abi_encode_params(),
+            Release::Current | Release::R9e081520 => {
+                (self.governance, keys, targets, WHOLE / 10, WHOLE / 100).abi_encode_params()
+            }
             Release::Eb6ccadc => (keys, 1u64).abi_encode_params(),
         };
         let slasher_ = l1.create(OWNER, &release.code("MessageHandler", &Slasher::BYTECODE), arguments).await;

@@ -111,7 +111,7 @@ pub(super) async fn run(options: &NewOptions) -> anyhow::Result<()> {
         already.iter().for_each(|item| println!("  {GOOD}have{GOOD:#}  {item}"));
         steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}  {}", step.what));
     }
-    flags.signing.write(rpc.chain(), owner, &steps, flags.json)?;
+    flags.signing.write(rpc, owner, &steps, flags.json).await?;
     let transactions = match sender.filter(|_| !steps.is_empty()) {
         Some(sender) => send(&sender, &steps, flags).await?,
         None => Vec::new(),

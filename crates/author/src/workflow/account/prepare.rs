@@ -53,7 +53,7 @@ pub(super) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
     if wallet.maker == Maker::Safe {
         supported?;
         let (steps, warnings) = safe::plan(&network, account, options.adapter, options.replace).await?;
-        return for_safe(&network, flags, account, &steps, &warnings);
+        return for_safe(&network, flags, account, &steps, &warnings).await;
     }
     if !wallet.has_code || (wallet.delegate.is_some() && options.replace) {
         return for_plain_wallet(&network, flags, account, &wallet).await;
@@ -106,7 +106,7 @@ fn of_kernel() -> Bytes {
     [Address::ZERO.as_slice(), &rest].concat().into()
 }
 
-fn for_safe(
+async fn for_safe(
     network: &Network,
     flags: &OwnerFlags,
     safe: Address,
@@ -122,7 +122,7 @@ fn for_safe(
          Transaction Builder"
     );
     show(network, flags, safe, steps, warnings);
-    flags.signing.write(network.rpc.chain(), safe, steps, flags.json)?;
+    flags.signing.write(&network.rpc, safe, steps, flags.json).await?;
     report(flags, safe, steps, warnings, None);
     Ok(())
 }
@@ -145,7 +145,7 @@ async fn for_plain_wallet(
     let Some(plan) = Delegation::plan(network, account, wallet).await? else { return prepared(flags, account) };
     show(network, flags, account, &plan.steps, &plan.warnings);
     let origin = Origin { from: account, nonce: None, delegate: Some(plan.delegate) };
-    flags.signing.write_as(chain, origin, &plan.steps, flags.json)?;
+    flags.signing.write_as(&network.rpc, origin, &plan.steps, flags.json).await?;
     let transaction = match key {
         Some(key) => plan.send(network, key, flags).await?,
         None => None,

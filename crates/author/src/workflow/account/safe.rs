@@ -20,6 +20,9 @@ alloy::sol! {
     struct Module { address module; bytes data; }
     struct Registry { address registry; address[] attesters; uint8 threshold; }
     function initializeAccount(Module[] validators, Module[] executors, Module[] fallbacks, Module[] hooks, Registry registry);
+    struct TypedModule { address module; bytes data; uint256 moduleType; }
+    /// In version 2, which still reports 1.0.0.
+    function initializeAccount(TypedModule[] modules, Registry registry);
     function VERSION() external view returns (string);
     function isModuleEnabled(address module) external view returns (bool);
     function enableModule(address module);
@@ -88,13 +91,17 @@ pub(super) async fn plan(
     }
     if !is_installed {
         let registry = Registry { registry: Address::ZERO, attesters: Vec::new(), threshold: 0 };
-        let initialize = initializeAccountCall::new((vec![], vec![], vec![], vec![], registry)).abi_encode();
+        let mut initialize =
+            initializeAccount_0Call::new((vec![], vec![], vec![], vec![], registry.clone())).abi_encode();
+        if ask(&initialize).await?.is_none() {
+            initialize = initializeAccount_1Call::new((vec![], registry)).abi_encode();
+        }
         if ask(&initialize).await?.is_some() {
             add("initialize the adapter", safe, initialize);
         } else {
             ensure!(
                 handler == adapter || adapter == ADAPTER,
-                "--adapter: {adapter} cannot be initialized; name a Safe7579 1.0"
+                "--adapter: {adapter} cannot be initialized; name a Safe7579 1.0 or 2.0"
             );
         }
         add(&format!("install the DittoValidatorModule {module}"), safe, modules::install(module, Bytes::new()));

@@ -12,7 +12,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{
 use ditto_sandbox::Call;
 
 use crate::workflow::owners::optional;
-use crate::workflow::revision::{call, unchanged};
+use crate::workflow::revision::{call, guard, unchanged};
 use crate::workflow::watch::network::Network;
 
 /// The calls around the installation of this network's module.
@@ -39,6 +39,8 @@ impl Move {
             reads.extend([call(old, &session), call(old, &limits)]);
             let session = rpc.call(old, &session, block).await?;
             let limits = rpc.call(old, &limits, block).await.context("cannot read a session's limits")?;
+            // A decision on this network voids the batch too.
+            calls.extend(guard(network, account, key).await?);
             calls.push(match limits.rules.is_empty() {
                 true => call(module, &enableSessionCall { session }),
                 false => call(module, &enableSessionWithLimitsCall { session, limits }),

@@ -158,6 +158,12 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     };
     wallet.check(contracts.entry_point, block.rules.edition)?;
     wallet.try_key(&rpc, owner.as_ref(), block.hash).await?;
+    anyhow::ensure!(
+        owner.is_none() || wallet.signs_here() || wallet.maker == wallet::Maker::Safe || options.dry_run,
+        "nothing was sent: account {} does not accept this key. Replace `--key` with `--unsigned FILE`, and send that \
+         file's transactions from its own wallet",
+        project.manifest.account.unwrap_or_default()
+    );
     let wanted = plan::wanted(&project, followed, wallet)?;
     let base_fee = block.base_fee_per_gas.unwrap_or_default();
     let sender = match payer_key.or_else(|| owner.clone()) {

@@ -2,7 +2,8 @@
 //! EntryPoint.
 //!
 //! The owner signs the plain userOpHash with ECDSA. DittoAccount, OpenZeppelin's accounts and Kernel check that under
-//! the nonce key zero. A Nexus has the owner's validator in the key.
+//! the nonce key zero. A Nexus has the owner's validator in the key. A wallet that delegates to Kernel expects the
+//! prefix of EIP-191.
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256, keccak256};
 use alloy::rpc::types::TransactionReceipt;
@@ -108,34 +109,39 @@ pub(crate) async fn sign(
 ) -> anyhow::Result<Signed> {
     let (rpc, entry_point) = (&network.rpc, network.contracts.entry_point);
     // If no lane accepts the key, the EntryPoint's refusal explains it.
-    let lane = lane_for(rpc, (account, entry_point), owner, network.block.hash).await?.unwrap_or_default();
+    let (lane, is_prefixed) =
+        lane_for(rpc, (account, entry_point), owner, network.block.hash).await?.unwrap_or_default();
     let operation = unsigned(network, (account, lane), data, call_gas, fees).await?;
-    let signature =
-        owner.sign_hash_sync(&operation.hash(entry_point, rpc.chain())).context("the owner's key does not sign")?;
-    Ok(with_signature(network, &operation, signature.as_bytes().to_vec().into(), submitter, what))
+    let signature = signature(owner, operation.hash(entry_point, rpc.chain()), is_prefixed)?;
+    Ok(with_signature(network, &operation, signature, submitter, what))
 }
 
-/// The nonce key under which the account accepts this key's signature, as a validator's address or zero.
+fn signature(key: &PrivateKeySigner, hash: B256, is_prefixed: bool) -> anyhow::Result<Bytes> {
+    let hash = if is_prefixed { alloy::primitives::eip191_hash_message(hash) } else { hash };
+    Ok(key.sign_hash_sync(&hash).context("the owner's key does not sign")?.as_bytes().into())
+}
+
+/// The nonce key under which the account accepts this key's signature, as a validator's address or zero, and whether
+/// the signature needs the prefix.
 pub(crate) async fn lane_for(
     rpc: &Rpc,
     (account, entry_point): (Address, Address),
     key: &PrivateKeySigner,
     block: B256,
-) -> anyhow::Result<Option<Address>> {
+) -> anyhow::Result<Option<(Address, bool)>> {
     // This is the hash of no operation, so the endpoint can do nothing with the signature.
     let hash = keccak256("Ditto: does this key own the account?");
-    let signature =
-        Bytes::from(key.sign_hash_sync(&hash).context("the owner's key does not sign")?.as_bytes().to_vec());
-    for lane in [Address::ZERO].into_iter().chain(owners::validators(rpc, block, account).await?) {
+    let lanes = [Address::ZERO].into_iter().chain(owners::validators(rpc, block, account).await?);
+    for (lane, is_prefixed) in lanes.flat_map(|lane| [(lane, false), (lane, true)]).collect::<Vec<_>>() {
         let (nonce, free) = (U256::from_be_slice(lane.as_slice()) << 64, Fees { max: 0, priority: 0 });
         let data = account::executeCall::SELECTOR.to_vec().into();
-        let trial = build(account, nonce, data, (0, 0), free).signed(signature.clone());
+        let trial = build(account, nonce, data, (0, 0), free).signed(signature(key, hash, is_prefixed)?);
         let data = Bytes::from([&VALIDATE[..], &(trial, hash, U256::ZERO).abi_encode_params()].concat());
         // The first 12 bytes of the answer are a period of validity.
         if optional(call_from(rpc, entry_point, account, &data, block).await)?
             .is_some_and(|answer| answer.get(12..) == Some(&[0_u8; 20][..]))
         {
-            return Ok(Some(lane));
+            return Ok(Some((lane, is_prefixed)));
         }
     }
     Ok(None)

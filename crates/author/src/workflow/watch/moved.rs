@@ -1,5 +1,5 @@
-//! What an execution did: its calls, and the tokens and ether that it moved. Ether that an account receives leaves no
-//! log, and is missing here.
+//! What an execution did: its calls, and the tokens and ether that it moved. Before Glamsterdam, ether that an account
+//! receives leaves no log, and is missing here.
 
 use std::collections::BTreeMap;
 
@@ -18,6 +18,9 @@ use super::executions::{Ended, Execution, locate};
 use super::network::Network;
 use crate::workflow::amount::Amount;
 use crate::workflow::tokens::Units;
+
+/// The emitter of transfers of ether (EIP-7708).
+const ETHER: Address = alloy::primitives::address!("fffffffffffffffffffffffffffffffffffffffe");
 
 alloy::sol! {
     event BeforeExecution();
@@ -106,12 +109,15 @@ fn calls(operation: &[u8]) -> Option<Vec<Call>> {
 fn changes(account: Address, calls: &[Call], logs: &[Log]) -> Changes {
     let signed = |amount: U256| I256::try_from(amount).unwrap_or(I256::MAX);
     let mut changes = Changes::default();
-    calls.iter().for_each(|call| changes.add(None, -signed(U256::from_be_bytes(call.value))));
     let transfers: Vec<_> = logs.iter().filter_map(|log| Transfer::decode_log(&log.inner).ok()).collect();
+    if transfers.iter().all(|transfer| transfer.address != ETHER) {
+        calls.iter().for_each(|call| changes.add(None, -signed(U256::from_be_bytes(call.value))));
+    }
     for transfer in &transfers {
+        let token = Some(transfer.address).filter(|address| *address != ETHER);
         match (transfer.from == account, transfer.to == account) {
-            (true, false) => changes.add(Some(transfer.address), -signed(transfer.value)),
-            (false, true) => changes.add(Some(transfer.address), signed(transfer.value)),
+            (true, false) => changes.add(token, -signed(transfer.value)),
+            (false, true) => changes.add(token, signed(transfer.value)),
             _ => {}
         }
     }
@@ -145,6 +151,18 @@ mod tests {
         let found: Vec<_> =
             changes(account, &[wraps], &logs).0.into_iter().map(|(of, sum)| (of, sum.as_i64())).collect();
         assert_eq!(found, [(None, -9), (Some(weth), 7)]);
+    }
+
+    #[test]
+    fn logged_ether_counts_once_and_in_both_directions() {
+        let [account, other] = [1, 2].map(Address::repeat_byte);
+        let transfer = |from, to, value: u8| {
+            let data = Transfer { from, to, value: U256::from(value) }.encode_log_data();
+            Log { inner: alloy::primitives::Log { address: ETHER, data }, ..Log::default() }
+        };
+        let pays = Call { to: other.into(), value: U256::from(9).to_be_bytes(), data: Vec::new() };
+        let found = changes(account, &[pays], &[transfer(account, other, 9), transfer(other, account, 2)]).0;
+        assert_eq!(found.into_iter().map(|(of, sum)| (of, sum.as_i64())).collect::<Vec<_>>(), [(None, -7)]);
     }
 
     proptest::proptest! {

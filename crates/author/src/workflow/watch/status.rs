@@ -194,6 +194,13 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     status.warnings.extend(index::pruning_warning(&network).await);
     status.warnings.extend(governance::read(&network).await.iter().flat_map(governance::describe));
     status.warnings.extend(governance::faults(&network).await);
+    let permissions =
+        super::permissions::Permissions::read(&network, (status.account, status.session_key), known).await;
+    if !status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {
+        status
+            .warnings
+            .push("its session has no limits on the chain, so only the operators check its policy".to_owned());
+    }
     // A workflow that has finished is in a good state.
     let good = (status.hindrances.is_empty() && status.missed.is_none()) || status.state == State::Done;
     if options.json {

@@ -143,7 +143,15 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         )
     };
     let active = scheduled::active(&network, &flags.network, account).await;
-    if keys.is_empty() {
+    // A file that executes later then ends the sessions of that time. The first release's module lacks this function.
+    let all = revision::call(module, &DittoValidatorModule::revokeAllSessionsCall {});
+    let trial = operation::call_from(&network.rpc, account, module, &all.data.clone().into(), network.block.hash).await;
+    let revokes_all = optional(trial)?.is_some();
+    // Without a session, it still voids the files that were prepared to open one.
+    let can_send = flags.key.is_some() || std::env::var_os(owner::VARIABLE).is_some() || flags.signing.file().is_some();
+    if keys.is_empty()
+        && !(revokes_all && can_send && Wallet::of(&network.rpc, account, network.block.hash).await?.is_modular)
+    {
         let ids: Option<Vec<U256>> = active.as_ref().map(|all| all.iter().map(|one| one.workflow).collect());
         flags.signing.discard()?;
         let warning = scheduled::warning(ids.as_deref());
@@ -161,12 +169,12 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         }
         return Ok(());
     }
-    let what = format!("revoke {}", counted(keys.len(), "session"));
-    // A file that executes later then ends the sessions of that time. The first release's module lacks this function.
-    let all = revision::call(module, &DittoValidatorModule::revokeAllSessionsCall {});
-    let trial = operation::call_from(&network.rpc, account, module, &all.data.clone().into(), network.block.hash).await;
+    let what = match keys.len() {
+        0 => "void the account's prepared files; it has no open session".to_owned(),
+        count => format!("revoke {}", counted(count, "session")),
+    };
     let revoked = |key| revision::call(module, &DittoValidatorModule::revokeSessionCall { sessionKey: key });
-    let mut calls = if optional(trial)?.is_some() { vec![all] } else { keys.into_iter().map(revoked).collect() };
+    let mut calls = if revokes_all { vec![all] } else { keys.into_iter().map(revoked).collect() };
     if revision::of(&network, account, Address::ZERO).await?.is_none() {
         calls.push(revision::supersede(&network, Address::ZERO));
     }
@@ -295,7 +303,7 @@ async fn send_and_report(
         let (from, intents) = export::account_calls(network, account, what, &calls).await?;
         match once {
             true => flags.signing.write_once(rpc, from, &intents, flags.json).await?,
-            false => flags.signing.write(rpc.chain(), from, &intents, flags.json)?,
+            false => flags.signing.write(rpc, from, &intents, flags.json).await?,
         }
         if !flags.json {
             return Ok(());

@@ -160,6 +160,9 @@ impl Chain {
             let valid_until = u64::from(block < self.session_from);
             return json!(Bytes::from((asked.sessionKey, self.paused_until, valid_until, B256::ZERO).abi_encode()));
         }
+        if DittoValidatorModule::predecessorCall::abi_decode(&data).is_ok() {
+            return json!(B256::ZERO);
+        }
         if balanceOfCall::abi_decode(&data).is_ok() {
             return json!(Bytes::from((u64::MAX * u64::from(block >= self.deposit_from)).abi_encode()));
         }

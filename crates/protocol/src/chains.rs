@@ -1,0 +1,196 @@
+//! What Ditto assumes about each chain that it knows. docs/chains.md names the sources, read in December 2026.
+//!
+//! When a chain changes its block time, values counted in blocks change their meaning; `doctor` checks for that. The
+//! depths of reorganisations are observed ones; they only decide when an outcome counts as final, and delay no execution.
+
+use crate::edition::Edition;
+
+/// One chain. `Preset` in `ditto-core` describes the fields that it shares.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Chain {
+    pub name: &'static str,
+    pub id: u64,
+    /// The chain whose code a test network runs; otherwise `id`.
+    pub mainnet: u64,
+    pub block_ms: u64,
+    pub final_seconds: u64,
+    pub slot_seconds: u64,
+    pub pin_lag_seconds: u64,
+    pub poll_ms: u64,
+    pub set_settles_blocks: u64,
+    pub confirmations: u64,
+    pub submission: &'static [(&'static str, u64)],
+    /// The default of operations, from the second edition on.
+    pub pre_verification_gas: u64,
+    /// The same.
+    pub priority_fee_wei: u64,
+    pub data_price: Option<DataPrice>,
+    /// The first edition whose operations have these three terms. Earlier ones have an unknown chain's.
+    pub terms_from: Edition,
+    /// Whether a block's bloom covers all its logs.
+    pub has_full_blooms: bool,
+    /// The first second of Osaka's rules, if calls can run in the operator's process.
+    pub osaka_from: Option<u64>,
+    /// Why the contracts do not work there.
+    pub obstacle: Option<&'static str>,
+}
+
+/// The contract that reports a rollup's data fee.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DataPrice {
+    /// `GasPriceOracle` of the OP stack, since Fjord.
+    OpStack,
+    /// `ArbGasInfo`.
+    Arbitrum,
+}
+
+/// The id of Base.
+pub const BASE_ID: u64 = 8_453;
+
+// Its owner chooses the block time. Other chains get its terms, with which five operations pay for a certificate of up to
+// 128 operators.
+const ANVIL: Chain = Chain {
+    name: "anvil",
+    id: 31_337,
+    mainnet: 31_337,
+    block_ms: 1_000,
+    final_seconds: 0,
+    slot_seconds: 2,
+    pin_lag_seconds: 2,
+    poll_ms: 250,
+    set_settles_blocks: 4,
+    confirmations: 0,
+    submission: &[],
+    pre_verification_gas: 80_000,
+    priority_fee_wei: 1_000_000,
+    data_price: None,
+    terms_from: Edition::Two,
+    has_full_blooms: true,
+    osaka_from: None,
+    obstacle: None,
+};
+
+// Final after two epochs, 64 to 96 blocks. Single late blocks are replaced several times a day, two in a row once in
+// months (ethresear.ch, 16333).
+const ETHEREUM: Chain = Chain {
+    name: "ethereum",
+    id: 1,
+    mainnet: 1,
+    block_ms: 12_000,
+    final_seconds: 1_152,
+    slot_seconds: 12,
+    pin_lag_seconds: 16,
+    poll_ms: 1_000,
+    set_settles_blocks: 128,
+    confirmations: 2,
+    // A single operation pays half of its certificate's cost, which is significant here.
+    submission: &[("worth_percent", 60)],
+    priority_fee_wei: 10_000_000,
+    // EIP-7607.
+    osaka_from: Some(1_764_798_551),
+    ..ANVIL
+};
+
+// Final when the Ethereum block with the batch is. After a failover of the sequencer, the last few seconds may be lost.
+const BASE: Chain = Chain {
+    name: "base",
+    id: BASE_ID,
+    mainnet: BASE_ID,
+    block_ms: 200,
+    final_seconds: 1_200,
+    pin_lag_seconds: 3,
+    set_settles_blocks: 9_000,
+    confirmations: 20,
+    data_price: Some(DataPrice::OpStack),
+    // Azul. Beryl, Cobalt and Denim changed contracts and precompiles of the chain, no rules.
+    osaka_from: Some(1_779_991_200),
+    ..ANVIL
+};
+
+// Final as Base is.
+const ARBITRUM: Chain = Chain {
+    name: "arbitrum",
+    id: 42_161,
+    mainnet: 42_161,
+    block_ms: 250,
+    final_seconds: 1_200,
+    set_settles_blocks: 7_200,
+    confirmations: 8,
+    data_price: Some(DataPrice::Arbitrum),
+    has_full_blooms: false,
+    obstacle: Some(
+        "contracts see Ethereum's block numbers there, and OBLS' sets would take over at once, with a known seed",
+    ),
+    ..ANVIL
+};
+
+// Final by milestones within seconds, or else by checkpoints of about 512 blocks (PIP-11).
+const POLYGON: Chain = Chain {
+    name: "polygon",
+    id: 137,
+    mainnet: 137,
+    block_ms: 1_500,
+    final_seconds: 768,
+    pin_lag_seconds: 4,
+    set_settles_blocks: 600,
+    confirmations: 4,
+    // Nodes refuse tips below 25 gwei (PIP-35). The base fee was 30 to 280 gwei in 2026, and POL is cheap.
+    submission: &[("max_fee_wei", 5_000_000_000_000), ("min_priority_fee_wei", 30_000_000_000)],
+    priority_fee_wei: 30_000_000_000,
+    // A pairing costs nearly three times as much (PIP-88).
+    pre_verification_gas: 140_000,
+    // They omit system logs.
+    has_full_blooms: false,
+    ..ANVIL
+};
+
+/// All known chains.
+pub const CHAINS: [Chain; 10] = [
+    ETHEREUM,
+    BASE,
+    ARBITRUM,
+    POLYGON,
+    // Ethereum's developers abandoned it in September 2025, so it lacks later forks.
+    Chain { name: "holesky", id: 17_000, submission: &[], osaka_from: None, ..ETHEREUM },
+    ETHEREUM.like("sepolia", 11_155_111),
+    BASE.like("base-sepolia", 84_532),
+    ARBITRUM.like("arbitrum-sepolia", 421_614),
+    ARBITRUM.like("arbitrum-nova", 42_170),
+    ANVIL,
+];
+
+impl Chain {
+    const fn like(self, name: &'static str, id: u64) -> Self {
+        Self { name, id, terms_from: Edition::Four, ..self }
+    }
+
+    #[must_use]
+    pub fn of(id: u64) -> Option<&'static Self> {
+        CHAINS.iter().find(|chain| chain.id == id)
+    }
+
+    /// The chain whose terms a target chain's operations have in an edition.
+    #[must_use]
+    pub fn for_terms(id: u64, edition: Edition) -> &'static Self {
+        Self::of(id).filter(|chain| edition >= chain.terms_from).unwrap_or(&ANVIL)
+    }
+
+    /// Whether its owner chooses its pace.
+    #[must_use]
+    pub fn is_local(&self) -> bool {
+        self.id == ANVIL.id
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_test_network_has_its_mainnets_terms_from_the_fourth_edition_on() {
+        let price = |edition| Chain::for_terms(84_532, edition).data_price;
+        assert_eq!([Edition::Three, Edition::Four].map(price), [None, Some(DataPrice::OpStack)]);
+        assert_eq!(Chain::for_terms(11_155_111, Edition::Four).priority_fee_wei, ETHEREUM.priority_fee_wei);
+        assert_eq!(Chain::for_terms(BASE_ID, Edition::One).data_price, None);
+    }
+}

@@ -1,0 +1,149 @@
+//! Whether a set's members can meet a quorum rule, and on whom that depends.
+
+use alloy::primitives::Address;
+
+use crate::bindings::AttestationCenter::{TaskDefinition, taskDefinitionCall};
+use crate::bindings::OBLS;
+use crate::contracts::{Contract, Kind};
+use crate::deployment::Deployment;
+use crate::error::Result;
+use crate::planner::Planner;
+
+/// Something that stops the network, or could.
+pub(crate) struct Weakness {
+    pub is_fatal: bool,
+    pub detail: String,
+    pub fix: &'static str,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Standing {
+    Present,
+    Jailed,
+    Left,
+    NotAdmitted,
+}
+
+struct Voter {
+    controller: Address,
+    power: u128,
+    standing: Standing,
+}
+
+/// The weaknesses of a set under a rule and a whitelist. Under a cap on attesters, they hold for the average committee.
+pub(crate) fn weaknesses(
+    planner: &mut Planner,
+    (obls, members): (Contract, &[OBLS::Member]),
+    rule: &TaskDefinition,
+    whitelist: Option<&[Address]>,
+) -> Result<Vec<Weakness>> {
+    let mut voters = Vec::new();
+    for member in members.iter().filter(|member| member.power >= rule.minimumAttesterPower) {
+        let controller = member.controller;
+        let operator = planner.read(obls, OBLS::operatorOfCall { controller })?;
+        let standing = match () {
+            () if operator.jailed => Standing::Jailed,
+            () if operator.member.signer.is_zero() => Standing::Left,
+            () if whitelist.is_some_and(|list| !list.contains(&controller)) => Standing::NotAdmitted,
+            () => Standing::Present,
+        };
+        voters.push(Voter { controller, power: member.power.to(), standing });
+    }
+    Ok(judge(rule, &voters))
+}
+
+/// Notes the weaknesses that the newest set has after the planned steps.
+pub(crate) fn note(
+    planner: &mut Planner,
+    obls: Contract,
+    rule: &TaskDefinition,
+    whitelist: Option<&[Address]>,
+) -> Result<()> {
+    for id in (1..=planner.read(obls, OBLS::currentSetIdCall {})?).rev().filter(|_| rule.active) {
+        if planner.read(obls, OBLS::countsFromCall { setId: id })? != u64::MAX {
+            let members = planner.read(obls, OBLS::membersOfCall { setId: id })?;
+            for Weakness { detail, fix, .. } in weaknesses(planner, (obls, &members), rule, whitelist)? {
+                planner.note(format!("in set {id}, {detail}: {fix}"));
+            }
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// The same under the rule and the whitelist that nodes use now.
+pub(crate) fn note_announced(planner: &mut Planner, deployment: &Deployment) -> Result<()> {
+    let Ok(announced) = &deployment.announced else { return Ok(()) };
+    let id = announced.network.task_definition;
+    let rule = planner.read(deployment.require(Kind::Center)?, taskDefinitionCall { id })?;
+    note(planner, deployment.require(Kind::Obls)?, &rule, announced.p2p.whitelist.as_deref())
+}
+
+fn judge(rule: &TaskDefinition, voters: &[Voter]) -> Vec<Weakness> {
+    let with = |standing| voters.iter().filter(move |voter| voter.standing == standing);
+    let power = |standing| with(standing).map(|voter| voter.power).sum::<u128>();
+    let (present, whole) = (power(Standing::Present), voters.iter().map(|voter| voter.power).sum::<u128>());
+    let total = whole - power(Standing::Jailed).min(whole / 3);
+    let fraction = total * u128::from(rule.approveNumerator) / u128::from(rule.approveDenominator.max(1));
+    let needed = (fraction + 1).max(rule.minimumPower.to());
+    let mut found = Vec::new();
+    if present < needed {
+        let detail =
+            format!("nothing can execute: approval needs a power of {needed}, and those who can vote have {present}");
+        let fix = "run `power` or `jail`, or correct `minimum_power`, `minimum_attester_power` or `p2p.whitelist`";
+        found.push(Weakness { is_fatal: true, detail, fix });
+    }
+    let mut name = |is_named: &dyn Fn(&Voter) -> bool, what: &str, fix| {
+        let names: Vec<_> = voters.iter().filter(|voter| is_named(voter)).map(|it| it.controller.to_string()).collect();
+        let detail = format!("{what} {}", names.join(", "));
+        found.extend((!names.is_empty()).then_some(Weakness { is_fatal: false, detail, fix }));
+    };
+    let fix = "`jail` acts at once, and `power` commits a set without them";
+    name(&|voter| voter.standing == Standing::Left, "these members have left:", fix);
+    let fix = "add them to `p2p.whitelist`, or take their power";
+    name(&|voter| voter.standing == Standing::NotAdmitted, "the whitelist omits", fix);
+    let (counts, fix) = (|voter: &Voter| voter.standing == Standing::Present, "spread the power over more operators");
+    name(&|voter| counts(voter) && voter.power >= needed, "one operator can approve alone:", fix);
+    let halts =
+        |voter: &Voter| counts(voter) && voter.power < needed && (needed..needed + voter.power).contains(&present);
+    name(&halts, "one operator can halt the network:", fix);
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy::primitives::aliases::U96;
+
+    use super::Standing::{Jailed, Left, NotAdmitted, Present};
+    use super::*;
+
+    fn found(minimum: u64, members: &[(u128, Standing)]) -> Vec<String> {
+        let rule = TaskDefinition {
+            approveNumerator: 2,
+            approveDenominator: 3,
+            rejectNumerator: 1,
+            rejectDenominator: 3,
+            minimumPower: U96::from(minimum),
+            active: true,
+            maxAttesters: 0,
+            minimumAttesterPower: U96::ZERO,
+        };
+        let voter = |&(power, standing)| Voter { controller: Address::ZERO, power, standing };
+        let voters: Vec<_> = members.iter().map(voter).collect();
+        let start = |weakness: Weakness| weakness.detail.split(' ').take(4).collect::<Vec<_>>().join(" ");
+        judge(&rule, &voters).into_iter().map(start).collect()
+    }
+
+    #[test]
+    fn only_present_members_reach_a_quorum() {
+        const NOTHING: &str = "nothing can execute: approval";
+        assert_eq!(found(0, &[(1, Present); 4]), [""; 0]);
+        assert_eq!(found(0, &[(1, Present); 3]), ["one operator can halt"]);
+        assert_eq!(found(5, &[(1, Present); 4]), [NOTHING]);
+        assert_eq!(found(0, &[]), [NOTHING]);
+        assert_eq!(found(0, &[(100, Present), (100, Left)]), [NOTHING, "these members have left:"]);
+        assert_eq!(found(0, &[(100, Present), (100, Jailed)]), ["one operator can approve"]);
+        assert_eq!(found(0, &[(100, Present), (200, Jailed)]), [NOTHING]);
+        assert_eq!(found(0, &[(1, NotAdmitted)]).first().map(String::as_str), Some(NOTHING));
+    }
+}
