@@ -305,7 +305,7 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Governable, Reent
     }
 
     /// @inheritdoc IAttestationCenter
-    function taskDefinition(uint16 id) external view returns (TaskDefinition memory) {
+    function taskDefinition(uint16 id) public view returns (TaskDefinition memory) {
         Rule memory rule = _rules[id];
         return TaskDefinition(
             rule.approveNumerator,
@@ -368,13 +368,15 @@ contract AttestationCenter is IAttestationCenter, SignedTypes, Governable, Reent
         require(cap <= Committee.MAX_SEATS, TooManyAttesters(cap, Committee.MAX_SEATS));
         require(cap == 0 || definition.minimumPower == 0, MinimumPowerUnderCap(definition.minimumPower));
         // A quorum rule decides who can approve, as an operator set does, so owners of accounts need the same time
-        // to leave.
-        uint256 from = block.timestamp + (definition.active ? noticeFor(IOBLS(obls).settleSeconds()) : 0);
+        // to leave. Setting the current one withdraws a proposal.
+        bytes32 hash = keccak256(abi.encode(definition));
+        bool waits = definition.active && hash != keccak256(abi.encode(taskDefinition(id)));
+        uint256 from = block.timestamp + (waits ? noticeFor(IOBLS(obls).settleSeconds()) : 0);
         if (from == block.timestamp) {
             _setRule(id, definition);
         } else {
             if (_proposed[id].from == 0) ++_proposals;
-            _proposed[id] = ProposedDefinition(from, keccak256(abi.encode(definition)));
+            _proposed[id] = ProposedDefinition(from, hash);
             if (from > definitionNoticeEnds) definitionNoticeEnds = from;
             emit TaskDefinitionProposed(id, definition, from);
         }

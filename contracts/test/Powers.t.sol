@@ -166,6 +166,9 @@ contract PowersTest is TwoChains {
         eq(center.definitionNoticeEnds(), block.timestamp, "reported until it is applied");
         center.applyTaskDefinition(TASK, rule);
         check(center.taskDefinition(TASK).maxAttesters == 1 && center.definitionNoticeEnds() == 0, "applied");
+        center.setTaskDefinition(TASK, TaskDefinition(3, 4, 1, 3, 0, true, 1, 0));
+        center.setTaskDefinition(TASK, rule);
+        eq(center.definitionNoticeEnds(), 0, "the current rule withdraws a proposal");
         rule.active = false;
         center.setTaskDefinition(TASK, rule);
         check(!center.taskDefinition(TASK).active, "deactivating is immediate");

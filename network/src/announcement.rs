@@ -1,6 +1,7 @@
 //! Renders the announcement, and checks it with the nodes' own loader.
 
 use alloy::primitives::Address;
+use ditto_core::internal::{needs_notice, settled_text};
 use ditto_core::onchain_config::{Addresses, Announced, extension_lines, validate};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Later;
@@ -74,6 +75,10 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
         return Ok(current);
     };
     let slot = slots.slot_at_ms(planner.head(center.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
+    // Nodes have not adopted a text that waits for its notice, so returning to the earlier one splits nobody.
+    if new.check_replaces(&old, slot).is_err() && settled(planner, center)?.is_some_and(|settled| settled == text) {
+        return Ok(current);
+    }
     new.check_replaces(&old, slot).map_err(|error| match missing_lines(&current, text).as_slice() {
         [] => error.into(),
         lines => Error::invalid("announcement", format!("{error}. The chain has: {}", lines.join("; "))),
@@ -89,8 +94,20 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
         planner.note(format!(
             "the announcement must be on chain by {deadline}; after that, discard it and schedule the change again"
         ));
+        if new.changes.get(&from).is_some_and(|change| needs_notice(&old.network, from, change)) {
+            planner.note(
+                "higher fees and other chains' pin lags apply no sooner than seven days after their announcement",
+            );
+        }
     }
     Ok(current)
+}
+
+fn settled(planner: &mut Planner, center: Contract) -> Result<Option<String>> {
+    let remote = planner.fork(center.chain)?.remote();
+    let read = ditto_core::onchain_config::Announcement::at(&remote.rpc, center.address, remote.head.hash);
+    let announcement = tokio::runtime::Handle::current().block_on(read).ok();
+    Ok(announcement.as_ref().and_then(settled_text).map(str::to_owned))
 }
 
 /// The lines of `text` that `other` lacks.

@@ -179,7 +179,12 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         events.into_iter().map(|event| (event.id, event.definition)).collect();
     for (id, other) in latest.into_iter().filter(|(id, other)| other.active && *id != network.task_definition) {
         let fix = "make sure that you trust this quorum too";
-        findings.warn(SECTION, format!("task definition {id}"), format!("is also active: {other:?}"), fix);
+        findings.warn(
+            SECTION,
+            format!("task definition {id}"),
+            format!("is also active: {}", quorum::in_words(&other)),
+            fix,
+        );
     }
     let members = operators::set_in_force(planner, obls)?;
     match members.len() {
@@ -278,6 +283,22 @@ fn describe_contract(planner: &mut Planner, chain: u64, address: Address) -> Res
 
 fn changes(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
     for change in pending::list(planner, deployment)? {
+        // Anybody can apply it.
+        if let (Some(next), Ok(announced)) = (change.task_definition(), &deployment.announced)
+            && next.id == announced.network.task_definition
+        {
+            let obls = deployment.require(Kind::Obls)?;
+            let (members, whitelist) = (operators::set_in_force(planner, obls)?, announced.p2p.whitelist.as_deref());
+            let weaknesses = quorum::weaknesses(planner, (obls, &members), &next.definition, whitelist)?;
+            if let Some(fatal) = weaknesses.into_iter().find(|weakness| weakness.is_fatal) {
+                findings.fail(
+                    "pending",
+                    &change.name,
+                    format!("from {}, {}", date(change.from), fatal.detail),
+                    fatal.fix,
+                );
+            }
+        }
         findings.warn(
             "pending",
             change.name,

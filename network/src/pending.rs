@@ -55,6 +55,11 @@ impl Pending {
         Self { withdraw: Some(call.abi_encode()), ..self }
     }
 
+    /// The proposed task definition, and its id.
+    pub(crate) fn task_definition(&self) -> Option<AttestationCenter::applyTaskDefinitionCall> {
+        SolCall::abi_decode(self.apply.as_ref()?).ok()
+    }
+
     /// Plans the second call, if it is due.
     pub fn apply(&self, planner: &mut Planner) -> Result<()> {
         let Some(call) = self.apply.clone().filter(|_| self.due) else { return Ok(()) };
@@ -65,7 +70,10 @@ impl Pending {
 
     pub fn withdraw(&self, planner: &mut Planner, deployment: &Deployment) -> Result<()> {
         let Some(call) = self.withdraw.clone() else {
-            planner.note(format!("{} cannot be withdrawn with this command", self.name));
+            planner.note(format!(
+                "{} cannot be withdrawn with this command: restore the earlier value, by `apply` or `call`",
+                self.name
+            ));
             return Ok(());
         };
         planner.note(
@@ -182,8 +190,9 @@ impl Scan<'_> {
             let outcome = self.planner.attempt(Address::ZERO, self.contract, &apply, from.saturating_sub(self.now))?;
             let current = self.read(AttestationCenter::taskDefinitionCall { id })?;
             if outcome.result.is_success() && current != proposed {
-                let change =
-                    self.change(&format!("task_definition.{id}"), format!("{proposed:?}"), from).applied_by(apply);
+                let change = self
+                    .change(&format!("task_definition.{id}"), crate::quorum::in_words(&proposed), from)
+                    .applied_by(apply);
                 // A proposal can only be replaced: by the current definition, or by an inactive one if the id is new.
                 let is_new = current.approveDenominator == 0;
                 let definition =

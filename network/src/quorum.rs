@@ -79,6 +79,17 @@ pub(crate) fn note_announced(planner: &mut Planner, deployment: &Deployment) -> 
     note(planner, deployment.require(Kind::Obls)?, &rule, announced.p2p.whitelist.as_deref())
 }
 
+pub(crate) fn in_words(rule: &TaskDefinition) -> String {
+    let TaskDefinition {
+        approveNumerator: an, approveDenominator: ad, rejectNumerator: rn, rejectDenominator: rd, ..
+    } = rule;
+    format!(
+        "approve = [{an}, {ad}], reject = [{rn}, {rd}], minimum_power = {}, max_attesters = {}, minimum_attester_power = {}, \
+         active = {}",
+        rule.minimumPower, rule.maxAttesters, rule.minimumAttesterPower, rule.active
+    )
+}
+
 fn judge(rule: &TaskDefinition, voters: &[Voter]) -> Vec<Weakness> {
     let with = |standing| voters.iter().filter(move |voter| voter.standing == standing);
     let power = |standing| with(standing).map(|voter| voter.power).sum::<u128>();

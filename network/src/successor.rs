@@ -29,6 +29,8 @@ pub fn preset_of(planner: &Planner) -> Preset {
 /// The text of a new file that continues the network with this AttestationCenter.
 pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) -> Result<String> {
     let (deployment, old) = find(planner, center)?;
+    let own = crate::layout::Layout::new(new.founder, &new.name, old.network.target_chain, None).address(Kind::Center);
+    require!(own != center, "--name", "the preceding network has this founder and name; choose another");
     let deadline = planner.read(deployment.require(Kind::Center)?, AttestationCenter::aggregatorDeadlineCall {})?;
     let text = template(new, old.first_block.unwrap_or_default(), 0);
     let now = planner.head(old.network.target_chain)?.timestamp.saturating_mul(1_000);

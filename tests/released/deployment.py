@@ -259,6 +259,7 @@ def move(net: Network, operators: tuple[str, ...], token: str, account: str) -> 
     def emit() -> None:
         net.send(token, "mint(address,uint256)", GOVERNANCE, 1)
 
+    old = net.variables["DITTO_CONTRACT_ADDR"]
     found_successor(net, operators)
     publish_more(net, token)
     emit()
@@ -270,6 +271,11 @@ def move(net: Network, operators: tuple[str, ...], token: str, account: str) -> 
     net.wait_for("its workflows continue in the successor", lambda: paid(CUSTOMER) >= 3 and paid(EMPLOYEE) >= SALARIES)
     time.sleep(6 * SLOT_SECONDS)
     assert [paid(payee) for payee in (PAYEE, EMPLOYEE, CUSTOMER)] == [3, SALARIES, 3], "a run was repeated"
+    try:
+        answer = net.run("ditto-operator", "workflow", "revoke", "--contract-addr", old, "--account", account, "--key", "owner.key", "--yes")
+    except AssertionError as refusal:
+        answer = str(refusal)
+    assert "nothing was revoked" in answer, answer
 
 
 def serve(net: Network) -> None:

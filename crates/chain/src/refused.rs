@@ -28,7 +28,7 @@ pub(super) fn in_parts(error: &ErrorPayload) -> Option<InParts> {
     if !message.contains("batch") && !message.contains("response too large") {
         return None;
     }
-    if message.contains("revert") || reverted(error).is_some() {
+    if message.contains("revert") || message.starts_with("vm execution error") || reverted(error).is_some() {
         return None;
     }
     if message.contains("response") {

@@ -24,7 +24,7 @@ pub mod top;
 pub mod internal {
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
     pub use crate::onchain_config::pending::{
-        NOTICED_KINDS, Noticed, describe_slasher, noticed, noticed_on_l1, read_quickly, remaining_faults,
+        NOTICED_KINDS, Noticed, describe_slasher, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
         with_any_registry,
     };
 }

@@ -109,7 +109,11 @@ fn task_definition(setup: &mut Setup, id: u16, wanted: &TaskDefinition) -> Resul
     let mut delay = from.saturating_sub(now);
     if !planner.attempt(Address::ZERO, center, &apply, delay)?.result.is_success() {
         planner.call(&format!("set {key}"), center, AttestationCenter::setTaskDefinitionCall { id, definition })?;
-        delay = if wanted.active { crate::govern::notice(planner, setup.layout.contract(Kind::Obls))? } else { 0 };
+        delay = if wanted.active && !is_current {
+            crate::govern::notice(planner, setup.layout.contract(Kind::Obls))?
+        } else {
+            0
+        };
         planner.delay_last(delay);
         if !wanted.active {
             planner.note(format!("{key} stops at once; a restart needs notice, and `apply` before and after it"));

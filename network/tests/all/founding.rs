@@ -145,6 +145,7 @@ fn check_fails_if_no_quorum_can_form_or_the_named_file_differs() {
     founder.refused("check --file network.toml", "differs from the chain");
     founder.run("check");
     assert!(founder.send("apply")["notes"].to_string().contains("nothing can execute"));
+    founder.refused("check", "approval needs a power of 1000");
     founder.chain.skip_days(7);
     founder.send("apply");
     founder.refused("check", "approval needs a power of 1000");

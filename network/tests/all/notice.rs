@@ -95,6 +95,15 @@ fn a_registry_a_fee_and_an_older_edition_wait_seven_days() {
 }
 
 #[test]
+fn the_file_withdraws_a_fee_that_was_announced_by_hand() {
+    let network = Network::found();
+    network.announce(&format!("{}#: changes.0.priority_fee_wei = 45000000000\n", network.text));
+    assert_eq!(network.founder.pending(), ["AttestationCenter.fees"]);
+    network.founder.send("apply");
+    assert!(network.founder.pending().is_empty());
+}
+
+#[test]
 fn a_registry_with_other_code_is_never_used() {
     let network = Network::found();
     let before = network.used().unwrap();

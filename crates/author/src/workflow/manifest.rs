@@ -67,7 +67,7 @@ pub struct Manifest {
     #[serde(default)]
     pub any_event: bool,
     /// Its events and conditions count only in finalized blocks that are at least this many seconds old.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "finality")]
     pub finality_seconds: Option<std::num::NonZero<u16>>,
     /// Whether runs can save a value that later runs read as `ctx.state`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -391,6 +391,10 @@ impl Manifest {
 pub fn session_of(account: Address, name: &str) -> Address {
     let named = [b"ditto workflow session".as_slice(), account.as_slice(), name.as_bytes()].concat();
     Address::from_slice(&keccak256(named)[12..])
+}
+
+fn finality<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::num::NonZero<u16>>, D::Error> {
+    Deserialize::deserialize(value).map_err(|_| serde::de::Error::custom("write 1 to 65535 seconds, or leave it out"))
 }
 
 #[cfg(test)]

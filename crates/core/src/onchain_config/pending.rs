@@ -53,6 +53,12 @@ pub fn with_any_registry(announcement: &Announcement) -> Announcement {
     Announcement { foreign_registry: None, ..announcement.clone() }
 }
 
+/// During a notice, the earlier text whose fees and contracts nodes still use.
+#[must_use]
+pub fn settled_text(announcement: &Announcement) -> Option<&str> {
+    announcement.settled()
+}
+
 /// The changes in a network's announcement and in its OBLS, at a block.
 ///
 /// # Errors

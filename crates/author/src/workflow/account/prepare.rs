@@ -95,9 +95,9 @@ async fn move_here(
     }
     calls.extend(sessions.calls);
     let what = format!("move {} from the earlier network", counted(sessions.sessions, "session"));
-    let next =
-        "Its workflows continue here. In each workflow.toml, replace the table of contracts with this network's.";
-    stop::send(network, &options.flags, account, &what, calls, next).await
+    let table = toml::to_string(&network.contracts)?;
+    let next = format!("Its workflows continue here. Give each workflow.toml these contracts:\n{table}");
+    stop::send(network, &options.flags, account, &what, calls, &next).await
 }
 
 /// Kernel's installation data: no hook, no data for validator and hook, and the function that the validator may use.

@@ -6,14 +6,13 @@
 use alloy::primitives::{Address, Bytes};
 use anyhow::Context;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
-    enableSessionCall, enableSessionWithLimitsCall, isInitializedCall, limitsOfCall, onUninstallCall, predecessorCall,
-    sessionKeysOfCall, sessionOfCall,
+    enableSessionCall, enableSessionWithLimitsCall, limitsOfCall, onUninstallCall, sessionKeysOfCall, sessionOfCall,
 };
 use ditto_sandbox::Call;
 
-use crate::workflow::owners::optional;
 use crate::workflow::revision::{call, guard, unchanged};
 use crate::workflow::watch::network::Network;
+use crate::workflow::watch::residence::Residence;
 
 /// The calls around the installation of this network's module.
 pub(super) struct Move {
@@ -27,10 +26,7 @@ impl Move {
     /// `None` unless the account uses the predecessor's module.
     pub(super) async fn plan(network: &Network, account: Address) -> anyhow::Result<Option<Self>> {
         let (rpc, block, module) = (&network.rpc, network.block.hash, network.contracts.validator_module);
-        let old = optional(rpc.call(module, &predecessorCall {}, block).await)?.unwrap_or_default();
-        if old.is_zero() || !rpc.call(old, &isInitializedCall { account }, block).await? {
-            return Ok(None);
-        }
+        let Residence::Predecessor(old) = Residence::of(network, account).await? else { return Ok(None) };
         let keys = rpc.call(old, &sessionKeysOfCall { account }, block).await?;
         let (mut reads, mut calls) = (vec![call(old, &sessionKeysOfCall { account })], Vec::new());
         for key in keys.iter().copied() {

@@ -26,6 +26,7 @@ pub mod pause;
 pub(crate) mod permissions;
 pub mod published;
 pub mod recent;
+pub(crate) mod residence;
 mod scheduled;
 pub mod session;
 pub mod state;

@@ -58,7 +58,7 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
     let id = options.id.id(&network).await?;
     let found = published::find(&network, id).await?;
     let now = network.block.timestamp;
-    let session = session(&found)?;
+    let session = session(&network, &found).await?;
     let begin = match options.until {
         Some(until) if until <= now => bail!("--until: {} is in the past", date(until)),
         // The value is in milliseconds, or not a time.
@@ -70,7 +70,8 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
     let end = session.validUntil.to::<u64>();
     let [current, begin] =
         [session.validAfter.to(), begin].map(|time| if (1..=time).contains(&end) { NEVER } else { time });
-    if current == begin {
+    // Pausing again voids the files that were prepared to resume it.
+    if current == begin && !super::stop::can_send(flags) {
         return nothing(flags, &format!("workflow {id} is paused already"), found.workflow.account);
     }
     let what = format!("pause workflow {id}{}", with_others(&network, &found).await);
@@ -101,7 +102,7 @@ pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
     let network = flags.network.open().await?;
     let id = options.id.id(&network).await?;
     let found = published::find(&network, id).await?;
-    let session = session(&found)?;
+    let session = session(&network, &found).await?;
     if session.validAfter.to::<u64>() <= network.block.timestamp {
         return nothing(flags, &format!("workflow {id} is not paused"), found.workflow.account);
     }
@@ -111,13 +112,16 @@ pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
     send(&network, flags, found.workflow.account, &what, calls, &next).await
 }
 
-fn session(found: &Found) -> anyhow::Result<&Session> {
+async fn session<'a>(network: &Network, found: &'a Found) -> anyhow::Result<&'a Session> {
     if found.cancelled {
         bail!("workflow {} is cancelled", found.id);
     }
     match &found.session {
         Some(session) => Ok(session),
-        None => bail!("the account has no session for workflow {}, so nothing executes for it", found.id),
+        None => match super::residence::Residence::of(network, found.workflow.account).await?.warning() {
+            Some(warning) => bail!("{warning}"),
+            None => bail!("the account has no session for workflow {}, so nothing executes for it", found.id),
+        },
     }
 }
 

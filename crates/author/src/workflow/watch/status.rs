@@ -194,6 +194,8 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     status.warnings.extend(index::pruning_warning(&network).await);
     status.warnings.extend(governance::read(&network).await.iter().flat_map(governance::describe));
     status.warnings.extend(governance::faults(&network).await);
+    let residence = super::residence::Residence::of(&network, status.account).await;
+    status.warnings.extend(residence.ok().and_then(|residence| residence.warning()).map(str::to_owned));
     let permissions =
         super::permissions::Permissions::read(&network, (status.account, status.session_key), known).await;
     if !status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {

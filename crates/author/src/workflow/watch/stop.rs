@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use anstream::println;
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
@@ -20,6 +20,7 @@ use serde_json::{Value, json};
 use super::chosen::Chosen;
 use super::closing::Closing;
 use super::network::{Network, NetworkFlags};
+use super::residence::Residence;
 use super::{published, scheduled, withdraw};
 use crate::workflow::amount::Amount;
 use crate::workflow::decoder::Decoder;
@@ -82,7 +83,10 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
     let found = published::find(&network, id).await?;
     let account = found.workflow.account;
     let closing = Closing::of(&network, &found).await;
-    let session = closing.in_words(&network.flags);
+    let session = match Residence::of(&network, account).await?.warning() {
+        Some(warning) => format!("Its session stays open, because {warning}."),
+        None => closing.in_words(&network.flags),
+    };
     let closes = match closing {
         Closing::Ends(call, _) => Some(call),
         _ => None,
@@ -148,10 +152,13 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
     let trial = operation::call_from(&network.rpc, account, module, &all.data.clone().into(), network.block.hash).await;
     let revokes_all = optional(trial)?.is_some();
     // Without a session, it still voids the files that were prepared to open one.
-    let can_send = flags.key.is_some() || std::env::var_os(owner::VARIABLE).is_some() || flags.signing.file().is_some();
-    if keys.is_empty()
-        && !(revokes_all && can_send && Wallet::of(&network.rpc, account, network.block.hash).await?.is_modular)
-    {
+    let residence = Residence::of(&network, account).await?;
+    if keys.is_empty() && !(revokes_all && can_send(flags) && residence != Residence::Elsewhere) {
+        if let Some(warning) = residence.warning() {
+            let (registry, first) = (network.contracts.registry, network.first_block);
+            let all = super::index::publications(&network.rpc, registry, &network.block, first, account).await?;
+            ensure!(all.iter().all(|one| one.cancelled), "nothing was revoked: {warning}");
+        }
         let ids: Option<Vec<U256>> = active.as_ref().map(|all| all.iter().map(|one| one.workflow).collect());
         flags.signing.discard()?;
         let warning = scheduled::warning(ids.as_deref());
@@ -162,7 +169,11 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
             println!("{}", serde_json::to_string_pretty(&output)?);
             return Ok(());
         }
-        nothing(flags, "no published workflow has a session of this account", account)?;
+        nothing(
+            flags,
+            "no published workflow has a session of this account; with a key, this voids prepared files",
+            account,
+        )?;
         let mind = format!("{}{remains}", warning.unwrap_or_default());
         if !mind.is_empty() {
             println!("{WARNING}mind{WARNING:#}  {}", hanging(mind.trim_start(), 6));
@@ -170,12 +181,16 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         return Ok(());
     }
     let what = match keys.len() {
-        0 => "void the account's prepared files; it has no open session".to_owned(),
+        0 if residence == Residence::Here => "void the prepared files".to_owned(),
+        0 => "revoke the preceding network's sessions".to_owned(),
         count => format!("revoke {}", counted(count, "session")),
     };
     let revoked = |key| revision::call(module, &DittoValidatorModule::revokeSessionCall { sessionKey: key });
     let mut calls = if revokes_all { vec![all] } else { keys.into_iter().map(revoked).collect() };
-    if revision::of(&network, account, Address::ZERO).await?.is_none() {
+    if let Residence::Predecessor(old) = residence {
+        calls.push(revision::call(old, &DittoValidatorModule::revokeAllSessionsCall {}));
+    }
+    if residence != Residence::Here || revision::of(&network, account, Address::ZERO).await?.is_none() {
         calls.push(revision::supersede(&network, Address::ZERO));
     }
     let next = format!(
@@ -193,6 +208,11 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         Extras { fields: &[("still_active", json!(active))], once: false },
     )
     .await
+}
+
+/// Whether the command has a key, or a file to write.
+pub(super) fn can_send(flags: &OwnerFlags) -> bool {
+    flags.key.is_some() || std::env::var_os(owner::VARIABLE).is_some() || flags.signing.file().is_some()
 }
 
 /// Reports that there is nothing to do.
