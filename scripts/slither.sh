@@ -28,7 +28,7 @@ fs.writeFileSync("cache/slither/build-info/all.json", JSON.stringify({ solcVersi
 NODE
 PATH="$root/node_modules/@foundry-rs/forge-linux-amd64/bin:$PATH"
 # These detectors flag idioms that the contracts use on purpose: XOR, bit masks, rounding to a multiple, comparing
-# stored times and hashes, counters that start at zero, and reading one of several results.
-idioms=incorrect-exp,incorrect-shift,divide-before-multiply,incorrect-equality,uninitialized-local,unused-return
+# stored times and hashes, counters that start at zero, reading one of several results, and setting a slice's offset and length.
+idioms=write-after-write,incorrect-exp,incorrect-shift,divide-before-multiply,incorrect-equality,uninitialized-local,unused-return
 exec slither . --ignore-compile --foundry-out-directory cache/slither --filter-paths node_modules \
   --exclude "$idioms" --exclude-informational --exclude-optimization --exclude-low --fail-medium "$@"

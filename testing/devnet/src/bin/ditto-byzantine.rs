@@ -2,7 +2,7 @@
 //!
 //! It is the real operator, with a layer between its pipeline and the network that lies. Every vote is replaced by
 //! its opposite, properly signed, and the true vote follows. As a performer it equivocates the first time, with a second
-//! proposal whose operations request more gas, withholds its proposal the second time, and so on.
+//! proposal whose operations request more gas, and approves both. It withholds its proposal the second time, and so on.
 //!
 //! With `--dissent R` it is milder: it rejects the operations of workflows whose id modulo three is R, and is
 //! otherwise honest. With two such operators of four, no batch has a quorum as a whole.
@@ -151,6 +151,17 @@ impl Liar {
         lied().unwrap_or(bytes)
     }
 
+    /// If this vote is on a proposal that it has made twice, the same vote on the other one.
+    fn twin_vote(&self, bytes: &[u8]) -> Option<Vec<u8>> {
+        let vote = Vote::decode(bytes).ok()?;
+        let heard = self.heard.lock();
+        let batch = heard.batches.get(&vote.batch).filter(|batch| batch.proposal.performer == self.signer.address())?;
+        let twin = wire::decode_batch(&self.equivocation(batch)?).ok()?;
+        let id = Some(twin.id(&self.domain)).filter(|id| heard.batches.contains_key(id))?;
+        let digest = self.domain.verdict_digest(id.proposal, &twin.tasks, &vote.verdicts);
+        Vote { batch: id, signature: self.consensus.sign(&digest, Purpose::Vote).to_bytes(), ..vote }.encode().ok()
+    }
+
     /// A second proposal for the same slot.
     fn equivocation(&self, batch: &ProposedBatch) -> Option<Vec<u8>> {
         let mut other = batch.clone();
@@ -200,6 +211,14 @@ impl Transport for Liar {
 
     fn send_vote(&self, bytes: Vec<u8>) -> BoxFuture<'_, Result<VoteReceipt, SendError>> {
         Box::pin(async move {
+            if let Some(twin) = self.twin_vote(&bytes) {
+                // Gossip reaches the operators, which report the fault.
+                for vote in [&twin, &bytes] {
+                    self.honest.publish(Topic::Votes, vote.clone()).await.ok();
+                }
+                self.honest.send_vote(twin).await.ok();
+                return self.honest.send_vote(bytes).await;
+            }
             let lied = self.honest.send_vote(self.lie(bytes.clone())).await;
             if self.dissent.is_none() {
                 // Two contradictory votes in its name: a provable fault.
