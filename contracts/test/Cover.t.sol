@@ -104,4 +104,10 @@ contract CoverTest is TwoChains {
         (bool slashed,) = address(slasher).call(proof);
         check(slashed && address(avs).balance == 1 ether, "only the stake is taken");
     }
+
+    function test_a_target_is_one_contract_on_one_chain() public {
+        slasher.addTarget(Target(uint64(block.chainid + 1), address(center), GENESIS, SLOT_SECONDS));
+        slasher.addTarget(Target(uint64(block.chainid - 1), address(center), GENESIS, SLOT_SECONDS));
+        eq(slasher.targets().length, 3, "the same address on other chains is another target");
+    }
 }

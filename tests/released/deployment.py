@@ -240,7 +240,9 @@ def found_successor(net: Network, operators: tuple[str, ...]) -> None:
     net.run("ditto-network", "apply", *sending)
     net.variables["DITTO_CONTRACT_ADDR"] = net.run("ditto-network", "address")
     for name in operators:
-        net.configure(f"next.{name}", free_port(), f'keys.signer.file = "{name}.signer"\nkeys.consensus.file = "{name}.consensus"')
+        net.configure(
+            f"next.{name}", free_port(), f'keys.signer.file = "{name}.signer"\nkeys.consensus.file = "{name}.consensus"'
+        )
         config = ("--config", f"next.{name}.toml")
         net.run("ditto-operator", "register", *config, "--keystore", f"{name}.controller", "--send", "--yes")
         net.run("ditto-operator", "journal", *config, "init")
@@ -272,7 +274,9 @@ def move(net: Network, operators: tuple[str, ...], token: str, account: str) -> 
     time.sleep(6 * SLOT_SECONDS)
     assert [paid(payee) for payee in (PAYEE, EMPLOYEE, CUSTOMER)] == [3, SALARIES, 3], "a run was repeated"
     try:
-        answer = net.run("ditto-operator", "workflow", "revoke", "--contract-addr", old, "--account", account, "--key", "owner.key", "--yes")
+        answer = net.run(
+            "ditto-operator", "workflow", "revoke", "--contract-addr", old, "--account", account, "--key", "owner.key", "--yes"
+        )
     except AssertionError as refusal:
         answer = str(refusal)
     assert "nothing was revoked" in answer, answer

@@ -110,10 +110,11 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
             planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
         }
     }
+    // First, because a new power source needs notice once sets wait.
+    planner.set("stake", obls, OBLS::setPowerSourceCall { powerSource_: powers })?;
     let (owner, seconds) = (planner.owner(obls)?, u64::from(stake.settle_seconds));
     let setter = OBLS::setSettleSecondsCall { settleSeconds_: seconds };
     planner.set_delayed(owner, "stake.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)?;
-    planner.set("stake", obls, OBLS::setPowerSourceCall { powerSource_: powers })?;
     let (owner, setter) = (planner.owner(avs)?, AvsGovernance::proposeSlasherCall { slasher_: slasher });
     planner.set_delayed(owner, "slasher", avs, (AvsGovernance::slasherCall {}, slasher), setter)
 }

@@ -163,7 +163,7 @@ test("an endpoint's limits and failures never cause a second publication", async
   expect(await actions.preparePublish(paging, parameters)).toMatchObject({ id, transactions: [] });
   const pruned = through((method) => method === "eth_getLogs" && []);
   await expect(actions.preparePublish(pruned, parameters)).rejects.toThrow("pruned");
-  expect((await actions.prepareCancel(pruned, { network, id })).calls).toHaveLength(1);
+  expect((await actions.prepareCancel(pruned, { network, id })).calls).toHaveLength(2);
   await expect(actions.preparePause(through((method) => method === "eth_call" && failure()), { network, id })).rejects.toThrow("internal error");
   await expect(actions.preparePublish(through((method) => method === "eth_chainId" && "0x1"), parameters)).rejects.toThrow("switch to chain 31337");
   await expect(actions.pauseWorkflow(await devnet.wallet("stranger"), { network, id })).rejects.toThrow(`connect ${user.client.account.address}`);

@@ -38,12 +38,14 @@ test.each([
   ["++-----", { count: 2, last: 10, isSuspended: true }],
 ])("reverted runs do not count: %s", async (results, expected) => {
   const logs = [...results].map((result, sequence) => ({
-    topics: encodeEventTopics({ abi: entryPointAbi, args: { hash: zeroHash, sender: zeroAddress, paymaster: zeroAddress } }),
+    topics: encodeEventTopics({ abi: entryPointAbi, eventName: "UserOperationEvent", args: { hash: zeroHash, sender: zeroAddress, paymaster: zeroAddress } }),
     data: encodeAbiParameters(entryPointAbi[0].inputs.slice(3), [(1n << 64n) + BigInt(sequence), result === "+", 0n, 0n]),
   }));
   async function request({ method, params }) {
     if (method !== "eth_call") return method === "eth_getLogs" ? logs : { timestamp: toHex(0) };
-    const [, word] = decodeFunctionData({ abi: moduleAbi, data: params[0].data }).args;
+    const { functionName, args } = decodeFunctionData({ abi: moduleAbi, data: params[0].data });
+    if (functionName === "predecessor") return zeroHash;
+    const [, word] = args;
     return encodeFunctionResult({ abi: moduleAbi, functionName: "spentWords", result: [word === 1n << 56n ? 2n ** BigInt(results.length) - 1n : 0n] });
   }
   const network = { registry: zeroAddress, validatorModule: zeroAddress, entryPoint: zeroAddress, genesisSeconds: 0, slotSeconds: 10 };

@@ -153,8 +153,8 @@ fn network_file(options: &Options, rules: &NetworkConfig, first_block: u64, boot
         "network": rules,
         "chains": { CHAIN_ID.to_string(): { "pin_lag_seconds": options.pin_lag() } },
         "p2p": { "bootstrap": [format!("/ip4/127.0.0.1/tcp/{bootstrap}")] },
-        // On other networks, the owners of accounts need a day to notice a new set and to leave.
-        "sets": { "settle_seconds": rules.slot_seconds, "grace_seconds": 600.max(4 * rules.slot_seconds) },
+        // On other networks, the owners of accounts need a week to notice a new set and to leave.
+        "sets": { "settle_seconds": 0, "grace_seconds": 600.max(4 * rules.slot_seconds) },
         "task_definitions": { rules.task_definition.to_string(): quorum },
     })
 }

@@ -197,6 +197,6 @@ fn is_seen_and_stopped(chain: &Chain<'_>, workflow: u64, other: &str) {
     assert!(sessions > 1);
     let revoked = call(&format!("revoke --account {} --key {key} --json", shared.account));
     assert!(revoked.status.success(), "{}", said(&revoked));
-    assert_eq!(printed(&revoked)["account_calls"].as_array().unwrap().len(), sessions);
+    assert_eq!(printed(&revoked)["account_calls"].as_array().unwrap().len(), 1, "one call ends them all");
     assert_eq!(chain.sessions(), 0);
 }
