@@ -24,7 +24,7 @@ help:
 	@echo "make chaos    real processes under faults from SEED=1, for MINUTES=15"
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
 	@echo "make forks    the contracts and publishing, before and after Ethereum's next fork"
-	@echo "make released today's binaries on the contracts of release eb6ccadc"
+	@echo "make released today's binaries on the contracts of earlier releases"
 	@echo "make paths    that the libraries have no new public paths"
 	@echo "make coverage the lines of the contracts that their tests reach"
 	@echo "make slither  static analysis of the contracts (needs slither-analyzer from PyPI)"
@@ -118,7 +118,7 @@ forks: setup
 coverage: setup
 	cd contracts && FOUNDRY_PROFILE=coverage $(FORGE) coverage --report summary --report lcov --report-file cache/lcov.info
 
-# Today's binaries on the contracts of release eb6ccadc. It mostly waits for slots.
+# Today's binaries on the contracts of earlier releases. It mostly waits for slots.
 .PHONY: released
 released: setup
 	cargo build --workspace --bins

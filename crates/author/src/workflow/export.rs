@@ -21,9 +21,11 @@ use super::rehearsal::{self, SentCall};
 use super::units::counted;
 use super::watch::network::Network;
 
-alloy::sol! {
-    /// Of a module registry (ERC-7484).
-    error InsufficientAttestations();
+mod registry {
+    alloy::sol! {
+        /// Of a module registry (ERC-7484).
+        error InsufficientAttestations();
+    }
 }
 
 /// The alternatives to a raw key.
@@ -150,7 +152,7 @@ async fn simulate(rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Result<
     });
     let Some((call, result)) = calls.iter().zip(results).find(|(_, result)| !result.works()) else { return Ok(()) };
     let reason = result.reason();
-    let reason = if reason.starts_with(&InsufficientAttestations::SELECTOR) {
+    let reason = if reason.starts_with(&registry::InsufficientAttestations::SELECTOR) {
         format!(
             "the Safe's module registry has no attestation of this module. Get one from its attesters, change the \
              registry with the adapter's `setRegistry`, or use `workflow account new --owner {from}`"
