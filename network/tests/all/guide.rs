@@ -215,5 +215,10 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
     register_a_safe_as_executor(shell.operator("carol"));
     await_execution(founder, &mut nodes, account, old);
     await_execution(founder, &mut nodes, account, new);
-    assert!(shell.run(check).contains("all is well"));
+    // Each of two operators can halt the network, and the Safe's notice as power source runs for a week.
+    let report = shell.run(check);
+    assert!(
+        ["it can run; 2 to look at", "can halt", "power_source"].iter().all(|text| report.contains(text)),
+        "{report}"
+    );
 }
