@@ -185,7 +185,10 @@ impl Deployment {
 fn handler(planner: &mut Planner, center: Contract) -> Result<Option<Address>> {
     let obls = Contract { kind: Kind::Obls, address: planner.read(center, AttestationCenter::oblsCall {})?, ..center };
     let address = planner.read(obls, OBLS::powerSourceCall {})?;
-    Ok(read_address(planner, Contract { address, ..center }, "rescuer")?.map(|_| address))
+    // On the fork, because a node reports an endless loop as its own failure.
+    let call = crate::bindings::InternalTaskHandler::rescuerCall {};
+    let result = planner.attempt(Address::ZERO, Contract { address, ..center }, &call, 0)?.result;
+    Ok((result.is_success() && result.output().is_some_and(|output| output.len() == 32)).then_some(address))
 }
 
 /// Calls a getter without arguments. Returns `None` if the contract lacks it.

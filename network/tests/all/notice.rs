@@ -104,6 +104,16 @@ fn the_file_withdraws_a_fee_that_was_announced_by_hand() {
 }
 
 #[test]
+fn a_foreign_power_source_is_reported_whatever_it_answers() {
+    let (Network { founder, .. }, source) = (Network::found(), Address::repeat_byte(0x50));
+    // It first returns 2^32 - 1 for every call, and later loops.
+    founder.chain.control("anvil_setCode", json!([source, "0x63ffffffff5f5260205ff3"]));
+    founder.send(&format!("call OBLS.setPowerSource {source}"));
+    founder.chain.control("anvil_setCode", json!([source, "0x5b5f56"]));
+    assert!(founder.run("pending").to_string().contains("NOT a release's handler"));
+}
+
+#[test]
 fn a_registry_with_other_code_is_never_used() {
     let network = Network::found();
     let before = network.used().unwrap();

@@ -1,6 +1,6 @@
 //! Describes the changes that have a running notice, for `pending`, `workflow watch` and the operators' alert.
 
-use alloy::primitives::{Address, B256, Bytes};
+use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::announcedAtCall;
 use ditto_chain::bindings::obls::OBLS;
@@ -15,7 +15,6 @@ use super::{Announcement, AnnouncementError};
 
 alloy::sol! {
     function obls() external view returns (address);
-    function maxSetLifetime() external view returns (uint64);
     function pendingRescue() external view returns (bytes32 rescue, uint64 from);
     function challenges() external view returns (address);
     function nextChallenges() external view returns (address next, uint64 from);
@@ -26,6 +25,8 @@ alloy::sol! {
 /// The values of [`Noticed::kind`].
 pub const NOTICED_KINDS: [&str; 10] =
     ["registry", "fees", "pin_lag", "stake", "grace", "power_source", "rescue", "challenges", "stake_terms", "slasher"];
+/// OBLS's `_source`, whose low 64 bits are the `maxSetLifetime` that its power source has claimed.
+const SOURCE_SLOT: B256 = B256::with_last_byte(4);
 const FOREIGN_MANAGER: &str = ", which is NOT this network's ChallengeManager, and may choose the set";
 /// Ethereum's, on which a slasher waits for a number of blocks.
 const L1_BLOCK_SECONDS: u64 = 12;
@@ -94,16 +95,16 @@ pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Res
     Ok(all)
 }
 
-/// A power source may be a key, or any contract.
+/// Calls only a release's handler. Any other contract could make the call fail, and with it the whole report.
 async fn of_source<C: SolCall>(
     rpc: &Rpc,
     source: Address,
     call: C,
     block: B256,
 ) -> Result<Option<C::Return>, RpcError> {
-    match rpc.ask_for::<Bytes>(Request::call(source, &call.abi_encode(), block)).await {
-        Err(RpcError::Reverted(_)) => Ok(None),
-        answer => Ok(C::abi_decode_returns(&answer?).ok()),
+    match released(rpc, "InternalTaskHandler", source, block).await? {
+        Some(_) => optional(rpc, source, call, block).await,
+        None => Ok(None),
     }
 }
 
@@ -114,7 +115,9 @@ async fn doubt(
     source: Address,
     block: B256,
 ) -> Result<Option<String>, RpcError> {
-    if of_source(rpc, source, maxSetLifetimeCall {}, block).await?.unwrap_or_default() == 0 {
+    // The source could give OBLS another answer than it gives others.
+    let slot = Request::new("eth_getStorageAt", &serde_json::json!([contracts.1, SOURCE_SLOT, ditto_chain::at(block)]));
+    if rpc.ask_for::<U256>(slot).await?.wrapping_to::<u64>() == 0 {
         return Ok(None);
     }
     if released(rpc, "InternalTaskHandler", source, block).await?.is_none() {
