@@ -120,7 +120,15 @@ impl BalanceTracker {
     pub async fn close(&self) -> anyhow::Result<Balance> {
         let now = self.provider.get_block_number().await.context("cannot fetch the block number")?;
         let mut balance = Balance { burnt: self.burnt(now).await?, ..Balance::default() };
-        for ((party, before), after) in self.parties.iter().zip(&self.before).zip(self.read(now).await?) {
+        // While anvil mines, its answers for the latest block can include the next one's transactions.
+        let mut amounts = self.read(now).await?;
+        loop {
+            let again = self.read(now).await?;
+            if std::mem::replace(&mut amounts, again) == amounts {
+                break;
+            }
+        }
+        for ((party, before), after) in self.parties.iter().zip(&self.before).zip(amounts) {
             let change = balance.changes.entry(party.name.clone()).or_default();
             change.add(1, after);
             change.add(-1, *before);
