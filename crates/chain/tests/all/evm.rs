@@ -339,3 +339,26 @@ async fn nonces_from_storage_equal_those_that_the_entry_point_returns() {
     }
     assert_eq!(rpc.stored(CONTRACT, &slots, B256::repeat_byte(1)).await, None, "an unknown block is left to the node");
 }
+
+#[tokio::test]
+async fn a_refused_proof_is_counted() {
+    const NOW: u64 = 1_800_000_000;
+    let refused = || measured("ditto_evm_proofs_refused_total", &[("chain", "11155111")]);
+    assert!(refused() < 0.5);
+    let anvil = Anvil::start_on(11_155_111, NOW, "osaka").await;
+    anvil.ask("anvil_setCode", json!([CONTRACT, CODE])).await;
+    set(&anvil, 1, 1).await;
+    for seconds in [10, 20] {
+        anvil.ask("evm_mine", json!([NOW + seconds])).await;
+    }
+    let proxy = Proxy::start(&anvil).await;
+    proxy.be(Mischief::Instead("web3_clientVersion", "", "Geth/v1.16.7"));
+    let rpc = Arc::new(Rpc::new(11_155_111, &own(&proxy)).unwrap());
+    let (heads, _guard) = follow(&rpc);
+    assert_eq!(word(&rpc.ask(read(1, pin(&heads, NOW + 15).await)).await), 1);
+
+    proxy.be(Mischief::Instead("eth_getProof", "", "no proof"));
+    anvil.ask("evm_mine", json!([NOW + 30])).await;
+    pin(&heads, NOW + 25).await;
+    until("the refusal is counted", || refused() > 0.5).await;
+}
