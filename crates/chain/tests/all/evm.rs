@@ -261,22 +261,27 @@ async fn a_fork_that_is_not_known_here_leaves_calls_to_the_node_until_its_rules_
     }
 }
 
+/// A chain whose state is proved, because its node claims to be geth. It has blocks 10 and 20 seconds after `start`.
+async fn proved_chain(chain: u64, start: u64) -> (Anvil, Proxy, Arc<Rpc>) {
+    let anvil = Anvil::start_on(chain, start, "osaka").await;
+    anvil.ask("anvil_setCode", json!([CONTRACT, CODE])).await;
+    set(&anvil, 1, 1).await;
+    for seconds in [10, 20] {
+        anvil.ask("evm_mine", json!([start + seconds])).await;
+    }
+    let proxy = Proxy::start(&anvil).await;
+    proxy.be(Mischief::Instead("web3_clientVersion", "", "Geth/v1.16.7"));
+    let rpc = Arc::new(Rpc::new(chain, &own(&proxy)).unwrap());
+    (anvil, proxy, rpc)
+}
+
 #[tokio::test]
 async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
-    // A chain that is proved, because its node claims to be another than anvil.
     const NOW: u64 = 1_800_000_000;
     // The first read installs the recorder, so it must precede everything that is counted.
     let here = || measured("ditto_evm_calls_total", &[("chain", "1")]);
     assert!(here() < 0.5);
-    let anvil = Anvil::start_on(1, NOW, "osaka").await;
-    anvil.ask("anvil_setCode", json!([CONTRACT, CODE])).await;
-    set(&anvil, 1, 1).await;
-    for seconds in [10, 20] {
-        anvil.ask("evm_mine", json!([NOW + seconds])).await;
-    }
-    let proxy = Proxy::start(&anvil).await;
-    proxy.be(Mischief::Instead("web3_clientVersion", "", "Geth/v1.16.7"));
-    let rpc = Arc::new(Rpc::new(1, &own(&proxy)).unwrap());
+    let (anvil, proxy, rpc) = proved_chain(1, NOW).await;
     let (heads, _guard) = follow(&rpc);
     let first = pin(&heads, NOW + 15).await;
     assert_eq!(word(&rpc.ask(read(1, first)).await), 1);
@@ -345,15 +350,7 @@ async fn a_refused_proof_is_counted() {
     const NOW: u64 = 1_800_000_000;
     let refused = || measured("ditto_evm_proofs_refused_total", &[("chain", "11155111")]);
     assert!(refused() < 0.5);
-    let anvil = Anvil::start_on(11_155_111, NOW, "osaka").await;
-    anvil.ask("anvil_setCode", json!([CONTRACT, CODE])).await;
-    set(&anvil, 1, 1).await;
-    for seconds in [10, 20] {
-        anvil.ask("evm_mine", json!([NOW + seconds])).await;
-    }
-    let proxy = Proxy::start(&anvil).await;
-    proxy.be(Mischief::Instead("web3_clientVersion", "", "Geth/v1.16.7"));
-    let rpc = Arc::new(Rpc::new(11_155_111, &own(&proxy)).unwrap());
+    let (anvil, proxy, rpc) = proved_chain(11_155_111, NOW).await;
     let (heads, _guard) = follow(&rpc);
     assert_eq!(word(&rpc.ask(read(1, pin(&heads, NOW + 15).await)).await), 1);
 
