@@ -14,6 +14,10 @@ tools=target/tools/bin
 # The allocator's C code and the bill of materials would otherwise contain the time of the build.
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || echo 0)
 export SOURCE_DATE_EPOCH
+# Generated sources and dependencies are compiled by absolute paths, which panic messages and assertions contain.
+cargo_home=${CARGO_HOME:-$HOME/.cargo}
+export CARGO_ENCODED_RUSTFLAGS="--remap-path-prefix=$PWD=."$'\x1f'"--remap-path-prefix=$cargo_home=cargo"
+export CFLAGS="-ffile-prefix-map=$PWD=. -ffile-prefix-map=$cargo_home=cargo"
 # Not the whole workspace: with it, the features that only other crates need would be in these binaries.
 cargo build --release --locked --package ditto-operator --package ditto-aggregator --package ditto-network \
   --bin ditto-operator --bin ditto-aggregator --bin ditto-network
