@@ -54,6 +54,25 @@ contract CoverTest is TwoChains {
         check(challenge(slotNow()) == 0, "a released operator signs twice, and cannot be jailed");
     }
 
+    function test_a_release_forgives_votes_made_while_jailed() public {
+        convict(5);
+        elapse(1 days);
+        uint64 whileJailed = slotNow();
+        elapse(1 days);
+        handler.release(operators[5].controller);
+        eq(challenge(whileJailed), IChallengeManager.AlreadyConvicted.selector, "forgiven");
+    }
+
+    function test_a_conviction_for_proposals_does_not_restore_the_cover_of_votes() public {
+        convict(5);
+        handler.release(operators[5].controller);
+        elapse(1 days);
+        uint64 slot = slotNow();
+        uint256 key = operators[5].signerKey;
+        challenges.challengeProposals(1, 5, propose(key, proposalIn(slot, 1)), propose(key, proposalIn(slot, 2)));
+        eq(challenge(slot), 0, "convicted for votes too");
+    }
+
     function test_one_accident_convicts_once() public {
         elapse(1 days);
         uint64 first = slotNow() - 2 hours / SLOT_SECONDS;

@@ -86,7 +86,7 @@ abstract contract Convictions is IChallengeManager, Governable {
         address operator = accused.controller;
         Record storage record = _records[operator][fault];
         uint64 now_ = uint64(block.timestamp);
-        if (start > record.coveredUntil || (start > record.jailedAt && _isReleased(operator, fault))) {
+        if (start > record.coveredUntil || (_jails(fault) && _followsRelease(operator, record, start))) {
             record.jailedAt = now_;
         } else {
             // L1 refuses slots under an earlier slashing or before a target's notice. A proof for such a slot must not
@@ -107,9 +107,10 @@ abstract contract Convictions is IChallengeManager, Governable {
         if (_jails(fault)) _handler.convict(operator);
     }
 
-    /// Whether governance has ended the jailing before its cover.
-    function _isReleased(address operator, Fault fault) private view returns (bool) {
-        return _jails(fault) && block.timestamp < _records[operator][fault].coveredUntil && !_handler.isConvicted(operator);
+    /// Whether a release has ended this record's jailing before `start`. The cover ends with it.
+    function _followsRelease(address operator, Record storage record, uint256 start) private view returns (bool) {
+        uint256 releasedAt = _handler.releasedAt(operator);
+        return record.jailedAt != 0 && record.jailedAt <= releasedAt && releasedAt < start;
     }
 
     /// An honest operator with a faulty node commits the other faults too.

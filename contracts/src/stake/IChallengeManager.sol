@@ -94,9 +94,8 @@ interface IChallengeManager {
     error TooOld(uint64 slot);
     /// @notice The slot has not begun.
     error TooEarly(uint64 slot);
-    /// @notice This conviction covers the operator's faults of the same kind until 18 days after it, or until its refusal.
-    ///         Votes of a slot at least an hour later, from before the jailing, convict again. After an early release, so do
-    ///         all faults since the jailing.
+    /// @notice This conviction covers the operator's faults of the same kind until 18 days after it, or until its refusal
+    ///         or the operator's release. Votes of a slot at least an hour later, from before the jailing, convict again.
     error AlreadyConvicted(uint64 conviction);
     error ConvictionUnknown(uint64 conviction);
     error ConvictionFinal(uint64 conviction);

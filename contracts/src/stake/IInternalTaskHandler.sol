@@ -149,6 +149,9 @@ interface IInternalTaskHandler {
     /// @notice Unix second at which an operator's last conviction ends; 0 if there is none, or it was released.
     function convictedUntil(address controller) external view returns (uint256);
 
+    /// @notice Unix second of an operator's last release or acquittal; 0 if there was none.
+    function releasedAt(address controller) external view returns (uint256);
+
     /// @notice The address that may propose a rescue: L1's governance as its bridge names it on this chain; zero: none.
     function rescuer() external view returns (address);
     function rescueDelay() external view returns (uint64);

@@ -46,6 +46,8 @@ contract InternalTaskHandler is IInternalTaskHandler, IStakeSource, ExecutorVerd
     uint64 private _from;
     /// @inheritdoc IInternalTaskHandler
     mapping(address controller => uint256) public convictedUntil;
+    /// @inheritdoc IInternalTaskHandler
+    mapping(address controller => uint256) public releasedAt;
 
     /// One storage slot.
     struct Blocks {
@@ -199,6 +201,7 @@ contract InternalTaskHandler is IInternalTaskHandler, IStakeSource, ExecutorVerd
 
     function _release(address controller) private {
         delete convictedUntil[controller];
+        releasedAt[controller] = block.timestamp;
         if (!_isListed(controller)) _obls.setJailed(controller, false);
     }
 

@@ -12,7 +12,7 @@ const FUNDED: &str = "0xf39fd6e51aad88f6f4ce6ab8827279cfffb92266";
 const DEPLOYMENT_PROXY: &str = "0x4e59b44847b379578588920ca78fbf26c0b4956c";
 /// Behaves as the deterministic deployment proxy: `CREATE2` with the calldata's first word as the salt and the rest as the
 /// code. It returns the address's 20 bytes, or reverts.
-const DEPLOYMENT_PROXY_CODE: &str = "0x602036038060205f375f35905f34f5806017575f5ffd5b5f526014600cf3";
+const DEPLOYMENT_PROXY_CODE: &str = "0x602036038060205f375f35905f34f5806016575f5ffd5b5f526014600cf3";
 
 pub fn genesis(timestamp: u64, fork: u64) -> serde_json::Result<Genesis> {
     let contracts = [

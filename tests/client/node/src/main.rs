@@ -1,7 +1,7 @@
 //! ethrex as a development node: one block in every second, and Glamsterdam at a chosen time.
 //!
 //! Usage: `ethrex-dev-node PORT SECONDS_UNTIL_THE_FORK`. Blocks, state, the pool and the RPC methods are ethrex's. This program
-//! stands in for the consensus client, and adds the state overrides that ethrex's `eth_call` lacks.
+//! stands in for the consensus client, and adds what ethrex's `eth_call` lacks.
 
 mod genesis;
 mod overrides;
@@ -20,7 +20,7 @@ use ethrex_common::types::ELASTICITY_MULTIPLIER;
 use ethrex_common::{Address, Bytes, H256, H512};
 use ethrex_p2p::types::{Node, NodeRecord};
 use ethrex_rpc::utils::RpcRequest;
-use ethrex_rpc::{ClientVersion, NodeData, RpcApiContext, RpcNamespace, RpcRequestWrapper};
+use ethrex_rpc::{ClientVersion, NodeData, RpcApiContext, RpcErr, RpcNamespace, RpcRequestWrapper};
 use ethrex_storage::{EngineType, Store};
 use serde_json::Value;
 
@@ -117,12 +117,18 @@ async fn serve(State(context): State<RpcApiContext>, Json(body): Json<RpcRequest
 }
 
 async fn answer(request: RpcRequest, context: &RpcApiContext) -> Value {
-    let result = match (request.method.as_str(), request.params.as_deref()) {
-        ("eth_call", Some([call, block, state])) => overrides::call(&context.storage, call, block, state).await,
-        _ => ethrex_rpc::map_http_requests(&request, context.clone()).await,
-    };
+    let result = result(&request, context).await;
     if let Err(error) = &result {
         eprintln!("{}: {error}", request.method);
     }
     ethrex_rpc::rpc_response(request.id, result).unwrap_or_default()
+}
+
+async fn result(request: &RpcRequest, context: &RpcApiContext) -> Result<Value, RpcErr> {
+    if let (method @ ("eth_call" | "eth_estimateGas"), Some(parameters)) = (request.method.as_str(), &request.params)
+        && let Some(call) = overrides::Call::parse(&context.storage, parameters).await?
+    {
+        return if method == "eth_call" { call.output() } else { call.estimate() };
+    }
+    ethrex_rpc::map_http_requests(request, context.clone()).await
 }

@@ -1,10 +1,10 @@
-//! `eth_call` with geth's third parameter, executed by ethrex's EVM.
+//! What geth's `eth_call` offers and ethrex's lacks: state overrides, and contracts as senders. ethrex's EVM executes the calls.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use ethrex_blockchain::vm::StoreVmDatabase;
-use ethrex_common::types::{AccountState, ChainConfig, Code, CodeMetadata};
+use ethrex_common::types::{AccountState, BlockHeader, ChainConfig, Code, CodeMetadata, GenericTransaction};
 use ethrex_common::{Address, H256, U256};
 use ethrex_crypto::NativeCrypto;
 use ethrex_rpc::RpcErr;
@@ -14,7 +14,14 @@ use ethrex_vm::{Evm, EvmError, ExecutionResult, VmDatabase};
 use serde::Deserialize;
 use serde_json::Value;
 
-#[derive(Clone, Deserialize)]
+/// EIP-7702's prefix of a delegation.
+const DELEGATION: [u8; 3] = [0xef, 0x01, 0x00];
+/// Holds the code of a contract that sends a call.
+const SENDER_CODE: Address = Address::repeat_byte(0xc0);
+/// EIP-7825.
+const TRANSACTION_GAS: u64 = 1 << 24;
+
+#[derive(Clone, Default, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Override {
     balance: Option<U256>,
@@ -80,16 +87,53 @@ impl VmDatabase for Overridden {
     }
 }
 
-pub async fn call(store: &Store, call: &Value, block: &Value, accounts: &Value) -> Result<Value, RpcErr> {
-    let block = BlockIdentifierOrHash::parse(block.clone(), 1)?;
-    // As ethrex answers for an unknown block.
-    let Some(header) = block.resolve_block_header(store).await? else { return Ok(Value::Null) };
-    let state = StoreVmDatabase::new(store.clone(), header.clone())?;
-    let state = Overridden { state, accounts: serde_json::from_value(accounts.clone())? };
-    let mut evm = Evm::new_for_l1(state, Arc::new(NativeCrypto));
-    match evm.simulate_tx_from_generic(&serde_json::from_value(call.clone())?, &header)? {
-        ExecutionResult::Revert { output, .. } => Err(RpcErr::Revert { data: format!("0x{output:#x}") }),
-        ExecutionResult::Halt { reason, gas_used } => Err(RpcErr::Halt { reason, gas_used }),
-        success => Ok(format!("0x{:#x}", success.output()).into()),
+/// A call, and the state on which it runs.
+pub struct Call {
+    transaction: GenericTransaction,
+    header: BlockHeader,
+    state: Overridden,
+}
+
+impl Call {
+    /// Returns `None` if ethrex can answer these parameters itself.
+    pub async fn parse(store: &Store, parameters: &[Value]) -> Result<Option<Self>, RpcErr> {
+        let parameter = |index: usize, default: Value| parameters.get(index).cloned().unwrap_or(default);
+        let block = BlockIdentifierOrHash::parse(parameter(1, "latest".into()), 1)?;
+        let Some(header) = block.resolve_block_header(store).await? else { return Ok(None) };
+        let transaction: GenericTransaction = serde_json::from_value(parameter(0, Value::Null))?;
+        let accounts = serde_json::from_value(parameter(2, serde_json::json!({})))?;
+        let mut state = Overridden { state: StoreVmDatabase::new(store.clone(), header.clone())?, accounts };
+
+        // ethrex refuses a sender with code (EIP-3607), unless that code is a delegation.
+        let sender = state.get_account_state(transaction.from)?.unwrap_or_default();
+        let code = state.get_account_code(sender.code_hash)?.code().to_vec();
+        if !code.is_empty() && !code.starts_with(&DELEGATION) {
+            state.accounts.entry(SENDER_CODE).or_default().code = Some(code.into());
+            let delegation = [&DELEGATION, SENDER_CODE.as_bytes()].concat();
+            state.accounts.entry(transaction.from).or_default().code = Some(delegation.into());
+        }
+        Ok((parameters.len() > 2 || !state.accounts.is_empty()).then_some(Self { transaction, header, state }))
+    }
+
+    pub fn output(&self) -> Result<Value, RpcErr> {
+        let mut evm = Evm::new_for_l1(self.state.clone(), Arc::new(NativeCrypto));
+        match evm.simulate_tx_from_generic(&self.transaction, &self.header)? {
+            ExecutionResult::Revert { output, .. } => Err(RpcErr::Revert { data: format!("0x{output:#x}") }),
+            ExecutionResult::Halt { reason, gas_used } => Err(RpcErr::Halt { reason, gas_used }),
+            success => Ok(format!("0x{:#x}", success.output()).into()),
+        }
+    }
+
+    /// The least gas with which it succeeds.
+    pub fn estimate(mut self) -> Result<Value, RpcErr> {
+        let (mut fails, mut succeeds) = (0, self.transaction.gas.unwrap_or(TRANSACTION_GAS));
+        self.transaction.gas = Some(succeeds);
+        self.output()?;
+        while fails + 1 < succeeds {
+            let middle = fails.midpoint(succeeds);
+            self.transaction.gas = Some(middle);
+            *if self.output().is_ok() { &mut succeeds } else { &mut fails } = middle;
+        }
+        Ok(format!("{succeeds:#x}").into())
     }
 }
