@@ -15,6 +15,7 @@ mod endpoints;
 mod error;
 mod expiry;
 mod fork;
+mod founding;
 pub mod govern;
 mod layout;
 mod logs;
@@ -36,6 +37,7 @@ pub mod units;
 /// For this crate's binary. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::founding::FirstNodes;
     pub use crate::successor::{init_successor, preset_of};
 }
 

@@ -75,6 +75,10 @@ impl Planner {
         self.has_code(contract.chain, contract.address)
     }
 
+    pub(crate) fn drop_note(&mut self, note: &str) {
+        self.plan.notes.retain(|other| other != note);
+    }
+
     pub(crate) fn note(&mut self, note: impl Into<String>) {
         let note = note.into();
         if !self.plan.notes.contains(&note) {

@@ -4,7 +4,7 @@
 //! Operators interpret those executions by slot. So both networks need the same slots, and the same rules for past slots.
 
 use alloy::primitives::Address;
-use ditto_core::config::presets::{PRESETS, Preset};
+use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::Announced;
 use ditto_protocol::network::{Change, Changes, NetworkConfig};
 use serde_json::json;
@@ -22,8 +22,8 @@ const KEY: &str = "predecessor";
 /// The source of the values that a successor does not inherit, such as the vaults' terms. Ethereum's serve for a chain
 /// without a preset.
 #[must_use]
-pub fn preset_of(planner: &Planner) -> Preset {
-    Preset::of(planner.target_chain()).unwrap_or(PRESETS[0])
+pub fn preset_of(planner: &Planner) -> Option<Preset> {
+    Preset::of(planner.target_chain())
 }
 
 /// The text of a new file that continues the network with this AttestationCenter.

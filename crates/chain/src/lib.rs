@@ -34,6 +34,7 @@ mod mock_transport;
 mod outcomes;
 mod priority_queues;
 mod refused;
+mod registration;
 mod released_code;
 mod request;
 mod rpc;
@@ -70,6 +71,7 @@ pub use url::{RpcUrl, list as urls};
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::registration::registration;
     pub use crate::released_code::released;
 }
 

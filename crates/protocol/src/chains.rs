@@ -3,6 +3,8 @@
 //! When a chain changes its block time, values counted in blocks change their meaning; `doctor` checks for that. The
 //! depths of reorganisations are observed ones; they only decide when an outcome counts as final, and delay no execution.
 
+use alloy_core::primitives::{Address, address};
+
 use crate::edition::Edition;
 
 /// One chain. `Preset` in `ditto-core` describes the fields that it shares.
@@ -31,6 +33,8 @@ pub struct Chain {
     pub has_full_blooms: bool,
     /// The first second of Osaka's rules, if calls can run in the operator's process.
     pub osaka_from: Option<u64>,
+    /// Pyth's Core contract, whose verifier lists the current signers.
+    pub pyth: Option<Address>,
     /// Why the contracts do not work there.
     pub obstacle: Option<&'static str>,
 }
@@ -67,6 +71,7 @@ const ANVIL: Chain = Chain {
     terms_from: Edition::Two,
     has_full_blooms: true,
     osaka_from: None,
+    pyth: None,
     obstacle: None,
 };
 
@@ -88,6 +93,7 @@ const ETHEREUM: Chain = Chain {
     priority_fee_wei: 10_000_000,
     // EIP-7607.
     osaka_from: Some(1_764_798_551),
+    pyth: Some(address!("4305FB66699C3B2702D4d05CF36551390A4c69C6")),
     ..ANVIL
 };
 
@@ -104,6 +110,7 @@ const BASE: Chain = Chain {
     data_price: Some(DataPrice::OpStack),
     // Azul. Beryl, Cobalt and Denim changed contracts and precompiles of the chain, no rules.
     osaka_from: Some(1_779_991_200),
+    pyth: Some(address!("8250f4aF4B972684F7b336503E2D6dFeDeB1487a")),
     ..ANVIL
 };
 
@@ -139,6 +146,7 @@ const POLYGON: Chain = Chain {
     priority_fee_wei: 30_000_000_000,
     // A pairing costs nearly three times as much (PIP-88).
     pre_verification_gas: 140_000,
+    pyth: Some(address!("ff1a0f4744e8582DF1aE09D5611b887B6a12925C")),
     // They omit system logs.
     has_full_blooms: false,
     ..ANVIL
@@ -151,9 +159,9 @@ pub const CHAINS: [Chain; 10] = [
     ARBITRUM,
     POLYGON,
     // Ethereum's developers abandoned it in September 2025, so it lacks later forks.
-    Chain { name: "holesky", id: 17_000, submission: &[], osaka_from: None, ..ETHEREUM },
-    ETHEREUM.like("sepolia", 11_155_111),
-    BASE.like("base-sepolia", 84_532),
+    Chain { name: "holesky", id: 17_000, submission: &[], osaka_from: None, pyth: None, ..ETHEREUM },
+    Chain { pyth: Some(address!("Dd24F84d36BF92C65F92307595335bdFab5Bbd21")), ..ETHEREUM.like("sepolia", 11_155_111) },
+    Chain { pyth: Some(address!("A2aa501b19aff244D90cc15a4Cf739D2725B5729")), ..BASE.like("base-sepolia", 84_532) },
     ARBITRUM.like("arbitrum-sepolia", 421_614),
     ARBITRUM.like("arbitrum-nova", 42_170),
     ANVIL,

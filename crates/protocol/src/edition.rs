@@ -67,6 +67,8 @@ pub struct Rules {
     pub checked_pins: bool,
     /// A workflow's triggers can wait for finality.
     pub finality: bool,
+    /// A schedule can declare its time zone's rules.
+    pub zone_rules: bool,
 }
 
 impl Edition {
@@ -103,6 +105,7 @@ impl Edition {
             cursors: fourth,
             checked_pins: fourth,
             finality: fourth,
+            zone_rules: fourth,
         }
     }
 }

@@ -29,4 +29,5 @@ pub mod watching;
 pub mod internal {
     pub use crate::registry::published::finality;
     pub use crate::registry::takeover::{events_start, takeover_of_events};
+    pub use crate::registry::triggers::calendar::{declared_rules, zone_correction};
 }

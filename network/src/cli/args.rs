@@ -40,6 +40,8 @@ pub struct Common {
 
 #[derive(Subcommand)]
 pub enum Command {
+    /// Deploy a network with one operator, and write the keys and configuration of its nodes. It is safe to repeat this
+    Found(Found),
     /// Write a new network's file, with values that fit the chain
     Init(Init),
     /// Show the transactions that would make the chain match the file
@@ -126,6 +128,34 @@ pub struct Delivery {
     /// Only show the transactions
     #[arg(long)]
     pub dry_run: bool,
+}
+
+#[derive(Args)]
+pub struct Found {
+    /// The founder's keystore, or file with a private key. It pays, owns the network and controls the operator
+    #[arg(long, value_name = "FILE")]
+    pub key: PathBuf,
+    /// The keystore's password. Default: ask
+    #[arg(long, value_name = "FILE")]
+    pub password_file: Option<PathBuf>,
+    /// The network's name, for a new file. Default: ditto
+    #[arg(long)]
+    pub name: Option<String>,
+    /// The aggregator's public address, for a new file: such as /dns4/aggregator.example/tcp/9100. Default: none, and the
+    /// nodes listen on loopback
+    #[arg(long, value_name = "MULTIADDR")]
+    pub bootstrap: Option<String>,
+    /// The directory for the nodes' keys, configuration and state
+    #[arg(long, value_name = "DIR", default_value = "nodes")]
+    pub nodes: PathBuf,
+    /// The ether that the aggregator and the operator's signer each get for gas
+    #[arg(long, value_name = "ETHER", default_value = "0.05", value_parser = parse_amount)]
+    pub gas_money: U256,
+    #[command(flatten)]
+    pub prerequisites: Prerequisites,
+    /// Send without asking
+    #[arg(long)]
+    pub yes: bool,
 }
 
 #[derive(Args)]

@@ -5,9 +5,12 @@ mod session;
 
 use std::io::Write;
 use std::process::ExitCode;
+use std::sync::Arc;
 
 use anyhow::{Context, anyhow, ensure};
 use clap::CommandFactory;
+use ditto_core::config::presets::PRESETS;
+use ditto_network::internal::{FirstNodes, preset_of};
 use ditto_network::spec_file::{self, Founding};
 use ditto_network::units::{date, parse_address};
 use ditto_network::{Error, Kind, check, govern, operators, pending, setup, sources};
@@ -26,7 +29,11 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
         common.contract_addr = Some(parse_address(&text).map_err(|problem| anyhow!("DITTO_CONTRACT_ADDR: {problem}"))?);
     }
     match command {
-        Command::Init(arguments) => init(&common, arguments).await?,
+        Command::Found(arguments) => found(&common, arguments).await?,
+        Command::Init(arguments) => {
+            let path = init(&common, arguments).await?;
+            common.print(&json!({ "file": path }), &format!("Wrote {path}. Review it, then run `ditto-network plan`."));
+        }
         Command::Plan(arguments) => {
             apply(&common, arguments, &Delivery { dry_run: true, ..Delivery::default() }).await?
         }
@@ -111,12 +118,51 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<()> {
+async fn found(common: &Common, arguments: args::Found) -> anyhow::Result<()> {
+    let args::Found { key, password_file, name, bootstrap, nodes: directory, gas_money, prerequisites, yes } =
+        arguments;
+    let delivery = Delivery { key: Some(key), password_file, yes, ..Delivery::default() };
+    let key = session::load_key(&delivery)?;
+    let (founder, url) = (key.as_ref().map(|key| key.address()).unwrap_or_default(), common.node_url()?);
+    let nodes = Arc::new(FirstNodes::open(&directory)?);
+    if !common.file().exists() {
+        let preset = common.read(|planner| Ok(preset_of(planner))).await?;
+        ensure!(preset.is_some(), "there is no preset for the node's chain; write the file first, and repeat this");
+        let (name, bootstrap) = (name.clone().unwrap_or("ditto".into()), bootstrap.iter().cloned().collect());
+        let new = args::Init { preset, name, founder, aggregator: nodes.submitter, bootstrap, succeeds: None };
+        eprintln!(
+            "Wrote {}. To change it before anything is sent, answer no and repeat this.",
+            init(common, new).await?
+        );
+    }
+    let (spec, file) = (common.spec()?, common.file().display());
+    ensure!(spec.founder == founder, "{file} has the founder {}; give its `--key`, or another `--file`", spec.founder);
+    let is_announced = |address| spec.p2p.bootstrap.iter().flatten().any(|known| *known == address);
+    ensure!(
+        name.is_none_or(|name| name == spec.network.name) && bootstrap.is_none_or(is_announced),
+        "{file} has another `--name` or `--bootstrap`; edit it, or name another `--file`"
+    );
+    let (planned, wanted, artifact) = (nodes.clone(), spec.clone(), prerequisites.entry_point_artifact);
+    common.deliver_with(key, &delivery, move |planner, _| planned.plan(planner, &wanted, &artifact, gas_money)).await?;
+    nodes.configure(&spec, url)?;
+    let directory = directory.display();
+    eprintln!(
+        "The network's address, for `--contract-addr`: {}\nBack up the unencrypted keys in {directory}. Next, run:\n  \
+         ditto-aggregator run --config {directory}/aggregator.toml\n  \
+         ditto-operator run --config {directory}/operator.toml --new-journal",
+        spec.layout().address(Kind::Center)
+    );
+    Ok(())
+}
+
+/// Writes a new file, and returns its path.
+async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<String> {
     let args::Init { preset, name, founder, aggregator, bootstrap, succeeds } = arguments;
     let path = common.file().display();
     ensure!(!common.file().exists(), "{path} exists already; name another `--file`");
     let text = common.read(move |planner| {
-        let preset = preset.unwrap_or_else(|| ditto_network::internal::preset_of(planner));
+        // A successor takes its timing from its predecessor, so any preset will do.
+        let preset = preset.or_else(|| preset_of(planner)).unwrap_or(PRESETS[0]);
         let founding = Founding { preset, name, founder, aggregator, bootstrap };
         match succeeds {
             Some(center) => ditto_network::internal::init_successor(planner, &founding, center),
@@ -126,11 +172,7 @@ async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<()> {
     let text = text.await?;
     let written = std::fs::File::create_new(common.file()).and_then(|mut file| file.write_all(text.as_bytes()));
     written.map_err(|error| anyhow!("cannot write {path}: {error}"))?;
-    common.print(
-        &json!({ "file": path.to_string() }),
-        &format!("Wrote {path}. Review it, then run `ditto-network plan`."),
-    );
-    Ok(())
+    Ok(path.to_string())
 }
 
 async fn apply(common: &Common, arguments: args::Prerequisites, delivery: &Delivery) -> anyhow::Result<()> {

@@ -18,10 +18,12 @@ impl Common {
         self.file.as_deref().unwrap_or("network.toml".as_ref())
     }
 
+    pub fn node_url(&self) -> anyhow::Result<&str> {
+        self.node_url.as_deref().context("name a node of the target chain with `--node-url` or DITTO_NODE_URL")
+    }
+
     async fn connect(&self) -> anyhow::Result<Endpoints> {
-        let url =
-            self.node_url.clone().context("name a node of the target chain with `--node-url` or DITTO_NODE_URL")?;
-        Ok(Endpoints::connect(&url.into(), self.l1_url.clone().map(RpcUrl::from).as_ref()).await?)
+        Ok(Endpoints::connect(&self.node_url()?.into(), self.l1_url.clone().map(RpcUrl::from).as_ref()).await?)
     }
 
     pub fn spec(&self) -> anyhow::Result<Spec> {
@@ -100,8 +102,19 @@ impl Common {
         delivery: &Delivery,
         build: impl FnOnce(&mut Planner, Option<Address>) -> Result<()> + Send + 'static,
     ) -> anyhow::Result<()> {
+        self.node_url()?;
+        self.deliver_with(load_key(delivery)?, delivery, build).await
+    }
+
+    /// As [`Self::deliver`], with the key already loaded.
+    pub async fn deliver_with(
+        &self,
+        key: Option<PrivateKeySigner>,
+        delivery: &Delivery,
+        build: impl FnOnce(&mut Planner, Option<Address>) -> Result<()> + Send + 'static,
+    ) -> anyhow::Result<()> {
         let endpoints = self.connect().await?;
-        let wallet = match load_key(delivery)? {
+        let wallet = match key {
             Some(key) => Some(Wallet::open(&endpoints, key).await?),
             None => None,
         };
@@ -152,7 +165,7 @@ impl Common {
     }
 }
 
-fn load_key(delivery: &Delivery) -> anyhow::Result<Option<PrivateKeySigner>> {
+pub fn load_key(delivery: &Delivery) -> anyhow::Result<Option<PrivateKeySigner>> {
     let Some(file) = &delivery.key else { return Ok(None) };
     let source = SecretSource { password_file: delivery.password_file.clone(), ..SecretSource::file(file) };
     let secret = source.load_key("--key", KeyKind::Ecdsa).map_err(|error| {

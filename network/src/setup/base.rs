@@ -12,6 +12,9 @@ use crate::pending::LAPSE;
 use crate::spec::TaskDefinition;
 use crate::units::date;
 
+pub const NO_OPERATORS: &str = "there is no operator set yet; once operators have registered, run `ditto-network power`, \
+                                which also sets `sets.settle_seconds`";
+
 pub fn plan(setup: &mut Setup) -> Result<()> {
     let (spec, at) = (setup.spec, setup.layout.contracts());
     for kind in [Kind::Deployer, Kind::AccountFactory, Kind::Curators] {
@@ -64,7 +67,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
 pub fn settling(setup: &mut Setup) -> Result<()> {
     let (planner, obls) = (&mut *setup.planner, setup.layout.contract(Kind::Obls));
     if planner.read(obls, OBLS::currentSetIdCall {})? == 0 {
-        planner.note("there is no operator set yet; once operators have registered, run `ditto-network power`, which also sets `sets.settle_seconds`");
+        planner.note(NO_OPERATORS);
         return Ok(());
     }
     let (owner, seconds) = (planner.owner(obls)?, u64::from(setup.spec.sets.settle_seconds));

@@ -22,6 +22,7 @@ use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::units::DAY;
 use crate::{announcement, govern, quorum, spec_file};
+pub(crate) use base::NO_OPERATORS;
 use deploy::Setup;
 
 /// Plans everything that is missing. `entry_point` is the EntryPoint's artifact, read only if the chain lacks it.

@@ -468,6 +468,12 @@ mod tests {
                 "time zones",
                 publishes(|spec| matches!(spec.version.schedule, Some(Schedule::Daily { offset: 1.., .. }))),
             ),
+            (
+                "declared zone rules",
+                publishes(
+                    |spec| matches!(spec.version.schedule, Some(Schedule::Daily { offset, .. }) if offset == crate::workflows::DECLARED_ZONE.1),
+                ),
+            ),
             ("late logs", logs(|logs| logs.late > 0)),
             ("pruned logs", logs(|logs| logs.pruned > 0)),
             ("committees", some(|setting| setting.seats > 0)),

@@ -7,7 +7,7 @@ use ditto_model::{Condition, Filter, Schedule, Version};
 use crate::chain::{FINALITY, SELECTIVE, SOURCE, SPONSORS, TARGET};
 use crate::os::BEGINNING;
 use crate::random::Random;
-use crate::workflows::{LEAST, Script, Spec, ZONES};
+use crate::workflows::{DECLARED_ZONE, LEAST, Script, Spec, ZONES};
 
 /// The first name of a story's workflows. Lower ones belong to the steady workflows.
 pub const FIRST_NAME: u64 = 10_000;
@@ -231,6 +231,8 @@ impl Teller<'_> {
     fn schedule(&mut self) -> Schedule {
         if self.random.happens(250) {
             let (_, offset) = self.random.pick(&ZONES);
+            let declares = offset == ZONES[2].1 && self.stage.has_cursors && self.stage.begins < 0;
+            let offset = if declares { DECLARED_ZONE.1 } else { offset };
             return Schedule::Daily { minute: (BEGINNING / 60 + offset) % 1_440, offset };
         }
         let slots = self.random.pick(&[1, 2, 3, 7, 12]);

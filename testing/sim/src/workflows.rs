@@ -32,6 +32,8 @@ const SELECTOR: [u8; 4] = [1, 2, 3, 4];
 pub const LEAST: u64 = 2;
 /// Time zones without seasonal changes, with their minutes ahead of UTC.
 pub const ZONES: [(&str, u64); 3] = [("UTC", 0), ("Asia/Kolkata", 330), ("Asia/Kathmandu", 345)];
+/// The same for a zone whose rules the author declares.
+pub const DECLARED_ZONE: (&str, u64) = ("Asia/Kathmandu=NPT-6:15", 375);
 
 /// The triggers of some of a network's steady workflows, besides intervals. No author touches these workflows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -146,7 +148,11 @@ impl Spec {
         match version.schedule {
             Some(Schedule::Every { slots, phase }) => triggers.push((KIND_INTERVAL, (slots, phase).abi_encode())),
             Some(Schedule::Daily { minute, offset }) => {
-                let (zone, _) = ZONES.iter().find(|(_, of)| *of == offset).ok_or("no zone has this offset")?;
+                let (zone, _) = ZONES
+                    .iter()
+                    .chain([&DECLARED_ZONE])
+                    .find(|(_, of)| *of == offset)
+                    .ok_or("no zone has this offset")?;
                 triggers.push((KIND_CRON, format!("{} {} * * *@{zone}", minute % 60, minute / 60).into_bytes()));
             }
             None => {}

@@ -11,7 +11,7 @@ const DAYS: usize = 2;
 
 /// A schedule in UTC without `L` keeps the form that all editions read. An error has the key and the problem.
 pub(super) fn trigger(schedule: &str, zone: Option<&str>) -> Result<PublishedTrigger, (&'static str, String)> {
-    let zone = zone.map_or(Ok(UTC), find_zone).map_err(|problem| ("time_zone", problem))?;
+    let zone = published_zone(zone.unwrap_or(UTC)).map_err(|problem| ("time_zone", problem))?;
     let fields: Vec<&str> = schedule.split_whitespace().collect();
     if schedule.contains("TZ=") || schedule.trim().rfind('@').is_some_and(|at| at > 0) {
         return Err(("cron", "write the zone on a line of its own, such as `time_zone = \"Europe/Berlin\"`".into()));
@@ -30,6 +30,13 @@ pub(super) fn trigger(schedule: &str, zone: Option<&str>) -> Result<PublishedTri
     Trigger::parse(KIND_CRON, &data)
         .map_err(|error| ("cron", document::schedule_mistake(schedule).unwrap_or_else(|| error.to_string())))?;
     Ok(PublishedTrigger { kind: KIND_CRON, data })
+}
+
+/// The zone's name, and the rules that are declared after `=`.
+fn published_zone(written: &str) -> Result<String, String> {
+    let Some((name, rules)) = written.split_once('=') else { return find_zone(written).map(str::to_owned) };
+    let zone = format!("{}={}", find_zone(name)?, rules.trim());
+    Trigger::parse(KIND_CRON, format!("0 0 * * *@{zone}").as_bytes()).map(|_| zone).map_err(|error| error.to_string())
 }
 
 /// The zone's name in the database's spelling. Abbreviations are refused: `EST` would have no summer time.
@@ -52,6 +59,7 @@ mod tests {
     fn schedules_are_published_in_one_spelling() {
         for (schedule, zone, expected) in [
             ("0 9 * * *", Some("utc"), "0 9 * * *"),
+            ("0 9 * * *", Some("america/havana = CDT4"), "0 9 * * *@America/Havana=CDT4"),
             (" 0  9 15,L * *\n", None, "0 9 15,L * *@UTC"),
             ("@daily", Some(" america/new york"), "0 0 * * *@America/New_York"),
         ] {
@@ -63,6 +71,7 @@ mod tests {
     fn mistakes_name_the_key_and_the_fix() {
         for (schedule, zone, key, fix) in [
             ("0 9 * * *", "Berlin", "time_zone", "Europe/Berlin"),
+            ("0 9 * * *", "America/Havana=-4", "time_zone", "POSIX TZ string"),
             ("0 9 * * *", "EST", "time_zone", "America/New_York"),
             ("0 9 * * *", "UTC+2", "time_zone", "region and city"),
             ("CRON_TZ=Asia/Tokyo 0 9 * * *", "UTC", "cron", "time_zone ="),

@@ -107,7 +107,10 @@ pub(crate) fn all_published(workflow: &WorkflowRegistry::Workflow, known: &Decod
 pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
     match Trigger::parse(kind, data) {
         Ok(Trigger::Cron(_)) => format!("by the clock: {} (UTC)", String::from_utf8_lossy(data)),
-        Ok(Trigger::Calendar(calendar)) => format!("by the clock: {} ({})", calendar.fields(), calendar.zone()),
+        Ok(Trigger::Calendar(calendar)) => {
+            let rules = ditto_workflow::internal::declared_rules(&calendar).map(|rules| format!("={rules}"));
+            format!("by the clock: {} ({}{})", calendar.fields(), calendar.zone(), rules.unwrap_or_default())
+        }
         Ok(Trigger::Interval { every: 1, .. }) => EVERY_SLOT.to_owned(),
         Ok(Trigger::Interval { every, phase: 0 }) => format!("every {every} slots"),
         Ok(Trigger::Interval { every, phase }) => format!("every {every} slots, phase {phase}"),

@@ -35,6 +35,7 @@ pub mod manifest;
 mod no_address;
 pub mod nodes;
 mod notes;
+mod outdated;
 pub(crate) mod owners;
 pub mod project;
 pub mod publication;

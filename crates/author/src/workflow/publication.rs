@@ -309,11 +309,16 @@ pub(super) fn crossing_option(manifest: &Manifest) -> Result<Option<CrossingOpti
 /// Refuses state, crossings and calendars on a network whose operators would never run them.
 pub(super) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(), ManifestError> {
     let rules = edition.rules();
-    if manifest.finality_seconds.is_some() && !rules.finality {
-        return Err(ManifestError::new(
-            "finality_seconds",
-            "it needs the fourth edition, which this network does not follow yet",
-        ));
+    let declares_zone =
+        manifest.triggers.iter().any(|table| table.time_zone.as_ref().is_some_and(|zone| zone.contains('=')));
+    for (key, what, is_refused) in [
+        ("finality_seconds", "it", manifest.finality_seconds.is_some() && !rules.finality),
+        ("triggers", "a `time_zone` with rules", declares_zone && !rules.zone_rules),
+    ] {
+        if is_refused {
+            let problem = format!("{what} needs the fourth edition, which this network does not follow yet");
+            return Err(ManifestError::new(key, problem));
+        }
     }
     let is_calendar = |one: &PublishedTrigger| matches!(Trigger::parse(one.kind, &one.data), Ok(Trigger::Calendar(_)));
     let (key, what, instead) = if manifest.state && !rules.third_sdk {

@@ -8,6 +8,8 @@ use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
 
+use super::hazards::written::STAND_IN;
+
 use super::project::MANIFEST;
 use ditto_core::terminal::{BOLD, GOOD};
 
@@ -28,6 +30,8 @@ const LOCAL: &str = "[chains.31337]\nrpc = [\"http://127.0.0.1:8545\"]\n\n\
                      # or from the `network.toml` whose path `ditto-devnet --keep` prints.\n\
                      # [chains.31337.contracts]\n# [network]\n";
 
+const STAND_IN_NOTE: &str = "   # put your own address here: nobody has the key of this one";
+
 #[derive(Args)]
 pub struct NewOptions {
     /// Directory to create; its last part becomes the workflow's name
@@ -39,6 +43,9 @@ pub struct NewOptions {
     /// Smart account that the workflow acts for
     #[arg(long)]
     pub account: Option<Address>,
+    /// The address that the example tops up
+    #[arg(long, value_name = "ADDRESS")]
+    pub recipient: Option<Address>,
 }
 
 /// Creates the directory.
@@ -48,7 +55,10 @@ pub struct NewOptions {
 pub fn new(options: &NewOptions) -> anyhow::Result<()> {
     let path = &options.path;
     let network = options.network.as_deref().map(network).transpose()?.unwrap_or_else(Network::local);
-    make(path, &network, options.account, WORKFLOW, TABLE)?;
+    let table = options.recipient.map_or(TABLE.into(), |recipient| {
+        TABLE.replace(STAND_IN_NOTE, "").replace(&STAND_IN.to_string(), &recipient.to_string())
+    });
+    make(path, &network, options.account, WORKFLOW, &table)?;
     write(&path.join("workflow.test.ts"), TEST)?;
     println!("{GOOD}made{GOOD:#} {}", path.display());
     println!("  workflow.ts       what it does: the template keeps an account's balance above a floor");

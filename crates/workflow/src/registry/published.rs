@@ -18,6 +18,7 @@ use ditto_protocol::paymaster::{Payer, Paymaster};
 use ditto_protocol::task::{Occurrence, WorkflowId};
 
 use super::options::{Options, OptionsError, for_script};
+use super::triggers::calendar::declared_rules;
 use super::triggers::{Calendar, Condition, EventFilter, Limit, Span, Trigger, TriggerError};
 
 /// Depth of a reorganisation that needs no complete reread.
@@ -136,7 +137,10 @@ impl Workflow {
         let knows_options = (rules.third_sdk || !self.keeps_state())
             && (rules.crossings || !self.has_crossing())
             && (rules.feeds || !self.uses_feeds());
-        if !rules.finality && finality(self) != 0 {
+        let declares_zone =
+            |trigger: &Trigger| matches!(trigger, Trigger::Calendar(of) if declared_rules(of).is_some());
+        if (!rules.finality && finality(self) != 0) || (!rules.zone_rules && self.triggers().iter().any(declares_zone))
+        {
             return false;
         }
         // The first edition ignores all options.

@@ -40,6 +40,9 @@ pub struct NewOptions {
     /// Deposit this much at the EntryPoint for the account's gas, such as "0.05 ether"
     #[arg(long, value_name = "AMOUNT", value_parser = with_unit)]
     pub deposit: Option<Amount>,
+    /// Send the account ether for its workflows, until it has this much
+    #[arg(long, value_name = "AMOUNT", value_parser = with_unit)]
+    pub balance: Option<Amount>,
     /// Deposit although this command deposited the same amount in the last 20 hours
     #[arg(long, requires = "deposit")]
     pub again: bool,
@@ -177,6 +180,16 @@ async fn plan(
             None => steps.push(deposit),
         }
     }
+    if let Some(wanted) = options.balance {
+        let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block.hash)]))).await?;
+        match wanted.0.saturating_sub(balance) {
+            U256::ZERO => already.push(format!("a balance of {}", Amount(balance))),
+            value => {
+                let what = format!("send {} to the account", Amount(value));
+                steps.push(Intent { what, to: account, value, data: Bytes::new() });
+            }
+        }
+    }
     Ok((account, steps, already))
 }
 
@@ -222,6 +235,8 @@ async fn send(sender: &Sender, steps: &[Intent], flags: &OwnerFlags) -> anyhow::
     }
     ensure!(flags.yes || flags.json || confirmed()?, "nothing was sent");
     for (step, gas) in steps.iter().zip(limits) {
+        // A transfer costs more once the account has code.
+        let gas = sender.estimate(step).await.map_or(gas, |now| now.max(gas));
         let hash = sender.send(step, gas).await?.transaction_hash;
         if !flags.json {
             println!("  {GOOD}done{GOOD:#}  {}  {hash}", step.what);

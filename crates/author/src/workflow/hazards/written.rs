@@ -13,7 +13,7 @@ use crate::workflow::nodes::DEVNET;
 use crate::workflow::units::date;
 
 /// The recipient in the template.
-const STAND_IN: Address = address!("000000000000000000000000000000000000dEaD");
+pub(crate) const STAND_IN: Address = address!("000000000000000000000000000000000000dEaD");
 /// From this number on, JavaScript cannot represent every whole number.
 const EXACT: u64 = 1 << 53;
 /// A thousandth of a gwei: the tip alone that operations pay by default, on the cheapest chains.

@@ -61,6 +61,7 @@ use super::watch::state::State;
 use super::{cost, describe, due, limits, publication, rehearsal, schedule, sdk};
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
 use ditto_tx::sender::{Payer, Sender};
+use ditto_workflow::registry::options::Options;
 use onchain::OnChain;
 use permits::Permits;
 use plan::{Inputs, Plan, Step};
@@ -231,7 +232,11 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let twins = twins::warnings(&network, &plan.wanted, &found.others, &nearby).await;
     let (alike, twins): (Vec<u64>, Vec<String>) = twins.into_iter().unzip();
     warnings.extend(twins.iter().cloned());
-    if plan.publishes.is_some() {
+    if let Some(workflow) = &plan.publishes {
+        let declared = Options { feeds: project.manifest.feeds.clone(), ..Options::default() };
+        warnings.extend(
+            super::outdated::warnings(&rpc, (block.hash, block.timestamp), &workflow.triggers, &declared).await,
+        );
         warnings.extend(similar::warnings(&network, &plan.wanted, &found.others, &nearby, &alike).await);
         warnings.extend(replaced::warnings(&network, &plan, &known).await);
     }

@@ -29,6 +29,7 @@ use crate::workflow::describe;
 use crate::workflow::feeds::FeedStatus;
 use crate::workflow::nodes::{Block, RpcFlag};
 use crate::workflow::notes::Notes;
+use crate::workflow::outdated;
 use crate::workflow::sponsor::Sponsor;
 use crate::workflow::state;
 use crate::workflow::units::{date, digits, maybe_digits};
@@ -268,6 +269,11 @@ pub(crate) async fn inspect_with_names(
         false => FeedStatus::of(&status.found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await,
     };
     status.hindrances.extend(feeds.iter().filter_map(FeedStatus::problem));
+    let at = (network.block.hash, network.block.timestamp);
+    let warnings = match status.state.is_over() {
+        true => Vec::new(),
+        false => outdated::warnings(&network.rpc, at, &status.found.workflow.triggers, &status.found.options()).await,
+    };
     let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
     let congestion = space.ok().and_then(|space| space.congestion());
     let saved_state = saved.unwrap_or_default();
@@ -278,6 +284,7 @@ pub(crate) async fn inspect_with_names(
             follows,
             missed,
             congestion,
+            warnings,
             ..assemble(network, status, &known, nearby, attempt)
         },
         known,

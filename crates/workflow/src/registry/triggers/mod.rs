@@ -6,19 +6,21 @@
 //! limits how often the others may. Anybody may publish triggers, so parsing and checking one must have a bounded
 //! cost.
 
-mod calendar;
+pub(crate) mod calendar;
 mod condition;
 mod cron;
 mod event;
+mod zones;
 
 use alloy::sol_types::SolValue;
 use croner::Cron;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 
-pub use calendar::{Calendar, TIME_ZONE_DATA, time_zones};
+pub use calendar::Calendar;
 pub use condition::{Comparison, Condition, Reading};
 pub use event::EventFilter;
+pub use zones::{TIME_ZONE_DATA, time_zones};
 
 /// The registry's numbers of the trigger kinds.
 pub const KIND_INTERVAL: u8 = 0;

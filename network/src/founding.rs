@@ -1,0 +1,132 @@
+//! A new network with its first nodes: one aggregator, and one operator whose controller is the founder.
+
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+
+use alloy::primitives::aliases::U96;
+use alloy::primitives::{Address, B256, U256};
+use alloy::signers::local::PrivateKeySigner;
+use ditto_chain::internal::registration;
+use ditto_core::keystore::{self, KeyKind, SecretSource};
+use ditto_core::secret::Secret;
+use ditto_protocol::bls::SecretKey;
+use serde_json::{Value, json};
+
+use crate::bindings::OBLS;
+use crate::contracts::Kind;
+use crate::error::{Error, Result, require};
+use crate::fork::Message;
+use crate::planner::Planner;
+use crate::setup;
+use crate::spec::Spec;
+use crate::units::ether;
+
+/// Any number will do; a round one leaves room for smaller operators.
+const FIRST_POWER: u64 = 100;
+/// The nodes' default.
+const P2P_PORT: u16 = 9_100;
+const LOOPBACK: &str = "/ip4/127.0.0.1/tcp/";
+
+/// The keys of the first nodes, and the directory that holds them.
+pub struct FirstNodes {
+    directory: PathBuf,
+    pub submitter: Address,
+    signer: Address,
+    consensus: SecretKey,
+}
+
+impl FirstNodes {
+    /// Reads the keys in `directory`, and creates the missing ones.
+    pub fn open(directory: &Path) -> Result<Self> {
+        std::fs::DirBuilder::new().recursive(true).mode(0o700).create(directory).map_err(Error::file(directory))?;
+        let directory = directory.canonicalize().map_err(Error::file(directory))?;
+        let invalid = |name: &str| Error::invalid(directory.join(name).display().to_string(), "it is not a valid key");
+        let address = |name| {
+            let secret = B256::from(*key(&directory.join(name), KeyKind::Ecdsa)?.expose());
+            PrivateKeySigner::from_bytes(&secret).map(|key| key.address()).map_err(|_| invalid(name))
+        };
+        let consensus = key(&directory.join("consensus.key"), KeyKind::Bls)?;
+        let consensus = SecretKey::from_bytes(consensus.expose()).map_err(|_| invalid("consensus.key"))?;
+        Ok(Self { submitter: address("submitter.key")?, signer: address("signer.key")?, consensus, directory })
+    }
+
+    /// Plans the deployment, the operator's registration and power, and `gas_money` for each key that sends.
+    pub fn plan(&self, planner: &mut Planner, spec: &Spec, entry_point: &Path, gas_money: U256) -> Result<()> {
+        require!(
+            spec.network.aggregator == self.submitter,
+            "network.aggregator",
+            "write {}, the address of submitter.key in {}",
+            self.submitter,
+            self.directory.display()
+        );
+        setup::plan(planner, spec, entry_point)?;
+        let (founder, obls) = (spec.founder, spec.layout().contract(Kind::Obls));
+        // Afterwards, the operators and their funds are governance's business.
+        if planner.read(obls, OBLS::currentSetIdCall {})? != 0 {
+            return Ok(());
+        }
+        planner.drop_note(setup::NO_OPERATORS);
+        for (role, to) in [("the aggregator", self.submitter), ("the operator's signer", self.signer)] {
+            let balance = planner.fork(obls.chain)?.remote().account_field("eth_getBalance", to)?;
+            let value = gas_money.saturating_sub(balance);
+            if !value.is_zero() {
+                let message = Message { from: founder, to, value, ..Message::default() };
+                planner.transact(&format!("fund {role}"), obls.chain, format!("{} to {to}", ether(value)), message)?;
+            }
+        }
+        if planner.read(obls, OBLS::operatorOfCall { controller: founder })?.member.signer.is_zero() {
+            let call = registration(&self.consensus, self.signer, founder, obls.chain, obls.address);
+            planner.call_as(Some(founder), "register the first operator", obls, call)?;
+        }
+        setup::power(planner, spec, &[(founder, U96::from(FIRST_POWER))])
+    }
+
+    /// Writes `aggregator.toml` and `operator.toml`, unless they exist. They contain the URL, so only their owner can read them.
+    pub fn configure(&self, spec: &Spec, node_url: &str) -> Result<()> {
+        let public = spec.p2p.bootstrap.iter().flatten().next();
+        let port = public.and_then(|address| address.split_once("/tcp/")?.1.split('/').next()?.parse().ok());
+        let port = port.unwrap_or(P2P_PORT);
+        let is_local = public.is_none_or(|address| address.starts_with(LOOPBACK));
+        let listen = |port: u16| [format!("{}{port}", if is_local { LOOPBACK } else { "/ip4/0.0.0.0/tcp/" })];
+        let file = |name: &str| json!({ "file": self.directory.join(format!("{name}.key")).to_string_lossy() });
+        let aggregator = json!({
+            "keys": { "submitter": file("submitter") },
+            "p2p": { "listen": listen(port) },
+            "telemetry": { "listen": "127.0.0.1:9401" },
+        });
+        let operator = json!({
+            "keys": { "signer": file("signer"), "consensus": file("consensus") },
+            "p2p": { "listen": listen(if is_local { 0 } else { port.wrapping_add(1) }), "bootstrap": [format!("{LOOPBACK}{port}")] },
+        });
+        self.write("aggregator", aggregator, spec, node_url)?;
+        self.write("operator", operator, spec, node_url)
+    }
+
+    fn write(&self, name: &str, mut config: Value, spec: &Spec, node_url: &str) -> Result<()> {
+        let (path, chain) = (self.directory.join(format!("{name}.toml")), spec.network.target_chain.to_string());
+        if path.exists() {
+            return Ok(());
+        }
+        config["state_dir"] = json!(self.directory.join(name).to_string_lossy());
+        config["p2p"]["allow_loopback_colocation"] = json!(true);
+        config["network"] = json!(spec.network);
+        config["chains"] = json!(spec.chains);
+        config["chains"][&chain]["rpc"] = json!([node_url]);
+        config["chains"][&chain]["contracts"] = json!(spec.layout().contracts());
+        if name == "operator" {
+            config["registry_first_block"] = json!(spec.registry_first_block);
+        }
+        let text = toml::to_string(&config).map_err(|error| Error::invalid("network", error))?;
+        keystore::write_new(&path, text.as_bytes()).map_err(|error| Error::invalid("--nodes", error))
+    }
+}
+
+fn key(path: &Path, kind: KeyKind) -> Result<Secret> {
+    if path.exists() {
+        return SecretSource::file(path).load_key("--nodes", kind).map_err(|error| Error::invalid("key", error));
+    }
+    let secret = keystore::generate(kind).map_err(|error| Error::invalid("key", error))?;
+    let text = alloy::hex::encode(secret.expose());
+    keystore::write_new(path, text.as_bytes()).map_err(|error| Error::invalid("--nodes", error))?;
+    Ok(secret)
+}
