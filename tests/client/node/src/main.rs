@@ -1,10 +1,10 @@
 //! ethrex as a development node: one block in every second, and Glamsterdam at a chosen time.
 //!
 //! Usage: `ethrex-dev-node PORT SECONDS_UNTIL_THE_FORK`. Blocks, state, the pool and the RPC methods are ethrex's. This program
-//! stands in for the consensus client, and adds what ethrex's `eth_call` lacks.
+//! stands in for the consensus client, and replaces `eth_call` (`calls.rs`).
 
+mod calls;
 mod genesis;
-mod overrides;
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -126,7 +126,8 @@ async fn answer(request: RpcRequest, context: &RpcApiContext) -> Value {
 
 async fn result(request: &RpcRequest, context: &RpcApiContext) -> Result<Value, RpcErr> {
     if let (method @ ("eth_call" | "eth_estimateGas"), Some(parameters)) = (request.method.as_str(), &request.params)
-        && let Some(call) = overrides::Call::parse(&context.storage, parameters).await?
+        && let Some(call) = calls::Call::parse(&context.storage, parameters).await?
+        && (method == "eth_call" || call.is_from_contract())
     {
         return if method == "eth_call" { call.output() } else { call.estimate() };
     }

@@ -1,27 +1,27 @@
-//! What geth's `eth_call` offers and ethrex's lacks: state overrides, and contracts as senders. ethrex's EVM executes the calls.
+//! `eth_call` on the node's state, executed by a newer release of ethrex's EVM.
+//!
+//! The node's own method has no state overrides, refuses contracts as senders, and follows a draft of Glamsterdam.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use ethrex_blockchain::vm::StoreVmDatabase;
-use ethrex_common::types::{AccountState, BlockHeader, ChainConfig, Code, CodeMetadata, GenericTransaction};
 use ethrex_common::{Address, H256, U256};
-use ethrex_crypto::NativeCrypto;
 use ethrex_rpc::RpcErr;
 use ethrex_rpc::types::block_identifier::BlockIdentifierOrHash;
 use ethrex_storage::Store;
-use ethrex_vm::{Evm, EvmError, ExecutionResult, VmDatabase};
+use ethrex_vm::VmDatabase as _;
+use newer_common::types::{AccountState, BlockHeader, ChainConfig, Code, CodeMetadata, GenericTransaction};
+use newer_crypto::NativeCrypto;
+use newer_vm::backends::ExecutionGasCap;
+use newer_vm::{Evm, EvmError, ExecutionResult, VmDatabase};
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Value, from_value, json, to_value};
 
-/// EIP-7702's prefix of a delegation.
-const DELEGATION: [u8; 3] = [0xef, 0x01, 0x00];
-/// Holds the code of a contract that sends a call.
-const SENDER_CODE: Address = Address::repeat_byte(0xc0);
 /// EIP-7825.
 const TRANSACTION_GAS: u64 = 1 << 24;
 
-#[derive(Clone, Default, Deserialize)]
+#[derive(Clone, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Override {
     balance: Option<U256>,
@@ -37,21 +37,25 @@ impl Override {
 }
 
 #[derive(Clone)]
-struct Overridden {
-    state: StoreVmDatabase,
-    accounts: HashMap<Address, Override>,
+struct State {
+    stored: StoreVmDatabase,
+    overrides: HashMap<Address, Override>,
+    config: ChainConfig,
 }
 
-impl Overridden {
-    fn code(&self, hash: H256) -> Option<Code> {
-        self.accounts.values().filter_map(Override::code).find(|code| code.hash == hash)
-    }
+fn unreadable(error: ethrex_vm::EvmError) -> EvmError {
+    EvmError::DB(error.to_string())
 }
 
-impl VmDatabase for Overridden {
+impl VmDatabase for State {
     fn get_account_state(&self, address: Address) -> Result<Option<AccountState>, EvmError> {
-        let stored = self.state.get_account_state(address)?;
-        let Some(changes) = self.accounts.get(&address) else { return Ok(stored) };
+        let stored = self.stored.get_account_state(address).map_err(unreadable)?.map(|account| AccountState {
+            nonce: account.nonce,
+            balance: account.balance,
+            storage_root: account.storage_root,
+            code_hash: account.code_hash,
+        });
+        let Some(changes) = self.overrides.get(&address) else { return Ok(stored) };
         let mut account = stored.unwrap_or_default();
         account.balance = changes.balance.unwrap_or(account.balance);
         account.code_hash = changes.code().map_or(account.code_hash, |code| code.hash);
@@ -63,27 +67,30 @@ impl VmDatabase for Overridden {
     }
 
     fn get_storage_slot(&self, address: Address, key: H256) -> Result<Option<U256>, EvmError> {
-        match self.accounts.get(&address).and_then(|changes| changes.state_diff.get(&key)) {
+        match self.overrides.get(&address).and_then(|changes| changes.state_diff.get(&key)) {
             Some(value) => Ok(Some(U256::from_big_endian(value.as_bytes()))),
-            None => self.state.get_storage_slot(address, key),
+            None => self.stored.get_storage_slot(address, key).map_err(unreadable),
         }
     }
 
     fn get_account_code(&self, hash: H256) -> Result<Code, EvmError> {
-        self.code(hash).map_or_else(|| self.state.get_account_code(hash), Ok)
+        if let Some(code) = self.overrides.values().filter_map(Override::code).find(|code| code.hash == hash) {
+            return Ok(code);
+        }
+        let stored = self.stored.get_account_code(hash).map_err(unreadable)?;
+        Ok(Code::from_bytecode_unchecked(stored.code().to_vec().into(), hash))
     }
 
     fn get_code_metadata(&self, hash: H256) -> Result<CodeMetadata, EvmError> {
-        let metadata = self.code(hash).map(|code| CodeMetadata { length: code.len() as u64 });
-        metadata.map_or_else(|| self.state.get_code_metadata(hash), Ok)
+        Ok(CodeMetadata { length: self.get_account_code(hash)?.len() as u64 })
     }
 
     fn get_block_hash(&self, number: u64) -> Result<H256, EvmError> {
-        self.state.get_block_hash(number)
+        self.stored.get_block_hash(number).map_err(unreadable)
     }
 
     fn get_chain_config(&self) -> Result<ChainConfig, EvmError> {
-        self.state.get_chain_config()
+        Ok(self.config)
     }
 }
 
@@ -91,33 +98,37 @@ impl VmDatabase for Overridden {
 pub struct Call {
     transaction: GenericTransaction,
     header: BlockHeader,
-    state: Overridden,
+    state: State,
 }
 
 impl Call {
-    /// Returns `None` if ethrex can answer these parameters itself.
+    /// Returns `None` for an unknown block.
     pub async fn parse(store: &Store, parameters: &[Value]) -> Result<Option<Self>, RpcErr> {
         let parameter = |index: usize, default: Value| parameters.get(index).cloned().unwrap_or(default);
-        let block = BlockIdentifierOrHash::parse(parameter(1, "latest".into()), 1)?;
+        let block = BlockIdentifierOrHash::parse(parameter(1, json!("latest")), 1)?;
         let Some(header) = block.resolve_block_header(store).await? else { return Ok(None) };
-        let transaction: GenericTransaction = serde_json::from_value(parameter(0, Value::Null))?;
-        let accounts = serde_json::from_value(parameter(2, serde_json::json!({})))?;
-        let mut state = Overridden { state: StoreVmDatabase::new(store.clone(), header.clone())?, accounts };
+        let state = State {
+            stored: StoreVmDatabase::new(store.clone(), header.clone())?,
+            overrides: from_value(parameter(2, json!({})))?,
+            config: from_value(to_value(store.get_chain_config())?)?,
+        };
+        Ok(Some(Self {
+            transaction: from_value(parameter(0, Value::Null))?,
+            header: from_value(to_value(header)?)?,
+            state,
+        }))
+    }
 
-        // ethrex refuses a sender with code (EIP-3607), unless that code is a delegation.
-        let sender = state.get_account_state(transaction.from)?.unwrap_or_default();
-        let code = state.get_account_code(sender.code_hash)?.code().to_vec();
-        if !code.is_empty() && !code.starts_with(&DELEGATION) {
-            state.accounts.entry(SENDER_CODE).or_default().code = Some(code.into());
-            let delegation = [&DELEGATION, SENDER_CODE.as_bytes()].concat();
-            state.accounts.entry(transaction.from).or_default().code = Some(delegation.into());
-        }
-        Ok((parameters.len() > 2 || !state.accounts.is_empty()).then_some(Self { transaction, header, state }))
+    pub fn is_from_contract(&self) -> bool {
+        let sender = self.state.get_account_state(self.transaction.from).ok().flatten();
+        sender.is_some_and(|sender| sender.code_hash != AccountState::default().code_hash)
     }
 
     pub fn output(&self) -> Result<Value, RpcErr> {
         let mut evm = Evm::new_for_l1(self.state.clone(), Arc::new(NativeCrypto));
-        match evm.simulate_tx_from_generic(&self.transaction, &self.header)? {
+        // As in geth, gas beyond the cap pays only for storage after Glamsterdam.
+        let result = evm.simulate_tx_from_generic(&self.transaction, &self.header, ExecutionGasCap::Enforced);
+        match result.map_err(|error| RpcErr::Vm(error.to_string()))? {
             ExecutionResult::Revert { output, .. } => Err(RpcErr::Revert { data: format!("0x{output:#x}") }),
             ExecutionResult::Halt { reason, gas_used } => Err(RpcErr::Halt { reason, gas_used }),
             success => Ok(format!("0x{:#x}", success.output()).into()),
